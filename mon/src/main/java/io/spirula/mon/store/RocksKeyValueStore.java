@@ -1,6 +1,7 @@
 package io.spirula.mon.store;
 
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.store.ManifestCheck;
 import io.spirula.common.store.SyncMark;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -93,6 +94,10 @@ public final class RocksKeyValueStore implements KeyValueStore {
 
     private static RocksKeyValueStore openWith(Path folder, boolean create) {
         RocksDB.loadLibrary();
+        String damage = ManifestCheck.damage(folder);
+        if (damage != null) {
+            throw damaged(folder.toString(), damage, null);
+        }
         Options options = new Options()
                 .setCreateIfMissing(create)
                 .setParanoidChecks(true)
