@@ -21,7 +21,10 @@ public final class Bytes implements Comparable<Bytes> {
     /** The size of the pieces whose checksums are remembered. */
     public static final int SUMMED = 16384;
 
-    private final byte[] array;
+    /** The array that contains the bytes; null if they are {@link #lent}. */
+    private final byte @Nullable [] array;
+
+    private final @Nullable LentBuffer lent;
     private final int offset;
     private final int size;
     private int hash;
@@ -32,6 +35,36 @@ public final class Bytes implements Comparable<Bytes> {
         this.array = array;
         this.offset = offset;
         this.size = size;
+        lent = null;
+    }
+
+    private Bytes(LentBuffer lent, int size, int[] sums) {
+        this.lent = lent;
+        this.size = size;
+        this.sums = sums;
+        array = null;
+        offset = 0;
+    }
+
+    /**
+     * Wraps a buffer outside the heap, for data that is read only to be sent to a client. Any use of the bytes other
+     * than their size and checksums copies them to the heap. Unless that has happened, they cannot be used after they
+     * were sent. Only one thread at a time may use them.
+     *
+     * @param sums as for {@link #wrap(byte[], int[])}
+     * @param giveBack runs once, on any thread, when the buffer is no longer used
+     */
+    public static Bytes lend(ByteBuffer buffer, int[] sums, Runnable giveBack) {
+        return new Bytes(new LentBuffer(buffer, giveBack), buffer.remaining(), sums);
+    }
+
+    /** Returns the buffer outside the heap that has these bytes, or null if they are in the heap. */
+    public @Nullable LentBuffer lentBuffer() {
+        return lent != null && lent.hasBuffer() ? lent : null;
+    }
+
+    private byte[] array() {
+        return array != null ? array : java.util.Objects.requireNonNull(lent).toHeap();
     }
 
     /**
@@ -93,7 +126,7 @@ public final class Bytes implements Comparable<Bytes> {
         byte[] joined = new byte[Math.toIntExact(total)];
         int at = 0;
         for (Bytes part : parts) {
-            System.arraycopy(part.array, part.offset, joined, at, part.size);
+            System.arraycopy(part.array(), part.offset, joined, at, part.size);
             at += part.size;
         }
         return wrap(joined);
@@ -109,7 +142,7 @@ public final class Bytes implements Comparable<Bytes> {
 
     public byte get(int index) {
         java.util.Objects.checkIndex(index, size);
-        return array[offset + index];
+        return array()[offset + index];
     }
 
     /** Returns a part of these bytes, which shares their array. */
@@ -118,7 +151,7 @@ public final class Bytes implements Comparable<Bytes> {
         if (length == size || length == 0) {
             return length == 0 ? EMPTY : this;
         }
-        Bytes slice = new Bytes(array, offset + from, length);
+        Bytes slice = new Bytes(array(), offset + from, length);
         int[] known = sums;
         if (known != null && from % SUMMED == 0 && (length % SUMMED == 0 || from + length == size)) {
             slice.sums = Arrays.copyOfRange(known, from / SUMMED, (from + length + SUMMED - 1) / SUMMED);
@@ -128,21 +161,21 @@ public final class Bytes implements Comparable<Bytes> {
 
     /** Returns the same bytes in an array of exactly their size. */
     public Bytes compact() {
-        return size == array.length ? this : wrap(toArray());
+        return size == array().length ? this : wrap(toArray());
     }
 
     public byte[] toArray() {
-        return Arrays.copyOfRange(array, offset, offset + size);
+        return Arrays.copyOfRange(array(), offset, offset + size);
     }
 
     /** Returns the bytes as an array that may be shared. Callers must only read it. */
     public byte[] toReadOnlyArray() {
-        return size == array.length ? array : toArray();
+        return size == array().length ? array() : toArray();
     }
 
     /** Returns the array that contains these bytes, for code that only reads it (checksums, system calls, ciphers). */
     public byte[] backingArray() {
-        return array;
+        return array();
     }
 
     /** Returns the position in {@link #backingArray()} at which these bytes begin. */
@@ -151,23 +184,25 @@ public final class Bytes implements Comparable<Bytes> {
     }
 
     public ByteBuffer asReadOnlyBuffer() {
-        return ByteBuffer.wrap(array, offset, size).slice().asReadOnlyBuffer();
+        return ByteBuffer.wrap(array(), offset, size).slice().asReadOnlyBuffer();
     }
 
     public void copyTo(byte[] target, int at) {
-        System.arraycopy(array, offset, target, at, size);
+        System.arraycopy(array(), offset, target, at, size);
     }
 
     /** Changes a part of {@code target} to its XOR with these bytes. */
     public void xorInto(byte[] target, int at) {
         for (int i = 0; i < size; i++) {
-            target[at + i] ^= array[offset + i];
+            target[at + i] ^= array()[offset + i];
         }
     }
 
     /** Returns Ceph's CRC32C with a seed, see {@link Crc32c}. Repeated calls do not read the bytes again. */
     public int crc32c(int seed) {
-        return size <= SUMMED && sums == null ? Crc32c.of(seed, array, offset, size) : Crc32c.join(seed, sums(), size);
+        return size <= SUMMED && sums == null
+                ? Crc32c.of(seed, array(), offset, size)
+                : Crc32c.join(seed, sums(), size);
     }
 
     /**
@@ -179,9 +214,9 @@ public final class Bytes implements Comparable<Bytes> {
             known = new int[(size + SUMMED - 1) / SUMMED];
             for (int i = 0; i < known.length; i++) {
                 int from = i * SUMMED;
-                known[i] = Crc32c.of(-1, array, offset + from, Math.min(SUMMED, size - from));
+                known[i] = Crc32c.of(-1, array(), offset + from, Math.min(SUMMED, size - from));
             }
-            VarHandle.releaseFence(); // a thread that sees the array sees its elements
+            VarHandle.releaseFence(); // a thread that sees the array() sees its elements
             sums = known;
         }
         return known;
@@ -192,29 +227,34 @@ public final class Bytes implements Comparable<Bytes> {
      * never for keys.
      */
     public String utf8() {
-        return new String(array, offset, size, StandardCharsets.UTF_8);
+        return new String(array(), offset, size, StandardCharsets.UTF_8);
     }
 
     public String hex() {
-        return HexFormat.of().formatHex(array, offset, offset + size);
+        return HexFormat.of().formatHex(array(), offset, offset + size);
     }
 
     public boolean startsWith(Bytes prefix) {
         return size >= prefix.size
                 && Arrays.equals(
-                        array, offset, offset + prefix.size, prefix.array, prefix.offset, prefix.offset + prefix.size);
+                        array(),
+                        offset,
+                        offset + prefix.size,
+                        prefix.array(),
+                        prefix.offset,
+                        prefix.offset + prefix.size);
     }
 
     @Override
     public int compareTo(Bytes other) {
         return Arrays.compareUnsigned(
-                array, offset, offset + size, other.array, other.offset, other.offset + other.size);
+                array(), offset, offset + size, other.array(), other.offset, other.offset + other.size);
     }
 
     @Override
     public boolean equals(Object o) {
         return o instanceof Bytes b
-                && Arrays.equals(array, offset, offset + size, b.array, b.offset, b.offset + b.size);
+                && Arrays.equals(array(), offset, offset + size, b.array(), b.offset, b.offset + b.size);
     }
 
     @Override
@@ -223,7 +263,7 @@ public final class Bytes implements Comparable<Bytes> {
         if (h == 0) {
             h = 1;
             for (int i = offset; i < offset + size; i++) {
-                h = 31 * h + array[i];
+                h = 31 * h + array()[i];
             }
             hash = h;
         }

@@ -104,7 +104,7 @@ final class FrameWriter {
             return 0;
         }
         if (!bytes.isEmpty()) {
-            link.write(bytes.backingArray(), bytes.backingOffset(), bytes.size());
+            link.writeLast(bytes);
         }
         return bytes.crc32c(-1);
     }

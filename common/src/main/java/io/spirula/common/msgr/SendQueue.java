@@ -39,6 +39,8 @@ final class SendQueue {
         Payload payload = waiting.remove().payload;
         lastSeq++;
         if (keep) {
+            payload.data().backingArray(); // copies lent data to the heap, because it may be sent again
+
             sent.add(new Outgoing(lastSeq, payload));
         }
         return payload;

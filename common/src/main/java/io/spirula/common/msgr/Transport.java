@@ -1,5 +1,6 @@
 package io.spirula.common.msgr;
 
+import io.spirula.common.encoding.Bytes;
 import io.spirula.common.types.EntityAddr;
 
 /**
@@ -24,6 +25,11 @@ public interface Transport {
     interface Link {
         /** Writes bytes to the link. The caller may reuse the array. */
         void write(byte[] source, int from, int length);
+
+        /** Writes bytes for the last time. The link may send a {@linkplain Bytes#lend lent buffer} without a copy. */
+        default void writeLast(Bytes bytes) {
+            write(bytes.backingArray(), bytes.backingOffset(), bytes.size());
+        }
 
         void flush();
 

@@ -1,11 +1,14 @@
 package io.spirula.common.msgr.netty;
 
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelException;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.spirula.common.encoding.Bytes;
+import io.spirula.common.encoding.LentBuffer;
 import io.spirula.common.msgr.Transport;
 import io.spirula.common.types.EntityAddr;
 import java.io.IOException;
@@ -68,6 +71,21 @@ final class NettyLink extends ChannelInboundHandlerAdapter implements Transport.
                 }
             }
         }
+    }
+
+    @Override
+    public void writeLast(Bytes bytes) {
+        LentBuffer lent = bytes.lentBuffer();
+        Channel to = channel;
+        if (lent == null || closed || to == null) {
+            Transport.Link.super.writeLast(bytes);
+            return;
+        }
+        if (chunk != null) {
+            to.write(chunk, to.voidPromise());
+            chunk = null;
+        }
+        to.write(Unpooled.wrappedBuffer(lent.take())).addListener(sent -> lent.release());
     }
 
     @Override
