@@ -47,6 +47,14 @@ case $kind in
     # Inlining only small methods takes a third of the compiler's time, and costs a daemon that has run for long nothing.
     options="$options -XX:FreqInlineSize=80 -XX:InlineSmallCode=800 -XX:MaxInlineLevel=6"
     options="$options -XX:+ExitOnOutOfMemoryError"
+    if [ "$cache" = ceph-osd ]; then
+      # An OSD's time goes into misses of the processor's caches, which smaller objects and larger pages make rarer.
+      options="$options -XX:+UseCompactObjectHeaders"
+      if read -r pages 2>/dev/null < /sys/kernel/mm/transparent_hugepage/enabled && [ "${pages%'[never]'}" = "$pages" ]; then
+        options="$options -XX:+UseTransparentHugePages"
+        export GLIBC_TUNABLES="${GLIBC_TUNABLES:-glibc.malloc.hugetlb=1}" # the same for RocksDB and for buffers
+      fi
+    fi
     ;;
 esac
 read -r jars < "$home/lib/classpath"
