@@ -130,7 +130,7 @@ class DatabaseRotTest {
     private void aLog(VstartCluster cluster, int osd) throws Exception {
         Path latest = contents("latest");
         run("rados", "-p", "P", "put", "latest", latest.toString());
-        flip(database(cluster, osd), ".log", Files.readAllBytes(latest));
+        flip(database(cluster, osd).resolve(".."), "journal.0", Files.readAllBytes(latest));
         cluster.vstart("stop", "osd." + osd);
         assertRefusedAndMadeAnew(cluster, osd, "the log of the store in");
         run("rados", "-p", "P", "rm", "latest");

@@ -425,6 +425,11 @@ public final class OpExecution {
         }
 
         @Override
+        public boolean isForClient() {
+            return operations.size() == 1 && operations.getFirst().op() == OsdOpCode.READ;
+        }
+
+        @Override
         public void failed(StoreException why) {
             finish(why.kind() == StoreException.Kind.NO_SUCH_OBJECT ? -Errno.ENOENT : damaged());
         }

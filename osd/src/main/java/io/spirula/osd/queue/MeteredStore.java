@@ -129,6 +129,11 @@ public final class MeteredStore implements ObjectStore {
             reader.failed(why);
         }
 
+        @Override
+        public boolean isForClient() {
+            return reader.isForClient();
+        }
+
         void end() {
             if (!ended) {
                 ended = true;

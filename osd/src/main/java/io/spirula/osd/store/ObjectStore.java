@@ -222,6 +222,13 @@ public interface ObjectStore extends AutoCloseable {
 
         /** Called if the object does not exist or its data is damaged. */
         void failed(StoreException why);
+
+        /**
+         * Returns whether the data is read only to be sent to a client, so that it may be {@linkplain Bytes#lend lent}.
+         */
+        default boolean isForClient() {
+            return false;
+        }
     }
 
     /** Called once, when the store can no longer write (EIO, ENOSPC). The OSD then logs the error and stops. */

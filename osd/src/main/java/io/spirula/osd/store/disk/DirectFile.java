@@ -10,19 +10,27 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.HashSet;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A block file on a file system. It uses direct I/O, which avoids copies in the page cache. If the file system does not
  * support that, it uses buffered I/O.
  */
 public final class DirectFile implements BlockFile {
-    // The file is sparse and grows in large steps, because each write beyond its end costs the file system a change of
-    // the file's size.
-    private static final long STEP = 64L << 20;
+    // The file is sparse and grows in steps, because each write beyond its end costs the file system a change of the
+    // file's size. A step is an eighth of the size, within these limits.
+    private static final long MIN_STEP = 1L << 20;
+    private static final long MAX_STEP = 64L << 20;
 
     private final Path path;
     private final FileChannel channel;
     private volatile long length;
+
+    /** Opened by the first read that may wait, because linking its functions takes as long as many reads. */
+    private volatile @Nullable PageCache cache;
+
+    private final AtomicBoolean isCacheTried = new AtomicBoolean();
 
     private DirectFile(Path path, FileChannel channel) throws IOException {
         this.path = path;
@@ -74,7 +82,7 @@ public final class DirectFile implements BlockFile {
 
     private synchronized void grow(long end) throws IOException {
         if (end > length) {
-            long wanted = (end + STEP - 1) / STEP * STEP;
+            long wanted = end + Math.clamp(end / 8, MIN_STEP, MAX_STEP) & -MIN_STEP;
             try (RandomAccessFile file = new RandomAccessFile(path.toFile(), "rw")) {
                 file.setLength(wanted);
             }
@@ -86,11 +94,20 @@ public final class DirectFile implements BlockFile {
     public void read(long position, ByteBuffer target) throws IOException {
         for (long at = position; target.hasRemaining(); ) {
             int got = channel.read(target, at);
-            if (got < 0) {
+            at += Math.max(0, got);
+            if (got < 0 || at % ALIGNMENT != 0) {
                 throw new EOFException(path + " ends before " + (at + target.remaining()));
             }
-            at += got;
         }
+    }
+
+    @Override
+    public boolean readCached(long position, ByteBuffer target, boolean wait) {
+        if (wait && isCacheTried.compareAndSet(false, true)) {
+            cache = PageCache.open(path);
+        }
+        PageCache opened = cache;
+        return opened != null && opened.read(position, target, wait);
     }
 
     @Override
@@ -100,6 +117,11 @@ public final class DirectFile implements BlockFile {
 
     @Override
     public void close() throws IOException {
+        PageCache opened = cache;
+        cache = null;
+        if (opened != null) {
+            opened.close();
+        }
         channel.close();
     }
 }

@@ -1,23 +1,26 @@
 package io.spirula.osd.store.rocks;
 
 import io.spirula.osd.store.StoreException;
-import java.util.Locale;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.AbstractEventListener;
-import org.rocksdb.BackgroundErrorReason;
+import org.rocksdb.CompactionJobInfo;
+import org.rocksdb.RocksDB;
 import org.rocksdb.Status;
 
 /**
- * Listens for errors of RocksDB's background work, which are flushes and compactions. After such an error, the database
- * accepts writes for a while and then none, so the store has to report it at once.
+ * Listens for compactions that fail. After such an error, the database accepts writes for a while and then none, so the
+ * store has to report it at once. A flush that fails makes the next write fail, and the journal keeps its data.
+ *
+ * <p>RocksDB's callback for all background errors is of no use: in Java, it throws if a flush without RocksDB's log
+ * fails.
  */
 final class BackgroundErrors extends AbstractEventListener {
     private @Nullable StoreException first;
     private @Nullable Consumer<StoreException> handler;
 
     BackgroundErrors() {
-        super(EnabledEventCallback.ON_BACKGROUND_ERROR);
+        super(EnabledEventCallback.ON_COMPACTION_COMPLETED);
     }
 
     /** Sets the handler that gets the first error. If there has been one already, the handler is called at once. */
@@ -29,11 +32,13 @@ final class BackgroundErrors extends AbstractEventListener {
     }
 
     @Override
-    public synchronized void onBackgroundError(BackgroundErrorReason reason, Status status) {
+    public synchronized void onCompactionCompleted(RocksDB db, CompactionJobInfo compaction) {
+        Status status = compaction.status();
+        if (status.getCode() != Status.Code.Corruption && status.getCode() != Status.Code.IOError) {
+            return; // the compaction has succeeded, or was cancelled
+        }
         String message = String.valueOf(status.getState());
-        StoreException why = new StoreException(
-                RocksDatabase.kind(status, message),
-                message + " (" + reason.name().toLowerCase(Locale.ROOT) + ")");
+        StoreException why = new StoreException(RocksDatabase.kind(status, message), message + " (compaction)");
         if (first == null) {
             first = why;
             if (handler != null) {

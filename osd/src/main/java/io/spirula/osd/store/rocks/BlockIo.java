@@ -14,6 +14,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.LinkedTransferQueue;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -27,6 +28,12 @@ import org.jspecify.annotations.Nullable;
 final class BlockIo {
     /** The largest read or write in bytes. A whole object of the usual size fits. */
     private static final int BUFFER = 4 << 20;
+
+    /** The number of large buffers that may wait to be sent to clients. Further reads copy their data to the heap. */
+    private static final int MAX_LENT = 16;
+
+    /** The largest read in bytes that uses the operating system's cache. */
+    static final int MAX_CACHED_READ = 32 << 10;
 
     private static final int WRITERS = 2;
     /** The number of reads that can run at the same time. Idle threads end. */
@@ -55,6 +62,7 @@ final class BlockIo {
     private final ExecutorService readers;
     private final Buffers small = new Buffers(SMALL_BUFFER);
     private final Buffers large = new Buffers(BUFFER);
+    private final Semaphore lendable = new Semaphore(MAX_LENT);
 
     BlockIo(BlockFile file) {
         this.file = file;
@@ -100,7 +108,7 @@ final class BlockIo {
         ByteBuffer take() {
             ByteBuffer buffer = free.poll();
             if (buffer == null) {
-                buffer = ByteBuffer.allocateDirect(size + BlockFile.ALIGNMENT).alignedSlice(BlockFile.ALIGNMENT);
+                buffer = BlockFile.buffer(size);
             }
             return buffer.clear();
         }
@@ -264,33 +272,105 @@ final class BlockIo {
      * piece is damaged or cannot be read.
      */
     void read(List<ReadPlan.InFile> pieces, byte[] out) {
+        if (readCached(pieces, out, true)) {
+            return;
+        }
         Buffers buffers = pieces.size() <= SMALL_BUFFER / Onode.CHUNK ? small : large;
         ByteBuffer buffer = buffers.take();
         try {
-            for (int from = 0; from < pieces.size(); ) {
-                int to = from + 1;
-                while (to < pieces.size()
-                        && follows(pieces.get(to - 1), pieces.get(to))
-                        && pieces.get(to).fileEnd() - pieces.get(from).fileStart() <= BUFFER) {
-                    to++;
+            for (List<ReadPlan.InFile> run : adjacent(pieces)) {
+                readRun(run, buffer.clear());
+                for (ReadPlan.InFile piece : run) {
+                    int at = (int) (piece.fileStart() - run.getFirst().fileStart()) + piece.from() % Place.SUMMED;
+                    buffer.get(at, out, piece.at(), piece.to() - piece.from());
                 }
-                readRun(pieces.subList(from, to), buffer, out);
-                from = to;
             }
         } finally {
             buffers.free.add(buffer);
         }
     }
 
-    private static boolean follows(ReadPlan.InFile one, ReadPlan.InFile next) {
-        return one.fileEnd() == next.fileStart();
+    /**
+     * Reads small pieces of blocks like {@link #read}, but through the operating system's cache. Virtual disks read
+     * such pieces again and again. Returns false for larger pieces, so scrubs always read the disk. Also returns false
+     * if a checksum is wrong, because only the disk can tell whether the block is damaged.
+     *
+     * @param wait whether to read bytes from the disk that the cache lacks
+     */
+    boolean readCached(List<ReadPlan.InFile> pieces, byte[] out, boolean wait) {
+        if (out.length > MAX_CACHED_READ) {
+            return false;
+        }
+        ByteBuffer buffer = small.take();
+        try {
+            for (ReadPlan.InFile piece : pieces) {
+                buffer.limit((int) (piece.fileEnd() - piece.fileStart()));
+                if (piece.isWhole() || !file.readCached(piece.fileStart(), buffer, wait)) {
+                    return false;
+                }
+                piece.place().check(Place.start(piece.from()), piece.place().end(piece.to()), buffer, 0);
+                buffer.get(piece.from() % Place.SUMMED, out, piece.at(), piece.to() - piece.from());
+            }
+            return true;
+        } catch (StoreException e) {
+            return false;
+        } finally {
+            small.free.add(buffer);
+        }
     }
 
-    private void readRun(List<ReadPlan.InFile> run, ByteBuffer buffer, byte[] out) {
+    /**
+     * Reads pieces that are whole checksummed units and fill a range, into a buffer that is {@linkplain Bytes#lend
+     * lent} to the caller. Returns null if the range is too short or too long for that, or if all buffers are lent.
+     */
+    @Nullable
+    Bytes lend(List<ReadPlan.InFile> pieces, int length, int[] sums) {
+        if (length <= SMALL_BUFFER || length > BUFFER || !lendable.tryAcquire()) {
+            return null;
+        }
+        ByteBuffer buffer = large.take();
+        Runnable giveBack = giveBack(large, buffer, lendable);
+        try {
+            for (List<ReadPlan.InFile> run : adjacent(pieces)) {
+                int at = run.getFirst().at();
+                readRun(run, buffer.slice(at, BUFFER - at));
+            }
+        } catch (RuntimeException e) {
+            giveBack.run();
+            throw e;
+        }
+        return Bytes.lend(buffer.slice(0, length), sums, giveBack);
+    }
+
+    private static Runnable giveBack(Buffers pool, ByteBuffer buffer, Semaphore lendable) {
+        return () -> {
+            pool.free.add(buffer);
+            lendable.release();
+        };
+    }
+
+    /** Splits pieces into runs that are adjacent in the file, each of which fits into one buffer. */
+    private static List<List<ReadPlan.InFile>> adjacent(List<ReadPlan.InFile> pieces) {
+        List<List<ReadPlan.InFile>> runs = new ArrayList<>(1);
+        for (int from = 0; from < pieces.size(); ) {
+            int to = from + 1;
+            while (to < pieces.size()
+                    && pieces.get(to - 1).fileEnd() == pieces.get(to).fileStart()
+                    && pieces.get(to).fileEnd() - pieces.get(from).fileStart() <= BUFFER) {
+                to++;
+            }
+            runs.add(pieces.subList(from, to));
+            from = to;
+        }
+        return runs;
+    }
+
+    /** Reads adjacent pieces to the start of {@code buffer}, and verifies their checksums. */
+    private void readRun(List<ReadPlan.InFile> run, ByteBuffer buffer) {
         long start = run.getFirst().fileStart();
         int length = (int) (run.getLast().fileEnd() - start);
         try {
-            file.read(start, buffer.clear().limit(BlockFile.aligned(length)));
+            file.read(start, buffer.limit(BlockFile.aligned(length)));
         } catch (IOException e) {
             throw new StoreException(
                     StoreException.Kind.DAMAGED, "cannot read the block file at " + start + ": " + e.getMessage(), e);
@@ -299,7 +379,6 @@ final class BlockIo {
             int at = (int) (piece.fileStart() - start);
             int first = Place.start(piece.from());
             piece.place().check(first, piece.place().end(piece.to()), buffer, at);
-            buffer.get(at + piece.from() - first, out, piece.at(), piece.to() - piece.from());
         }
     }
 

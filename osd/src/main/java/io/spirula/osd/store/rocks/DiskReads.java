@@ -8,6 +8,7 @@ import io.spirula.osd.store.StoreException;
 import java.util.Map;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** Runs reads of the disk on other threads, and passes their results to the reactor. */
@@ -58,12 +59,16 @@ final class DiskReads {
      */
     void read(ReadPlan plan, ObjectStore.ReadDone done) {
         plan.inFile().forEach(piece -> slots.pin(piece.place().slot()));
+        boolean mayLend = done.isForClient();
         RocksDatabase.View view = plan.needsDatabase() ? db.view(RocksDatabase.DATA) : null;
         io.runReader(() -> {
             Bytes data;
-            long start = blocks.directReads().now();
+            LongSupplier waited = plan.isSmall() && plan.inFile().isEmpty()
+                    ? blocks.directReads().startElsewhere()
+                    : null;
             try (view) {
-                data = blocks.execute(plan, view);
+                Bytes lent = mayLend ? plan.lend(io) : null;
+                data = lent != null ? lent : blocks.execute(plan, view);
             } catch (StoreException e) {
                 reactor.execute(() -> finish(plan, () -> done.failed(e)));
                 return;
@@ -73,10 +78,10 @@ final class DiskReads {
                 });
                 return;
             }
-            long nanos = blocks.directReads().now() - start;
+            long nanos = waited == null ? 0 : waited.getAsLong();
             reactor.execute(() -> {
-                if (plan.isSmall()) {
-                    blocks.directReads().took(nanos);
+                if (waited != null) {
+                    blocks.directReads().waited(nanos);
                 }
                 finish(plan, () -> done.done(data));
             });

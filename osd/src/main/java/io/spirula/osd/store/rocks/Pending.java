@@ -12,14 +12,18 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The changes of submitted transactions that the database does not have yet, because the data that they refer to is
- * still being written to the block file, or because a write to the database would have stalled the reactor. Reads look
+ * The changes of submitted transactions that the database does not have yet, because they are not durable. Reads look
  * here first. Omap pairs are not kept here: a read of an omap with such changes waits until the database has them.
  * Client requests never wait for that, because they start only when the changes that they would see are durable.
  */
 public final class Pending {
     /** The key of a block in the database: object number, chunk, part number. */
-    record BlockKey(long number, long chunk, int part) {}
+    record BlockKey(long number, long chunk, int part) {
+        @Override
+        public String toString() {
+            return "block " + chunk + "." + part + " of stored object " + number;
+        }
+    }
 
     /**
      * The changes of one transaction. They are compared by identity, because two transactions may have equal changes.
@@ -43,16 +47,12 @@ public final class Pending {
     private final Map<BlockKey, Latest> blocks = new HashMap<>();
     private final Map<Long, OmapChange> omaps = new HashMap<>();
     private final Map<Integer, Bytes> data = new HashMap<>();
-    private int transactions;
-    private long newest;
 
-    boolean isEmpty() {
-        return transactions == 0;
-    }
+    private long newest;
 
     /** @param number the transaction's number in the {@link RocksCommitter} */
     void add(Changes changes, long number) {
-        transactions++;
+
         newest = number;
         changes.objects.forEach((ref, record) -> objects.put(ref, new Latest(changes, record)));
         changes.blocks.forEach((key, block) -> blocks.put(key, new Latest(changes, block)));
@@ -62,7 +62,7 @@ public final class Pending {
 
     /** Removes a transaction's changes when the database has them. */
     void remove(Changes changes) {
-        transactions--;
+
         changes.objects.keySet().forEach(ref -> objects.computeIfPresent(ref, (r, l) -> l.by == changes ? null : l));
         changes.blocks.keySet().forEach(key -> blocks.computeIfPresent(key, (k, l) -> l.by == changes ? null : l));
         changes.omaps.forEach(object -> omaps.computeIfPresent(object, (o, last) -> last.by == changes ? null : last));
@@ -85,11 +85,14 @@ public final class Pending {
         return latest == null ? null : latest.value;
     }
 
-    /** Returns a block that is not in the database yet, or null if it is there. */
+    /**
+     * Returns a block that is not in the database yet, or null if it is there. Throws StoreException of kind DAMAGED if
+     * the block was deleted, because the database may still have its old data.
+     */
     @Nullable
     Bytes block(BlockKey key) {
         Latest latest = blocks.get(key);
-        return latest == null ? null : latest.value;
+        return latest == null ? null : StoredBlocks.required(latest.value, key);
     }
 
     /** Returns the number of the last transaction here that changes the object's omap, or 0 if there is none. */

@@ -19,6 +19,11 @@ final class ReadPlan {
             return Place.position(place.slot()) + Place.start(from);
         }
 
+        /** Returns whether the piece is all of its block that belongs to the object. */
+        boolean isWhole() {
+            return from == 0 && to == place.valid();
+        }
+
         long fileEnd() {
             return Place.position(place.slot()) + place.end(to);
         }
@@ -78,9 +83,9 @@ final class ReadPlan {
         inDatabase.add(piece);
     }
 
-    /** Returns whether the plan needs only a few blocks of the database, and nothing from the block file. */
+    /** Returns whether the plan needs only a few blocks of the database, and little of the block file. */
     boolean isSmall() {
-        return inFile.isEmpty() && inDatabase.size() <= MAX_SMALL;
+        return (inFile.isEmpty() || length <= BlockIo.MAX_CACHED_READ) && inDatabase.size() <= MAX_SMALL;
     }
 
     /** Returns the pieces to read from the block file, in the order of the range. */
@@ -118,6 +123,18 @@ final class ReadPlan {
         if (!inFile.isEmpty()) {
             io.read(inFile, out);
         }
+        return complete(out, database);
+    }
+
+    /** Executes a small plan like {@link #execute}. Returns null if it would have to wait for the block file. */
+    @Nullable
+    Bytes executeCached(BlockIo io, Finder database) {
+        byte[] out = new byte[length];
+        return inFile.isEmpty() || io.readCached(inFile, out, false) ? complete(out, database) : null;
+    }
+
+    /** Adds the bytes that are not in the block file. */
+    private Bytes complete(byte[] out, Finder database) {
         for (InDatabase piece : inDatabase) {
             Bytes block = StoredBlocks.stored(database, piece.block);
             BlockSource.part(block, piece.from, piece.to).copyTo(out, piece.at);
@@ -127,6 +144,16 @@ final class ReadPlan {
         }
         int[] sums = inMemory.isEmpty() ? sums() : null;
         return sums == null ? Bytes.wrap(out) : Bytes.wrap(out, sums);
+    }
+
+    /**
+     * Executes a plan whose bytes are all in the block file, and returns them {@linkplain Bytes#lend without a copy}.
+     * Returns null, without any effect, if the plan is not suitable or no buffer is free.
+     */
+    @Nullable
+    Bytes lend(BlockIo io) {
+        int[] sums = inMemory.isEmpty() ? sums() : null;
+        return sums == null ? null : io.lend(inFile, length, sums);
     }
 
     /**

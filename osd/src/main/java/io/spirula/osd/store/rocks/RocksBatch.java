@@ -71,10 +71,26 @@ public final class RocksBatch {
         slice(last);
     }
 
+    /** Adds the records of another batch, which is in RocksDB's format. */
+    void addAll(Bytes batch) {
+        count += batch.asReadOnlyBuffer().order(ByteOrder.LITTLE_ENDIAN).getInt(8);
+        append(batch.backingArray(), batch.backingOffset() + HEADER, batch.size() - HEADER);
+    }
+
+    /** Returns the length of the batch in bytes. */
+    int size() {
+        return size;
+    }
+
+    /** Returns the batch in RocksDB's format, without a copy. The result is valid until the batch changes. */
+    Bytes bytes() {
+        ByteBuffer.wrap(array, 8, 4).order(ByteOrder.LITTLE_ENDIAN).putInt(count);
+        return Bytes.wrap(array, 0, size);
+    }
+
     /** Returns a copy of the batch in RocksDB's format. */
     byte[] toArray() {
-        ByteBuffer.wrap(array, 8, 4).order(ByteOrder.LITTLE_ENDIAN).putInt(count);
-        return Arrays.copyOf(array, size);
+        return bytes().toArray();
     }
 
     private void start(int tag, int columnFamily, byte[] key, int valueSize) {

@@ -1,36 +1,39 @@
 package io.spirula.osd.store.rocks;
 
+import io.spirula.common.encoding.Bytes;
 import io.spirula.osd.store.StoreException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The commit thread. It makes all transactions submitted so far durable with one sync, and then runs their completions
- * on the reactor, in the order of submission. A batch that refers to data in the block file is written to the database
- * by this thread, after the data is durable. So the database never has a reference to data that a crash could lose,
- * whenever RocksDB writes its memtables to files.
+ * The commit thread. It makes all transactions submitted so far durable with one record of the journal, writes them to
+ * the database, and then runs their completions on the reactor, in the order of submission. Data in the block file is
+ * made durable first, so a record never refers to data that a crash could lose.
  */
 final class RocksCommitter {
     /** The time in nanoseconds after which a wait for the disk fails. */
     private static final long TIMEOUT_NANOS = 150_000_000_000L;
 
+    /** The size in bytes from which further transactions go to the next record of the journal. */
+    private static final int RECORD_BYTES = 8 << 20;
+
     /**
      * A queued transaction.
      *
-     * @param batch the batch to write to the database; null if the database has it already
+     * @param batch the changes of the database, in the format of {@link RocksBatch}; empty if there are none
      * @param data the data in the block file that the batch refers to; null if there is none
      */
-    private record Waiting(byte @Nullable [] batch, BlockIo.@Nullable Writing data, Runnable committed) {}
+    private record Waiting(Bytes batch, BlockIo.@Nullable Writing data, Runnable committed) {}
 
     private final RocksDatabase db;
     private final BlockIo io;
     private final Executor reactor;
     private final Consumer<StoreException> failed;
     private final Thread thread;
+    private final RocksBatch record = new RocksBatch(256 << 10);
     private final Object lock = new Object();
     private List<Waiting> waiting = new ArrayList<>();
     private long added;
@@ -50,31 +53,30 @@ final class RocksCommitter {
         thread.start();
     }
 
-    /** Queues a completion that runs once everything that was written before this call is durable. */
-    void add(Runnable committed) {
-        add(new Waiting(null, null, committed));
-    }
-
     /**
      * Queues a batch. It is written to the database once {@code data} is durable, and before all batches that are
-     * queued later. Returns the batch's number; numbers start at 1 and increase.
+     * queued later. Returns the batch's number; numbers start at 1 and increase. Must be called on the reactor.
      */
-    long add(byte[] batch, BlockIo.@Nullable Writing data, Runnable committed) {
-        return add(new Waiting(batch, data, committed));
-    }
-
-    private long add(Waiting one) {
+    long add(RocksBatch batch, BlockIo.@Nullable Writing data, Runnable committed) {
+        Waiting one = new Waiting(batch.isEmpty() ? Bytes.EMPTY : Bytes.wrap(batch.toArray()), data, committed);
         synchronized (lock) {
-            added++;
             waiting.add(one);
             if (idle) {
-                lock.notifyAll();
+                // The thread is woken after the reactor has read its sockets, so that these requests share one sync.
+                idle = false;
+                reactor.execute(this::wake);
             }
-            return added;
+            return ++added;
         }
     }
 
-    /** Returns whether the batch with this number can be read from the database. It may not be durable yet. */
+    private void wake() {
+        synchronized (lock) {
+            lock.notifyAll();
+        }
+    }
+
+    /** Returns whether the batch with this number can be read from the database. */
     boolean hasWritten(long number) {
         return written >= number;
     }
@@ -86,6 +88,7 @@ final class RocksCommitter {
     void awaitWritten(long number) {
         long start = System.nanoTime();
         synchronized (lock) {
+            lock.notifyAll(); // the reactor may wait here before it has woken the commit thread
             while (written < number) {
                 if (broken || System.nanoTime() - start > TIMEOUT_NANOS) {
                     StoreException why = cause;
@@ -131,7 +134,6 @@ final class RocksCommitter {
         for (List<Waiting> batch = take(); batch != null && !broken; batch = take()) {
             try {
                 write(batch);
-                sync();
             } catch (StoreException e) {
                 end(e);
                 return;
@@ -152,12 +154,6 @@ final class RocksCommitter {
         }
     }
 
-    private void sync() {
-        try (var _ = io.operations().begin()) {
-            db.sync();
-        }
-    }
-
     private void end(StoreException why) {
         cause = why;
         broken = true;
@@ -165,22 +161,37 @@ final class RocksCommitter {
     }
 
     private void write(List<Waiting> batch) {
-        List<BlockIo.Writing> data =
-                batch.stream().map(Waiting::data).filter(Objects::nonNull).toList();
+        List<BlockIo.Writing> data = new ArrayList<>(0);
+        for (Waiting one : batch) {
+            if (one.data != null) {
+                data.add(one.data);
+            }
+        }
         if (!data.isEmpty()) {
             io.finish(data);
         }
         for (Waiting one : batch) {
-            if (one.batch != null && !broken) {
-                try (var _ = io.operations().begin()) {
-                    db.write(one.batch);
-                }
+            if (!one.batch.isEmpty()) {
+                record.addAll(one.batch);
+            }
+            if (record.size() >= RECORD_BYTES) {
+                writeRecord();
             }
         }
+        writeRecord();
         synchronized (lock) {
             written += batch.size();
             lock.notifyAll();
         }
+    }
+
+    private void writeRecord() {
+        if (!record.isEmpty() && !broken) {
+            try (var _ = io.operations().begin()) {
+                db.write(record);
+            }
+        }
+        record.clear();
     }
 
     private @Nullable List<Waiting> take() {

@@ -2,18 +2,16 @@ package io.spirula.osd.store.rocks;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Crc32c;
-import io.spirula.common.store.SyncMark;
+import io.spirula.common.store.ManifestCheck;
 import io.spirula.osd.store.StoreException;
+import io.spirula.osd.store.disk.BlockFile;
+import io.spirula.osd.store.disk.DirectFile;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
-import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -27,6 +25,7 @@ import org.rocksdb.ColumnFamilyOptions;
 import org.rocksdb.DBOptions;
 import org.rocksdb.LRUCache;
 import org.rocksdb.LiveFileMetaData;
+import org.rocksdb.MutableColumnFamilyOptions;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.ReadTier;
 import org.rocksdb.RocksDB;
@@ -34,8 +33,6 @@ import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
 import org.rocksdb.Slice;
 import org.rocksdb.Status;
-import org.rocksdb.WriteBatch;
-import org.rocksdb.WriteOptions;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -59,10 +56,8 @@ public final class RocksDatabase implements AutoCloseable {
     static final int PGLOG = 5;
 
     private static final List<String> NAMES = List.of("default", "collections", "objects", "data", "omap", "pglog");
-    private static final String FORMAT = "spirula-object-store ";
-    private static final int FORMAT_VERSION = 3;
-    /** A store of this format is converted when it is opened. */
-    private static final int PREVIOUS_FORMAT = 2;
+    /** The share of garbage in the blob files from which compactions move the blobs that are still used. */
+    private static final double MAX_GARBAGE = 0.2;
 
     /** Stands for a value that is not in memory. Compared by identity. */
     static final byte[] ON_DISK = {};
@@ -74,24 +69,23 @@ public final class RocksDatabase implements AutoCloseable {
     private final List<ColumnFamilyHandle> families;
     private final List<AbstractNativeReference> owned;
     private final BackgroundErrors backgroundErrors;
-    private final SyncMark mark;
-    private final WriteOptions unsynced = new WriteOptions();
-    private final WriteOptions unstalled = new WriteOptions().setNoSlowdown(true);
+    private final RocksJournal journal;
     private final ReadOptions point = new ReadOptions();
     private final ReadOptions cached = new ReadOptions().setReadTier(ReadTier.BLOCK_CACHE_TIER);
     private final OwnerReads reads = new OwnerReads(this);
+    private boolean collectsGarbage;
 
     private RocksDatabase(
             RocksDB db,
             List<ColumnFamilyHandle> families,
             List<AbstractNativeReference> owned,
             BackgroundErrors backgroundErrors,
-            SyncMark mark) {
+            RocksJournal journal) {
         this.db = db;
         this.families = families;
         this.owned = owned;
         this.backgroundErrors = backgroundErrors;
-        this.mark = mark;
+        this.journal = journal;
     }
 
     static Path folder(Path directory) {
@@ -101,34 +95,26 @@ public final class RocksDatabase implements AutoCloseable {
     static void create(Path directory) {
         try {
             Files.createDirectories(directory);
-            Path format = directory.resolve("format");
-            if (Files.exists(format)) {
+            if (StoreFormat.exists(directory)) {
                 throw new StoreException(StoreException.Kind.IO, directory + " has an object store already");
             }
-            connect(directory, RocksOptions.DEFAULT, true).close();
-            writeFormat(directory);
+            connect(directory, RocksOptions.DEFAULT, DirectFile::open, Found.NOTHING)
+                    .close();
+            StoreFormat.write(directory);
         } catch (IOException e) {
             throw new StoreException(
                     StoreException.Kind.IO, "cannot create an object store in " + directory + ": " + e.getMessage(), e);
         }
     }
 
-    private static void writeFormat(Path directory) throws IOException {
-        Path fresh = directory.resolve("format.new");
-        try (FileChannel out = FileChannel.open(
-                fresh, StandardOpenOption.CREATE, StandardOpenOption.TRUNCATE_EXISTING, StandardOpenOption.WRITE)) {
-            out.write(ByteBuffer.wrap((FORMAT + FORMAT_VERSION + "\n").getBytes(StandardCharsets.US_ASCII)));
-            out.force(true);
-        }
-        Files.move(fresh, directory.resolve("format"), StandardCopyOption.ATOMIC_MOVE);
-        try (FileChannel parent = FileChannel.open(directory)) {
-            parent.force(true);
-        }
+    /** Opens a store. Converts it if it has an earlier format. */
+    public static RocksDatabase open(Path directory, RocksOptions options) {
+        return open(directory, options, DirectFile::open);
     }
 
-    /** Opens a store. Converts it if it has the previous format. */
-    public static RocksDatabase open(Path directory, RocksOptions options) {
-        RocksDatabase db = openUnconverted(directory, options);
+    /** @param opener opens the files of the journal */
+    static RocksDatabase open(Path directory, RocksOptions options, BlockFile.Opener opener) {
+        RocksDatabase db = openUnconverted(directory, options, opener);
         try {
             StoreConversion.run(db);
             return db;
@@ -139,33 +125,16 @@ public final class RocksDatabase implements AutoCloseable {
     }
 
     /**
-     * Opens a store without converting its records. If the store has the previous format, programs of that format can
-     * no longer open it.
+     * Opens a store without converting its records. If the store has an earlier format, programs of that format can no
+     * longer open it.
      */
-    static RocksDatabase openUnconverted(Path directory, RocksOptions options) {
-        String format;
+    static RocksDatabase openUnconverted(Path directory, RocksOptions options, BlockFile.Opener opener) {
+        boolean isCurrent = StoreFormat.isCurrent(directory);
+        RocksDatabase db = connect(directory, options, opener, isCurrent ? Found.CURRENT_FORMAT : Found.EARLIER_FORMAT);
         try {
-            format = Files.readString(directory.resolve("format")).strip();
-        } catch (IOException | UncheckedIOException e) {
-            throw new StoreException(
-                    StoreException.Kind.NOT_A_STORE, directory + " has no object store; create one with --mkfs", e);
-        }
-        if (!format.startsWith(FORMAT)) {
-            throw new StoreException(
-                    StoreException.Kind.NOT_A_STORE, directory + " contains something other than an object store");
-        }
-        boolean isPrevious = format.equals(FORMAT + PREVIOUS_FORMAT);
-        if (!isPrevious && !format.equals(FORMAT + FORMAT_VERSION)) {
-            throw new StoreException(
-                    StoreException.Kind.WRONG_VERSION,
-                    "the store in " + directory + " has format " + format.substring(FORMAT.length())
-                            + ", this program reads and writes format " + FORMAT_VERSION + " and converts format "
-                            + PREVIOUS_FORMAT);
-        }
-        RocksDatabase db = connect(directory, options, false);
-        try {
-            if (isPrevious) {
-                writeFormat(directory);
+            if (!isCurrent) {
+                StoreFormat.write(directory);
+                LOG.info("the store in {} has a journal now; earlier releases cannot open it any more", directory);
             }
             return db;
         } catch (IOException e) {
@@ -175,7 +144,19 @@ public final class RocksDatabase implements AutoCloseable {
         }
     }
 
-    private static RocksDatabase connect(Path directory, RocksOptions options, boolean create) {
+    /** The contents of a store's directory before it is opened. */
+    private enum Found {
+        NOTHING,
+        EARLIER_FORMAT,
+        CURRENT_FORMAT
+    }
+
+    private static RocksDatabase connect(Path directory, RocksOptions options, BlockFile.Opener opener, Found found) {
+        String damage = ManifestCheck.damage(folder(directory));
+        if (damage != null) {
+            throw new StoreException(
+                    StoreException.Kind.DAMAGED, "the store in " + directory + " cannot be opened: " + damage);
+        }
         RocksDB.loadLibrary();
         List<AbstractNativeReference> owned = new ArrayList<>();
         Cache cache = new LRUCache(options.blockCacheBytes());
@@ -186,57 +167,42 @@ public final class RocksDatabase implements AutoCloseable {
             descriptors.add(
                     new ColumnFamilyDescriptor(NAMES.get(i).getBytes(StandardCharsets.US_ASCII), familyOptions));
         }
-        DBOptions dbOptions = RocksTuning.database(options, create);
+        DBOptions dbOptions = RocksTuning.database(options, found == Found.NOTHING);
         BackgroundErrors backgroundErrors = new BackgroundErrors();
         dbOptions.setListeners(List.of(backgroundErrors));
         owned.add(dbOptions);
         owned.add(cache);
         owned.add(backgroundErrors);
         List<ColumnFamilyHandle> families = new ArrayList<>();
-        SyncMark mark = mark(directory);
+        RocksDB db = null;
+        RocksDatabase opened = null;
         try {
-            RocksDB db = RocksDB.open(dbOptions, folder(directory).toString(), descriptors, families);
-            RocksDatabase opened = new RocksDatabase(db, families, owned, backgroundErrors, mark);
-            if (db.getLatestSequenceNumber() < mark.sequence()) {
-                String lost = "the log of the store in " + directory + " is damaged: it ends at change "
-                        + db.getLatestSequenceNumber() + ", but " + mark.sequence() + " changes were durable";
-                opened.release();
-                throw new StoreException(StoreException.Kind.DAMAGED, lost);
-            }
+            db = RocksDB.open(dbOptions, folder(directory).toString(), descriptors, families);
+            RocksJournal journal =
+                    new RocksJournal(directory, db, families, options, opener, found == Found.CURRENT_FORMAT);
+            opened = new RocksDatabase(db, families, owned, backgroundErrors, journal);
             return opened;
+        } catch (IOException e) {
+            throw journalFailed("open", e);
         } catch (RocksDBException e) {
-            close(mark);
-            owned.forEach(AbstractNativeReference::close);
             String message = String.valueOf(e.getMessage());
-            if (message.contains("lock")) {
+            if (db == null && message.contains("LOCK")) {
                 throw new StoreException(
                         StoreException.Kind.LOCKED, "the store in " + directory + " is in use by another process", e);
             }
             StoreException why = translate(e);
             throw new StoreException(
                     why.kind(), "the store in " + directory + " cannot be opened: " + why.getMessage(), e);
+        } finally {
+            if (opened == null) {
+                release(db, families, owned);
+            }
         }
     }
 
-    private static SyncMark mark(Path directory) {
-        try {
-            return SyncMark.open(directory);
-        } catch (IOException e) {
-            throw unmarked(e);
-        }
-    }
-
-    private static void close(SyncMark mark) {
-        try {
-            mark.close();
-        } catch (IOException e) {
-            throw unmarked(e);
-        }
-    }
-
-    private static StoreException unmarked(IOException e) {
-        return new StoreException(
-                StoreException.Kind.IO, "cannot read or write the store's sync mark: " + e.getMessage(), e);
+    private static StoreException journalFailed(String doing, IOException e) {
+        String message = String.valueOf(e.getMessage());
+        return new StoreException(kind(null, message), "cannot " + doing + " the store's journal: " + message, e);
     }
 
     /** Returns the reads for the reactor. Other threads use the methods of this class. */
@@ -427,28 +393,41 @@ public final class RocksDatabase implements AutoCloseable {
         }
     }
 
-    /** Writes a batch. It is durable after the next {@link #sync}. */
-    void write(byte[] batch) {
-        try (WriteBatch b = new WriteBatch(batch)) {
-            db.write(unsynced, b);
+    /**
+     * Makes a batch durable, and then visible to reads. Any thread may call this, but only one at a time. The batch
+     * must be cleared before it is used again.
+     */
+    void write(RocksBatch batch) {
+        try {
+            if (journal.isFull()) {
+                journal.switchFiles();
+                collectGarbage(hasMuchGarbage());
+            }
+            journal.write(batch);
         } catch (RocksDBException e) {
             throw translate(e);
+        } catch (IOException e) {
+            throw journalFailed("write", e);
         }
     }
 
+    private boolean hasMuchGarbage() throws RocksDBException {
+        return db.getLongProperty(families.get(DATA), "rocksdb.live-blob-file-garbage-size")
+                > MAX_GARBAGE * db.getLongProperty(families.get(DATA), "rocksdb.live-blob-file-size");
+    }
+
     /**
-     * Writes a batch like {@link #write}, unless RocksDB would stall the caller. Returns false, without any effect, in
-     * that case.
+     * Lets compactions move blobs, or stops that. RocksDB moves the blobs of its oldest files even if these have no
+     * garbage, which copies small objects again and again.
      */
-    boolean writeNow(byte[] batch) {
-        try (WriteBatch b = new WriteBatch(batch)) {
-            db.write(unstalled, b);
-            return true;
-        } catch (RocksDBException e) {
-            if (isIncomplete(e)) {
-                return false;
-            }
-            throw translate(e);
+    private synchronized void collectGarbage(boolean on) throws RocksDBException {
+        if (on != collectsGarbage) {
+            db.setOptions(
+                    families.get(DATA),
+                    MutableColumnFamilyOptions.builder()
+                            .setEnableBlobGarbageCollection(on)
+                            .build());
+            collectsGarbage = on;
         }
     }
 
@@ -457,22 +436,9 @@ public final class RocksDatabase implements AutoCloseable {
         return db.getLatestSequenceNumber();
     }
 
-    /** Makes everything durable that was written before the call. Any thread may call this, but only one at a time. */
-    public void sync() {
-        long written = changes();
-        try {
-            db.flushWal(true);
-            mark.note(written);
-        } catch (RocksDBException e) {
-            throw translate(e);
-        } catch (IOException e) {
-            throw unmarked(e);
-        }
-    }
-
     /**
-     * Sets the handler for errors of background work, such as a compaction that finds damage or runs out of space. Such
-     * an error ends all writes to the database. The handler may run on any thread.
+     * Sets the handler for errors of compactions, which may find damage or run out of space. Such an error ends all
+     * writes to the database. The handler may run on any thread.
      */
     void onBackgroundError(Consumer<StoreException> handler) {
         backgroundErrors.handle(handler);
@@ -500,6 +466,7 @@ public final class RocksDatabase implements AutoCloseable {
      */
     void compact() {
         try {
+            collectGarbage(true);
             for (ColumnFamilyHandle family : families) {
                 db.compactRange(family);
             }
@@ -549,29 +516,26 @@ public final class RocksDatabase implements AutoCloseable {
         return full ? StoreException.Kind.NO_SPACE : StoreException.Kind.IO;
     }
 
-    /**
-     * Makes everything durable that was written, which RocksDB's own close does not do, and closes the database. Throws
-     * StoreException if the sync fails; the database is closed anyway.
-     */
+    /** Closes the database. The memtables are dropped, because the journal has their contents. */
     @Override
     public void close() {
         try {
-            if (db.getLatestSequenceNumber() > mark.sequence()) {
-                sync();
-            }
+            journal.close();
+        } catch (IOException e) {
+            throw journalFailed("close", e);
         } finally {
-            release();
+            release(db, families, owned);
+            point.close();
+            cached.close();
         }
     }
 
-    private void release() {
+    private static void release(
+            @Nullable RocksDB db, List<ColumnFamilyHandle> families, List<AbstractNativeReference> owned) {
         families.forEach(ColumnFamilyHandle::close);
-        db.close();
-        unsynced.close();
-        unstalled.close();
-        point.close();
-        cached.close();
+        if (db != null) {
+            db.close();
+        }
         owned.forEach(AbstractNativeReference::close);
-        close(mark);
     }
 }

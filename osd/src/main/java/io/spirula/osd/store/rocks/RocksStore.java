@@ -16,6 +16,7 @@ import io.spirula.osd.store.StoreException;
 import io.spirula.osd.store.Transaction;
 import io.spirula.osd.store.disk.BlockFile;
 import io.spirula.osd.store.disk.DirectFile;
+import io.spirula.osd.store.disk.PageCache;
 import io.spirula.osd.store.rocks.RocksCatalog.Ref;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -35,11 +36,9 @@ import org.jspecify.annotations.Nullable;
  * An object store in a RocksDB database and a block file, which has the large blocks of data. Every block and record
  * has a CRC32C, which every read verifies.
  *
- * <p>A transaction of small changes is written to RocksDB on the reactor, without a sync, which makes it visible to
- * reads. The commit thread then makes all transactions durable that were written since its last sync, with one sync of
- * RocksDB's log. Large data is written to free slots of the block file by other threads. The commit thread syncs the
- * block file, and only then writes the records that refer to the data to RocksDB, followed by all transactions that
- * were submitted since. Until then, reads find these changes in {@link Pending}. So a crash leaves either the old
+ * <p>The reactor turns each transaction into a batch of changes for RocksDB. Large data goes to free slots of the block
+ * file instead. The commit thread syncs the block file, appends all waiting batches to the journal with one sync, and
+ * writes them to RocksDB. Until then, reads find the changes in {@link Pending}. So a crash leaves either the old
  * records, whose slots were not overwritten, or the new records with their data.
  */
 public final class RocksStore implements ObjectStore {
@@ -83,14 +82,10 @@ public final class RocksStore implements ObjectStore {
         return open(directory, options, reactor, onFailure, DirectFile::open);
     }
 
-    /** Opens the block file. */
-    interface FileOpener {
-        BlockFile open(Path path) throws IOException;
-    }
-
+    /** @param opener opens the block file and the files of the journal */
     static RocksStore open(
-            Path directory, RocksOptions options, Reactor reactor, FailureHandler onFailure, FileOpener opener) {
-        RocksDatabase db = RocksDatabase.open(directory, options);
+            Path directory, RocksOptions options, Reactor reactor, FailureHandler onFailure, BlockFile.Opener opener) {
+        RocksDatabase db = RocksDatabase.open(directory, options, opener);
         try {
             return new RocksStore(directory, options, reactor, onFailure, db, blockFile(directory, opener));
         } catch (RuntimeException e) {
@@ -99,7 +94,7 @@ public final class RocksStore implements ObjectStore {
         }
     }
 
-    static BlockFile blockFile(Path directory, FileOpener opener) {
+    static BlockFile blockFile(Path directory, BlockFile.Opener opener) {
         try {
             return opener.open(directory.resolve(BLOCK_FILE));
         } catch (IOException e) {
@@ -126,7 +121,7 @@ public final class RocksStore implements ObjectStore {
         readRecords();
         io = new BlockIo(file);
         committer = new RocksCommitter(db, io, reactor, e -> reactor.execute(() -> fail(e)), "store-commit");
-        blocks = new StoredBlocks(db, pending, io, committer, new DirectReads(System::nanoTime));
+        blocks = new StoredBlocks(db, pending, io, committer, new DirectReads(System::nanoTime, PageCache::diskReads));
         snapshots = new SnapshotIndex(db, pending, committer);
         diskReads = new DiskReads(db, io, blocks, slots, reactor);
         submitter = new RocksSubmitter(
@@ -152,7 +147,7 @@ public final class RocksStore implements ObjectStore {
             return true;
         });
         if (!own.isEmpty()) {
-            db.write(own.toArray());
+            db.write(own);
         }
     }
 
@@ -317,13 +312,7 @@ public final class RocksStore implements ObjectStore {
                 throw new StoreException(StoreException.Kind.NO_SUCH_OBJECT, object + " is not in " + collection);
             }
             plan = blocks.plan(onode, offset, length);
-            if (plan.isInMemory()) {
-                data = blocks.execute(plan);
-            } else if (plan.isSmall() && blocks.directReads().areAllowed()) {
-                data = blocks.directReads().time(() -> blocks.execute(plan, null));
-            } else {
-                data = null;
-            }
+            data = blocks.executeAtOnce(plan);
         } catch (StoreException e) {
             done.failed(e);
             return;

@@ -204,17 +204,12 @@ final class RocksSubmitter {
 
     private void submit(RocksWriter.Built built, Runnable committed) {
         List<BlockIo.SlotData> data = built.changes().data();
-        if (data.isEmpty() && pending.isEmpty() && write(built.batch())) {
-            committer.add(() -> {
-                built.freed().forEach(slots::free);
-                committed.run();
-            });
-            return;
-        }
-        long bytes = data.stream().mapToLong(one -> one.data().size()).sum();
+        long bytes = data.isEmpty()
+                ? 0
+                : data.stream().mapToLong(one -> one.data().size()).sum();
         bytesInFlight += bytes;
         BlockIo.Writing writing = data.isEmpty() ? null : io.begin(data, bytes);
-        long number = committer.add(built.batch().toArray(), writing, () -> {
+        long number = committer.add(built.batch(), writing, () -> {
             pending.remove(built.changes());
             built.freed().forEach(slots::free);
             bytesInFlight -= bytes;
@@ -224,18 +219,5 @@ final class RocksSubmitter {
             }
         });
         pending.add(built.changes(), number);
-    }
-
-    /**
-     * Writes a batch to the database. Returns false if that would stall the reactor; the commit thread then writes the
-     * batch.
-     */
-    private boolean write(RocksBatch batch) {
-        try {
-            return batch.isEmpty() || db.writeNow(batch.toArray());
-        } catch (StoreException e) {
-            failed.accept(e);
-            return true;
-        }
     }
 }

@@ -1,5 +1,7 @@
 package io.spirula.osd.store.rocks;
 
+import java.util.Objects;
+import java.util.Properties;
 import org.rocksdb.BlockBasedTableConfig;
 import org.rocksdb.BloomFilter;
 import org.rocksdb.Cache;
@@ -18,11 +20,9 @@ final class RocksTuning {
         return new DBOptions()
                 .setCreateIfMissing(create)
                 .setCreateMissingColumnFamilies(create)
-                // The commit thread writes and syncs the log once for many transactions.
-                .setManualWalFlush(true)
-                .setRecycleLogFileNum(4)
+                // RocksJournal relies on this. RocksDB's own log is only read, in stores of earlier formats.
+                .setAtomicFlush(true)
                 .setWalRecoveryMode(WALRecoveryMode.PointInTimeRecovery)
-                .setMaxTotalWalSize(options.walBytes())
                 .setDbWriteBufferSize(options.memtableBytes())
                 .setMaxBackgroundJobs(2)
                 .setAllowConcurrentMemtableWrite(false)
@@ -44,32 +44,46 @@ final class RocksTuning {
                 // Fixed, so that an older release of RocksDB can open the store after an update has been undone.
                 .setFormatVersion(5)
                 .setChecksumType(ChecksumType.kXXH3);
-        if (family == RocksDatabase.OBJECTS) {
+        boolean hasPointReads = family == RocksDatabase.OBJECTS || family == RocksDatabase.DATA;
+        if (hasPointReads) {
             table.setFilterPolicy(new BloomFilter(10));
         }
-        ColumnFamilyOptions o = new ColumnFamilyOptions()
+        ColumnFamilyOptions o = withInsertHints(family)
                 .setTableFormatConfig(table)
                 .setCompressionType(CompressionType.NO_COMPRESSION)
+                // Enabled after the journal's replay, which a compaction that finds damage would end.
+                .setDisableAutoCompactions(true)
                 .setMaxWriteBufferNumber(4)
                 .setLevelCompactionDynamicLevelBytes(true);
         long share = options.memtableBytes();
         if (family == RocksDatabase.DATA) {
             // Objects' data goes to blob files, so that compactions only move its keys.
-            o.setWriteBufferSize(share / 3)
+            o.setWriteBufferSize(share * 2 / 3)
                     .setEnableBlobFiles(true)
                     .setMinBlobSize(1024)
                     .setBlobFileSize(256L << 20)
-                    .setEnableBlobGarbageCollection(true)
                     .setBlobGarbageCollectionAgeCutoff(0.25)
                     .setBlobGarbageCollectionForceThreshold(0.5);
         } else {
-            o.setWriteBufferSize(Math.max(1 << 20, share / 8));
+            o.setWriteBufferSize(Math.max(1 << 20, share / 3));
         }
-        if (family == RocksDatabase.OBJECTS) {
-            // The first write to an object looks it up. The filter tells without a search that a memtable does not have
-            // it.
-            o.setMemtableWholeKeyFiltering(true).setMemtablePrefixBloomSizeRatio(0.02);
+        if (hasPointReads) {
+            // The filter tells without a search that a memtable does not have a key.
+            o.setMemtableWholeKeyFiltering(true).setMemtablePrefixBloomSizeRatio(0.003);
         }
         return o;
+    }
+
+    /**
+     * Returns options with which a memtable remembers where each object's last key was inserted. Placement groups
+     * append to their logs, so the next key needs no search. RocksDB's Java API has no method for this option.
+     */
+    private static ColumnFamilyOptions withInsertHints(int family) {
+        if (family != RocksDatabase.PGLOG) {
+            return new ColumnFamilyOptions();
+        }
+        Properties hints = new Properties();
+        hints.setProperty("memtable_insert_with_hint_prefix_extractor", "rocksdb.FixedPrefix." + Long.BYTES);
+        return Objects.requireNonNull(ColumnFamilyOptions.getColumnFamilyOptionsFromProps(hints));
     }
 }

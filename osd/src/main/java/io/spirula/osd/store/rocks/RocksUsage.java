@@ -81,13 +81,16 @@ final class RocksUsage {
         });
     }
 
-    /** Returns the size of the database's files in bytes, including its log. */
+    /** Returns the size of the database's files in bytes, including the journal. */
     private long databaseFiles() throws IOException {
         long bytes = 0;
         try (DirectoryStream<Path> files = Files.newDirectoryStream(RocksDatabase.folder(directory))) {
             for (Path file : files) {
                 bytes += file.toFile().length(); // 0 where the database has just removed it
             }
+        }
+        for (String name : RocksJournal.FILES) {
+            bytes += directory.resolve(name).toFile().length();
         }
         return bytes;
     }

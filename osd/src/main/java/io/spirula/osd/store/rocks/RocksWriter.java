@@ -74,7 +74,9 @@ final class RocksWriter implements BlockWriter.Sink {
     /** The sets of which an object has stopped using a block. */
     private final Set<Long> lessUsedSets = new HashSet<>(0);
 
-    private final boolean clones;
+    /** The objects whose omaps a clone of this transaction may copy. */
+    private final Set<ObjectId> cloned;
+
     private boolean skipsDamaged;
 
     /**
@@ -100,8 +102,21 @@ final class RocksWriter implements BlockWriter.Sink {
         this.batch = batch;
         this.transaction = transaction;
         batch.clear();
-        clones = transaction.ops().stream()
-                .anyMatch(op -> op instanceof Transaction.Change(CollectionId _, ObjectChange.Clone _));
+        cloned = cloned(transaction);
+    }
+
+    /** Returns the sources of a transaction's clones, and the objects that may be renamed to them. */
+    private static Set<ObjectId> cloned(Transaction transaction) {
+        boolean clones = false;
+        Set<ObjectId> sources = new HashSet<>(0);
+        for (Transaction.Op op : transaction.ops()) {
+            if (op instanceof Transaction.Change(CollectionId _, ObjectChange change)
+                    && (change instanceof ObjectChange.Clone || change instanceof ObjectChange.Rename)) {
+                clones |= change instanceof ObjectChange.Clone;
+                sources.add(change.object());
+            }
+        }
+        return clones ? sources : Set.of();
     }
 
     /**
@@ -572,7 +587,7 @@ final class RocksWriter implements BlockWriter.Sink {
         Onode known = look(new Ref(shard, o.object()));
         Onode onode = known != null && known.hasOmap ? known : make(shard, o.object());
         onode.hasOmap |= !o.pairs().isEmpty();
-        if (clones) {
+        if (cloned.contains(o.object())) {
             omapNow(onode, o.object()).putAll(o.pairs());
         }
         changedOmaps.add(onode.number);
@@ -585,7 +600,7 @@ final class RocksWriter implements BlockWriter.Sink {
         if (onode == null || !onode.hasOmap) {
             return;
         }
-        if (clones) {
+        if (cloned.contains(o.object())) {
             o.keys().forEach(omapNow(onode, o.object())::remove);
         }
         changedOmaps.add(onode.number);
@@ -598,7 +613,7 @@ final class RocksWriter implements BlockWriter.Sink {
         if (onode == null || !onode.hasOmap || o.first().compareTo(o.last()) >= 0) {
             return;
         }
-        if (clones) {
+        if (cloned.contains(o.object())) {
             omapNow(onode, o.object()).subMap(o.first(), o.last()).clear();
         }
         changedOmaps.add(onode.number);
@@ -630,8 +645,10 @@ final class RocksWriter implements BlockWriter.Sink {
 
     @Override
     public Bytes block(Onode onode, long chunk, int part) {
-        Bytes recent = written.get(StoredBlocks.keyOf(onode, chunk, part));
-        return recent != null ? recent : stored.block(onode, chunk, part);
+        Pending.BlockKey key = StoredBlocks.keyOf(onode, chunk, part);
+        return written.containsKey(key)
+                ? StoredBlocks.required(written.get(key), key)
+                : stored.block(onode, chunk, part);
     }
 
     private @Nullable Bytes blockUnlessDamaged(Onode onode, long chunk, int part) {

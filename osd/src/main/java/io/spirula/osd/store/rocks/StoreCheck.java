@@ -3,6 +3,7 @@ package io.spirula.osd.store.rocks;
 import io.spirula.common.encoding.MalformedInput;
 import io.spirula.common.types.ObjectId;
 import io.spirula.osd.store.StoreException;
+import io.spirula.osd.store.disk.BlockFile;
 import io.spirula.osd.store.disk.DirectFile;
 import io.spirula.osd.store.rocks.RocksCatalog.Ref;
 import java.nio.ByteBuffer;
@@ -60,8 +61,8 @@ public final class StoreCheck {
         return run(directory, report, DirectFile::open);
     }
 
-    static Result run(Path directory, Consumer<String> report, RocksStore.FileOpener opener) {
-        try (RocksDatabase db = RocksDatabase.open(directory, RocksOptions.DEFAULT)) {
+    static Result run(Path directory, Consumer<String> report, BlockFile.Opener opener) {
+        try (RocksDatabase db = RocksDatabase.open(directory, RocksOptions.DEFAULT, opener)) {
             BlockIo io = new BlockIo(RocksStore.blockFile(directory, opener));
             try {
                 StoreCheck check = new StoreCheck(db, io, report);

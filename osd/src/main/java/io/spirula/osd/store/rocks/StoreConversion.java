@@ -237,8 +237,7 @@ final class StoreConversion {
 
     private void write(RocksBatch batch) {
         if (!batch.isEmpty()) {
-            db.write(batch.toArray());
-            db.sync();
+            db.write(batch);
             batchWritten.run();
         }
     }

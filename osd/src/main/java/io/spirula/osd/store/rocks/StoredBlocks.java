@@ -77,14 +77,15 @@ final class StoredBlocks implements BlockSource {
     }
 
     private static Bytes checked(byte @Nullable [] value, Pending.BlockKey block) {
-        if (value == null) {
-            throw new StoreException(StoreException.Kind.DAMAGED, name(block) + " is missing");
-        }
-        return RocksDatabase.checked(value, name(block));
+        return RocksDatabase.checked(required(value, block), block);
     }
 
-    private static String name(Pending.BlockKey block) {
-        return "block " + block.chunk() + "." + block.part() + " of stored object " + block.number();
+    /** Returns a block's data. Throws StoreException of kind DAMAGED if it is null. */
+    static <T> T required(@Nullable T data, Pending.BlockKey block) {
+        if (data == null) {
+            throw new StoreException(StoreException.Kind.DAMAGED, block + " is missing");
+        }
+        return data;
     }
 
     /**
@@ -168,6 +169,18 @@ final class StoredBlocks implements BlockSource {
         return plan.isInMemory()
                 ? plan.execute(io, latest)
                 : (Bytes) Objects.requireNonNull(db.reads().fromDisk(plan.onDisk(), () -> plan.execute(io, latest)));
+    }
+
+    /** Executes a plan on the reactor. Returns null if that would probably wait for the disk. */
+    @Nullable
+    Bytes executeAtOnce(ReadPlan plan) {
+        if (plan.isInMemory()) {
+            return plan.execute(io, latest);
+        }
+        if (!plan.isSmall() || plan.needsDatabase() && !directReads.areAllowed()) {
+            return null;
+        }
+        return plan.executeCached(io, key -> directReads.time(() -> latest.find(key)));
     }
 
     DirectReads directReads() {

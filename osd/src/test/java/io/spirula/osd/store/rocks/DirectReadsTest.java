@@ -2,6 +2,7 @@ package io.spirula.osd.store.rocks;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.function.LongSupplier;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -11,7 +12,8 @@ class DirectReadsTest {
     private static final long SECOND = 1000 * MILLISECOND;
 
     private long now;
-    private final DirectReads reads = new DirectReads(() -> now);
+    private long diskReads;
+    private final DirectReads reads = new DirectReads(() -> now, () -> diskReads);
 
     @BeforeEach
     void readFromThePageCache() {
@@ -22,12 +24,31 @@ class DirectReadsTest {
 
     private void otherThreadsRead(int count, long nanos) {
         for (int i = 0; i < count; i++) {
-            reads.took(nanos);
+            LongSupplier waited = reads.startElsewhere();
+            read(nanos);
+            reads.waited(waited.getAsLong());
         }
     }
 
     private void readDirectly(long nanos) {
-        reads.time(() -> now += nanos);
+        reads.time(() -> read(nanos));
+    }
+
+    /** Reads from the page cache in up to 20 microseconds, and otherwise from the disk. */
+    private long read(long nanos) {
+        diskReads += nanos > 20 * MICROSECOND ? 1 : 0;
+        return now += nanos;
+    }
+
+    @Test
+    void readsThatAreSlowBecauseOfBusyProcessorsChangeNothing() {
+        for (int i = 0; i < 100; i++) {
+            reads.time(() -> now += 30 * MILLISECOND);
+            LongSupplier waited = reads.startElsewhere();
+            now += MILLISECOND;
+            reads.waited(waited.getAsLong());
+        }
+        assertThat(reads.areAllowed()).isTrue();
     }
 
     @Test

@@ -3,6 +3,7 @@ package io.spirula.osd.store.rocks;
 import io.spirula.osd.store.disk.BlockFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -11,12 +12,13 @@ import java.util.Random;
 import java.util.TreeMap;
 
 /**
- * A simulated disk in memory for a block file. After a power failure, each sector that was written and not synced has
- * either its old content or that of any write since. From a chosen operation on, all operations fail. Single bits can
- * rot. All other data that was synced survives.
+ * A simulated disk in memory for the block file and the journal. After a power failure, each sector that was written
+ * and not synced has either its old content or that of any write since. From a chosen operation on, all operations
+ * fail. Single bits can rot. All other data that was synced survives.
  */
 final class FaultyDisk {
     private static final int SECTOR = 4096;
+    private static final long FILE_SECTORS = 1L << 30;
 
     /** The effect of the chosen operation and of all later ones. */
     enum Fault {
@@ -41,11 +43,11 @@ final class FaultyDisk {
 
     private int operationsLeft = Integer.MAX_VALUE;
     private Fault fault = Fault.EIO;
-    private int operations;
+    private int blockFileOperations;
 
-    /** Opens the file on the disk. */
-    BlockFile open() {
-        return new File();
+    /** Opens a file on the disk. Only the file's name counts. The block file begins at position 0 of the disk. */
+    BlockFile open(Path path) {
+        return new File((RocksJournal.FILES.indexOf(path.getFileName().toString()) + 1) * FILE_SECTORS);
     }
 
     /** Makes all operations fail after {@code before} more have succeeded. */
@@ -58,9 +60,9 @@ final class FaultyDisk {
         return operationsLeft < 0;
     }
 
-    /** Returns the number of writes and syncs so far. */
-    synchronized int operations() {
-        return operations;
+    /** Returns the number of writes and syncs of the block file so far. */
+    synchronized int blockFileOperations() {
+        return blockFileOperations;
     }
 
     /** Makes all further writes and syncs fail, without any effect. */
@@ -96,17 +98,23 @@ final class FaultyDisk {
     }
 
     /** Counts an operation. Returns whether it fails. */
-    private boolean fails() {
-        operations++;
+    private boolean fails(long firstSector) {
+        blockFileOperations += firstSector == 0 ? 1 : 0;
         return operationsLeft-- <= 0;
     }
 
     private final class File implements BlockFile {
+        private final long firstSector;
+
+        File(long firstSector) {
+            this.firstSector = firstSector;
+        }
+
         @Override
         public void write(long position, ByteBuffer source) throws IOException {
             assertAligned(position, source);
             synchronized (FaultyDisk.this) {
-                boolean fails = fails();
+                boolean fails = fails(firstSector);
                 if (fails && operationsLeft != -1) {
                     throw new IOException(fault.message);
                 }
@@ -115,8 +123,8 @@ final class FaultyDisk {
                 for (int i = 0; i < sectors; i++) {
                     byte[] sector = new byte[SECTOR];
                     source.get(sector);
-                    current.put(position / SECTOR + i, sector);
-                    unsynced.computeIfAbsent(position / SECTOR + i, s -> new ArrayList<>())
+                    current.put(firstSector + position / SECTOR + i, sector);
+                    unsynced.computeIfAbsent(firstSector + position / SECTOR + i, s -> new ArrayList<>())
                             .add(sector.clone());
                 }
                 if (fails) {
@@ -131,7 +139,7 @@ final class FaultyDisk {
             synchronized (FaultyDisk.this) {
                 byte[] never = new byte[SECTOR];
                 Arrays.fill(never, (byte) 0x55);
-                for (long sector = position / SECTOR; target.hasRemaining(); sector++) {
+                for (long sector = firstSector + position / SECTOR; target.hasRemaining(); sector++) {
                     target.put(current.getOrDefault(sector, never));
                 }
             }
@@ -140,11 +148,12 @@ final class FaultyDisk {
         @Override
         public void sync() throws IOException {
             synchronized (FaultyDisk.this) {
-                boolean fails = fails();
+                boolean fails = fails(firstSector);
                 if (!fails || operationsLeft == -1 && fault == Fault.POWER_FAILURE_AFTER) {
-                    unsynced.forEach((sector, versions) ->
+                    Map<Long, List<byte[]>> own = unsynced.subMap(firstSector, firstSector + FILE_SECTORS);
+                    own.forEach((sector, versions) ->
                             durable.put(sector, versions.getLast().clone()));
-                    unsynced.clear();
+                    own.clear();
                 }
                 if (fails) {
                     throw new IOException(fault.message);

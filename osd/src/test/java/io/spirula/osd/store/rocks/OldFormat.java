@@ -3,6 +3,7 @@ package io.spirula.osd.store.rocks;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.osd.store.CollectionId;
 import io.spirula.osd.store.CollectionRanges;
+import io.spirula.osd.store.disk.DirectFile;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -44,11 +45,19 @@ final class OldFormat {
                         .toArray();
                 batch.put(RocksDatabase.COLLECTIONS, key, Bytes.wrap(number(ids.indexOf(id) + 1)));
             }
-            db.write(batch.toArray());
-            db.sync();
+            db.write(batch);
         }
+        dropJournal(directory, options, 2);
+    }
+
+    /** Moves the journal's batches to the database's files, and marks the store as one of an earlier format. */
+    static void dropJournal(Path directory, RocksOptions options, int format) {
+        RocksDatabase.openUnconverted(directory, options, DirectFile::open).close();
         try {
-            Files.writeString(directory.resolve("format"), "spirula-object-store 2\n");
+            for (String name : RocksJournal.FILES) {
+                Files.delete(directory.resolve(name));
+            }
+            Files.writeString(directory.resolve("format"), "spirula-object-store " + format + "\n");
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -18,6 +18,8 @@ import io.spirula.osd.store.ObjectChange;
 import io.spirula.osd.store.StoreException;
 import io.spirula.osd.store.Transaction;
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -372,7 +374,8 @@ class RocksDamageTest {
         for (int damaged : new int[] {10, 15, 19}) {
             Path copy = temporary.resolve("copy" + damaged);
             store.withoutBackgroundWork(() -> StoreFiles.copy(directory, copy));
-            assertThat(StoreFiles.flip(copy, ".log", pattern(damaged, 300))).isEqualTo(1);
+            assertThat(StoreFiles.flip(copy, "journal.0", pattern(damaged, 300)))
+                    .isEqualTo(1);
             StoreException refused = catchThrowableOfType(
                     StoreException.class,
                     () -> RocksStore.open(copy, OPTIONS, reactor, failures::add).close());
@@ -407,10 +410,14 @@ class RocksDamageTest {
             Path manifest = files.filter(f -> f.getFileName().toString().startsWith("MANIFEST"))
                     .findFirst()
                     .orElseThrow();
-            for (long at = 5; at < Files.size(manifest); at += 61) {
+            ByteBuffer records = ByteBuffer.wrap(Files.readAllBytes(manifest)).order(ByteOrder.LITTLE_ENDIAN);
+            for (int end = 0; end < records.limit(); ) {
+                end += 7 + records.getShort(end + 4);
+                int at = end - 1; // the last byte of each record's data
                 StoreFiles.flip(manifest, at);
-                StoreException.Kind kind = kindOf(() -> open().close());
-                assertThat(kind).as("at " + at).isEqualTo(StoreException.Kind.DAMAGED);
+                StoreException refused = catchThrowableOfType(StoreException.class, () -> open().close());
+                assertThat(refused.kind()).as("at " + at).isEqualTo(StoreException.Kind.DAMAGED);
+                assertThat(refused).hasMessageEndingWith(manifest.getFileName() + " has a wrong checksum");
                 StoreFiles.flip(manifest, at);
             }
         }

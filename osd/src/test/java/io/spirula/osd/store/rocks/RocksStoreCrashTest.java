@@ -32,7 +32,9 @@ import org.junit.jupiter.params.provider.ValueSource;
  * {@code -Dspirula.crashSeeds=1000} tests that many seeds, {@code -Dspirula.crashSeed=17} only one.
  */
 class RocksStoreCrashTest {
-    private static final RocksOptions OPTIONS = new RocksOptions(4 << 20, 4 << 20, 16 << 20, 3, 24 << 20);
+    /** The journal is so small that its files are overwritten several times in each round. */
+    private static final RocksOptions OPTIONS = new RocksOptions(4 << 20, 4 << 20, 128 << 10, 3, 24 << 20);
+
     private static final CollectionId PG = ObjectStoreContract.PG;
     private static final CollectionId OTHER = ObjectStoreContract.OTHER;
     private static final ObjectId MARK = ObjectStoreContract.object("mark", 76);
@@ -78,7 +80,7 @@ class RocksStoreCrashTest {
     }
 
     private RocksStore open() {
-        return RocksStore.open(directory, OPTIONS, reactor, failures::add, path -> disk.open());
+        return RocksStore.open(directory, OPTIONS, reactor, failures::add, disk::open);
     }
 
     /** Stages the data of a transaction, which may then be submitted or not. */
@@ -128,7 +130,7 @@ class RocksStoreCrashTest {
         for (int round = 0; round < ROUNDS; round++) {
             FaultyDisk.Fault fault =
                     random.nextBoolean() ? FaultyDisk.Fault.POWER_FAILURE_BEFORE : FaultyDisk.Fault.POWER_FAILURE_AFTER;
-            disk.failAfter(random.nextInt(60), fault);
+            disk.failAfter(random.nextInt(120), fault);
             for (int i = 0; i < 60 && !disk.hasFailed(); i++) {
                 Transaction next = transaction(random, states.getLast());
                 try (ObjectStore.Staged staged = random.nextBoolean() ? staged(next) : ObjectStore.Staged.NONE) {
@@ -156,8 +158,8 @@ class RocksStoreCrashTest {
     }
 
     /**
-     * Simulates a power failure. The next store gets a copy of the database's files and the block file of the failed
-     * disk.
+     * Simulates a power failure. The next store gets a copy of the database's files and the block file and journal of
+     * the failed disk.
      */
     private void crash(Random random) {
         int told = acknowledged;
@@ -171,7 +173,7 @@ class RocksStoreCrashTest {
         disk.powerCycle(random);
         failures.clear();
         List<String> problems = new ArrayList<>();
-        StoreCheck.run(directory, problems::add, path -> disk.open());
+        StoreCheck.run(directory, problems::add, disk::open);
         assertThat(problems).isEmpty();
         store = open();
     }
@@ -259,7 +261,9 @@ class RocksStoreCrashTest {
         reactor.runReady();
         assertThat(acknowledged).isEqualTo(then).isLessThan(submitted);
         assertThat(failures).hasSize(1);
-        assertThat(failures.getFirst().getMessage()).contains("block file").doesNotContain("\n");
+        assertThat(failures.getFirst().getMessage())
+                .containsAnyOf("block file", "journal")
+                .doesNotContain("\n");
         assertThat(failures.getFirst().kind())
                 .isEqualTo(fault == FaultyDisk.Fault.ENOSPC ? StoreException.Kind.NO_SPACE : StoreException.Kind.IO);
         crash(new Random(before));
@@ -290,11 +294,11 @@ class RocksStoreCrashTest {
         Transaction large = new Transaction()
                 .add(PG, new ObjectChange.Write(object(1), 0, ObjectStoreContract.pattern(1, 1 << 20)));
         try (ObjectStore.Staged staged = staged(large)) {
-            int before = disk.operations();
+            int before = disk.blockFileOperations();
             submit(large.use(staged));
             submit(new Transaction().add(PG, new ObjectChange.Touch(object(2))));
             reactor.runUntil(() -> acknowledged == submitted);
-            assertThat(disk.operations()).isEqualTo(before);
+            assertThat(disk.blockFileOperations()).isEqualTo(before);
         }
         ObjectStoreContract.compare(store, reactor, states.getLast(), "");
     }
@@ -336,7 +340,7 @@ class RocksStoreCrashTest {
     private long blocks() {
         store.close();
         StoreCheck.Result result =
-                StoreCheck.run(directory, problem -> assertThat(problem).isNull(), path -> disk.open());
+                StoreCheck.run(directory, problem -> assertThat(problem).isNull(), disk::open);
         store = open();
         return result.blocks();
     }
@@ -371,7 +375,7 @@ class RocksStoreCrashTest {
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {0, 1, 2, 3, 4, 5})
+    @ValueSource(ints = {0, 1, 2, 3, 4, 5, 6, 7})
     void aCrashWhileAnObjectIsFoldedChangesNoByte(int before) {
         scatter(object(1));
         store.fold(() -> {});
@@ -399,7 +403,7 @@ class RocksStoreCrashTest {
         }
         store.close();
         List<String> problems = new ArrayList<>();
-        StoreCheck.Result result = StoreCheck.run(directory, problems::add, path -> disk.open());
+        StoreCheck.Result result = StoreCheck.run(directory, problems::add, disk::open);
         assertThat(problems).hasSize(1);
         assertThat(problems.getFirst()).containsPattern("o[12].*checksum.*65536 to 81920");
         assertThat(result.problems()).isEqualTo(1);

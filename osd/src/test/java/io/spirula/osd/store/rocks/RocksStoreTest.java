@@ -96,10 +96,12 @@ class RocksStoreTest extends ObjectStoreContract {
         long before = changes();
         assertThat(before).isGreaterThan(5000);
         commit(new Transaction().add(new Transaction.SplitCollection(PG, half)));
-        assertThat(changes() - before).isEqualTo(2);
+        assertThat(changes() - before)
+                .as("two collections and the journal's position")
+                .isEqualTo(3);
         assertThat(store.list(half, ObjectId.MIN, ObjectId.MAX, 10_000)).hasSize(2500);
         commit(new Transaction().add(new Transaction.ResizeCollection(PG, 0, List.of(half))));
-        assertThat(changes() - before).isEqualTo(4);
+        assertThat(changes() - before).isEqualTo(6);
         assertThat(store.list(PG, ObjectId.MIN, ObjectId.MAX, 10_000)).hasSize(5000);
     }
 
@@ -183,6 +185,93 @@ class RocksStoreTest extends ObjectStoreContract {
     }
 
     @Test
+    void aStoreWithoutAJournalGetsOne() throws IOException {
+        commit(new Transaction().add(PG, new ObjectChange.Write(FOO, 0, pattern(1, 5000))));
+        store.close();
+        OldFormat.dropJournal(directory, SMALL, 3);
+        store = open();
+        commit(new Transaction().add(PG, new ObjectChange.Write(BAR, 0, pattern(2, 5000))));
+        crash(store);
+        store = open();
+
+        assertThat(read(FOO, 0, 0)).isEqualTo(pattern(1, 5000));
+        assertThat(read(BAR, 0, 0)).isEqualTo(pattern(2, 5000));
+        assertThat(directory.resolve("format")).hasContent("spirula-object-store 4");
+    }
+
+    @Test
+    void aStoreThatHasLostItsJournalIsRefused() throws IOException {
+        commit(new Transaction().add(PG, new ObjectChange.Write(FOO, 0, pattern(1, 5000))));
+        Path copy = temporary.resolve("copy");
+        ((RocksStore) store).withoutBackgroundWork(() -> StoreFiles.copy(directory, copy));
+        Files.delete(copy.resolve("journal.0"));
+
+        assertThat(kindOf(() -> openAnother(copy))).isEqualTo(StoreException.Kind.DAMAGED);
+    }
+
+    private Bytes readForClient(long offset, long length) {
+        List<Bytes> results = new ArrayList<>();
+        store.read(PG, FOO, offset, length, new ObjectStore.ReadDone() {
+            @Override
+            public void done(Bytes data) {
+                results.add(data);
+            }
+
+            @Override
+            public void failed(StoreException why) {
+                throw why;
+            }
+
+            @Override
+            public boolean isForClient() {
+                return true;
+            }
+        });
+        reactor.runUntil(() -> !results.isEmpty());
+        return results.getFirst();
+    }
+
+    @Test
+    void largeReadsForClientsAreLentWhileBuffersAreFree() {
+        Bytes data = pattern(1, 1_030_000);
+        commit(new Transaction().add(PG, new ObjectChange.Write(FOO, 0, data)));
+        commit(new Transaction().add(PG, new ObjectChange.Write(FOO, 65_536, data.slice(65_536, 65_536))));
+        List<Bytes> kept = new ArrayList<>();
+        for (int i = 0; i < 20; i++) {
+            kept.add(readForClient(16_384, 0));
+        }
+
+        assertThat(kept).filteredOn(one -> one.lentBuffer() != null).hasSize(16);
+        assertThat(kept).containsOnly(data.slice(16_384, data.size() - 16_384));
+        assertThat(readForClient(0, 0).lentBuffer())
+                .as("the comparison has given the buffers back")
+                .isNotNull();
+        assertThat(readForClient(0, 0).crc32c(7)).isEqualTo(data.crc32c(7));
+        assertThat(readForClient(100, 500_000)).isEqualTo(data.slice(100, 500_000));
+    }
+
+    @Test
+    void aDamagedBlockIsNotLent() throws IOException {
+        commit(new Transaction().add(PG, new ObjectChange.Write(FOO, 0, pattern(1, 1 << 20))));
+        flip(900_000);
+        for (int i = 0; i < 20; i++) {
+            assertThat(kindOf(() -> readForClient(0, 0))).isEqualTo(StoreException.Kind.DAMAGED);
+        }
+        assertThat(readForClient(0, 1 << 19).lentBuffer()).isNotNull();
+    }
+
+    @Test
+    void smallReadsThroughThePageCacheSeeSlotsThatAreUsedAgain() {
+        for (int i = 0; i < 10; i++) {
+            commit(new Transaction().add(PG, new ObjectChange.Write(FOO, 0, pattern(i, 131_072))));
+            for (int again = 0; again < 2; again++) {
+                assertThat(read(FOO, 63_000, 4096))
+                        .isEqualTo(pattern(i, 131_072).slice(63_000, 4096));
+            }
+        }
+    }
+
+    @Test
     void aStoreInUseIsRefused() {
         assertThat(kindOf(() -> openAnother(directory))).isEqualTo(StoreException.Kind.LOCKED);
     }
@@ -206,6 +295,7 @@ class RocksStoreTest extends ObjectStoreContract {
         assertThat(kindOf(() -> read(FOO, 65_536 + 16_384, 1))).isEqualTo(StoreException.Kind.DAMAGED);
         commit(new Transaction()
                 .add(PG, new ObjectChange.Write(FOO, 65_536 + 20_001, A))); // overwrites a part of the damaged block
+        assertThat(kindOf(() -> read(FOO, 65_536 + 20_001, 1))).isEqualTo(StoreException.Kind.DAMAGED);
         store.close();
         store = open();
         assertThat(kindOf(() -> read(FOO, 65_536 + 20_001, 1))).isEqualTo(StoreException.Kind.DAMAGED);
@@ -243,10 +333,9 @@ class RocksStoreTest extends ObjectStoreContract {
                 value[100] ^= 4;
                 RocksBatch batch = new RocksBatch(100);
                 batch.put(RocksDatabase.DATA, key, Bytes.wrap(value));
-                db.write(batch.toArray());
+                db.write(batch);
                 return false;
             });
-            db.sync();
         }
     }
 
@@ -277,7 +366,7 @@ class RocksStoreTest extends ObjectStoreContract {
         try (RocksDatabase db = RocksDatabase.open(directory, SMALL)) {
             RocksBatch batch = new RocksBatch(100);
             batch.put(RocksDatabase.DATA, new byte[] {1}, Bytes.of("value"));
-            db.write(batch.toArray());
+            db.write(batch);
         }
         assertThat(syncedSequence()).isGreaterThan(before);
         store = open();

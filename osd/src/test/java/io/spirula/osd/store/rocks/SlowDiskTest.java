@@ -85,7 +85,7 @@ class SlowDiskTest {
                 e -> {
                     throw e;
                 },
-                path -> new SlowFile(disk.open()));
+                path -> path.endsWith("block") ? new SlowFile(disk.open(path)) : disk.open(path));
     }
 
     private void submit(String name, Transaction transaction) {
@@ -120,6 +120,29 @@ class SlowDiskTest {
         byte[] wanted = pattern(1, 65_536).toArray();
         wanted[100] = 'a';
         assertThat(ObjectStoreContract.read(store, reactor, PG, LARGE, 0, 0)).isEqualTo(Bytes.wrap(wanted));
+    }
+
+    @Test
+    void aCloneDoesNotReadTheOmapsOfOtherObjects() {
+        answers = new CountDownLatch(1);
+        ObjectId source = ObjectStoreContract.object("source", 3);
+        submit(
+                "slow",
+                new Transaction()
+                        .add(PG, new ObjectChange.Write(source, 0, pattern(3, 65_536)))
+                        .add(PG, new ObjectChange.OmapSet(SMALL, pairs(A, NEW))));
+        List<Long> sizes = new ArrayList<>();
+        store.lookUp(() -> store.size(PG, source), sizes::add);
+        reactor.runUntil(() -> sizes.size() == 1);
+        // The omap cannot be read before the first transaction is durable.
+        submit(
+                "clone",
+                new Transaction()
+                        .add(PG, new ObjectChange.Clone(source, source.withSnap(1)))
+                        .add(PG, new ObjectChange.OmapSet(SMALL, pairs(A, OLD))));
+        store.lookUp(() -> store.size(PG, source.withSnap(1)), sizes::add);
+        reactor.runUntil(() -> sizes.size() == 2);
+        assertThat(sizes).containsExactly(65_536L, 65_536L);
     }
 
     @Test

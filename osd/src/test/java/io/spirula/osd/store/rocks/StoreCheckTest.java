@@ -41,7 +41,7 @@ class StoreCheckTest {
                 e -> {
                     throw e;
                 },
-                path -> disk.open());
+                disk::open);
         store.submit(
                 new Transaction()
                         .add(new Transaction.CreateCollection(PG))
@@ -54,7 +54,7 @@ class StoreCheckTest {
 
     private List<String> check() {
         List<String> problems = new ArrayList<>();
-        StoreCheck.Result result = StoreCheck.run(directory, problems::add, path -> disk.open());
+        StoreCheck.Result result = StoreCheck.run(directory, problems::add, disk::open);
         assertThat(result.problems()).isEqualTo(problems.size());
         assertThat(problems).allSatisfy(line -> assertThat(line).doesNotContain("\n"));
         return problems;
@@ -63,9 +63,8 @@ class StoreCheckTest {
     private void damage(Consumer<RocksBatch> how) {
         RocksBatch batch = new RocksBatch(1000);
         how.accept(batch);
-        try (RocksDatabase db = RocksDatabase.open(directory, OPTIONS)) {
-            db.write(batch.toArray());
-            db.sync();
+        try (RocksDatabase db = RocksDatabase.open(directory, OPTIONS, disk::open)) {
+            db.write(batch);
         }
     }
 

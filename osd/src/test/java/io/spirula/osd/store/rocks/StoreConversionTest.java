@@ -12,6 +12,7 @@ import io.spirula.common.types.ShardPgId;
 import io.spirula.osd.store.CollectionId;
 import io.spirula.osd.store.ObjectChange;
 import io.spirula.osd.store.Transaction;
+import io.spirula.osd.store.disk.DirectFile;
 import io.spirula.osd.store.memory.MemoryCollections;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -110,7 +111,7 @@ class StoreConversionTest {
     @Test
     void aConversionThatIsInterruptedAnywhereContinuesAtTheNextStart() {
         List<Path> copies = new ArrayList<>();
-        try (RocksDatabase db = RocksDatabase.openUnconverted(directory, OPTIONS)) {
+        try (RocksDatabase db = RocksDatabase.openUnconverted(directory, OPTIONS, DirectFile::open)) {
             Runnable copy = () -> db.withoutBackgroundWork(() -> {
                 copies.add(temporary.resolve("cut" + copies.size()));
                 StoreFiles.copy(directory, copies.getLast());

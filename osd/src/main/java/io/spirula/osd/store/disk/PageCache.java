@@ -1,0 +1,123 @@
+package io.spirula.osd.store.disk;
+
+import static java.lang.foreign.ValueLayout.ADDRESS;
+import static java.lang.foreign.ValueLayout.JAVA_INT;
+import static java.lang.foreign.ValueLayout.JAVA_LONG;
+
+import java.lang.foreign.Arena;
+import java.lang.foreign.FunctionDescriptor;
+import java.lang.foreign.Linker;
+import java.lang.foreign.MemoryLayout;
+import java.lang.foreign.MemorySegment;
+import java.lang.invoke.MethodHandle;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads a file through Linux's page cache, with system calls that the JDK does not offer. A read can fail instead of
+ * waiting for the disk, so that a reactor can try it. Any thread may call the methods.
+ */
+public final class PageCache implements AutoCloseable {
+    private static final boolean AVAILABLE = System.getProperty("os.name").equals("Linux")
+            && ADDRESS.byteSize() == Long.BYTES
+            && PageCache.class.getModule().isNativeAccessEnabled()
+            && Linker.nativeLinker().defaultLookup().find("preadv2").isPresent();
+
+    private static final int O_RDONLY_CLOEXEC = 0x80000;
+    private static final int POSIX_FADV_RANDOM = 1;
+    private static final int RWF_NOWAIT = 8;
+    private static final int RUSAGE_THREAD = 1;
+
+    /** The number of longs in a struct rusage, and the index of its field ru_inblock. */
+    private static final int RUSAGE_LONGS = 18;
+
+    private static final int RU_INBLOCK = 11;
+
+    /** The functions of the C library. They are linked when the first one is called. */
+    private static final class C {
+        static final MethodHandle OPEN = function("open", JAVA_INT, ADDRESS, JAVA_INT);
+        static final MethodHandle CLOSE = function("close", JAVA_INT, JAVA_INT);
+        static final MethodHandle FADVISE =
+                function("posix_fadvise", JAVA_INT, JAVA_INT, JAVA_LONG, JAVA_LONG, JAVA_INT);
+        static final MethodHandle GETRUSAGE = function("getrusage", JAVA_INT, JAVA_INT, ADDRESS);
+        static final MethodHandle PREADV2 =
+                function("preadv2", JAVA_LONG, JAVA_INT, ADDRESS, JAVA_INT, JAVA_LONG, JAVA_INT);
+
+        @SuppressWarnings("restricted")
+        private static MethodHandle function(String name, MemoryLayout result, MemoryLayout... parameters) {
+            Linker linker = Linker.nativeLinker();
+            return linker.downcallHandle(
+                    linker.defaultLookup().findOrThrow(name), FunctionDescriptor.of(result, parameters));
+        }
+    }
+
+    /** Memory for the structures that a thread passes to a function. */
+    private static final ThreadLocal<MemorySegment> SCRATCH =
+            ThreadLocal.withInitial(() -> Arena.ofAuto().allocate(JAVA_LONG, RUSAGE_LONGS));
+
+    private final int descriptor;
+
+    private PageCache(int descriptor) {
+        this.descriptor = descriptor;
+    }
+
+    /** Opens a file. Returns null if that fails, or if this system or JVM does not allow the system calls. */
+    static @Nullable PageCache open(Path path) {
+        if (!AVAILABLE) {
+            return null;
+        }
+        try (Arena arena = Arena.ofConfined()) {
+            int descriptor = (int) C.OPEN.invokeExact(arena.allocateFrom(path.toString()), O_RDONLY_CLOEXEC);
+            if (descriptor < 0) {
+                return null;
+            }
+            int _ = (int) C.FADVISE.invokeExact(descriptor, 0L, 0L, POSIX_FADV_RANDOM);
+            return new PageCache(descriptor);
+        } catch (Throwable e) {
+            throw new AssertionError("a native function throws no exception", e);
+        }
+    }
+
+    /**
+     * Fills the remaining space of a buffer outside the heap, without a change of its position. Returns false after any
+     * error, and if the cache lacks some bytes and {@code wait} is false.
+     */
+    boolean read(long position, ByteBuffer target, boolean wait) {
+        MemorySegment vector = SCRATCH.get();
+        vector.setAtIndex(JAVA_LONG, 0, MemorySegment.ofBuffer(target).address());
+        vector.setAtIndex(JAVA_LONG, 1, target.remaining());
+        try {
+            long count = (long) C.PREADV2.invokeExact(descriptor, vector, 1, position, wait ? 0 : RWF_NOWAIT);
+            return count == target.remaining();
+        } catch (Throwable e) {
+            throw new AssertionError("a native function throws no exception", e);
+        }
+    }
+
+    /**
+     * Returns a counter of the calling thread that changes whenever the thread reads from a disk. If the system has
+     * none, the result changes with every call.
+     */
+    public static long diskReads() {
+        if (!AVAILABLE) {
+            return System.nanoTime();
+        }
+        MemorySegment usage = SCRATCH.get();
+        try {
+            int failed = (int) C.GETRUSAGE.invokeExact(RUSAGE_THREAD, usage);
+            return failed == 0 ? usage.getAtIndex(JAVA_LONG, RU_INBLOCK) : System.nanoTime();
+        } catch (Throwable e) {
+            throw new AssertionError("a native function throws no exception", e);
+        }
+    }
+
+    @Override
+    public void close() {
+        try {
+            int _ = (int) C.CLOSE.invokeExact(descriptor);
+        } catch (Throwable e) {
+            throw new AssertionError("a native function throws no exception", e);
+        }
+    }
+}

@@ -1,0 +1,180 @@
+package io.spirula.osd.store.rocks;
+
+import io.spirula.common.encoding.Bytes;
+import io.spirula.common.store.SyncMark;
+import io.spirula.osd.store.StoreException;
+import io.spirula.osd.store.disk.BlockFile;
+import io.spirula.osd.store.disk.Journal;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.rocksdb.ColumnFamilyHandle;
+import org.rocksdb.FlushOptions;
+import org.rocksdb.ReadOptions;
+import org.rocksdb.ReadTier;
+import org.rocksdb.RocksDB;
+import org.rocksdb.RocksDBException;
+import org.rocksdb.WriteBatch;
+import org.rocksdb.WriteOptions;
+
+/**
+ * Makes the writes to a database durable with a {@link Journal}, which replaces RocksDB's own log. One thread at a time
+ * may write.
+ *
+ * <p>A batch is appended to the journal, and then written to the memtables together with its position in the journal.
+ * RocksDB flushes the memtables of all column families atomically. So its files always have the batches up to the
+ * position that they contain, and the next start replays the journal from there.
+ */
+final class RocksJournal implements AutoCloseable {
+    /** The names of the journal's files in the store's directory. */
+    static final List<String> FILES = List.of("journal.0", "journal.1");
+
+    /** The key of the position in the family {@link RocksDatabase#COLLECTIONS}. */
+    private static final byte[] POSITION = {'j'};
+
+    /** Each file of the journal takes at most this fraction of the store's capacity. */
+    private static final int CAPACITY_DIVISOR = 64;
+
+    private static final long MIN_FILE_BYTES = 1 << 20;
+
+    private final Path directory;
+    private final RocksDB db;
+    private final List<ColumnFamilyHandle> families;
+    private final List<BlockFile> files = new ArrayList<>();
+    private final WriteOptions unlogged = new WriteOptions().setDisableWAL(true);
+    private final long fileBytes;
+    private final SyncMark mark;
+    private final Journal journal;
+
+    /** The number of the last record in the file that is not being written. */
+    private long lastInOtherFile;
+
+    /**
+     * Opens the journal, and writes the batches to the database that its files lack. Throws StoreException if
+     * acknowledged writes are lost.
+     *
+     * @param exists false for a new store, and for one that has used RocksDB's log so far
+     */
+    RocksJournal(
+            Path directory,
+            RocksDB db,
+            List<ColumnFamilyHandle> families,
+            RocksOptions options,
+            BlockFile.Opener opener,
+            boolean exists)
+            throws IOException, RocksDBException {
+        this.directory = directory;
+        this.db = db;
+        this.families = families;
+        long capacity =
+                Math.min(options.blockBytes(), Files.getFileStore(directory).getTotalSpace());
+        fileBytes = Math.min(options.journalBytes() / 2, Math.max(MIN_FILE_BYTES, capacity / CAPACITY_DIVISOR));
+        mark = SyncMark.open(directory);
+        try {
+            for (String name : FILES) {
+                files.add(opener.open(directory.resolve(name)));
+            }
+            journal = new Journal(files, exists ? flushed() : begin());
+            recover();
+            db.enableAutoCompaction(families);
+        } catch (IOException | RocksDBException | RuntimeException e) {
+            close();
+            throw e;
+        }
+    }
+
+    /** Starts a journal whose numbers continue those of the sync mark. */
+    private Journal.Position begin() throws RocksDBException {
+        requireMarked(db.getLatestSequenceNumber());
+        Journal.Position first = new Journal.Position(new SecureRandom().nextLong(), mark.sequence(), 0, 0);
+        apply(new RocksBatch(64), first);
+        flush(true);
+        return first;
+    }
+
+    private void recover() throws IOException, RocksDBException {
+        RocksBatch batch = new RocksBatch(1 << 16);
+        journal.replay(record -> {
+            batch.clear();
+            batch.addAll(record);
+            try {
+                apply(batch, journal.end());
+            } catch (RocksDBException e) {
+                throw RocksDatabase.translate(e);
+            }
+        });
+        requireMarked(journal.end().sequence());
+        flush(true); // after the end of a process, the last record may be readable and yet not durable
+    }
+
+    private void requireMarked(long sequence) {
+        if (sequence < mark.sequence()) {
+            throw damaged("it ends at change " + sequence + ", but " + mark.sequence() + " changes were durable");
+        }
+    }
+
+    private StoreException damaged(String why) {
+        return new StoreException(
+                StoreException.Kind.DAMAGED, "the log of the store in " + directory + " is damaged: " + why);
+    }
+
+    /** Returns the position up to which the database's files have all batches. */
+    private Journal.Position flushed() throws RocksDBException {
+        try (ReadOptions inFiles = new ReadOptions().setReadTier(ReadTier.PERSISTED_TIER)) {
+            byte @Nullable [] stored = db.get(families.get(RocksDatabase.COLLECTIONS), inFiles, POSITION);
+            if (stored == null || stored.length != Journal.Position.BYTES) {
+                throw damaged("the database does not say where it begins");
+            }
+            return Journal.Position.decode(Bytes.wrap(stored));
+        }
+    }
+
+    /** Makes a batch durable and then visible to reads. Adds a record to {@code batch}. */
+    void write(RocksBatch batch) throws IOException, RocksDBException {
+        journal.append(batch.bytes());
+        mark.note(journal.end().sequence());
+        apply(batch, journal.end());
+    }
+
+    private void apply(RocksBatch batch, Journal.Position end) throws RocksDBException {
+        batch.put(RocksDatabase.COLLECTIONS, POSITION, end.encode());
+        try (WriteBatch all = new WriteBatch(batch.toArray())) {
+            db.write(unlogged, all);
+        }
+    }
+
+    /** Returns whether the file that is being written has reached its size. */
+    boolean isFull() {
+        return journal.end().offset() >= fileBytes;
+    }
+
+    /**
+     * Continues in the other file, and starts the flush that frees the full one. Waits only if the flush that frees the
+     * other file has not ended.
+     */
+    void switchFiles() throws RocksDBException {
+        flush(flushed().sequence() < lastInOtherFile);
+        lastInOtherFile = journal.end().sequence();
+        journal.switchFiles();
+    }
+
+    /** Writes the memtables to files. */
+    void flush(boolean wait) throws RocksDBException {
+        try (FlushOptions options = new FlushOptions()) {
+            db.flush(options.setWaitForFlush(wait).setAllowWriteStall(true), families);
+        }
+    }
+
+    @Override
+    public void close() throws IOException {
+        unlogged.close();
+        mark.close();
+        for (BlockFile file : files) {
+            file.close();
+        }
+    }
+}
