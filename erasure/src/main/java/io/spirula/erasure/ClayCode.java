@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A coupled-layer code ("clay"), which restores a single chunk from a part of each of d others. Each plane of the
- * {@link CoupledGrid} has a simple code for its uncoupled sub-chunks. What chunks store are the coupled sub-chunks: two
+ * {@link CoupledGrid} has a simple code for its uncoupled sub-chunks. The chunks store the coupled sub-chunks: two
  * coupled and two uncoupled ones together are a code of four chunks, of which any two determine the others. Source:
  * ErasureCodeClay.cc.
  */

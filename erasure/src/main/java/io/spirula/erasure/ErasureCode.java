@@ -77,8 +77,9 @@ public interface ErasureCode {
     record SubChunks(int first, int count) {}
 
     /**
-     * Returns what to read to obtain {@code wanted}: for each chunk of {@link #minimumToDecode}, its sub-chunks in
-     * ascending order. Some codes restore a single chunk from a part of each of many others, which is less in total.
+     * Returns the reads that are needed to obtain {@code wanted}: for each chunk of {@link #minimumToDecode}, its
+     * sub-chunks in ascending order. Some codes restore a single chunk from a part of each of many others, which is
+     * less in total.
      *
      * @return null if the available chunks do not suffice
      */

@@ -26,7 +26,7 @@ class LinearCode implements ErasureCode {
     private final Arithmetic arithmetic;
     private final IntUnaryOperator chunkSize;
 
-    /** The last recovery. Most are repeated, for the other objects of the same placement group. */
+    /** The last recovery plan. Most plans are used again, for the other objects of the same placement group. */
     private volatile @Nullable Recovery lastRecovery;
 
     /**
@@ -83,13 +83,13 @@ class LinearCode implements ErasureCode {
     }
 
     /**
-     * How to restore chunks.
+     * A plan that restores missing chunks from source chunks.
      *
      * @param multiplication computes the missing chunks from the sources
      */
     private record Recovery(List<Integer> sources, List<Integer> missing, Multiplication multiplication) {}
 
-    /** Returns how to restore the wanted chunks that are not available, or null if that is impossible. */
+    /** Returns the plan that restores the wanted chunks that are not available, or null if that is impossible. */
     private @Nullable Recovery recovery(Set<Integer> wanted, Set<Integer> available) {
         List<Integer> sources = sources(wanted, available);
         if (sources == null) {

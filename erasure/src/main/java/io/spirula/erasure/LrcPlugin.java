@@ -115,7 +115,7 @@ final class LrcPlugin {
     }
 
     /**
-     * A layer as the profile has it.
+     * The definition of a layer in the profile.
      *
      * @param map a character for each chunk: D for data, c for coding chunks of the layer, others for other chunks
      * @param settings the profile of the layer's code

@@ -531,8 +531,8 @@ public final class AsyncIoCtx {
     }
 
     /**
-     * Lets the pool free the space of all events up to a position. If a pool has several readers, call it with the
-     * position of the slowest one.
+     * Acknowledges all events up to a position, so that the pool can free their space. If a pool has several readers,
+     * call it with the position of the slowest one.
      */
     public CompletableFuture<Void> acknowledgeEvents(EventPosition upTo) {
         EventReads reads = new EventReads(this, 1);

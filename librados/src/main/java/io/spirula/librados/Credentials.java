@@ -8,7 +8,7 @@ import io.spirula.common.types.Errno;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 
-/** Where a configuration says that our key is, and what is wrong with it. */
+/** Loads the client's key as the configuration specifies, and reports failures as RadosException. */
 final class Credentials {
     private static final String KEYRINGS =
             "/etc/ceph/$cluster.$name.keyring,/etc/ceph/$cluster.keyring,/etc/ceph/keyring,/etc/ceph/keyring.bin";
@@ -16,8 +16,8 @@ final class Credentials {
     private Credentials() {}
 
     /**
-     * The option {@code key}, else the file {@code keyfile}, else the first of {@code keyring}'s files that exists;
-     * empty where there is none.
+     * Returns the keyring from the option {@code key}, else from the file {@code keyfile}, else from the first existing
+     * file of {@code keyring}. The keyring is empty if there is no such source.
      */
     static Keyring keyring(Config config) {
         try {

@@ -58,7 +58,7 @@ public final class HeldLock implements AutoCloseable {
         return io.lock(object, type, message).thenAccept(v -> extend(sent));
     }
 
-    /** Sets the timers anew. The OSD has counted the lock's duration from a moment after {@code sent}. */
+    /** Restarts the timers. The OSD has counted the lock's duration from a moment after {@code sent}. */
     private void extend(long sent) {
         if (ended != null) {
             return;

@@ -93,7 +93,9 @@ public final class IoCtx {
         return with(async.settings.atSnapshot(snapshot));
     }
 
-    /** Does the same for a snapshot of the whole pool. Fails with ENOENT if it does not exist. */
+    /**
+     * Returns an IoCtx that reads from a snapshot of the whole pool. Fails with ENOENT if the snapshot does not exist.
+     */
     public IoCtx atSnapshot(String name) {
         return atSnapshot(snapshot(name).id());
     }
@@ -353,7 +355,7 @@ public final class IoCtx {
         await(() -> async.rollback(object, snapshot));
     }
 
-    /** Does the same with a snapshot of the whole pool. Fails with ENOENT if that does not exist. */
+    /** Rolls an object back to a snapshot of the whole pool. Fails with ENOENT if the snapshot does not exist. */
     public void rollback(Bytes object, String snapshot) {
         rollback(object, snapshot(snapshot).id());
     }
@@ -408,8 +410,8 @@ public final class IoCtx {
     }
 
     /**
-     * Lets the pool free the space of all events up to a position. If a pool has several readers, call it with the
-     * position of the slowest one.
+     * Acknowledges all events up to a position, so that the pool can free their space. If a pool has several readers,
+     * call it with the position of the slowest one.
      */
     public void acknowledgeEvents(EventPosition upTo) {
         await(() -> async.acknowledgeEvents(upTo));

@@ -13,8 +13,8 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Says which cluster to connect to and as whom: from a ceph.conf, or piece by piece. What is given here wins over the
- * file.
+ * Configures a client's cluster and user, from a ceph.conf or option by option, and connects the client. Options that
+ * are set on the builder override the file.
  */
 public final class RadosBuilder {
     private EntityName name = EntityName.client("admin");
@@ -26,25 +26,25 @@ public final class RadosBuilder {
 
     RadosBuilder() {}
 
-    /** A ceph.conf. Throws ConfigException where there is none, or it is not one. */
+    /** Loads a ceph.conf. Throws ConfigException if the file is missing or malformed. */
     public RadosBuilder conf(Path file) {
         conf = CephConf.load(file);
         cluster = CephConf.clusterOf(file);
         return this;
     }
 
-    /** Whom to connect as, {@code client.admin} if nothing is said. */
+    /** Sets the name of the user to connect as. The default is {@code client.admin}. */
     public RadosBuilder name(String entity) {
         name = EntityName.parse(entity);
         return this;
     }
 
-    /** The monitors, as in ceph.conf: {@code v2:10.0.0.1:3300}. */
+    /** Sets the monitors' addresses, as in ceph.conf: {@code v2:10.0.0.1:3300}. */
     public RadosBuilder monHost(String addresses) {
         return option("mon_host", addresses);
     }
 
-    /** The key itself, as keyrings have it. */
+    /** Sets the user's secret key, in Base64 as in a keyring file. */
     public RadosBuilder key(String base64) {
         return option("key", base64);
     }
@@ -53,7 +53,7 @@ public final class RadosBuilder {
         return option("keyring", file.toString());
     }
 
-    /** The deadline of each operation on objects. */
+    /** Sets the timeout of each operation on objects. */
     public RadosBuilder operationTimeout(Duration timeout) {
         return option("rados_osd_op_timeout", timeout.toMillis() + "ms");
     }
@@ -62,28 +62,31 @@ public final class RadosBuilder {
         return option("client_mount_timeout", timeout.toMillis() + "ms");
     }
 
-    /** Any option of Ceph's configuration. */
+    /** Sets any option of Ceph's configuration. */
     public RadosBuilder option(String option, String value) {
         options.put(option, value);
         return this;
     }
 
-    /** The executor that completes futures, instead of the client's reactor: dependent actions may block there. */
+    /**
+     * Sets the executor that completes futures instead of the client's reactor. Dependent actions may block on this
+     * executor.
+     */
     public RadosBuilder executor(Executor executor) {
         callbacks = executor;
         return this;
     }
 
     /**
-     * The reactor and network that the client shares with its application, instead of a thread of its own. On that
-     * reactor only asynchronous calls work: connect with {@link #connectAsync}.
+     * Sets the reactor and network that the client shares with its application. The client then has no thread of its
+     * own. On that reactor only asynchronous calls work: connect with {@link #connectAsync}.
      */
     public RadosBuilder environment(RadosEnvironment shared) {
         environment = shared;
         return this;
     }
 
-    /** Connects. Throws RadosException with ETIMEDOUT, or with EACCES where the key is wrong. */
+    /** Connects to the cluster. Throws RadosException with ETIMEDOUT, or with EACCES if the key is wrong. */
     public Rados connect() {
         return Rados.connect(config(), environment, callbacks);
     }

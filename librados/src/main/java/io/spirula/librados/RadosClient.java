@@ -287,7 +287,7 @@ final class RadosClient implements Dispatcher, MonClientListener, MapSource, Aut
         }
     }
 
-    /** Does the same for a call that asks the monitors, maybe several times. */
+    /** Starts a call that sends one or more requests to the monitors, and waits for its end. */
     <T> T awaitMonitors(Supplier<CompletableFuture<T>> start) {
         Duration longest = settings.monitorTimeout().multipliedBy(MOST_QUESTIONS);
         return await(start, settings.operationTimeout().plus(longest));
@@ -358,7 +358,7 @@ final class RadosClient implements Dispatcher, MonClientListener, MapSource, Aut
 
     @Override
     public void got(int epoch) {
-        osdMap = objecter.map(); // before anybody who waits for it goes on
+        osdMap = objecter.map(); // before the calls that wait for this map continue
         monClient.got("osdmap", epoch);
     }
 
@@ -385,7 +385,7 @@ final class RadosClient implements Dispatcher, MonClientListener, MapSource, Aut
         monClient.subscribe("mgrmap", 0);
     }
 
-    /** Has the lines of the cluster log from a level on given to {@code line}, on the reactor. */
+    /** Subscribes to the cluster log. Passes each entry of at least {@code level} to {@code line}, on the reactor. */
     void watchLog(String level, Consumer<LogEntry> line) {
         logSubscription = "log-" + level;
         logLine = line;

@@ -21,7 +21,7 @@ public final class RadosException extends RuntimeException {
         detail = what;
     }
 
-    /** The same error, thrown in another thread. */
+    /** Copies an exception, so that another thread can throw it with its own stack trace. */
     RadosException(RadosException original) {
         super(original.getMessage(), original);
         errno = original.errno;
@@ -51,7 +51,7 @@ public final class RadosException extends RuntimeException {
         return message == null ? "" : message;
     }
 
-    /** Positive, as in errno.h: 2 for ENOENT. */
+    /** Returns the error number, which is positive as in errno.h: 2 for ENOENT. */
     public int errno() {
         return errno;
     }
@@ -61,7 +61,7 @@ public final class RadosException extends RuntimeException {
         return detail;
     }
 
-    /** Whether it is this one of {@link Errno}. */
+    /** Returns whether the error number equals the given {@link Errno} constant. */
     public boolean is(int expected) {
         return errno == expected;
     }

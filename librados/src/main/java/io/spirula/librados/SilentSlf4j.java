@@ -4,16 +4,16 @@ import java.util.ServiceLoader;
 import org.slf4j.LoggerFactory;
 import org.slf4j.spi.SLF4JServiceProvider;
 
-/**
- * Has SLF4J start without its complaint where an application has no logging: that is the application's choice, and no
- * reason for three lines on its standard error.
- */
+/** Suppresses the warning that SLF4J prints to standard error if the application has no logging provider. */
 final class SilentSlf4j {
     private static final String VERBOSITY = "slf4j.internal.verbosity";
 
     private SilentSlf4j() {}
 
-    /** To be called before the first logger is made. Changes nothing where SLF4J has a provider or runs already. */
+    /**
+     * Initializes SLF4J without the warning. Must be called before the first logger is created. Does nothing if SLF4J
+     * has a provider or is already initialized.
+     */
     static synchronized void start() {
         boolean hasProvider = ServiceLoader.load(SLF4JServiceProvider.class).stream()
                 .findAny()

@@ -148,7 +148,7 @@ public final class Striper {
         }
     }
 
-    /** Copies what a RADOS object holds of an extent. The rest is a hole, which reads as zeros. */
+    /** Copies the part of an extent that a RADOS object holds. The rest is a hole, which reads as zeros. */
     private static void copy(Bytes stored, StripeLayout.Extent extent, byte[] target) {
         int from = 0;
         for (StripeLayout.Slice slice : extent.slices()) {

@@ -15,7 +15,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
-/** Where a client's futures complete, and its handlers run: on its application's event loop, or its executor. */
+/** Tests that a client completes futures and runs handlers on its application's event loop or on its executor. */
 @SpirulaCluster(osds = 1)
 class SharedReactorTest {
     private static <T> T await(CompletableFuture<T> future) throws Exception {

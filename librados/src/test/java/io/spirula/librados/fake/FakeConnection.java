@@ -29,7 +29,7 @@ public final class FakeConnection implements Connection {
         lastAck = now;
     }
 
-    /** What was sent of that kind, in order. */
+    /** Returns the sent messages of a type, in order. */
     public <T extends Message> List<T> sent(Class<T> kind) {
         return sent.stream().filter(kind::isInstance).map(kind::cast).toList();
     }

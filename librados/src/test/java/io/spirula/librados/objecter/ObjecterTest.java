@@ -43,7 +43,7 @@ class ObjecterTest {
     private final List<Outcome> outcomes = new ArrayList<>();
     private OsdMap map = TestMaps.withPrimary(10, 0);
 
-    /** What became of one operation. */
+    /** Records the outcome of one operation. */
     private static final class Outcome implements Operation.Listener {
         @Nullable
         OsdOpReply reply;

@@ -21,7 +21,8 @@ final class SessionRoutes {
     private final Clock clock;
     private final LoginLimit limit = new LoginLimit();
     /**
-     * Lets one password be compared at a time: it keeps a core busy, and parallel attempts must count for the limit.
+     * Allows one password comparison at a time: a comparison keeps a core busy, and parallel attempts must count for
+     * the limit.
      */
     private final Semaphore comparing = new Semaphore(1);
 

@@ -4,7 +4,7 @@ import io.spirula.common.config.Config;
 import java.time.Duration;
 
 /**
- * How long the steps of Paxos may take.
+ * The lease duration and the timeouts of Paxos.
  *
  * @param lease the time for which a lease allows a monitor to answer reads. Ceph: mon_lease
  * @param leaseTimeout the time after which a peon without a new lease, or a leader without an acknowledgement, leaves

@@ -14,7 +14,7 @@ import io.spirula.mon.osdmap.ErasureCodeProfile;
 import java.util.NavigableMap;
 
 /**
- * What a new erasure-coded pool takes from its profile. Source: mon/OSDMonitor.cc, prepare_pool_size and
+ * The settings that a new erasure-coded pool derives from its profile. Source: mon/OSDMonitor.cc, prepare_pool_size and
  * prepare_pool_stripe_width.
  *
  * @param size the number of shards

@@ -51,12 +51,15 @@ public interface PgBackend {
          */
         EVersion appendAsPrimary(List<LogRecord> records, EVersion trimTo, Transaction transaction);
 
-        /** The same on a replica. */
+        /**
+         * On a replica: adds the log's and the info's changes by a write to its transaction, and returns the version up
+         * to which no object is missing.
+         */
         EVersion appendAsReplica(List<LogRecord> records, EVersion trimTo, Transaction transaction);
 
         /**
-         * On a replica: looks up in the store what a primary's message needs. {@code done} is the rest of its handling;
-         * the primary's later messages wait for it.
+         * On a replica: runs the store lookups that a primary's message needs. {@code done} is the rest of its
+         * handling; the primary's later messages wait for it.
          */
         <T> void lookUp(Supplier<T> reads, Consumer<T> done);
 
@@ -70,12 +73,12 @@ public interface PgBackend {
         void isDamagedHere(List<ObjectChange> changes);
 
         /**
-         * On a replica: starts something that gives its result later. {@code done} is the rest of the message's
+         * On a replica: starts an asynchronous step for a primary's message. {@code done} is the rest of the message's
          * handling; the primary's later messages wait for it.
          */
         <T> void await(Consumer<Consumer<T>> start, Consumer<T> done);
 
-        /** Returns what undoes the newest writes on this OSD. */
+        /** Returns the rollback records of the newest writes on this OSD. */
         Rollbacks rollbacks();
 
         /** Returns the members that are up and have an object's newest version, including this OSD. */

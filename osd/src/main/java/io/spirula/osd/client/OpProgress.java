@@ -207,7 +207,7 @@ final class OpProgress {
         op.reached(ClientOp.Stage.STARTED, "started");
         if (context.isDamaged()) {
             if (parts.scrubs().mend(context.id())) {
-                proceed(op); // waits until a good copy has come, before those who wait for the object now
+                proceed(op); // waits for a good copy, ahead of the requests that wait for the object
             } else {
                 refuse(op, Errno.EIO);
             }

@@ -460,7 +460,7 @@ public final class OsdDaemon {
         }
     }
 
-    /** Does the same as {@link #stop} because of an error, which operators read in the cluster's log. */
+    /** Reports an error to the cluster log, and then {@linkplain #stop stops} the OSD. */
     public void fail(RuntimeException why, Runnable done) {
         clusterLog.error("stopping: " + why.getMessage());
         stop(done);

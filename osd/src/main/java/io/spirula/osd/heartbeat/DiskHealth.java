@@ -14,7 +14,7 @@ public final class DiskHealth {
     private static final Logger LOG = LoggerFactory.getLogger(DiskHealth.class);
 
     /**
-     * How long an operation of the disk may take.
+     * The time limits of a disk operation.
      *
      * @param unhealthy osd_op_thread_timeout
      * @param fatal osd_op_thread_suicide_timeout; zero for no limit

@@ -332,8 +332,8 @@ public final class OpExecution {
     }
 
     /**
-     * Lets the running operation's own code be EINPROGRESS if it fails, as Ceph reports operations that waited for
-     * other objects.
+     * Makes the running operation report EINPROGRESS as its own result code if it fails, as Ceph reports operations
+     * that waited for other objects.
      */
     void reportFailureAsPending() {
         failsAsPending = true;

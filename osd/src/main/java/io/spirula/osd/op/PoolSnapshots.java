@@ -9,7 +9,7 @@ import io.spirula.common.types.ObjectId;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the current map says about a pool's snapshots.
+ * The state of a pool's snapshots in the current OSD map.
  *
  * @param removed the snapshots that were removed and may still have clones. Their clones can no longer be read, and
  *     writes keep no data for them. Ceph: removed_snaps_queue

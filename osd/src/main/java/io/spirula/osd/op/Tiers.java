@@ -29,7 +29,7 @@ final class Tiers {
         return 0;
     }
 
-    /** Lets the object stand for one of another pool, which is not supported. */
+    /** Handles a request to redirect the object to an object of another pool. Redirects are not supported. */
     static int setRedirect(OpExecution x, ObjectOp op) {
         if (!x.exists()) {
             return -Errno.ENOENT;
@@ -40,7 +40,7 @@ final class Tiers {
         return -Errno.EOPNOTSUPP;
     }
 
-    /** Lets a range of the object stand for one of another pool's object, which is not supported. */
+    /** Handles a request to map a range of the object to an object of another pool. Such chunks are not supported. */
     static int setChunk(OpExecution x, ObjectOp op) {
         if (!x.exists()) {
             return -Errno.ENOENT;

@@ -11,8 +11,8 @@ public enum Fullness {
     BACKFILLFULL(OsdState.BACKFILLFULL),
     FULL(OsdState.FULL),
     /**
-     * So full that writes are dropped even with FULL_FORCE. The remaining space is for deletes, and for the store
-     * itself.
+     * The store is so full that writes are dropped even with FULL_FORCE. The remaining space is for deletes, and for
+     * the store itself.
      */
     FAILSAFE(OsdState.FULL);
 

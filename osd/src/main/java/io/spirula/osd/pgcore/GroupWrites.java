@@ -205,7 +205,7 @@ public final class GroupWrites implements PgBackend.Group {
         write(steps, PgBackend.Prepared.NONE, durable);
     }
 
-    /** Does the same for a write that may change objects' data. */
+    /** Makes a write that may change objects' data durable on this OSD and all replicas, all or none. */
     public void write(List<LoggedChange> steps, PgBackend.Prepared prepared, Runnable durable) {
         PgMembers members = pg.members();
         EVersion trimTo = members.trimTarget(backend.minLastCompleteOndisk());

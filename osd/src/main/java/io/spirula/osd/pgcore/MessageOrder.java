@@ -10,7 +10,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The order of a primary's messages at another member of the group. A write may have to wait until its objects' records
- * have been read from the disk; the messages behind it wait for it. What primaries have on its way limits their number.
+ * have been read from the disk; the messages behind it wait for it. The primaries' writes in flight limit the number of
+ * waiting messages.
  */
 final class MessageOrder {
     private static final Logger LOG = LoggerFactory.getLogger(MessageOrder.class);

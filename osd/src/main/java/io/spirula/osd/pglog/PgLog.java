@@ -106,7 +106,7 @@ public final class PgLog {
         return log;
     }
 
-    /** Returns what undoes the newest writes; empty in a replicated group. */
+    /** Returns the rollback records of the newest writes; empty in a replicated group. */
     public Rollbacks rollbacks() {
         return rollbacks;
     }

@@ -18,10 +18,10 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 
 /**
- * What a member of an erasure-coded group needs to undo its newest writes. A write that did not reach all members may
- * have reached too few of them to restore the object, so the members that have it return to the state before it. Each
- * record is kept until its write is durable on all members. The {@link PgMeta}'s next transaction carries each change.
- * Ceph: ObjectModDesc, and the generations of ghobject_t.
+ * The records with which a member of an erasure-coded group undoes its newest writes. A write that did not reach all
+ * members may have reached too few of them to restore the object, so the members that have it return to the state
+ * before it. Each record is kept until its write is durable on all members. The {@link PgMeta}'s next transaction
+ * carries each change. Ceph: ObjectModDesc, and the generations of ghobject_t.
  */
 public final class Rollbacks {
     static final Bytes PREFIX = Bytes.of("rollback/");

@@ -5,17 +5,17 @@ import io.spirula.osd.store.ObjectStore;
 import java.time.Duration;
 
 /**
- * Has the store bring scattered objects back together in the background, one after the other: each in a turn of the
- * lowest class of work, and with a rest after it, so that clients have the disk most of the time.
+ * Schedules the store's background rewrites of fragmented objects, one at a time. Each rewrite runs in the lowest work
+ * class and is followed by a pause, so that clients have the disk most of the time.
  */
 public final class StoreFolding {
-    /** An object that is folded has not changed for this long. */
+    /** The time for which an object must be unchanged before it is folded. */
     private static final Duration QUIET = Duration.ofMinutes(1);
 
     /** The length of the pause after each rewrite, as a multiple of the time that the rewrite took. */
     private static final int REST_RATIO = 9;
 
-    /** An object of the usual size, read and written. */
+    /** The cost of a rewrite in the queue: the bytes to read and write an object of the usual size. */
     private static final long BYTES = 8L << 20;
 
     private final ObjectStore store;

@@ -35,7 +35,7 @@ final class AwaitedObjects {
     }
 
     /**
-     * Lets an operation wait for an object. {@code again} runs when the object may have been recovered.
+     * Registers an operation that waits for an object. {@code again} runs when the object may have been recovered.
      *
      * @param place the operation's place in the order in which the group's operations began
      */

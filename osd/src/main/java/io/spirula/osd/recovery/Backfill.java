@@ -35,7 +35,7 @@ final class Backfill {
      * copied.
      */
     private final Predicate<ObjectId> mayCopy;
-    /** Has {@link #next} called again, because what it needed has been read from the disk. */
+    /** Triggers another call of {@link #next} when a disk read that it waited for has completed. */
     private final Runnable again;
 
     private ObjectId position;

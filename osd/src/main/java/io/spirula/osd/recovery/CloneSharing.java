@@ -10,8 +10,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets an object's clones share their equal data again after recovery, which copies each clone as a whole. Ceph sends
- * only the data that the target cannot take from other clones: calc_clone_subsets.
+ * Restores the sharing of equal data among an object's clones after recovery, which copies each clone as a whole. Ceph
+ * sends only the data that the target cannot take from other clones: calc_clone_subsets.
  */
 final class CloneSharing {
     private final ObjectStore store;

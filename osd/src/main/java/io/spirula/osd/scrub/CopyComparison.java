@@ -47,7 +47,10 @@ final class CopyComparison {
             this.errors = errors;
         }
 
-        /** Creates a shard. What its attributes say of the shard itself is taken out, so that the others are alike. */
+        /**
+         * Creates the copy of an erasure-coded shard. Removes the shard-specific attributes, so that the remaining
+         * attributes can be compared across shards.
+         */
         static Copy ofShard(PgShard shard, ScrubObject found) {
             SortedMap<Bytes, Bytes> attributes = ShardPosition.without(found.attributes());
             Bytes shares = attributes.remove(CodingShares.ATTRIBUTE);

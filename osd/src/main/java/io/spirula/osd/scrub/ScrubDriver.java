@@ -309,8 +309,8 @@ public final class ScrubDriver {
     }
 
     /**
-     * Lets recovery replace this OSD's copy of an object, because it is unreadable or wrong. Returns false if no OSD
-     * has a good copy and no member is absent.
+     * Marks this OSD's unreadable or wrong copy of an object as missing, so that recovery replaces it. Returns false if
+     * no OSD has a good copy and no member is absent.
      */
     public boolean mend(ObjectId object) {
         return repair.mendHere(object);

@@ -90,8 +90,8 @@ final class ScrubRepair {
     }
 
     /**
-     * Lets recovery replace this OSD's copy of an object, because it is unreadable or wrong. Returns false if no OSD
-     * has a good copy and no member is absent. Ceph: rep_repair_primary_object.
+     * Marks this OSD's unreadable or wrong copy of an object as missing, so that recovery replaces it. Returns false if
+     * no OSD has a good copy and no member is absent. Ceph: rep_repair_primary_object.
      */
     boolean mendHere(ObjectId object) {
         if (pg.members().isMissing(object)) {

@@ -16,7 +16,7 @@ import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** What is known of an object has to be read from the disk, which takes its time. */
+/** Tests operations on objects whose metadata must first be read from a slow disk. */
 class ColdObjectsTest {
     private final ThreeOsds cluster = new ThreeOsds();
     private final ThreeOsds.Client client = new ThreeOsds.Client();

@@ -8,7 +8,7 @@ import io.spirula.rgw.message.S3Error;
 public enum AdminError {
     INVALID(22, S3Error.INVALID_ARGUMENT),
     NO_SUCH_USER(2, S3Error.NO_SUCH_USER),
-    /** The same error, for functions whose command has another exit code on Ceph. */
+    /** The error NoSuchUser, for functions whose command has another exit code on Ceph. */
     USER_NOT_LOADED(22, S3Error.NO_SUCH_USER),
     USER_EXISTS(17, S3Error.USER_ALREADY_EXISTS),
     EMAIL_EXISTS(240, S3Error.EMAIL_EXISTS),

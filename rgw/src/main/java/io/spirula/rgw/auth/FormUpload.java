@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * An object that a browser sends with a form, in the encoding multipart/form-data.
  *
  * @param fields the fields before the file. Their names have no case; {@code ${filename}} is replaced in their values.
- * @param file the content of the field {@code file}. What follows it is ignored.
+ * @param file the content of the field {@code file}. Later fields are ignored.
  */
 public record FormUpload(Headers fields, ByteSource file) {
     /** The largest size of the fields before the file, with their headers, as on S3. */

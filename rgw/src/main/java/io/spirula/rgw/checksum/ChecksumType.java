@@ -1,6 +1,6 @@
 package io.spirula.rgw.checksum;
 
-/** Says what the checksum of a multipart upload covers. */
+/** The way in which the checksum of a multipart upload is computed. */
 public enum ChecksumType {
     /** The checksum of the parts' checksums. */
     COMPOSITE,

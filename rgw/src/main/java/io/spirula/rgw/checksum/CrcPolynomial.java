@@ -26,7 +26,9 @@ enum CrcPolynomial {
         return multiply(factor, first) ^ second;
     }
 
-    /** Returns what a CRC is multiplied by when {@code length} bytes follow: x to the power of their bits. */
+    /**
+     * Returns the factor by which a CRC is multiplied when {@code length} bytes follow: x to the power of their bits.
+     */
     long factor(long length) {
         long factor = one;
         long power = one >>> 8;

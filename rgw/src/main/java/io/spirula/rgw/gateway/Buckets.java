@@ -203,7 +203,7 @@ public final class Buckets {
         return owned(user.id(), after, max).thenCompose(names -> findAll(user.tenant(), names));
     }
 
-    /** Returns those of the named buckets that exist, in the order of the names. */
+    /** Returns the named buckets in the order of the names, and skips missing buckets. */
     public CompletableFuture<List<Bucket>> findAll(String tenant, List<String> names) {
         List<Cell> cells = names.stream().map(n -> cell(tenant, n)).toList();
         return table.read(ROW, cells)
@@ -213,12 +213,12 @@ public final class Buckets {
                         .toList());
     }
 
-    /** Returns what a bucket holds. */
+    /** Returns a bucket's usage. */
     public CompletableFuture<Usage> usage(Bucket bucket) {
         return store.table(bucket.table()).counters().thenApply(Usage::of);
     }
 
-    /** Returns what all buckets of a user hold. Reads the counters of each, some at the same time. */
+    /** Returns the total usage of a user's buckets. Reads the counters of several buckets in parallel. */
     public CompletableFuture<Usage> usage(User user) {
         AtomicReference<Usage> sum = new AtomicReference<>(Usage.NONE);
         String[] last = {""};

@@ -1,7 +1,7 @@
 package io.spirula.rgw.gateway;
 
 /**
- * Why objects change, which notifications tell.
+ * The request that causes changes of objects, as notifications report it.
  *
  * @param user the id of the user who sent the request; empty if there is none
  * @param address the client's address
@@ -10,6 +10,6 @@ package io.spirula.rgw.gateway;
  * @param removal the kind of events of removed versions, such as {@code ObjectRemoved}
  */
 public record Cause(String user, String address, String request, String event, String removal) {
-    /** The cause of changes that nobody learns of. */
+    /** The cause of changes that send no notification. */
     public static final Cause NONE = new Cause("", "", "", "", "");
 }

@@ -57,7 +57,7 @@ public final class Objects {
         return index.find(key, versionId, false);
     }
 
-    /** Does the same as {@link #find}, and reads the version's data at once if it is short. */
+    /** Finds a version as {@link #find} does, and reads the version's data at once if it is short. */
     public CompletableFuture<@Nullable ObjectVersion> findWithData(Bytes key, @Nullable String versionId) {
         return index.find(key, versionId, true);
     }
@@ -185,7 +185,7 @@ public final class Objects {
         return new Uploads(store, bucket, table, names, index, quotas, sender);
     }
 
-    /** Returns what the bucket holds. */
+    /** Returns the bucket's usage. */
     public CompletableFuture<Usage> usage() {
         return table.counters().thenApply(Usage::of);
     }

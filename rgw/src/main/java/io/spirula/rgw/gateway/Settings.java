@@ -33,7 +33,7 @@ public final class Settings {
         });
     }
 
-    /** Returns those of the named documents that exist, in the order of the names. */
+    /** Returns the named documents in the order of the names, and skips missing documents. */
     public CompletableFuture<List<String>> findAll(String kind, List<String> names) {
         if (names.isEmpty()) { // as the groups of most users, which each request needs
             return CompletableFuture.completedFuture(List.of());

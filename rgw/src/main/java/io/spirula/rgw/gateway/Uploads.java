@@ -316,7 +316,10 @@ public final class Uploads {
         private static final long serialVersionUID = 1;
     }
 
-    /** Does the same. Fails with {@link Outdated} if it must be tried again, because parts may have been replaced. */
+    /**
+     * Makes one attempt to complete an upload. Fails with {@link Outdated} if it must be tried again, because parts may
+     * have been replaced.
+     */
     private CompletableFuture<ObjectVersion> attempt(
             Bytes key,
             Upload upload,

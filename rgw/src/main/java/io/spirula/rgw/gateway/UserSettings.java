@@ -8,11 +8,11 @@ public final class UserSettings {
     public static final String SYSTEM = "system";
     /** The kinds of operations that the user may use: see {@link OperationMask}. */
     public static final String OPERATIONS = "op-mask";
-    /** Followed by the name of a subuser: what the subuser may do at most, such as read-write. */
+    /** The prefix of a subuser's name. The value is the subuser's highest permission, such as read-write. */
     public static final String SUBUSER = "subuser/";
-    /** Followed by the name of a subuser: the key for Swift's API. */
+    /** The prefix of a subuser's name. The value is the subuser's key for Swift's API. */
     public static final String SWIFT_KEY = "swift-key/";
-    /** Followed by a type of administrative functions: "read", "write" or "*". */
+    /** The prefix of a type of administrative functions. The value is "read", "write" or "*". */
     public static final String CAPABILITY = "cap/";
 
     private UserSettings() {}

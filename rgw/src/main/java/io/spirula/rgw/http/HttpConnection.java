@@ -228,7 +228,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
         return source.ended || !source.expectsContinue && HttpUtil.getContentLength(request, 0L) <= MAX_UNWANTED_BYTES;
     }
 
-    /** Reads what the handler left of the body, then goes on with the next request. */
+    /** Reads the unread rest of the body, then continues with the next request. */
     private void finish(ChannelHandlerContext context, Body source, long unwanted) {
         if (source.ended || source.failure != null || unwanted > MAX_UNWANTED_BYTES) {
             body = null;

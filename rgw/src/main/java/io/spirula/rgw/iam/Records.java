@@ -45,7 +45,7 @@ public final class Records<T extends Records.Entity> {
                 .thenCompose(id -> id == null ? CompletableFuture.completedFuture(null) : find(id));
     }
 
-    /** Returns those of the entities that exist. */
+    /** Returns the entities with these ids, and skips missing entities. */
     public CompletableFuture<List<T>> findAll(List<String> ids) {
         return ids.isEmpty()
                 ? CompletableFuture.completedFuture(List.of())

@@ -135,7 +135,7 @@ public final class LifecycleConfiguration {
     }
 
     /**
-     * Returns what is to be done with a version now, or null. An expiration comes before transitions, and of several
+     * Returns the action that is due for a version now, or null. An expiration comes before transitions, and of several
      * transitions the one that was due last counts.
      */
     @Nullable

@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Sends events to the endpoints of topics, each at least once. An event is stored in the same atomic change as the
- * version that it tells of, and removed when the endpoint has accepted it. The gateway that made the change sends it at
+ * version that it reports, and removed when the endpoint has accepted it. The gateway that made the change sends it at
  * once. Events that could not be sent, or whose gateway died, are sent by {@link #retry}.
  */
 public final class EventQueue implements ChangeObserver {

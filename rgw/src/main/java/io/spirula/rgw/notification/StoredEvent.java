@@ -6,7 +6,7 @@ import io.spirula.common.encoding.Decoder;
 import io.spirula.common.encoding.Encoder;
 import java.time.Instant;
 
-/** An event that has not been delivered yet, as it is stored with the change that it tells of. */
+/** An event that has not been delivered yet, as it is stored with the change that it reports. */
 record StoredEvent(String topic, Instant time, Bytes document) {
     static final Codec<StoredEvent> CODEC = Codec.of(StoredEvent::encode, StoredEvent::decode);
 

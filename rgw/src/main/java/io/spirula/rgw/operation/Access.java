@@ -80,7 +80,10 @@ public final class Access {
         return decision == Decision.ALLOW || decision == Decision.PASS && !requester.needsPolicy();
     }
 
-    /** Returns the error for an object that does not exist. Only those who may list the bucket learn about that. */
+    /**
+     * Returns the error for an object that does not exist. Only senders that may list the bucket learn that the object
+     * is missing.
+     */
     private S3Exception missing(Call call) {
         Bucket bucket = call.bucket();
         Environment facts = RequestFacts.of(call).add("s3:prefix", call.key().utf8());

@@ -31,7 +31,7 @@ public final class PolicyDocument {
     }
 
     /**
-     * Parses a policy that says what a role may do. Differs from {@link #ofIdentity} in that the document may name
+     * Parses the permissions policy of a role. Differs from {@link #ofIdentity} in that the document may name
      * principals, which have no effect: radosgw accepts them.
      */
     public static PolicyDocument ofRolePermissions(String text, @Nullable String tenant) {

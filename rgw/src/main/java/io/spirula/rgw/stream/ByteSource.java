@@ -17,7 +17,7 @@ public interface ByteSource {
      */
     CompletableFuture<Bytes> next();
 
-    /** Releases what the stream holds if its reader stops before the end. May be called more than once. */
+    /** Releases the stream's resources if its reader stops before the end. May be called more than once. */
     default void close() {}
 
     /** Returns a stream of one piece. */

@@ -59,7 +59,7 @@ public record XmlElement(String name, Map<String, String> attributes, List<XmlEl
         }
     }
 
-    /** Does the same for a stored document, and remembers the result for the next requests. */
+    /** Parses a stored document, and caches the result for the next requests. */
     public static XmlElement ofStored(String document, String root) {
         return STORED.find(document, root);
     }

@@ -21,7 +21,7 @@ public enum PoolFlag {
     SELFMANAGED_SNAPS(13, "selfmanaged_snaps"),
     POOL_SNAPS(14, "pool_snaps"),
     CREATING(15, "creating"),
-    /** Lets operations on the pool fail with EIO. Ceph prints no name for this flag. */
+    /** Makes operations on the pool fail with EIO. Ceph prints no name for this flag. */
     EIO(16, "???"),
     BULK(17, "bulk");
 

@@ -20,7 +20,7 @@ public interface Operation {
 
     record Effect(ObjectState next, Result result) {}
 
-    /** Returns what the operation does to an object in this state. */
+    /** Returns the operation's effect on an object in the given state. */
     Effect on(ObjectState before);
 
     /** Returns false if the operation never changes an object. */

@@ -252,7 +252,9 @@ final class GatewayWorkload {
         return Bytes.wrap(data);
     }
 
-    /** Returns what a GET found. Throws SimulationFailure if the body is not the one that was sent with this ETag. */
+    /**
+     * Returns the result of a GET. Throws SimulationFailure if the body is not the one that was sent with this ETag.
+     */
     Operation.Result found(Target target, S3Client.Answer answer) {
         if (answer.status() == 404) {
             return answer.code().equals("NoSuchKey") ? BucketOp.found(target.name(), null) : BucketOp.NO_BUCKET;
@@ -273,7 +275,7 @@ final class GatewayWorkload {
     record Listing(Map<String, String> etags, Set<String> prefixes) {
         private static final Listing NO_BUCKET = new Listing(Map.of(), Set.of("there is no bucket"));
 
-        /** Returns what the list tells about an object, or null if the object is in a folder that is listed. */
+        /** Returns the list's result for an object, or null if the object is in a folder that is listed. */
         Operation.@Nullable Result found(Target target) {
             if (this == NO_BUCKET) {
                 return BucketOp.NO_BUCKET;

@@ -50,7 +50,7 @@ final class SnapshotMethods {
                 change("snapshot_set_limit", SnapshotMethods::setLimit));
     }
 
-    /** Returns what a client needs to write to the image's data objects: the ids of all snapshots, the newest first. */
+    /** Returns the snap context for writes to the image's data objects: the ids of all snapshots, the newest first. */
     private static void context(ClassContext object, Decoder in, Encoder out) {
         List<Long> ids = new ArrayList<>();
         Omap.pairs(object, ImageSnapshot.PREFIX)

@@ -169,7 +169,7 @@ record ActionRequest(Call call, Query form) {
         }
     }
 
-    /** Checks an action on an entity. Who may not do it learns nothing about whether the entity exists. */
+    /** Checks an action on an entity. An unauthorized sender does not learn whether the entity exists. */
     <T> T authorized(@Nullable T entity, Function<T, Arn> arn, Action action, String otherwise, String capability) {
         authorize(action, entity == null ? Arn.ofIam(owner(), otherwise) : arn.apply(entity), capability);
         if (entity == null) {

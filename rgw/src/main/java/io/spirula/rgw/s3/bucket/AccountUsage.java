@@ -13,7 +13,7 @@ import io.spirula.rgw.operation.Operation;
 import io.spirula.rgw.xml.XmlWriter;
 import java.util.concurrent.CompletableFuture;
 
-/** Returns what the sender's buckets hold, with the quotas: an extension of Ceph, {@code GET /?usage}. */
+/** Returns the usage of the sender's buckets, with the quotas: an extension of Ceph, {@code GET /?usage}. */
 public final class AccountUsage implements Operation {
     @Override
     public CompletableFuture<Response> run(Call call) {

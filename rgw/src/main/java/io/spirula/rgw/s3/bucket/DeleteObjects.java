@@ -21,7 +21,7 @@ import io.spirula.rgw.xml.XmlWriter;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** Deletes up to 1,000 objects or versions, and tells of each whether it worked. */
+/** Deletes up to 1,000 objects or versions, and reports the result for each. */
 public final class DeleteObjects implements Operation {
     private static final int MAX = 1000;
 

@@ -10,7 +10,10 @@ import io.spirula.rgw.xml.XmlElement;
 import io.spirula.rgw.xml.XmlWriter;
 import java.util.concurrent.CompletableFuture;
 
-/** Says who pays for requests to a bucket. If it is the requester, others than the owner must agree to it. */
+/**
+ * The setting that selects the payer of requests to a bucket. If the requester pays, all senders but the owner must
+ * accept the charge.
+ */
 public final class RequestPayment {
     private static final String ROOT = "RequestPaymentConfiguration";
     private static final BucketDocument DOCUMENT =

@@ -2,11 +2,11 @@ package io.spirula.rgw.s3.lock;
 
 import io.spirula.rgw.xml.XmlElement;
 
-/** Says who may end a retention early. */
+/** The mode of a retention, which determines whether users may end it early. */
 enum RetentionMode {
-    /** Users with the permission s3:BypassGovernanceRetention. */
+    /** Users with the permission s3:BypassGovernanceRetention may end the retention early. */
     GOVERNANCE,
-    /** Nobody. */
+    /** No user may end the retention early. */
     COMPLIANCE;
 
     /** Returns the mode with exactly this name. Fails with MalformedXML. */

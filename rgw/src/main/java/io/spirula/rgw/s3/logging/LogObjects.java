@@ -156,8 +156,8 @@ public final class LogObjects {
     }
 
     /**
-     * Does the same for a log that ends. Its records were allowed, whatever the policy of the bucket says by now. Does
-     * nothing if the bucket is gone.
+     * Writes the waiting records of a log that ends to log objects. Does not check the target bucket's policy again,
+     * because it allowed the records earlier. Does nothing if the bucket is gone.
      */
     CompletableFuture<String> finish(Bucket source, LoggingConfiguration log, boolean evenIfEmpty) {
         return gateway.buckets()

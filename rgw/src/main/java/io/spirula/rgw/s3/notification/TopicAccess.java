@@ -10,7 +10,7 @@ import io.spirula.rgw.policy.Arn;
 import io.spirula.rgw.policy.Decision;
 import io.spirula.rgw.policy.PolicyDocument;
 
-/** Decides who may use a topic: its owner, and those whom its policy allows it. */
+/** Checks access to a topic. The topic's owner and the principals that its policy allows have access. */
 final class TopicAccess {
     private TopicAccess() {}
 
