@@ -26,7 +26,7 @@
     <dependency><groupId>io.spirula</groupId><artifactId>spirula-rgw</artifactId></dependency>
     <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter-api</artifactId><scope>compile</scope></dependency>
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId></dependency>
-    <!-- Only for those who use io.spirula.it.containers. -->
+    <!-- Only users of io.spirula.it.containers need this dependency. -->
     <dependency><groupId>org.testcontainers</groupId><artifactId>testcontainers</artifactId><optional>true</optional></dependency>
     <dependency><groupId>io.spirula</groupId><artifactId>spirula-rgw</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
     <dependency><groupId>software.amazon.awssdk</groupId><artifactId>s3</artifactId><scope>test</scope>
@@ -42,7 +42,8 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
-          <!-- Both would have an image pulled: for the cleaning up, which our tests do themselves, and to find the engine, which is here. -->
+          <!-- These variables keep Testcontainers from pulling helper images. The tests remove their own containers,
+               and the Docker engine is local. -->
           <environmentVariables>
             <TESTCONTAINERS_RYUK_DISABLED>true</TESTCONTAINERS_RYUK_DISABLED>
             <TESTCONTAINERS_HOST_OVERRIDE>localhost</TESTCONTAINERS_HOST_OVERRIDE>
@@ -64,7 +65,7 @@
             </configuration>
           </execution>
           <execution>
-            <!-- For it/simulate and it/plant: java's options, with the class path, in a file that java reads. -->
+            <!-- Writes the java argument file with the class path for it/simulate and it/plant. -->
             <id>classpath</id>
             <configuration>
               <skip>false</skip>

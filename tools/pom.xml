@@ -12,7 +12,7 @@
 
   <properties>
     <module.name>io.spirula.tools</module.name>
-    <!-- -Dspirula.skipStartupCaches=true leaves out the training runs: a quicker build, slower commands. -->
+    <!-- -Dspirula.skipStartupCaches=true skips the training runs: the build is faster, commands start slower. -->
     <spirula.skipStartupCaches>false</spirula.skipStartupCaches>
     <!-- -Dspirula.packages=true also makes the tarball and the Debian package, with a Java runtime inside. -->
     <spirula.packages>false</spirula.packages>
