@@ -153,7 +153,7 @@ final class EventReads {
         return index;
     }
 
-    /** Another reader may have removed an event object. */
+    /** Ignores a missing event object, because another reader may have removed it. */
     private static <T> CompletableFuture<T> ignoringAbsence(CompletableFuture<T> operation, T instead) {
         return operation.exceptionally(error -> {
             Throwable cause =

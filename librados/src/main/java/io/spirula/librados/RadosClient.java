@@ -120,7 +120,7 @@ final class RadosClient implements Dispatcher, MonClientListener, MapSource, Aut
         daemonCommands = new DaemonCommands(reactor, messenger, objecter, monClient::fsid);
     }
 
-    /** A reactor cannot wait for the DNS. */
+    /** Returns the client's name service. A reactor must not wait for the DNS. */
     private NameService names(@Nullable RadosEnvironment given) {
         return given != null && given.reactor().isCurrent()
                 ? new LiteralAddresses()

@@ -59,7 +59,7 @@ final class InFlight {
         return all;
     }
 
-    /** Two ids that differ by less than the size never collide, so this ends. */
+    /** Enlarges the table. Growth ends, because two ids that differ by less than the size never collide. */
     private void grow() {
         @Nullable Operation[] old = slots;
         slots = new Operation[old.length * 2];

@@ -54,7 +54,7 @@ final class StoreCommands {
         return Outcome.text("");
     }
 
-    /** Object data is not cached by the OSD, but by RocksDB and the kernel. */
+    /** Reports the cache status. Object data is not cached by the OSD, but by RocksDB and the kernel. */
     private Outcome status(CommandCall call) {
         int contexts = groups.byId().values().stream()
                 .mapToInt(pg -> pg.contexts().size())

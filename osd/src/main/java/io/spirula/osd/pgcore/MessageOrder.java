@@ -27,7 +27,7 @@ final class MessageOrder {
         this.store = store;
     }
 
-    /** The interval is over: what waits was sent in it. */
+    /** Drops the waiting messages, because the interval in which they were sent has ended. */
     void reset() {
         later = new ArrayDeque<>(0);
         waiting = false;

@@ -66,7 +66,7 @@ final class StreamMemory {
             return pieceBytes;
         }
 
-        /** May be called more than once. */
+        /** Releases the memory. May be called more than once. */
         void release() {
             budget.used -= counted;
             counted = 0;

@@ -23,7 +23,7 @@ public final class ReactorCall {
         return await(reactor, done -> done.accept(task.get()), patience);
     }
 
-    /** Like {@link #get}, for a task that passes its result later. */
+    /** Works like {@link #get}, for a task that passes its result later. */
     public static <T> T await(Reactor reactor, Consumer<Consumer<T>> task, Duration patience) throws TimeoutException {
         CompletableFuture<T> result = new CompletableFuture<>();
         reactor.execute(() -> {
