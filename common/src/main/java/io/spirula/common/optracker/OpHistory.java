@@ -107,7 +107,7 @@ public final class OpHistory {
         slow.removeIf(done -> now - done.startedNanos() > keptNanos);
     }
 
-    /** Returns the slowest operations in the order of their start times. */
+    /** Returns the longest of the recently finished operations, ordered by start time. */
     public Json recent(List<String> filter) {
         forget();
         return Json.object()

@@ -132,7 +132,7 @@ class DatabaseRotTest {
         run("rados", "-p", "P", "put", "latest", latest.toString());
         flip(database(cluster, osd).resolve(".."), "journal.0", Files.readAllBytes(latest));
         cluster.vstart("stop", "osd." + osd);
-        assertRefusedAndMadeAnew(cluster, osd, "the log of the store in");
+        assertRefusedAndMadeAnew(cluster, osd, "the journal of the store in");
         run("rados", "-p", "P", "rm", "latest");
     }
 

@@ -108,7 +108,10 @@ final class OsdBoots {
             return "it has no address";
         }
         boolean known = row.uuid().isZero() || row.uuid().equals(superblock.osdFsid());
-        return known ? null : "it is " + superblock.osdFsid() + ", and the map has it as " + row.uuid();
+        return known
+                ? null
+                : "it is " + superblock.osdFsid() + ", and the map has it as " + row.uuid()
+                        + ": if its store was made anew, run 'ceph osd destroy " + osd + "' as docs/repair.md shows";
     }
 
     private void markUp(Session session, int osd, OsdBoot m, Osd row) {

@@ -222,8 +222,8 @@ final class Boot {
             owner.storeIsOld("the store is as of epoch " + meta.found() + ", but osd." + settings.whoami()
                     + " was alive in epoch "
                     + maps.current().osd(settings.whoami()).info().upThru()
-                    + ": it was restored from an old backup and lacks the writes acknowledged since; make a new one with"
-                    + " --mkfs, and recovery fills it");
+                    + ": it was restored from an old backup and lacks the writes acknowledged since; replace it with"
+                    + " 'ceph osd destroy' and --mkfs, see docs/repair.md");
             return;
         }
         phase = Phase.PLACING;

@@ -26,7 +26,7 @@ final class MapFeed {
     private static final int MAX_SHARED = 40;
     private static final Logger LOG = LoggerFactory.getLogger(MapFeed.class);
 
-    /** Follows the maps. */
+    /** Receives each new OSD map in order, and requests missing maps from the monitors. */
     interface Follower {
         /** Called with the next map. {@code newest} is set for the last one of a series. */
         void advance(OsdMap map, boolean newest);

@@ -185,10 +185,17 @@ public final class OsdMain {
 
     /** Checks the integrity of the store, as ceph-bluestore-tool fsck does for BlueStore. */
     private int checkStore() {
-        StoreCheck.Result result = StoreCheck.run(folder.resolve("store"), System.out::println);
+        Path disk = folder.resolve("store");
+        StoreCheck.Result result;
+        try {
+            result = StoreCheck.run(disk, System.out::println);
+        } catch (StoreException e) {
+            throw e.kind() == StoreException.Kind.DAMAGED ? forPeople(disk, e) : e;
+        }
         System.out.println("fsck " + (result.problems() == 0 ? "success" : "found " + result.problems() + " problems")
                 + ": " + result.objects() + " objects, " + result.blocks() + " blocks of " + result.bytes()
-                + " bytes");
+                + " bytes"
+                + (result.problems() == 0 ? "" : "; start the OSD and run 'ceph osd repair ID', see docs/repair.md"));
         return result.problems() == 0 ? 0 : 1;
     }
 
@@ -279,7 +286,8 @@ public final class OsdMain {
         String line = switch (why.kind()) {
             case NO_SPACE -> "there is no room left for the store in " + disk + ": make some and start again";
             case DAMAGED ->
-                "the store in " + disk + " is damaged: remove it and make a new one with --mkfs, which recovery fills";
+                "the store in " + disk
+                        + " is damaged: replace it with 'ceph osd destroy' and --mkfs, see docs/repair.md";
             case IO -> "the disk of the store in " + disk + " fails";
             case NO_SUCH_OBJECT, WRONG_VERSION, LOCKED, NOT_A_STORE -> null;
         };

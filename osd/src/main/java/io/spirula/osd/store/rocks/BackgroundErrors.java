@@ -12,8 +12,8 @@ import org.rocksdb.Status;
  * Listens for compactions that fail. After such an error, the database accepts writes for a while and then none, so the
  * store has to report it at once. A flush that fails makes the next write fail, and the journal keeps its data.
  *
- * <p>RocksDB's callback for all background errors is of no use: in Java, it throws if a flush without RocksDB's log
- * fails.
+ * <p>RocksDB's callback for all background errors is of no use: for a failed flush, the Java binding throws instead of
+ * calling it.
  */
 final class BackgroundErrors extends AbstractEventListener {
     private @Nullable StoreException first;

@@ -119,7 +119,7 @@ final class RocksJournal implements AutoCloseable {
 
     private StoreException damaged(String why) {
         return new StoreException(
-                StoreException.Kind.DAMAGED, "the log of the store in " + directory + " is damaged: " + why);
+                StoreException.Kind.DAMAGED, "the journal of the store in " + directory + " is damaged: " + why);
     }
 
     /** Returns the position up to which the database's files have all batches. */

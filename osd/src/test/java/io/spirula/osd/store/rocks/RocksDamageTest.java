@@ -380,7 +380,7 @@ class RocksDamageTest {
                     StoreException.class,
                     () -> RocksStore.open(copy, OPTIONS, reactor, failures::add).close());
             assertThat(refused.kind()).isEqualTo(StoreException.Kind.DAMAGED);
-            assertThat(refused.getMessage()).contains("the log of the store in", "is damaged");
+            assertThat(refused.getMessage()).contains("the journal of the store in", "is damaged");
         }
         Path sound = temporary.resolve("sound");
         store.withoutBackgroundWork(() -> StoreFiles.copy(directory, sound));
