@@ -29,6 +29,7 @@ import io.spirula.common.message.pg.OsdEcSubOpRead;
 import io.spirula.common.message.pg.OsdEcSubOpReadReply;
 import io.spirula.common.message.pg.OsdForceRecovery;
 import io.spirula.common.message.pg.OsdPgBackfillRemove;
+import io.spirula.common.message.pg.OsdRepOpReply;
 import io.spirula.common.message.quorum.Forward;
 import io.spirula.common.message.quorum.MonGlobalId;
 import io.spirula.common.message.quorum.MonHealthChecks;
@@ -93,6 +94,8 @@ final class MadeMessages {
                                         HealthChecks.Severity.WARN, "1 osds down", List.of("osd.1 is down"), 1)))),
                 new OsdBackoff(PG, 3, OsdBackoff.Op.BLOCK, 9, OBJECT, ObjectId.MAX),
                 new OsdFull(3, 9, 0x10),
+                new OsdRepOpReply(1, 5, 4, ReqId.NONE, PG, 1, 0, VERSION, SHARD)
+                        .with(List.of(new OsdRepOpReply(2, 5, 4, ReqId.NONE, PG, 1, -5, VERSION, SHARD))),
                 new OsdForceRecovery(FSID, List.of(PG), OsdForceRecovery.BACKFILL),
                 new OsdPgBackfillRemove(PG, 5, Map.of(OBJECT, VERSION)),
                 SHARD_READ,

@@ -6,17 +6,20 @@ import io.spirula.common.encoding.Bytes;
 import io.spirula.common.message.Message;
 import io.spirula.common.message.pg.OsdPgLog;
 import io.spirula.common.message.pg.OsdRepOp;
+import io.spirula.common.message.pg.OsdRepOpReply;
 import io.spirula.common.types.PgId;
 import io.spirula.it.sim.check.ReplicaComparison;
 import io.spirula.librados.AsyncIoCtx;
 import io.spirula.librados.IoCtx;
 import io.spirula.librados.Rados;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -86,6 +89,22 @@ class LostSessionTest {
         await(write("o", "after"));
         assertThat(lost).isEqualTo(1);
         await("it is clean", cluster::isClean);
+    }
+
+    @Test
+    void aReplicaAcknowledgesTheWritesOfOneCommitWithOneMessage() {
+        List<Integer> acknowledged = new ArrayList<>();
+        cluster.network().observe((from, message) -> {
+            if (message instanceof OsdRepOpReply reply) {
+                acknowledged.add(1 + reply.further().size());
+            }
+            return true;
+        });
+        await(CompletableFuture.allOf(
+                IntStream.range(0, 20).mapToObj(i -> write("o" + i, "data")).toArray(CompletableFuture[]::new)));
+
+        assertThat(acknowledged.stream().mapToInt(count -> count).sum()).isEqualTo(2 * 20);
+        assertThat(acknowledged).hasSizeLessThan(20);
     }
 
     @Test

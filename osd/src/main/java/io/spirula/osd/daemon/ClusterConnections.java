@@ -3,20 +3,35 @@ package io.spirula.osd.daemon;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.message.Message;
 import io.spirula.common.message.mon.OsdMapMessage;
+import io.spirula.common.message.pg.OsdRepOpReply;
 import io.spirula.common.msgr.Connection;
 import io.spirula.common.msgr.Messenger;
 import io.spirula.common.types.EntityAddrs;
 import io.spirula.common.types.EntityType;
+import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.Executor;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** The connections to other OSDs, each at its address in the current map. */
 final class ClusterConnections {
-    private record Peer(EntityAddrs addrs, Connection connection) {}
+    /** @param replies the replies to replicated writes that wait for the end of the commit's completions */
+    private record Peer(EntityAddrs addrs, Connection connection, List<OsdRepOpReply> replies) {
+        void sendReplies() {
+            if (!replies.isEmpty()) {
+                OsdRepOpReply all = replies.getFirst().with(replies.subList(1, replies.size()));
+                replies.clear();
+                connection.send(all);
+            }
+        }
+    }
+
+    private final Executor reactor;
 
     private final Messenger messenger;
     private final Supplier<OsdMap> map;
@@ -26,14 +41,15 @@ final class ClusterConnections {
     /** The addresses of the OSDs that have lost their session with this one. */
     private final Set<EntityAddrs> lost = new HashSet<>();
 
-    ClusterConnections(Messenger messenger, Supplier<OsdMap> map) {
+    ClusterConnections(Executor reactor, Messenger messenger, Supplier<OsdMap> map) {
+        this.reactor = reactor;
         this.messenger = messenger;
         this.map = map;
     }
 
     /**
      * Sends a message to an OSD that is up. Does nothing if it is down: the next map tells the sender, who must not
-     * wait for a reply then.
+     * wait for a reply then. The replies to the writes of one commit go in one message. No message overtakes another.
      */
     void send(int osd, Message message) {
         Peer peer = peers.get(osd);
@@ -46,10 +62,18 @@ final class ClusterConnections {
             if (lost.contains(addrs)) {
                 return;
             }
-            peer = new Peer(addrs, messenger.connect(EntityType.OSD, addrs));
+            peer = new Peer(addrs, messenger.connect(EntityType.OSD, addrs), new ArrayList<>());
             peers.put(osd, peer);
         }
-        peer.connection.send(message);
+        if (message instanceof OsdRepOpReply reply) {
+            if (peer.replies.isEmpty()) {
+                reactor.execute(peer::sendReplies);
+            }
+            peer.replies.add(reply);
+        } else {
+            peer.sendReplies();
+            peer.connection.send(message);
+        }
     }
 
     /**

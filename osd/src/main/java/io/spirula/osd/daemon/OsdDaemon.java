@@ -124,7 +124,7 @@ public final class OsdDaemon {
                 () -> tuning.get().mapsKept(),
                 new Follow());
         requests = new MonitorRequests(settings.whoami(), monitors, env.store(), maps::current);
-        peers = new ClusterConnections(access.network().cluster(), maps::current);
+        peers = new ClusterConnections(env.reactor(), access.network().cluster(), maps::current);
         reads = new ObjectReads(settings.whoami(), env.reactor(), maps::current, peers::send, new OwnGroups());
         capacity = new StoreCapacity(settings.whoami(), clusterLog);
         GroupHost host = new GroupHost(

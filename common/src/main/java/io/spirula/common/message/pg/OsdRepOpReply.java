@@ -10,8 +10,14 @@ import io.spirula.common.pg.PgShard;
 import io.spirula.common.pg.ReqId;
 import io.spirula.common.types.EVersion;
 import io.spirula.common.types.ShardPgId;
+import java.util.List;
 
-/** A replica's reply that a write is durable or was refused. Ceph: MOSDRepOpReply. */
+/**
+ * A replica's reply that a write is durable or was refused. Ceph: MOSDRepOpReply.
+ *
+ * @param further the replies to other writes of the same commit, in their order. They are in the data segment, which
+ *     Ceph leaves empty
+ */
 public record OsdRepOpReply(
         long tid,
         int epoch,
@@ -21,13 +27,42 @@ public record OsdRepOpReply(
         int ackType,
         int result,
         EVersion lastCompleteOndisk,
-        PgShard from)
+        PgShard from,
+        List<OsdRepOpReply> further)
         implements Message {
     public static final MessageType<OsdRepOpReply> TYPE = new MessageType<>(
             113, "MOSDRepOpReply", 2, 1, OsdRepOpReply.class, OsdRepOpReply::encode, OsdRepOpReply::decode);
 
+    /** Creates the reply to one write. */
+    public OsdRepOpReply(
+            long tid,
+            int epoch,
+            int minEpoch,
+            ReqId reqId,
+            ShardPgId pg,
+            int ackType,
+            int result,
+            EVersion lastCompleteOndisk,
+            PgShard from) {
+        this(tid, epoch, minEpoch, reqId, pg, ackType, result, lastCompleteOndisk, from, List.of());
+    }
+
+    /** Returns this reply with further ones, each of which is to one write. */
+    public OsdRepOpReply with(List<OsdRepOpReply> replies) {
+        return new OsdRepOpReply(
+                tid, epoch, minEpoch, reqId, pg, ackType, result, lastCompleteOndisk, from, List.copyOf(replies));
+    }
+
     private void encode(Payload.Out out) {
-        Encoder front = out.front();
+        encodeFields(out.front());
+        if (!further.isEmpty()) {
+            Encoder data = new Encoder(128 * further.size());
+            out.data(data.list(further, (reply, o) -> reply.encodeFields(o.u64(reply.tid)))
+                    .toBytes());
+        }
+    }
+
+    private void encodeFields(Encoder front) {
         front.u32(epoch).u32(minEpoch);
         TraceInfo.encode(front);
         front.put(ReqId.CODEC, reqId)
@@ -39,8 +74,11 @@ public record OsdRepOpReply(
     }
 
     private static OsdRepOpReply decode(Payload.In in) {
-        Decoder front = in.front();
-        long tid = in.tid();
+        OsdRepOpReply first = decodeFields(in.tid(), in.front());
+        return in.data().isEmpty() ? first : first.with(new Decoder(in.data()).list(d -> decodeFields(d.u64(), d)));
+    }
+
+    private static OsdRepOpReply decodeFields(long tid, Decoder front) {
         int epoch = front.i32();
         int minEpoch = front.i32();
         TraceInfo.decode(front);
