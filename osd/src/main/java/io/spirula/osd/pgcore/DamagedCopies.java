@@ -31,8 +31,19 @@ final class DamagedCopies {
         damaged.clear();
     }
 
-    /** Returns whether none of the copies that a write changes is damaged. */
+    /**
+     * Returns whether none of the copies that a write changes is damaged. Otherwise the whole write is left out, so its
+     * other objects count as damaged from now on, too.
+     */
     boolean canApply(List<ObjectChange> changes) {
+        boolean intact = areIntact(changes);
+        if (!intact) {
+            add(changes);
+        }
+        return intact;
+    }
+
+    private boolean areIntact(List<ObjectChange> changes) {
         if (!damaged.isEmpty()) {
             damaged.removeIf(object -> !pg.members().isMissing(object));
             if (changes.stream().anyMatch(change -> damaged.contains(change.object()))) {

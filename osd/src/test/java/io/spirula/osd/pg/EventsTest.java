@@ -141,6 +141,22 @@ class EventsTest {
     }
 
     @Test
+    void aReplicaThatCannotApplyAWriteTakesNoFurtherEventsUntilItHasTheirObject() {
+        write(1, "a");
+        int replica = cluster.map.pgToUpActing(pg.pg()).acting().getLast();
+        assertThat(cluster.hosts.get(replica).memory.damage(CollectionId.of(pg), object(1), MemoryStore.Part.RECORD))
+                .isTrue();
+        client.answers.clear();
+        send(object(1), OsdOpCode.WRITEFULL, "bb");
+        send(object(2), OsdOpCode.WRITEFULL, "ccc");
+        cluster.settle();
+
+        assertThat(client.answers).hasSize(2);
+        written.addAll(List.of("object-1 2", "object-2 3"));
+        assertEventsEverywhere();
+    }
+
+    @Test
     void theOldestAreDroppedIfThereAreTooMany() {
         cluster.applicationSettings(Map.of("events", "4"));
         int replica = cluster.map.pgToUpActing(pg.pg()).acting().getLast();
