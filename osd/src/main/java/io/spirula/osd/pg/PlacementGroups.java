@@ -325,6 +325,10 @@ public final class PlacementGroups {
             sendAgain(op);
             return;
         }
+        if (message.epoch() < host.map().epoch()) {
+            // The interval may have changed while the request waited. See ClientOps.reset for why the client must know.
+            host.shareMap(op.connection());
+        }
         pg.ops().handle(op);
     }
 
@@ -384,7 +388,10 @@ public final class PlacementGroups {
                 whenMapIs(m.epoch(), () -> with(m.pg(), pg -> pg.replicate(m)));
             }
             case OsdPgTrim m -> whenMapIs(m.epoch(), () -> with(m.pg(), pg -> pg.inOrder(() -> pg.settled(m))));
-            case OsdRepOpReply m -> with(m.pg(), pg -> pg.acknowledged(m));
+            case OsdRepOpReply m -> {
+                with(m.pg(), pg -> pg.acknowledged(m));
+                m.further().forEach(next -> dispatch(from, next));
+            }
             case OsdPgPull m ->
                 whenMapIs(
                         m.epoch(),

@@ -135,10 +135,18 @@ final class ThreeOsds {
 
     /** Sends the next map to all OSDs. */
     void next(OsdMap.Builder changed) {
-        map = changed.epoch(map.epoch() + 1).build();
-        maps.put(map.epoch(), map);
+        next(changed, 1);
+    }
+
+    /** Sends the next map and further ones without changes to all OSDs, in one series. */
+    void next(OsdMap.Builder changed, int epochs) {
+        int first = map.epoch() + 1;
+        for (int epoch = first; epoch < first + epochs; epoch++) {
+            map = changed.epoch(epoch).build();
+            maps.put(epoch, map);
+        }
         for (Host host : hosts) {
-            host.groups.advance(map);
+            maps.tailMap(first).values().forEach(host.groups::advance);
             host.groups.mapsAreIn();
             host.groups.wakeWaiting();
         }
