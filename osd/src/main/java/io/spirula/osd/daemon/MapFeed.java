@@ -187,7 +187,7 @@ final class MapFeed {
         int from = Math.max(known + 1, 1);
         boolean whole = current.epoch() - from >= MAX_SHARED || known == 0;
         for (int epoch = from; !whole && epoch <= current.epoch(); epoch++) {
-            Bytes incremental = meta.incremental(epoch);
+            Bytes incremental = meta.recentIncremental(epoch);
             if (incremental == null) {
                 whole = true;
             } else {

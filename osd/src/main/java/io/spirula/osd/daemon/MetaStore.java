@@ -81,7 +81,9 @@ final class MetaStore {
         if (encoded == null) {
             throw new OsdException("the store has no OSD's superblock: make it with --mkfs");
         }
-        return new MetaStore(store, OsdSuperblock.CODEC.fromBytes(encoded));
+        MetaStore meta = new MetaStore(store, OsdSuperblock.CODEC.fromBytes(encoded));
+        meta.loadIncrements();
+        return meta;
     }
 
     /** Checks the store's identity. Throws OsdException if it belongs to another cluster or another OSD. */
@@ -203,26 +205,37 @@ final class MetaStore {
         return value(FULL, epoch);
     }
 
+    /** Returns the increment that led to an epoch's map, without a read of the store; null if it is not in memory. */
+    @Nullable
+    Bytes recentIncremental(int epoch) {
+        return increments.get(epoch);
+    }
+
     /** Returns the increment that led to an epoch's map; null if it is not kept, or cannot be read. */
     @Nullable
     Bytes incremental(int epoch) {
-        Bytes recent = increments.get(epoch);
-        if (recent != null) {
-            return recent;
-        }
         try {
             return value(INCREMENTAL, epoch);
         } catch (StoreException e) {
             if (e.kind() != StoreException.Kind.DAMAGED) {
                 throw e;
             }
-            return null; // the requester gets the full map instead
+            return null;
         }
     }
 
     private @Nullable Bytes value(ObjectId object, int epoch) {
         Bytes key = key(epoch);
         return store.omapValues(CollectionId.META, object, List.of(key)).get(key);
+    }
+
+    private void loadIncrements() {
+        for (int epoch = Math.max(1, newest() - CACHED_MAPS + 1); epoch <= newest(); epoch++) {
+            Bytes incremental = incremental(epoch);
+            if (incremental != null) {
+                increments.put(epoch, incremental);
+            }
+        }
     }
 
     private static Bytes key(int epoch) {
