@@ -216,7 +216,7 @@ public final class Bytes implements Comparable<Bytes> {
                 int from = i * SUMMED;
                 known[i] = Crc32c.of(-1, array(), offset + from, Math.min(SUMMED, size - from));
             }
-            VarHandle.releaseFence(); // a thread that sees the array() sees its elements
+            VarHandle.releaseFence(); // a thread that sees the array sees its elements
             sums = known;
         }
         return known;

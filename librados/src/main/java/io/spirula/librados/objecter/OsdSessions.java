@@ -81,7 +81,7 @@ final class OsdSessions {
         }
     }
 
-    /** Handles a lost connection. Returns false if it was not one of these. */
+    /** Handles a connection that has been established. Returns false if it is not an OSD session's. */
     boolean connected(Connection connection) {
         if (connection.attachment() instanceof OsdSession session) {
             session.failures = 0;
@@ -90,7 +90,7 @@ final class OsdSessions {
         return false;
     }
 
-    /** Handles a lost connection. Returns false if it was not one of these. */
+    /** Closes an OSD session's lost connection and schedules its reopening. Returns false for other connections. */
     boolean reset(Connection connection) {
         if (!(connection.attachment() instanceof OsdSession session)) {
             return false;

@@ -15,7 +15,8 @@ import java.util.function.Consumer;
  * <p>Each record begins a block of its own, and is durable before the next one is written. So a power failure can tear
  * only the last record. The log ends at the first block that does not begin the record with the next sequence number.
  * Old contents of the files are never taken for a record: earlier records have lower numbers, and other data, including
- * that of clients, lacks the journal's random identifier.
+ * that of clients, lacks the journal's random identifier. Each start takes a new identifier, because it uses numbers
+ * again that records behind a damaged one may have.
  */
 public final class Journal {
     /** The bytes before a record's data: identifier, sequence number, length of the data, and CRC32C. */
@@ -29,7 +30,7 @@ public final class Journal {
     /**
      * The place between two records.
      *
-     * @param identifier a random number that all records of one journal have
+     * @param identifier a random number that the records behind this place have
      * @param sequence the number of the record before this place
      * @param file the index of the file that has this record, 0 or 1
      * @param offset the end of this record in the file, in bytes
@@ -127,6 +128,13 @@ public final class Journal {
         }
         file.sync();
         end = end.after(data.size());
+    }
+
+    /**
+     * Gives later records another identifier. They are replayed only from the new {@link #end}, or a later position.
+     */
+    public void identifyAs(long identifier) {
+        end = new Position(identifier, end.sequence, end.file, end.offset);
     }
 
     /** Lets the next records overwrite the other file, whose records must no longer be needed. */

@@ -38,6 +38,9 @@ public final class Onode {
 
     private static final int WITH_SHARED_BLOCKS = 3;
 
+    /** The value for a damaged omap, in the byte that says whether there is an omap. */
+    private static final int DAMAGED_OMAP = 2;
+
     /** The largest number of holes in a record, so that scattered small writes do not make it long. */
     private static final int MAX_HOLES = 64;
 
@@ -53,6 +56,10 @@ public final class Onode {
     final TreeMap<Bytes, Bytes> attributes = new TreeMap<>();
     long size;
     boolean hasOmap;
+
+    /** Whether the omap is an incomplete copy of a damaged one. Reads of it fail until it is cleared. */
+    boolean isOmapDamaged;
+
     Bytes omapHeader = Bytes.EMPTY;
     /**
      * Whether the record has just been read from the disk. If so, the object's data is probably not in memory either.
@@ -330,7 +337,7 @@ public final class Onode {
         out.u8(shares ? WITH_SHARED_BLOCKS : VERSION)
                 .u64(number)
                 .u64(size)
-                .bool(hasOmap)
+                .u8(isOmapDamaged ? DAMAGED_OMAP : hasOmap ? 1 : 0)
                 .bytes(omapHeader);
         out.u32(attributes.size());
         for (Map.Entry<Bytes, Bytes> e : attributes.entrySet()) {
@@ -378,6 +385,7 @@ public final class Onode {
         copy.attributes.putAll(attributes);
         copy.size = size;
         copy.hasOmap = hasOmap;
+        copy.isOmapDamaged = isOmapDamaged;
         copy.omapHeader = omapHeader;
         copy.isFromDisk = isFromDisk;
         copy.holes = holes;
@@ -399,7 +407,9 @@ public final class Onode {
         }
         Onode onode = new Onode(in.u64());
         onode.size = in.u64();
-        onode.hasOmap = in.bool();
+        int omap = in.u8();
+        onode.hasOmap = omap != 0;
+        onode.isOmapDamaged = omap == DAMAGED_OMAP;
         onode.omapHeader = in.bytes();
         int count = in.count(8);
         for (int i = 0; i < count; i++) {

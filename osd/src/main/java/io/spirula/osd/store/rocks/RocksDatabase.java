@@ -59,6 +59,9 @@ public final class RocksDatabase implements AutoCloseable {
     /** The share of garbage in the blob files from which compactions move the blobs that are still used. */
     private static final double MAX_GARBAGE = 0.2;
 
+    /** The share of the blob files whose blobs are moved then. */
+    private static final double COLLECTED_SHARE = 0.25;
+
     /** Stands for a value that is not in memory. Compared by identity. */
     static final byte[] ON_DISK = {};
 
@@ -73,7 +76,11 @@ public final class RocksDatabase implements AutoCloseable {
     private final ReadOptions point = new ReadOptions();
     private final ReadOptions cached = new ReadOptions().setReadTier(ReadTier.BLOCK_CACHE_TIER);
     private final OwnerReads reads = new OwnerReads(this);
-    private boolean collectsGarbage;
+
+    /** The share of the blob files, oldest first, whose blobs compactions move. */
+    private double collectedShare;
+
+    private volatile boolean compacting;
 
     private RocksDatabase(
             RocksDB db,
@@ -399,10 +406,6 @@ public final class RocksDatabase implements AutoCloseable {
      */
     void write(RocksBatch batch) {
         try {
-            if (journal.isFull()) {
-                journal.switchFiles();
-                collectGarbage(hasMuchGarbage());
-            }
             journal.write(batch);
         } catch (RocksDBException e) {
             throw translate(e);
@@ -411,23 +414,28 @@ public final class RocksDatabase implements AutoCloseable {
         }
     }
 
-    private boolean hasMuchGarbage() throws RocksDBException {
-        return db.getLongProperty(families.get(DATA), "rocksdb.live-blob-file-garbage-size")
-                > MAX_GARBAGE * db.getLongProperty(families.get(DATA), "rocksdb.live-blob-file-size");
-    }
-
     /**
-     * Lets compactions move blobs, or stops that. RocksDB moves the blobs of its oldest files even if these have no
-     * garbage, which copies small objects again and again.
+     * Lets compactions move blobs if their files have much garbage, and otherwise stops that. RocksDB moves the blobs
+     * of its oldest files even if these have no garbage, which copies small objects again and again. Any thread may
+     * call this. It may wait for the disk.
      */
-    private synchronized void collectGarbage(boolean on) throws RocksDBException {
-        if (on != collectsGarbage) {
-            db.setOptions(
-                    families.get(DATA),
-                    MutableColumnFamilyOptions.builder()
-                            .setEnableBlobGarbageCollection(on)
-                            .build());
-            collectsGarbage = on;
+    synchronized void adjustGarbageCollection() {
+        try {
+            ColumnFamilyHandle data = families.get(DATA);
+            boolean hasMuch = db.getLongProperty(data, "rocksdb.live-blob-file-garbage-size")
+                    > MAX_GARBAGE * db.getLongProperty(data, "rocksdb.live-blob-file-size");
+            double share = compacting ? 1 : hasMuch ? COLLECTED_SHARE : 0;
+            if (share != collectedShare) {
+                collectedShare = share;
+                db.setOptions(
+                        data,
+                        MutableColumnFamilyOptions.builder()
+                                .setEnableBlobGarbageCollection(share > 0)
+                                .setBlobGarbageCollectionAgeCutoff(share)
+                                .build());
+            }
+        } catch (RocksDBException e) {
+            LOG.warn("cannot store the database's options: {}", e.getMessage()); // they are in effect nevertheless
         }
     }
 
@@ -465,13 +473,16 @@ public final class RocksDatabase implements AutoCloseable {
      * can read and write.
      */
     void compact() {
+        compacting = true;
+        adjustGarbageCollection();
         try {
-            collectGarbage(true);
             for (ColumnFamilyHandle family : families) {
                 db.compactRange(family);
             }
         } catch (RocksDBException e) {
             throw translate(e);
+        } finally {
+            compacting = false;
         }
     }
 

@@ -78,8 +78,11 @@ final class RocksJournal implements AutoCloseable {
             for (String name : FILES) {
                 files.add(opener.open(directory.resolve(name)));
             }
-            journal = new Journal(files, exists ? flushed() : begin());
-            recover();
+            journal = new Journal(files, exists ? flushed() : first());
+            if (exists) {
+                replay();
+            }
+            restart();
             db.enableAutoCompaction(families);
         } catch (IOException | RocksDBException | RuntimeException e) {
             close();
@@ -87,16 +90,13 @@ final class RocksJournal implements AutoCloseable {
         }
     }
 
-    /** Starts a journal whose numbers continue those of the sync mark. */
-    private Journal.Position begin() throws RocksDBException {
+    /** Returns the start of a new journal, whose numbers continue those of the sync mark. */
+    private Journal.Position first() {
         requireMarked(db.getLatestSequenceNumber());
-        Journal.Position first = new Journal.Position(new SecureRandom().nextLong(), mark.sequence(), 0, 0);
-        apply(new RocksBatch(64), first);
-        flush(true);
-        return first;
+        return new Journal.Position(0, mark.sequence(), 0, 0);
     }
 
-    private void recover() throws IOException, RocksDBException {
+    private void replay() throws IOException {
         RocksBatch batch = new RocksBatch(1 << 16);
         journal.replay(record -> {
             batch.clear();
@@ -108,7 +108,15 @@ final class RocksJournal implements AutoCloseable {
             }
         });
         requireMarked(journal.end().sequence());
-        flush(true); // after the end of a process, the last record may be readable and yet not durable
+    }
+
+    /**
+     * Writes all replayed batches to the database's files, so that no record that exists now is ever replayed again.
+     */
+    private void restart() throws RocksDBException {
+        journal.identifyAs(new SecureRandom().nextLong());
+        apply(new RocksBatch(64), journal.end());
+        flush(true);
     }
 
     private void requireMarked(long sequence) {
@@ -135,6 +143,9 @@ final class RocksJournal implements AutoCloseable {
 
     /** Makes a batch durable and then visible to reads. Adds a record to {@code batch}. */
     void write(RocksBatch batch) throws IOException, RocksDBException {
+        if (journal.end().offset() >= fileBytes) {
+            switchFiles();
+        }
         journal.append(batch.bytes());
         mark.note(journal.end().sequence());
         apply(batch, journal.end());
@@ -147,23 +158,18 @@ final class RocksJournal implements AutoCloseable {
         }
     }
 
-    /** Returns whether the file that is being written has reached its size. */
-    boolean isFull() {
-        return journal.end().offset() >= fileBytes;
-    }
-
     /**
      * Continues in the other file, and starts the flush that frees the full one. Waits only if the flush that frees the
      * other file has not ended.
      */
-    void switchFiles() throws RocksDBException {
+    private void switchFiles() throws RocksDBException {
         flush(flushed().sequence() < lastInOtherFile);
         lastInOtherFile = journal.end().sequence();
         journal.switchFiles();
     }
 
     /** Writes the memtables to files. */
-    void flush(boolean wait) throws RocksDBException {
+    private void flush(boolean wait) throws RocksDBException {
         try (FlushOptions options = new FlushOptions()) {
             db.flush(options.setWaitForFlush(wait).setAllowWriteStall(true), families);
         }

@@ -348,12 +348,12 @@ public final class RocksStore implements ObjectStore {
         if (onode == null || !onode.hasOmap || max <= 0) {
             return Collections.emptySortedMap();
         }
-        blocks.settleOmap(onode);
+        prepareOmap(object, onode);
         TreeMap<Bytes, Bytes> some = new TreeMap<>();
         byte[] first = after == null
                 ? RocksWriter.omapStart(onode)
                 : RocksWriter.omapKey(onode, Bytes.concat(List.of(after, Bytes.zeros(1))));
-        db.each(RocksWriter.family(object), first, RocksWriter.omapEnd(onode), (key, value) -> {
+        db.reads().each(RocksWriter.family(object), first, RocksWriter.omapEnd(onode), (key, value) -> {
             some.put(Bytes.wrap(key, 8, key.length - 8), Bytes.wrap(value));
             return some.size() < max;
         });
@@ -366,15 +366,32 @@ public final class RocksStore implements ObjectStore {
         if (onode == null || !onode.hasOmap) {
             return Collections.emptySortedMap();
         }
-        blocks.settleOmap(onode);
+        prepareOmap(object, onode);
         TreeMap<Bytes, Bytes> values = new TreeMap<>();
+        List<NotInMemory.Missing> missing = new ArrayList<>(0);
         for (Bytes key : keys) {
-            byte[] value = db.find(RocksWriter.family(object), RocksWriter.omapKey(onode, key));
-            if (value != null) {
-                values.put(key, Bytes.wrap(value));
+            try {
+                byte[] value = db.reads().find(RocksWriter.family(object), RocksWriter.omapKey(onode, key));
+                if (value != null) {
+                    values.put(key, Bytes.wrap(value));
+                }
+            } catch (NotInMemory e) {
+                missing.addAll(e.missing);
             }
         }
+        if (!missing.isEmpty()) {
+            throw new NotInMemory(missing);
+        }
         return values;
+    }
+
+    /** Waits until the database has an object's whole omap. Throws StoreException if the omap is known as damaged. */
+    private void prepareOmap(ObjectId object, Onode onode) {
+        if (onode.isOmapDamaged) {
+            throw new StoreException(
+                    StoreException.Kind.DAMAGED, "the omap of " + object + " is the copy of a damaged one");
+        }
+        blocks.settleOmap(onode);
     }
 
     @Override

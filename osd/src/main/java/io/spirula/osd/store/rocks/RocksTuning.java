@@ -62,7 +62,6 @@ final class RocksTuning {
                     .setEnableBlobFiles(true)
                     .setMinBlobSize(1024)
                     .setBlobFileSize(256L << 20)
-                    .setBlobGarbageCollectionAgeCutoff(0.25)
                     .setBlobGarbageCollectionForceThreshold(0.5);
         } else {
             o.setWriteBufferSize(Math.max(1 << 20, share / 3));

@@ -10,7 +10,7 @@ import java.nio.file.Path;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
-/** Determines the disk space that a {@link RocksStore} uses. */
+/** Determines the disk space that a {@link RocksStore} uses, and whether the database's garbage is worth collecting. */
 final class RocksUsage {
     /**
      * Sizes in bytes that only the file system knows. Each call of {@link #get} starts a new measurement on another
@@ -60,6 +60,7 @@ final class RocksUsage {
     }
 
     private Measured measure() {
+        db.adjustGarbageCollection();
         try {
             return new Measured(disk.getUsableSpace(), databaseFiles());
         } catch (IOException e) {

@@ -60,6 +60,9 @@ final class RocksWriter implements BlockWriter.Sink {
      */
     private final Map<Long, TreeMap<Bytes, Bytes>> omaps = new HashMap<>();
 
+    /** The numbers of the objects whose entry in {@link #omaps} is incomplete, because the omap is damaged. */
+    private final Set<Long> damagedOmaps = new HashSet<>(0);
+
     private final Set<Long> changedOmaps = new HashSet<>();
     private final Map<Ref, @Nullable Bytes> records = new HashMap<>();
     private final LinkedHashMap<Integer, Bytes> data = new LinkedHashMap<>();
@@ -459,6 +462,7 @@ final class RocksWriter implements BlockWriter.Sink {
         copy.holes(source.holes());
         if (source.hasOmap) {
             TreeMap<Bytes, Bytes> omap = omapNow(source, o.object());
+            copy.isOmapDamaged = source.isOmapDamaged || damagedOmaps.contains(source.number);
             changedOmaps.add(copy.number);
             omap.forEach((k, v) -> batch.put(family(o.target()), omapKey(copy, k), v));
             omaps.put(copy.number, new TreeMap<>(omap));
@@ -575,10 +579,17 @@ final class RocksWriter implements BlockWriter.Sink {
         return omaps.computeIfAbsent(onode.number, n -> {
             TreeMap<Bytes, Bytes> all = new TreeMap<>();
             stored.settleOmap(onode);
-            db.reads().each(family(object), omapStart(onode), omapEnd(onode), (key, value) -> {
-                all.put(Bytes.wrap(key, 8, key.length - 8), Bytes.wrap(value));
-                return true;
-            });
+            try {
+                db.reads().each(family(object), omapStart(onode), omapEnd(onode), (key, value) -> {
+                    all.put(Bytes.wrap(key, 8, key.length - 8), Bytes.wrap(value));
+                    return true;
+                });
+            } catch (StoreException e) {
+                if (e.kind() != StoreException.Kind.DAMAGED) {
+                    throw e;
+                }
+                damagedOmaps.add(n); // the clone is damaged too, and is repaired from another copy like its source
+            }
             return all;
         });
     }
@@ -631,6 +642,8 @@ final class RocksWriter implements BlockWriter.Sink {
             batch.deleteRange(family(o.object()), omapStart(onode), omapEnd(onode));
         }
         onode.hasOmap = false;
+        onode.isOmapDamaged = false;
+        damagedOmaps.remove(onode.number);
         onode.omapHeader = Bytes.EMPTY;
     }
 

@@ -107,6 +107,9 @@ public final class StoreCheck {
         if (objects.put(onode.number, onode) != null) {
             problem("object " + id + " has the same number as another: " + onode.number);
         }
+        if (onode.isOmapDamaged) {
+            problem("object " + id + ": its omap is the copy of a damaged one");
+        }
         onode.places().forEach(place -> place(id, place));
         shared.addAll(onode.shared().keySet());
         onode.eachStored((chunk, part) -> stored(id, onode, chunk, part));

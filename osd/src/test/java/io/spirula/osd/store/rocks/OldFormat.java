@@ -9,8 +9,16 @@ import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import org.rocksdb.ColumnFamilyDescriptor;
+import org.rocksdb.ColumnFamilyHandle;
+import org.rocksdb.DBOptions;
+import org.rocksdb.Options;
+import org.rocksdb.RocksDB;
+import org.rocksdb.RocksDBException;
+import org.rocksdb.RocksIterator;
 
 /** Converts a store back to format 2, in which each collection has a number, and objects' keys begin with it. */
 final class OldFormat {
@@ -60,6 +68,25 @@ final class OldFormat {
             Files.writeString(directory.resolve("format"), "spirula-object-store " + format + "\n");
         } catch (IOException e) {
             throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Writes as a store of format 3 did: to RocksDB's own log, and to no table file. */
+    static void replaceFirstOmapValueInLog(Path directory, Bytes value) throws RocksDBException {
+        String folder = RocksDatabase.folder(directory).toString();
+        List<ColumnFamilyHandle> families = new ArrayList<>();
+        try (Options plain = new Options();
+                DBOptions options = new DBOptions().setRecycleLogFileNum(4).setAvoidFlushDuringShutdown(true);
+                RocksDB db = RocksDB.open(
+                        options,
+                        folder,
+                        RocksDB.listColumnFamilies(plain, folder).stream()
+                                .map(ColumnFamilyDescriptor::new)
+                                .toList(),
+                        families);
+                RocksIterator pairs = db.newIterator(families.get(RocksDatabase.OMAP))) {
+            pairs.seekToFirst();
+            db.put(families.get(RocksDatabase.OMAP), pairs.key(), value.toArray());
         }
     }
 

@@ -147,6 +147,41 @@ class RocksDamageTest {
     }
 
     @Test
+    void theCloneOfADamagedOmapIsDamagedUntilItIsWrittenAnew() {
+        restart();
+        assertThat(StoreFiles.flip(directory, ".sst", PAIR)).isEqualTo(1);
+        ObjectId clone = OMAP.withSnap(1);
+        commit(new Transaction().add(PG, new ObjectChange.Clone(OMAP, clone)));
+        commit(new Transaction().add(PG, new ObjectChange.Clone(clone, OMAP)));
+        assertThat(failures).isEmpty();
+        restart();
+
+        for (ObjectId object : List.of(OMAP, clone)) {
+            assertThat(kindOf(() -> store.omap(PG, object, null, 10))).isEqualTo(StoreException.Kind.DAMAGED);
+            assertThat(kindOf(() -> store.omapValues(PG, object, List.of(A)))).isEqualTo(StoreException.Kind.DAMAGED);
+            commit(new Transaction()
+                    .add(PG, new ObjectChange.OmapClear(object))
+                    .add(PG, new ObjectChange.OmapSet(object, pairs(A, PAIR))));
+            assertThat(store.omap(PG, object, null, 10)).isEqualTo(pairs(A, PAIR));
+        }
+    }
+
+    @Test
+    void recordsBehindADamagedOneNeverReplaceLaterWrites() throws IOException {
+        for (int i = 10; i < 13; i++) {
+            commit(new Transaction().add(PG, new ObjectChange.Write(FOO, 0, pattern(i, 300))));
+        }
+        store.close();
+        assertThat(StoreFiles.flip(directory, "journal.0", pattern(11, 300))).isEqualTo(1);
+        Files.delete(directory.resolve("synced")); // as after a power failure, nothing tells of the damage
+        store = open();
+        commit(new Transaction().add(PG, new ObjectChange.Write(FOO, 0, pattern(20, 300))));
+        restart();
+
+        assertThat(read(FOO)).isEqualTo(pattern(20, 300));
+    }
+
+    @Test
     void aDamagedPairIsItsReadersErrorUntilTheObjectIsWrittenAnew() {
         restart();
         assertThat(StoreFiles.flip(directory, ".sst", PAIR)).isEqualTo(1);

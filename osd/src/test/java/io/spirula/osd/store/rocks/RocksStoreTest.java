@@ -21,9 +21,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.rocksdb.RocksDBException;
 
 class RocksStoreTest extends ObjectStoreContract {
     private static final RocksOptions SMALL = new RocksOptions(8 << 20, 8 << 20, 64 << 20, 3, 1 << 30);
@@ -185,10 +187,13 @@ class RocksStoreTest extends ObjectStoreContract {
     }
 
     @Test
-    void aStoreWithoutAJournalGetsOne() throws IOException {
-        commit(new Transaction().add(PG, new ObjectChange.Write(FOO, 0, pattern(1, 5000))));
+    void aStoreWithoutAJournalGetsOneAndKeepsTheContentsOfItsLog() throws RocksDBException {
+        commit(new Transaction()
+                .add(PG, new ObjectChange.Write(FOO, 0, pattern(1, 5000)))
+                .add(PG, new ObjectChange.OmapSet(FOO, pairs(A, A))));
         store.close();
         OldFormat.dropJournal(directory, SMALL, 3);
+        OldFormat.replaceFirstOmapValueInLog(directory, B);
         store = open();
         commit(new Transaction().add(PG, new ObjectChange.Write(BAR, 0, pattern(2, 5000))));
         crash(store);
@@ -196,7 +201,26 @@ class RocksStoreTest extends ObjectStoreContract {
 
         assertThat(read(FOO, 0, 0)).isEqualTo(pattern(1, 5000));
         assertThat(read(BAR, 0, 0)).isEqualTo(pattern(2, 5000));
+        assertThat(store.omap(PG, FOO, null, 10)).isEqualTo(pairs(A, B));
         assertThat(directory.resolve("format")).hasContent("spirula-object-store 4");
+    }
+
+    @Test
+    void aCompactionFreesTheSpaceOfOverwrittenSmallBlocks() {
+        for (int round = 0; round < 2; round++) {
+            Transaction writes = new Transaction();
+            for (int i = round * 50; i < 500; i++) {
+                writes.add(PG, new ObjectChange.Write(object("o" + i, i), 0, pattern(round + i, 8000)));
+            }
+            commit(writes);
+            restart();
+        }
+        assertThat(store.usage().dataBytes()).isGreaterThan(7_500_000);
+        AtomicBoolean compacted = new AtomicBoolean();
+        store.compact(failure -> compacted.set(true));
+        reactor.runUntil(compacted::get);
+
+        assertThat(store.usage().dataBytes()).isLessThan(4_500_000);
     }
 
     @Test

@@ -179,6 +179,17 @@ class SlowDiskTest {
     }
 
     @Test
+    void anOmapThatIsNotInMemoryIsReadByAnotherThread() {
+        assertThat(store.exists(PG, SMALL)).isTrue(); // the object's record is in memory now
+        List<SortedMap<Bytes, Bytes>> seen = new ArrayList<>();
+        store.lookUp(() -> store.omap(PG, SMALL, null, 10), seen::add);
+        store.lookUp(() -> store.omapValues(PG, SMALL, List.of(A, NEW)), seen::add);
+        assertThat(seen).isEmpty();
+        reactor.runUntil(() -> seen.size() == 2);
+        assertThat(seen).containsOnly(pairs(A, OLD));
+    }
+
+    @Test
     void aLookUpThatWasRepeatedSeesOneState() {
         List<SortedMap<Bytes, Bytes>> seen = new ArrayList<>();
         store.lookUp(() -> List.of(store.attributes(PG, SMALL), store.omap(PG, SMALL, null, 10)), seen::addAll);
