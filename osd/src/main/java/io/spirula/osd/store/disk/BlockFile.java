@@ -33,6 +33,9 @@ public interface BlockFile extends AutoCloseable {
         return false;
     }
 
+    /** Returns the space of a range to the file system, if that is possible. Its bytes have undefined values then. */
+    default void discard(long position, long length) {}
+
     void sync() throws IOException;
 
     @Override

@@ -27,10 +27,10 @@ public final class DirectFile implements BlockFile {
     private final FileChannel channel;
     private volatile long length;
 
-    /** Opened by the first read that may wait, because linking its functions takes as long as many reads. */
-    private volatile @Nullable PageCache cache;
+    /** Opened by the first call that may wait, because linking its functions takes as long as many reads. */
+    private volatile @Nullable LinuxFile linux;
 
-    private final AtomicBoolean isCacheTried = new AtomicBoolean();
+    private final AtomicBoolean isLinuxTried = new AtomicBoolean();
 
     private DirectFile(Path path, FileChannel channel) throws IOException {
         this.path = path;
@@ -103,11 +103,23 @@ public final class DirectFile implements BlockFile {
 
     @Override
     public boolean readCached(long position, ByteBuffer target, boolean wait) {
-        if (wait && isCacheTried.compareAndSet(false, true)) {
-            cache = PageCache.open(path);
-        }
-        PageCache opened = cache;
+        LinuxFile opened = wait ? linux() : linux;
         return opened != null && opened.read(position, target, wait);
+    }
+
+    @Override
+    public void discard(long position, long length) {
+        LinuxFile opened = linux();
+        if (opened != null) {
+            opened.punchHole(position, length);
+        }
+    }
+
+    private @Nullable LinuxFile linux() {
+        if (isLinuxTried.compareAndSet(false, true)) {
+            linux = LinuxFile.open(path);
+        }
+        return linux;
     }
 
     @Override
@@ -117,8 +129,8 @@ public final class DirectFile implements BlockFile {
 
     @Override
     public void close() throws IOException {
-        PageCache opened = cache;
-        cache = null;
+        LinuxFile opened = linux;
+        linux = null;
         if (opened != null) {
             opened.close();
         }

@@ -7,6 +7,7 @@ import io.spirula.osd.store.disk.DiskOperations;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
@@ -226,6 +227,20 @@ final class BlockIo {
         } catch (IOException e) {
             throw translate("sync", e);
         }
+    }
+
+    /** Returns the space of free slots to the file system, and then runs {@code done} on a thread for reads. */
+    void discard(BitSet slots, Runnable done) {
+        readers.execute(() -> {
+            for (int first = slots.nextSetBit(0); first >= 0; ) {
+                int end = slots.nextClearBit(first);
+                try (var _ = operations.begin()) {
+                    file.discard(Place.position(first), Place.position(end - first));
+                }
+                first = slots.nextSetBit(end);
+            }
+            done.run();
+        });
     }
 
     private void sync() throws IOException {

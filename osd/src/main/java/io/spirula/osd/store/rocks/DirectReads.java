@@ -5,17 +5,18 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides whether the reactor reads small blocks from the database itself. If the operating system has the database's
- * files in its page cache, such a read takes less time than passing it to another thread and back. RocksDB cannot tell
- * whether it has, so the time that former reads have waited for the disk decides. After a read that other clients may
- * have noticed, other threads read for a while in any case.
+ * Decides whether the reactor reads small blocks and records from the database itself. If the operating system has the
+ * database's files in its page cache, such a read takes less time than passing it to another thread and back. RocksDB
+ * cannot tell whether it has, so the time that former reads have waited for the disk decides. After a read that other
+ * clients may have noticed, other threads read for a while in any case.
  */
 final class DirectReads {
     /** The processor time that it takes to pass a read to another thread and its result back. */
     private static final long HAND_OVER_NANOS = 50_000;
 
     private static final long NOTICED_NANOS = 2_000_000;
-    private static final long PAUSE_NANOS = 10_000_000_000L;
+    /** A pause is this many times as long as the read before it, so such reads take a hundredth of the time at most. */
+    private static final int PAUSE_FACTOR = 100;
     /** The weight of former reads in the average; the latest read has a weight of 1. */
     private static final int MEMORY = 63;
 
@@ -53,7 +54,7 @@ final class DirectReads {
             if (waited < NOTICED_NANOS) {
                 waited(waited);
             } else {
-                pauseEndsNanos = end + PAUSE_NANOS;
+                pauseEndsNanos = end + PAUSE_FACTOR * waited;
             }
         }
     }

@@ -4,6 +4,7 @@ import io.spirula.common.encoding.Bytes;
 import io.spirula.osd.store.Attempt;
 import io.spirula.osd.store.NotInMemory;
 import io.spirula.osd.store.StoreException;
+import io.spirula.osd.store.disk.LinuxFile;
 import java.util.Arrays;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -17,6 +18,7 @@ final class OwnerReads {
     private record Where(int family, Bytes key) {}
 
     private final RocksDatabase db;
+    private final DirectReads direct = new DirectReads(System::nanoTime, LinuxFile::diskReads);
     private @Nullable Attempt attempt;
 
     OwnerReads(RocksDatabase db) {
@@ -43,6 +45,10 @@ final class OwnerReads {
         return attempt != null && attempt != Attempt.FIRST;
     }
 
+    DirectReads direct() {
+        return direct;
+    }
+
     /** Returns whether reads may wait for the disk. */
     boolean mayWait() {
         return attempt == null;
@@ -56,6 +62,9 @@ final class OwnerReads {
         byte[] value = db.findInMemory(family, key);
         if (value != RocksDatabase.ON_DISK) {
             return value;
+        }
+        if (direct.areAllowed()) {
+            return direct.time(() -> db.find(family, key));
         }
         Where where = new Where(family, Bytes.wrap(key));
         if (!now.hasRead(where)) {

@@ -80,7 +80,7 @@ public final class RocksDatabase implements AutoCloseable {
     /** The share of the blob files, oldest first, whose blobs compactions move. */
     private double collectedShare;
 
-    private volatile boolean compacting;
+    private volatile boolean collectsAll;
 
     private RocksDatabase(
             RocksDB db,
@@ -424,7 +424,7 @@ public final class RocksDatabase implements AutoCloseable {
             ColumnFamilyHandle data = families.get(DATA);
             boolean hasMuch = db.getLongProperty(data, "rocksdb.live-blob-file-garbage-size")
                     > MAX_GARBAGE * db.getLongProperty(data, "rocksdb.live-blob-file-size");
-            double share = compacting ? 1 : hasMuch ? COLLECTED_SHARE : 0;
+            double share = collectsAll ? 1 : hasMuch ? COLLECTED_SHARE : 0;
             if (share != collectedShare) {
                 collectedShare = share;
                 db.setOptions(
@@ -473,7 +473,8 @@ public final class RocksDatabase implements AutoCloseable {
      * can read and write.
      */
     void compact() {
-        compacting = true;
+        // The old blob files are deleted only at the end, so all blobs are moved only if there is space for them.
+        collectsAll = Path.of(db.getName()).toFile().getUsableSpace() > 2 * fileBytes(DATA);
         adjustGarbageCollection();
         try {
             for (ColumnFamilyHandle family : families) {
@@ -482,7 +483,7 @@ public final class RocksDatabase implements AutoCloseable {
         } catch (RocksDBException e) {
             throw translate(e);
         } finally {
-            compacting = false;
+            collectsAll = false;
         }
     }
 

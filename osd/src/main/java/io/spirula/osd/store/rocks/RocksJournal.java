@@ -76,6 +76,9 @@ final class RocksJournal implements AutoCloseable {
         mark = SyncMark.open(directory);
         try {
             for (String name : FILES) {
+                if (exists && !Files.exists(directory.resolve(name))) {
+                    throw damaged("its file " + name + " is missing");
+                }
                 files.add(opener.open(directory.resolve(name)));
             }
             journal = new Journal(files, exists ? flushed() : first());

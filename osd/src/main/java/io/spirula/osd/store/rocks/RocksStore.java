@@ -16,7 +16,6 @@ import io.spirula.osd.store.StoreException;
 import io.spirula.osd.store.Transaction;
 import io.spirula.osd.store.disk.BlockFile;
 import io.spirula.osd.store.disk.DirectFile;
-import io.spirula.osd.store.disk.PageCache;
 import io.spirula.osd.store.rocks.RocksCatalog.Ref;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -28,6 +27,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -106,22 +106,29 @@ public final class RocksStore implements ObjectStore {
     private RocksStore(
             Path directory,
             RocksOptions options,
-            Reactor reactor,
+            Reactor owner,
             FailureHandler onFailure,
             RocksDatabase db,
             BlockFile file) {
         this.onFailure = onFailure;
-        this.reactor = reactor;
+        reactor = task -> {
+            try {
+                owner.execute(task);
+            } catch (RejectedExecutionException e) {
+                // A daemon that fails stops its reactor without waiting for the store's threads.
+            }
+        };
         compaction = new RocksCompaction(db, reactor);
         this.db = db;
         usage = new RocksUsage(directory, db, options.blockBytes(), reactor, this::fail);
         catalog = new RocksCatalog(db, pending, options.cachedObjects());
         removed = new RemovedRecords(db, catalog, pending);
         slots = new Slots((int) Math.min(Integer.MAX_VALUE, options.blockBytes() / Onode.CHUNK));
+        slots.assumeAllocated((int) (directory.resolve(BLOCK_FILE).toFile().length() / Onode.CHUNK));
         readRecords();
         io = new BlockIo(file);
         committer = new RocksCommitter(db, io, reactor, e -> reactor.execute(() -> fail(e)), "store-commit");
-        blocks = new StoredBlocks(db, pending, io, committer, new DirectReads(System::nanoTime, PageCache::diskReads));
+        blocks = new StoredBlocks(db, pending, io, committer, db.reads().direct());
         snapshots = new SnapshotIndex(db, pending, committer);
         diskReads = new DiskReads(db, io, blocks, slots, reactor);
         submitter = new RocksSubmitter(
@@ -480,7 +487,7 @@ public final class RocksStore implements ObjectStore {
 
     @Override
     public Usage usage() {
-        return usage.get(slots.count(), io);
+        return usage.get(slots, io);
     }
 
     @Override

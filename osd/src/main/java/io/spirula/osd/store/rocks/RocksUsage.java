@@ -7,16 +7,20 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.BitSet;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
-/** Determines the disk space that a {@link RocksStore} uses, and whether the database's garbage is worth collecting. */
+/** Determines the disk space that a {@link RocksStore} uses, and returns unused space to the file system. */
 final class RocksUsage {
     /**
      * Sizes in bytes that only the file system knows. Each call of {@link #get} starts a new measurement on another
      * thread, because it takes too long for the reactor, and returns the result of the one before.
      */
     private record Measured(long usableBytes, long databaseBytes) {}
+
+    /** Free slots keep at most this fraction of the free space of the file system. */
+    private static final int KEPT_DIVISOR = 8;
 
     private final Path directory;
     private final FileStore disk;
@@ -26,6 +30,7 @@ final class RocksUsage {
     private final Consumer<StoreException> failed;
     private Measured measured;
     private boolean measuring;
+    private boolean discarding;
 
     /** @param blockBytes {@link RocksOptions#blockBytes} */
     RocksUsage(Path directory, RocksDatabase db, long blockBytes, Executor reactor, Consumer<StoreException> failed) {
@@ -42,13 +47,28 @@ final class RocksUsage {
         measured = measure();
     }
 
-    /** @param slots the number of slots in use in the block file */
-    ObjectStore.Usage get(int slots, BlockIo io) {
+    /** Returns the space of free slots to the file system, if it is much compared with the free space there. */
+    private void discard(Slots slots, BlockIo io) {
+        BitSet some =
+                discarding ? new BitSet() : slots.takeToDiscard(measured.usableBytes / KEPT_DIVISOR / Onode.CHUNK);
+        if (!some.isEmpty()) {
+            discarding = true;
+            io.discard(
+                    some,
+                    () -> reactor.execute(() -> {
+                        slots.discarded(some);
+                        discarding = false;
+                    }));
+        }
+    }
+
+    ObjectStore.Usage get(Slots slots, BlockIo io) {
+        discard(slots, io);
         if (!measuring) {
             measuring = true;
             io.runReader(this::measureAgain);
         }
-        long placed = (long) slots * Onode.CHUNK;
+        long placed = (long) slots.count() * Onode.CHUNK;
         long own = placed + measured.databaseBytes;
         long total = blockBytes == Long.MAX_VALUE ? measured.usableBytes + own : Math.max(blockBytes, own);
         return new ObjectStore.Usage(

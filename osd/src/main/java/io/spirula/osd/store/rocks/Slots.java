@@ -16,8 +16,18 @@ import java.util.Set;
  * crash may restore the record that refers to it.
  */
 final class Slots {
+    /** The number of slots whose space is returned to the file system at a time. */
+    private static final int MAX_DISCARDED = 4096;
+
     private final int limit;
     private final BitSet taken = new BitSet();
+
+    /** The slots that may have space in the file system. Includes all taken ones. */
+    private final BitSet allocated = new BitSet();
+
+    /** The number of slots that are taken only until their space has been returned to the file system. */
+    private int discarding;
+
     /** The number of references to each slot that has more than one. */
     private final Map<Integer, Integer> shared = new HashMap<>();
 
@@ -37,6 +47,7 @@ final class Slots {
             shared.merge(slot, 2, (n, two) -> n + 1);
         } else {
             taken.set(slot);
+            allocated.set(slot);
         }
     }
 
@@ -91,6 +102,7 @@ final class Slots {
                     StoreException.Kind.NO_SPACE, "the block file is full: all its " + limit + " slots are taken");
         }
         taken.set(slot);
+        allocated.set(slot);
         cursor = slot + 1;
         return slot;
     }
@@ -116,6 +128,38 @@ final class Slots {
     }
 
     int count() {
-        return taken.cardinality();
+        return taken.cardinality() - discarding;
+    }
+
+    /** Notes that the first {@code count} slots may have space in the file system, from an earlier start. */
+    void assumeAllocated(int count) {
+        allocated.set(0, Math.min(count, limit));
+    }
+
+    /**
+     * Takes the last free slots that have space in the file system, so that it can be returned. The caller passes them
+     * to {@link #discarded} then. Takes at most half of all free slots, so that writes find others meanwhile.
+     *
+     * @param kept the number of free slots that keep their space, because writes to them are cheaper
+     */
+    BitSet takeToDiscard(long kept) {
+        int used = taken.cardinality();
+        long count = Math.min(allocated.cardinality() - used - kept, Math.min(MAX_DISCARDED, (limit - used) / 2));
+        BitSet some = new BitSet();
+        for (int slot = allocated.length(); count > 0; count--) {
+            do {
+                slot = allocated.previousSetBit(slot - 1);
+            } while (taken.get(slot));
+            some.set(slot);
+        }
+        taken.or(some);
+        discarding += some.cardinality();
+        return some;
+    }
+
+    void discarded(BitSet some) {
+        allocated.andNot(some);
+        discarding -= some.cardinality();
+        some.stream().forEach(this::free);
     }
 }

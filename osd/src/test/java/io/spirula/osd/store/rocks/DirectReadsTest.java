@@ -73,7 +73,7 @@ class DirectReadsTest {
     void aReadThatHeldUpOthersIsNotRepeatedSoon() {
         readDirectly(30 * MILLISECOND);
         otherThreadsRead(500, 20 * MICROSECOND);
-        now += 9 * SECOND;
+        now += 2 * SECOND;
         assertThat(reads.areAllowed()).isFalse();
         now += SECOND;
         assertThat(reads.areAllowed()).isTrue();

@@ -229,6 +229,7 @@ class RocksStoreTest extends ObjectStoreContract {
         Path copy = temporary.resolve("copy");
         ((RocksStore) store).withoutBackgroundWork(() -> StoreFiles.copy(directory, copy));
         Files.delete(copy.resolve("journal.0"));
+        Files.delete(copy.resolve("synced"));
 
         assertThat(kindOf(() -> openAnother(copy))).isEqualTo(StoreException.Kind.DAMAGED);
     }

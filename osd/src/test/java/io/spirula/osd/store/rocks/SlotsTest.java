@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.spirula.osd.store.StoreException;
+import java.util.BitSet;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class SlotsTest {
@@ -14,6 +16,25 @@ class SlotsTest {
         for (int i = 0; i < 8; i++) {
             assertThat(slots.take()).isEqualTo(i);
         }
+    }
+
+    @Test
+    void theLastFreeSlotsAreDiscardedOnceAndNotTakenMeanwhile() {
+        takeAll();
+        for (int slot : new int[] {0, 1, 3, 4, 5, 7}) {
+            slots.free(slot);
+        }
+        assertThat(slots.takeToDiscard(6).isEmpty()).isTrue();
+        BitSet discarded = slots.takeToDiscard(0);
+        assertThat(discarded.stream()).as("half of the free ones").containsExactly(4, 5, 7);
+        assertThat(slots.count()).isEqualTo(2);
+        slots.seek(1);
+        assertThat(List.of(slots.take(), slots.take(), slots.take())).containsExactly(0, 1, 3);
+        assertThatThrownBy(slots::take).isInstanceOf(StoreException.class);
+
+        slots.discarded(discarded);
+        assertThat(slots.takeToDiscard(0).isEmpty()).isTrue();
+        assertThat(slots.take()).isEqualTo(4);
     }
 
     @Test

@@ -15,16 +15,17 @@ import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads a file through Linux's page cache, with system calls that the JDK does not offer. A read can fail instead of
- * waiting for the disk, so that a reactor can try it. Any thread may call the methods.
+ * A file with the system calls of Linux that the JDK does not offer: reads of the page cache that fail instead of
+ * waiting for the disk, so that a reactor can try them, and the punching of holes. Any thread may call the methods.
  */
-public final class PageCache implements AutoCloseable {
+public final class LinuxFile implements AutoCloseable {
     private static final boolean AVAILABLE = System.getProperty("os.name").equals("Linux")
             && ADDRESS.byteSize() == Long.BYTES
-            && PageCache.class.getModule().isNativeAccessEnabled()
+            && LinuxFile.class.getModule().isNativeAccessEnabled()
             && Linker.nativeLinker().defaultLookup().find("preadv2").isPresent();
 
-    private static final int O_RDONLY_CLOEXEC = 0x80000;
+    private static final int O_RDWR_CLOEXEC = 0x80002;
+    private static final int FALLOC_FL_PUNCH_HOLE_KEEP_SIZE = 3;
     private static final int POSIX_FADV_RANDOM = 1;
     private static final int RWF_NOWAIT = 8;
     private static final int RUSAGE_THREAD = 1;
@@ -40,6 +41,7 @@ public final class PageCache implements AutoCloseable {
         static final MethodHandle CLOSE = function("close", JAVA_INT, JAVA_INT);
         static final MethodHandle FADVISE =
                 function("posix_fadvise", JAVA_INT, JAVA_INT, JAVA_LONG, JAVA_LONG, JAVA_INT);
+        static final MethodHandle FALLOCATE = function("fallocate", JAVA_INT, JAVA_INT, JAVA_INT, JAVA_LONG, JAVA_LONG);
         static final MethodHandle GETRUSAGE = function("getrusage", JAVA_INT, JAVA_INT, ADDRESS);
         static final MethodHandle PREADV2 =
                 function("preadv2", JAVA_LONG, JAVA_INT, ADDRESS, JAVA_INT, JAVA_LONG, JAVA_INT);
@@ -58,22 +60,22 @@ public final class PageCache implements AutoCloseable {
 
     private final int descriptor;
 
-    private PageCache(int descriptor) {
+    private LinuxFile(int descriptor) {
         this.descriptor = descriptor;
     }
 
     /** Opens a file. Returns null if that fails, or if this system or JVM does not allow the system calls. */
-    static @Nullable PageCache open(Path path) {
+    static @Nullable LinuxFile open(Path path) {
         if (!AVAILABLE) {
             return null;
         }
         try (Arena arena = Arena.ofConfined()) {
-            int descriptor = (int) C.OPEN.invokeExact(arena.allocateFrom(path.toString()), O_RDONLY_CLOEXEC);
+            int descriptor = (int) C.OPEN.invokeExact(arena.allocateFrom(path.toString()), O_RDWR_CLOEXEC);
             if (descriptor < 0) {
                 return null;
             }
             int _ = (int) C.FADVISE.invokeExact(descriptor, 0L, 0L, POSIX_FADV_RANDOM);
-            return new PageCache(descriptor);
+            return new LinuxFile(descriptor);
         } catch (Throwable e) {
             throw new AssertionError("a native function throws no exception", e);
         }
@@ -90,6 +92,15 @@ public final class PageCache implements AutoCloseable {
         try {
             long count = (long) C.PREADV2.invokeExact(descriptor, vector, 1, position, wait ? 0 : RWF_NOWAIT);
             return count == target.remaining();
+        } catch (Throwable e) {
+            throw new AssertionError("a native function throws no exception", e);
+        }
+    }
+
+    /** Returns a range's blocks to the file system, if it supports that. */
+    void punchHole(long position, long length) {
+        try {
+            int _ = (int) C.FALLOCATE.invokeExact(descriptor, FALLOC_FL_PUNCH_HOLE_KEEP_SIZE, position, length);
         } catch (Throwable e) {
             throw new AssertionError("a native function throws no exception", e);
         }
