@@ -103,7 +103,7 @@ class RocksStoreTest extends ObjectStoreContract {
                 .isEqualTo(3);
         assertThat(store.list(half, ObjectId.MIN, ObjectId.MAX, 10_000)).hasSize(2500);
         commit(new Transaction().add(new Transaction.ResizeCollection(PG, 0, List.of(half))));
-        assertThat(changes() - before).isEqualTo(6);
+        assertThat(changes() - before).isEqualTo(2 * (2 + 3));
         assertThat(store.list(PG, ObjectId.MIN, ObjectId.MAX, 10_000)).hasSize(5000);
     }
 
