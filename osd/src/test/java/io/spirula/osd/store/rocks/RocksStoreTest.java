@@ -98,9 +98,8 @@ class RocksStoreTest extends ObjectStoreContract {
         long before = changes();
         assertThat(before).isGreaterThan(5000);
         commit(new Transaction().add(new Transaction.SplitCollection(PG, half)));
-        assertThat(changes() - before)
-                .as("two collections and the journal's position")
-                .isEqualTo(3);
+        // The journal's position is stored with the transaction, and at each of the two starts for counting.
+        assertThat(changes() - before).isEqualTo(2 + 3);
         assertThat(store.list(half, ObjectId.MIN, ObjectId.MAX, 10_000)).hasSize(2500);
         commit(new Transaction().add(new Transaction.ResizeCollection(PG, 0, List.of(half))));
         assertThat(changes() - before).isEqualTo(2 * (2 + 3));
