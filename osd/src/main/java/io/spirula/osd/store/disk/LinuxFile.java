@@ -12,6 +12,7 @@ import java.lang.foreign.MemorySegment;
 import java.lang.invoke.MethodHandle;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -57,6 +58,9 @@ public final class LinuxFile implements AutoCloseable {
     /** Memory for the structures that a thread passes to a function. */
     private static final ThreadLocal<MemorySegment> SCRATCH =
             ThreadLocal.withInitial(() -> Arena.ofAuto().allocate(JAVA_LONG, RUSAGE_LONGS));
+
+    /** The counter of reads for systems that have none. */
+    private static final AtomicLong UNKNOWN_READS = new AtomicLong();
 
     private final int descriptor;
 
@@ -112,12 +116,12 @@ public final class LinuxFile implements AutoCloseable {
      */
     public static long diskReads() {
         if (!AVAILABLE) {
-            return System.nanoTime();
+            return UNKNOWN_READS.incrementAndGet();
         }
         MemorySegment usage = SCRATCH.get();
         try {
             int failed = (int) C.GETRUSAGE.invokeExact(RUSAGE_THREAD, usage);
-            return failed == 0 ? usage.getAtIndex(JAVA_LONG, RU_INBLOCK) : System.nanoTime();
+            return failed == 0 ? usage.getAtIndex(JAVA_LONG, RU_INBLOCK) : UNKNOWN_READS.incrementAndGet();
         } catch (Throwable e) {
             throw new AssertionError("a native function throws no exception", e);
         }
