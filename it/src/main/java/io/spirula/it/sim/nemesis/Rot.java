@@ -162,11 +162,18 @@ final class Rot implements Nemesis {
      */
     private static @Nullable ShardPgId groupOf(SimOsd osd, ObjectId object) {
         for (CollectionId collection : osd.store().collections()) {
-            if (collection.pg() != null && osd.store().isDamaged(collection, object)) {
+            if (collection.pg() != null && isAnyDamaged(osd, collection, object.withSnap(ObjectId.HEAD))) {
                 return collection.pg();
             }
         }
         return null;
+    }
+
+    /** Returns whether a head or one of its clones is damaged. Clones and rollbacks pass the damage between them. */
+    private static boolean isAnyDamaged(SimOsd osd, CollectionId collection, ObjectId head) {
+        return osd.store().isDamaged(collection, head)
+                || osd.store().list(collection, head.withSnap(0), head, Integer.MAX_VALUE).stream()
+                        .anyMatch(clone -> osd.store().isDamaged(collection, clone));
     }
 
     private static List<Place> places(SimOsd osd) {
