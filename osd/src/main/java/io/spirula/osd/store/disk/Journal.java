@@ -137,7 +137,7 @@ public final class Journal {
         end = new Position(identifier, end.sequence, end.file, end.offset);
     }
 
-    /** Lets the next records overwrite the other file, whose records must no longer be needed. */
+    /** Switches to the other file, which later records overwrite. Its records must no longer be needed. */
     public void switchFiles() {
         end = end.inOtherFile();
     }
