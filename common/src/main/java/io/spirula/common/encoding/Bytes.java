@@ -38,24 +38,12 @@ public final class Bytes implements Comparable<Bytes> {
         lent = null;
     }
 
-    private Bytes(LentBuffer lent, int size, int[] sums) {
+    Bytes(LentBuffer lent, int size, int[] sums) {
         this.lent = lent;
         this.size = size;
         this.sums = sums;
         array = null;
         offset = 0;
-    }
-
-    /**
-     * Wraps a buffer outside the heap, for data that is read only to be sent to a client. Any use of the bytes other
-     * than their size and checksums copies them to the heap. Unless that has happened, they cannot be used after they
-     * were sent. Only one thread at a time may use them.
-     *
-     * @param sums as for {@link #wrap(byte[], int[])}
-     * @param giveBack runs once, on any thread, when the buffer is no longer used
-     */
-    public static Bytes lend(ByteBuffer buffer, int[] sums, Runnable giveBack) {
-        return new Bytes(new LentBuffer(buffer, giveBack), buffer.remaining(), sums);
     }
 
     /** Returns the buffer outside the heap that has these bytes, or null if they are in the heap. */

@@ -1,6 +1,7 @@
 package io.spirula.common.msgr;
 
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.encoding.LentBuffer;
 import io.spirula.common.types.EntityAddr;
 
 /**
@@ -26,7 +27,9 @@ public interface Transport {
         /** Writes bytes to the link. The caller may reuse the array. */
         void write(byte[] source, int from, int length);
 
-        /** Writes bytes for the last time. The link may send a {@linkplain Bytes#lend lent buffer} without a copy. */
+        /**
+         * Writes bytes for the last time. The link may send a {@linkplain LentBuffer#wrap lent buffer} without a copy.
+         */
         default void writeLast(Bytes bytes) {
             write(bytes.backingArray(), bytes.backingOffset(), bytes.size());
         }

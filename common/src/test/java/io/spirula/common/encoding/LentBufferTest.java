@@ -14,7 +14,7 @@ class LentBufferTest {
     private final AtomicInteger givenBack = new AtomicInteger();
     private final ByteBuffer buffer =
             ByteBuffer.allocateDirect(DATA.size()).put(DATA.toArray()).flip();
-    private final Bytes lent = Bytes.lend(buffer, DATA.sums(), givenBack::incrementAndGet);
+    private final Bytes lent = LentBuffer.wrap(buffer, DATA.sums(), givenBack::incrementAndGet);
 
     @Test
     void sizeAndChecksumNeedNoCopy() {

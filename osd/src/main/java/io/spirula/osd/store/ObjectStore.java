@@ -1,6 +1,7 @@
 package io.spirula.osd.store;
 
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.encoding.LentBuffer;
 import io.spirula.common.types.IntervalSet;
 import io.spirula.common.types.ObjectId;
 import java.time.Duration;
@@ -224,7 +225,8 @@ public interface ObjectStore extends AutoCloseable {
         void failed(StoreException why);
 
         /**
-         * Returns whether the data is read only to be sent to a client, so that it may be {@linkplain Bytes#lend lent}.
+         * Returns whether the data is read only to be sent to a client, so that it may be {@linkplain LentBuffer#wrap
+         * lent}.
          */
         default boolean isForClient() {
             return false;

@@ -1,6 +1,7 @@
 package io.spirula.osd.store.rocks;
 
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.encoding.LentBuffer;
 import io.spirula.osd.store.StoreException;
 import io.spirula.osd.store.disk.BlockFile;
 import io.spirula.osd.store.disk.DiskOperations;
@@ -335,7 +336,7 @@ final class BlockIo {
     }
 
     /**
-     * Reads pieces that are whole checksummed units and fill a range, into a buffer that is {@linkplain Bytes#lend
+     * Reads pieces that are whole checksummed units and fill a range, into a buffer that is {@linkplain LentBuffer#wrap
      * lent} to the caller. Returns null if the range is too short or too long for that, or if all buffers are lent.
      */
     @Nullable
@@ -354,7 +355,7 @@ final class BlockIo {
             giveBack.run();
             throw e;
         }
-        return Bytes.lend(buffer.slice(0, length), sums, giveBack);
+        return LentBuffer.wrap(buffer.slice(0, length), sums, giveBack);
     }
 
     private static Runnable giveBack(Buffers pool, ByteBuffer buffer, Semaphore lendable) {

@@ -1,6 +1,7 @@
 package io.spirula.osd.store.rocks;
 
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.encoding.LentBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -147,8 +148,8 @@ final class ReadPlan {
     }
 
     /**
-     * Executes a plan whose bytes are all in the block file, and returns them {@linkplain Bytes#lend without a copy}.
-     * Returns null, without any effect, if the plan is not suitable or no buffer is free.
+     * Executes a plan whose bytes are all in the block file, and returns them {@linkplain LentBuffer#wrap without a
+     * copy}. Returns null, without any effect, if the plan is not suitable or no buffer is free.
      */
     @Nullable
     Bytes lend(BlockIo io) {
