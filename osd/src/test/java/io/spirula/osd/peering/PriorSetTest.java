@@ -1,0 +1,55 @@
+package io.spirula.osd.peering;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.spirula.common.pg.PastIntervals;
+import io.spirula.common.pg.PgShard;
+import io.spirula.erasure.ErasureCode;
+import io.spirula.osd.backend.Redundancy;
+import io.spirula.osd.backend.StripeLayout;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.junit.jupiter.api.Test;
+
+class PriorSetTest {
+    private static final Redundancy TWO_OF_FOUR = new StripeLayout(
+            ErasureCode.of(
+                    new TreeMap<>(Map.of("plugin", "jerasure", "technique", "reed_sol_van", "k", "2", "m", "2"))),
+            4096);
+
+    /** Returns the prior set of a group whose last active interval had the OSDs 0 to 3, some of which are down now. */
+    private static PriorSet prior(Redundancy redundancy, int... down) {
+        SimulatedMap plain = SimulatedMap.first(4, 4, 3);
+        for (int osd : down) {
+            plain = plain.withUp(osd, false);
+        }
+        PeeringMap base = plain;
+        PeeringMap map = (PeeringMap) Proxy.newProxyInstance(
+                PeeringMap.class.getClassLoader(),
+                new Class<?>[] {PeeringMap.class},
+                (self, method, args) -> method.getName().equals("redundancy")
+                        ? redundancy
+                        : method.isDefault()
+                                ? InvocationHandler.invokeDefault(self, method, args)
+                                : method.invoke(base, args));
+        TreeSet<PgShard> acting = map.shards(List.of(0, 1, 2, 3));
+        return PriorSet.of(map, new PastIntervals(1, 1, acting, List.of(new PastIntervals.Interval(1, 1, acting))), 1);
+    }
+
+    @Test
+    void oneCopyOfAPastIntervalIsEnough() {
+        assertThat(prior(Redundancy.REPLICATED, 1, 2, 3).pgDown()).isFalse();
+    }
+
+    @Test
+    void anErasureCodedGroupWaitsForEnoughShardsOfAPastInterval() {
+        assertThat(prior(TWO_OF_FOUR, 2, 3).pgDown()).isFalse();
+        PriorSet blocked = prior(TWO_OF_FOUR, 1, 2, 3);
+        assertThat(blocked.pgDown()).isTrue();
+        assertThat(blocked.blockedBy()).containsOnlyKeys(1, 2, 3);
+    }
+}
