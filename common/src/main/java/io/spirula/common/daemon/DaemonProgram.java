@@ -34,9 +34,10 @@ public final class DaemonProgram {
 
     private final String name;
     private final Set<Class<? extends RuntimeException>> mendable;
-    private final CountDownLatch stop = new CountDownLatch(1);
+
     private final CountDownLatch stopped = new CountDownLatch(1);
     private volatile @Nullable RuntimeException failure;
+    private boolean isToldToStop;
     private volatile int exitCode;
     private volatile boolean signalled;
 
@@ -136,7 +137,7 @@ public final class DaemonProgram {
             if (stopped.getCount() > 0) {
                 LOG.info("stopping on request");
             }
-            stop.countDown();
+            tellToStop();
             try {
                 if (!stopped.await(STOP_SECONDS, TimeUnit.SECONDS)) {
                     LOG.warn("did not stop within {} s, exiting anyway", STOP_SECONDS);
@@ -158,15 +159,31 @@ public final class DaemonProgram {
         if (failure == null) {
             failure = why;
         }
-        stop.countDown();
+        notifyAll();
+    }
+
+    private synchronized void tellToStop() {
+        isToldToStop = true;
+        notifyAll();
+    }
+
+    /**
+     * Forgets the failure of a daemon that has ended, so that the program can start it again. Returns false if the
+     * process was told to end.
+     */
+    public synchronized boolean prepareRestart() {
+        failure = null;
+        return !isToldToStop;
     }
 
     /**
      * Waits until the process receives a signal to end or the daemon has {@link #failed}. The JVM waits for a limited
      * time for {@link #run} to return.
      */
-    public void awaitStop() throws InterruptedException {
-        stop.await();
+    public synchronized void awaitStop() throws InterruptedException {
+        while (!isToldToStop && failure == null) {
+            wait();
+        }
     }
 
     /** Returns whether the daemon has reported a failure and can no longer serve requests. */

@@ -155,10 +155,15 @@ class DatabaseRotTest {
         assertThat(run("ceph", "osd", "stat")).contains("3 up");
     }
 
+    /** Damages a key. The OSD rebuilds its database, and backfill restores the group. */
     private void aName(VstartCluster cluster, int osd, String object) throws Exception {
         cluster.vstart("stop", "osd." + osd);
         flip(database(cluster, osd), ".sst", object.getBytes(StandardCharsets.US_ASCII));
-        assertRefusedAndMadeAnew(cluster, osd, "checksum mismatch");
+        cluster.vstart("start", "osd." + osd);
+        await("ceph log last 100 debug cluster", log -> log.contains("this copy needs backfill"));
+        awaitClean();
+        deepScrub();
+        assertThat(run("ceph", "health", "detail")).doesNotContain("SCRUB_ERRORS", "PG_DAMAGED");
     }
 
     private void assertRefusedAndMadeAnew(VstartCluster cluster, int osd, String why) throws Exception {

@@ -81,7 +81,7 @@ public final class VstartCluster implements AutoCloseable {
         shell.run("kill", "-" + signal, pid(daemon)).ok();
     }
 
-    String pid(String daemon) throws IOException {
+    public String pid(String daemon) throws IOException {
         return Long.toString(DaemonProcess.of(folder, daemon).pid());
     }
 

@@ -2,11 +2,13 @@ package io.spirula.osd.daemon;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.maps.OsdMap;
+import io.spirula.common.maps.OsdMapIncremental;
 import io.spirula.common.message.CompatSet;
 import io.spirula.common.message.osd.OsdSuperblock;
 import io.spirula.common.types.ObjectId;
 import io.spirula.common.types.Uuid;
 import io.spirula.osd.OsdException;
+import io.spirula.osd.peering.PgPeering;
 import io.spirula.osd.store.CollectionId;
 import io.spirula.osd.store.ObjectChange;
 import io.spirula.osd.store.ObjectStore;
@@ -17,6 +19,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -78,12 +81,13 @@ final class MetaStore {
                 ? store.omapValues(CollectionId.META, SUPERBLOCK, List.of(SUPERBLOCK_KEY))
                         .get(SUPERBLOCK_KEY)
                 : null;
+        if (encoded == null && store.exists(CollectionId.META)) {
+            throw new StoreException(StoreException.Kind.DAMAGED, "the OSD's superblock is lost");
+        }
         if (encoded == null) {
             throw new OsdException("the store has no OSD's superblock: make it with --mkfs");
         }
-        MetaStore meta = new MetaStore(store, OsdSuperblock.CODEC.fromBytes(encoded));
-        meta.loadIncrements();
-        return meta;
+        return new MetaStore(store, OsdSuperblock.CODEC.fromBytes(encoded));
     }
 
     /** Checks the store's identity. Throws OsdException if it belongs to another cluster or another OSD. */
@@ -99,6 +103,49 @@ final class MetaStore {
 
     OsdSuperblock superblock() {
         return superblock;
+    }
+
+    /**
+     * Restores the maps that the store {@linkplain ObjectStore#INCOMPLETE has lost} from their increments, and trims
+     * the maps up to one that cannot be restored. Throws StoreException if a placement group may need that one.
+     */
+    void restoreLostMaps() {
+        List<Bytes> mark = List.of(ObjectStore.INCOMPLETE);
+        if (store.omapValues(CollectionId.META, FULL, mark).isEmpty()) {
+            return;
+        }
+        Transaction transaction = new Transaction().add(CollectionId.META, new ObjectChange.OmapRemove(FULL, mark));
+        int first = oldest();
+        Bytes before = null;
+        for (int epoch = Math.max(1, oldest()); epoch <= newest(); epoch++) {
+            Bytes full = full(epoch);
+            Bytes incremental = full == null ? incremental(epoch) : null;
+            if (incremental != null && before != null) {
+                OsdMapIncremental change = OsdMapIncremental.CODEC.fromBytes(incremental);
+                OsdMap next = OsdMap.CODEC.fromBytes(before).apply(change);
+                if (change.leadsTo(next)) {
+                    full = next.encoded();
+                    transaction.add(put(FULL, key(epoch), full));
+                }
+            }
+            first = full == null ? epoch + 1 : first;
+            before = full;
+        }
+        if (first > oldest() && first > oldestNeeded()) {
+            throw new StoreException(StoreException.Kind.DAMAGED, "the OSD map of epoch " + (first - 1) + " is lost");
+        }
+        trim(first, transaction);
+        save(first, newest(), superblock.clusterOsdmapTrimLowerBound(), transaction);
+        store.submit(transaction, () -> {});
+    }
+
+    /** Returns the oldest epoch at which a placement group was stored, or the newest epoch if there is no group. */
+    private int oldestNeeded() {
+        return store.collections().stream()
+                .map(CollectionId::pg)
+                .filter(Objects::nonNull)
+                .mapToInt(pg -> PgPeering.stored(store, pg).epoch())
+                .reduce(newest(), Math::min);
     }
 
     /** Returns the newest map's epoch; 0 before the first one. */
@@ -229,7 +276,8 @@ final class MetaStore {
         return store.omapValues(CollectionId.META, object, List.of(key)).get(key);
     }
 
-    private void loadIncrements() {
+    /** Reads the newest increments into memory. */
+    void loadIncrements() {
         for (int epoch = Math.max(1, newest() - CACHED_MAPS + 1); epoch <= newest(); epoch++) {
             Bytes incremental = incremental(epoch);
             if (incremental != null) {

@@ -117,6 +117,8 @@ public final class OsdDaemon {
         clusterLog = access.clusterLog();
         meta = MetaStore.open(env.store());
         meta.check(null, settings.whoami());
+        meta.restoreLostMaps();
+        meta.loadIncrements();
         maps = new MapFeed(
                 meta,
                 env.store(),

@@ -38,6 +38,7 @@ import io.spirula.osd.store.memory.MemoryStore;
 import io.spirula.osd.store.rocks.RocksOptions;
 import io.spirula.osd.store.rocks.RocksStore;
 import io.spirula.osd.store.rocks.StoreCheck;
+import io.spirula.osd.store.rocks.StoreRebuild;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -50,25 +51,33 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The program {@code ceph-osd}. {@code --mkfs} creates an OSD's store, and {@code --fsck} checks the store of a stopped
  * OSD. Without these options, the OSD runs in the foreground until SIGTERM.
  */
 public final class OsdMain {
+    private static final Logger LOG = LoggerFactory.getLogger(OsdMain.class);
     private static final Set<String> OWN_OPTIONS = Set.of("--monmap");
     private static final String FSCK = "--fsck";
     private static final String STORE_KIND = "type";
     private static final long LEAVE_SECONDS = 8;
     private static final Duration LOOKUP_PATIENCE = Duration.ofSeconds(30);
 
+    /** The number of times that a process rebuilds its database. A disk that damages it more often is failing. */
+    private static final int MAX_REBUILDS = 3;
+
     private final DaemonProgram program;
     private final DaemonOptions options;
     private final Config config;
     private final OsdSettings settings;
     private final Path folder;
+    private int rebuilds;
 
     private OsdMain(DaemonProgram program, DaemonOptions options) {
         this.program = program;
@@ -204,6 +213,40 @@ public final class OsdMain {
             throw new OsdException("there is no OSD in " + folder + ": make one with --mkfs");
         }
         program.heedSignals(log);
+        Path disk = folder.resolve("store");
+        for (; ; rebuilds++) {
+            try {
+                runDaemon(log);
+                return 0;
+            } catch (RuntimeException e) {
+                if (!leadsToRebuild(e)) {
+                    throw e instanceof StoreException why && why.kind() == StoreException.Kind.DAMAGED
+                            ? forPeople(disk, why)
+                            : e;
+                }
+                rebuild(disk, e.getCause() instanceof StoreException why ? why : e);
+                if (!program.prepareRestart()) {
+                    return 0;
+                }
+            }
+        }
+    }
+
+    private boolean leadsToRebuild(@Nullable RuntimeException failure) {
+        return failure != null && rebuilds < MAX_REBUILDS && StoreRebuild.isRemedyFor(failure);
+    }
+
+    private void rebuild(Path disk, RuntimeException damage) {
+        LOG.warn("rebuilding the damaged database of the store in {}: {}", disk, damage.getMessage());
+        try {
+            StoreRebuild.run(disk, limits());
+        } catch (StoreException e) {
+            throw forPeople(disk, e);
+        }
+    }
+
+    /** Runs the OSD until the process is told to end. Throws the reason if the OSD fails. */
+    private void runDaemon(DaemonLog log) throws InterruptedException {
         Keyring keyring = options.keyring(folder.resolve("keyring").toString());
         List<MonInfo> monitors = InitialMonitors.find(config, new SystemNames(LOOKUP_PATIENCE));
         BlockDevice device = BlockDevice.under(folder);
@@ -232,46 +275,66 @@ public final class OsdMain {
                     ObjectHooks.installed(),
                     new HookProcess(),
                     program::failed);
-            OsdDaemon daemon = DaemonProgram.on(reactor, () -> {
-                MetaStore.open(store).check(options.fsid(), settings.whoami());
-                OsdDaemon d = new OsdDaemon(env);
-                d.start();
-                return d;
-            });
-            DaemonProgram.on(reactor, () -> {
-                daemon.setLoadAverage(HostFacts::loadPerProcessor);
-                return daemon;
-            });
-            Labels labels = Labels.of("ceph_daemon", "osd." + settings.whoami());
-            metrics.show(MetricsPage.counters(reactor, daemon.counters(), labels));
-            AdminDesk desk =
-                    DaemonProgram.on(reactor, () -> AdminDesk.open(placed, daemon.commandTable(), reactor, log));
-            program.awaitStop();
-            desk.close();
-            CountDownLatch left = new CountDownLatch(1);
-            reactor.execute(() -> {
-                RuntimeException why = program.failure();
-                if (why == null) {
-                    daemon.stop(left::countDown);
-                } else {
-                    daemon.fail(why, left::countDown);
-                }
-            });
-            left.await(LEAVE_SECONDS, TimeUnit.SECONDS);
+            try {
+                runUntilStop(env, reactor, placed, metrics, log);
+            } catch (StoreException e) {
+                program.failed(e);
+            }
             if (!program.hasFailed()) {
                 close(reactor, store);
+            } else if (leadsToRebuild(program.failure())) {
+                reactor.close(); // first, because its remaining tasks use the store
+                if (reactor.awaitTermination(Duration.ofSeconds(LEAVE_SECONDS))) {
+                    store.close();
+                }
             }
         } finally {
             reactor.close();
         }
         program.rethrow();
-        return 0;
     }
 
-    private ObjectStore openStore(Path disk, NettyReactor reactor, ObjectStore.FailureHandler failed)
+    private void runUntilStop(
+            OsdDaemon.Env env, NettyReactor reactor, Config placed, MetricsPage metrics, DaemonLog log)
             throws InterruptedException {
+        OsdDaemon daemon = DaemonProgram.on(reactor, () -> {
+            MetaStore.open(env.store()).check(options.fsid(), settings.whoami());
+            OsdDaemon d = new OsdDaemon(env);
+            d.start();
+            return d;
+        });
+        DaemonProgram.on(reactor, () -> {
+            daemon.setLoadAverage(HostFacts::loadPerProcessor);
+            return daemon;
+        });
+        Labels labels = Labels.of("ceph_daemon", "osd." + settings.whoami());
+        metrics.show(MetricsPage.counters(reactor, daemon.counters(), labels));
+        AdminDesk desk = DaemonProgram.on(reactor, () -> AdminDesk.open(placed, daemon.commandTable(), reactor, log));
+        program.awaitStop();
+        desk.close();
+        CountDownLatch left = new CountDownLatch(1);
+        reactor.execute(() -> {
+            RuntimeException why = program.failure();
+            if (why == null) {
+                daemon.stop(left::countDown);
+            } else if (leadsToRebuild(why)) {
+                daemon.fail(
+                        new OsdException("the store's database is damaged; restarting to rebuild it"), left::countDown);
+            } else {
+                daemon.fail(why, left::countDown);
+            }
+        });
+        left.await(LEAVE_SECONDS, TimeUnit.SECONDS);
+    }
+
+    private RocksOptions limits() {
         long bytes = config.integer("bluestore_block_size", 0);
-        RocksOptions rocks = bytes <= 0 ? RocksOptions.DEFAULT : RocksOptions.DEFAULT.withBlockBytes(bytes);
+        return bytes <= 0 ? RocksOptions.DEFAULT : RocksOptions.DEFAULT.withBlockBytes(bytes);
+    }
+
+    private ObjectStore openStore(Path disk, NettyReactor reactor, Consumer<RuntimeException> failed)
+            throws InterruptedException {
+        RocksOptions rocks = limits();
         try {
             return DaemonProgram.on(
                     reactor, () -> RocksStore.open(disk, rocks, reactor, why -> failed.accept(forPeople(disk, why))));
@@ -282,7 +345,8 @@ public final class OsdMain {
         }
     }
 
-    private static StoreException forPeople(Path disk, StoreException why) {
+    /** Returns the failure of a store with a message that tells an operator what to do. */
+    private static RuntimeException forPeople(Path disk, StoreException why) {
         String line = switch (why.kind()) {
             case NO_SPACE -> "there is no room left for the store in " + disk + ": make some and start again";
             case DAMAGED ->
@@ -291,7 +355,7 @@ public final class OsdMain {
             case IO -> "the disk of the store in " + disk + " fails";
             case NO_SUCH_OBJECT, WRONG_VERSION, LOCKED, NOT_A_STORE -> null;
         };
-        return line == null ? why : new StoreException(why.kind(), line + " (" + why.getMessage() + ")", why);
+        return line == null ? why : new OsdException(line + " (" + why.getMessage() + ")", why);
     }
 
     /** Stops the program after an exception that a task on the reactor did not catch. */

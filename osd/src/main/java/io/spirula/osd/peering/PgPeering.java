@@ -22,6 +22,7 @@ import io.spirula.osd.pglog.PgLog;
 import io.spirula.osd.pglog.PgMeta;
 import io.spirula.osd.store.ObjectChange;
 import io.spirula.osd.store.ObjectStore;
+import io.spirula.osd.store.StoreException;
 import io.spirula.osd.store.Transaction;
 import java.time.Duration;
 import java.time.Instant;
@@ -132,7 +133,7 @@ public final class PgPeering {
 
     /**
      * Returns the stored info of a group whose collection exists. It dates from the last change of the group's state or
-     * members; {@link #load} adds the writes since then. Throws MalformedInput if it is damaged.
+     * members; {@link #load} adds the writes since then. Throws MalformedInput or StoreException if it is damaged.
      */
     public static Stored stored(ObjectStore store, ShardPgId pg) {
         PgMeta meta = new PgMeta(pg);
@@ -140,6 +141,9 @@ public final class PgPeering {
                 meta.collection(),
                 meta.object(),
                 List.of(PgCore.INFO_KEY, PgCore.FAST_INFO_KEY, PgCore.PAST_KEY, PgCore.EPOCH_KEY));
+        if (!values.keySet().containsAll(List.of(PgCore.INFO_KEY, PgCore.PAST_KEY, PgCore.EPOCH_KEY))) {
+            throw new StoreException(StoreException.Kind.DAMAGED, "the history of PG " + pg + " is lost");
+        }
         Bytes full = values.getOrDefault(PgCore.INFO_KEY, Bytes.EMPTY);
         Bytes fast = values.getOrDefault(PgCore.FAST_INFO_KEY, Bytes.EMPTY);
         Bytes past = values.getOrDefault(PgCore.PAST_KEY, Bytes.EMPTY);

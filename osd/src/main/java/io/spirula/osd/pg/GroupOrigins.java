@@ -10,6 +10,7 @@ import io.spirula.osd.peering.ActingCosts;
 import io.spirula.osd.peering.OsdMapView;
 import io.spirula.osd.peering.PeeringEvent;
 import io.spirula.osd.peering.PeeringMap;
+import io.spirula.osd.peering.PgCompleteness;
 import io.spirula.osd.peering.PgPeering;
 import io.spirula.osd.recovery.RecoveringObjects;
 import io.spirula.osd.store.CollectionId;
@@ -78,6 +79,10 @@ final class GroupOrigins {
      * MalformedInput or StoreException if the stored data is damaged.
      */
     PlacementGroup load(ShardPgId id) {
+        if (PgCompleteness.hasLoss(host.store(), id)) {
+            host.store().submit(PgCompleteness.markIncomplete(host.store(), id), () -> {});
+            host.clusterLog().error(id + " has lost objects or log entries to damage; this copy needs backfill");
+        }
         PgPeering.Stored stored = PgPeering.stored(host.store(), id);
         OsdMap then = host.map(stored.epoch());
         int epoch = stored.epoch();

@@ -47,6 +47,11 @@ public final class Rollbacks {
                 .withSnap(1);
     }
 
+    /** Returns whether an object is one that a write has {@link #preserved}. */
+    public static boolean isPreserved(ObjectId object) {
+        return object.name().isEmpty() && object.snap() == 1;
+    }
+
     /** Records how to undo a write. */
     public void add(EVersion write, List<ObjectChange> undo) {
         if (undo.isEmpty()) {

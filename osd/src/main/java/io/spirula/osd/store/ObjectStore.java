@@ -34,6 +34,13 @@ import org.jspecify.annotations.Nullable;
  */
 public interface ObjectStore extends AutoCloseable {
     /**
+     * The omap key with which a store reports a loss to damage that no read can reveal. In a pgmeta object, it means
+     * that objects of the collection or pairs of this omap may be missing. In an object of the meta collection, it
+     * means that pairs may be missing. The OSD removes the key if it has to deal with the loss.
+     */
+    Bytes INCOMPLETE = Bytes.of("_incomplete");
+
+    /**
      * Applies {@code transaction}. Throws IllegalStateException, without any effect, if it names a collection that does
      * not exist, or an object outside of its collection's range. Throws StoreException of kind DAMAGED, without any
      * effect, if it changes an object with a damaged record without removing the object first.

@@ -31,4 +31,11 @@ public final class StoreException extends RuntimeException {
     public Kind kind() {
         return kind;
     }
+
+    /** Throws this exception unless it reports damage. Other errors may pass, so they are no reason to give data up. */
+    public void requireDamage() {
+        if (kind != Kind.DAMAGED) {
+            throw this;
+        }
+    }
 }

@@ -9,6 +9,8 @@ import io.spirula.common.types.ObjectId;
 import io.spirula.common.types.ShardPgId;
 import io.spirula.mon.store.StoreFailure;
 import io.spirula.osd.OsdException;
+import io.spirula.osd.daemon.StoredMaps;
+import io.spirula.osd.peering.PgCompleteness;
 import io.spirula.osd.peering.PgPeering;
 import io.spirula.osd.store.CollectionId;
 import io.spirula.osd.store.StoreException;
@@ -40,6 +42,7 @@ public final class ObjectstoreTool {
           --op list-pgs        all placement groups
           --op info            what the group of --pgid says of itself
           --op remove --force  removes the group of --pgid
+          --op mark-complete   makes the incomplete copy of the replicated group of --pgid the one that counts
           --op fsck            checks the store
           --op update-mon-db --mon-store-path DIR
                                adds the OSD maps to a monitor's store that is being rebuilt
@@ -194,13 +197,21 @@ public final class ObjectstoreTool {
                 store.submit(new Transaction().add(new Transaction.RemoveCollection(id)));
                 out.println("Remove successful");
             }
+            case "mark-complete" -> {
+                ShardPgId pg = Objects.requireNonNull(required(store).pg());
+                out.println("Marking complete ");
+                store.submit(store.ask(s -> PgCompleteness.markComplete(s, pg, new StoredMaps(s).newest())));
+                out.println("Marking complete succeeded");
+            }
             case "update-mon-db" -> {
                 if (monStore == null) {
                     throw new Refusal("Please specify the path to monitor db to update");
                 }
                 new MonStoreUpdate(store, Objects.requireNonNull(data), out).run(monStore);
             }
-            default -> throw new Refusal("Must provide --op (info, remove, fsck, list, list-pgs, update-mon-db)");
+            default ->
+                throw new Refusal(
+                        "Must provide --op (info, remove, fsck, list, list-pgs, mark-complete, update-mon-db)");
         }
     }
 

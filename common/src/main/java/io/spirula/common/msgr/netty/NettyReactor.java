@@ -134,4 +134,9 @@ public final class NettyReactor implements Reactor, AutoCloseable {
     public void close() {
         group.shutdownGracefully(0, 2, TimeUnit.SECONDS);
     }
+
+    /** Waits until the thread of a closed reactor has ended. Returns false if it has not in time. */
+    public boolean awaitTermination(Duration timeout) throws InterruptedException {
+        return group.awaitTermination(timeout.toNanos(), TimeUnit.NANOSECONDS);
+    }
 }

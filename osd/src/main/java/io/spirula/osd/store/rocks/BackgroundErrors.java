@@ -6,6 +6,7 @@ import org.jspecify.annotations.Nullable;
 import org.rocksdb.AbstractEventListener;
 import org.rocksdb.CompactionJobInfo;
 import org.rocksdb.RocksDB;
+import org.rocksdb.RocksDBException;
 import org.rocksdb.Status;
 
 /**
@@ -38,7 +39,7 @@ final class BackgroundErrors extends AbstractEventListener {
             return; // the compaction has succeeded, or was cancelled
         }
         String message = String.valueOf(status.getState());
-        StoreException why = new StoreException(RocksDatabase.kind(status, message), message + " (compaction)");
+        StoreException why = RocksDatabase.translate(new RocksDBException(message + " (compaction)", status));
         if (first == null) {
             first = why;
             if (handler != null) {

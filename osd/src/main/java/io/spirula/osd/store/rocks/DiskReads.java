@@ -5,6 +5,7 @@ import io.spirula.osd.store.Attempt;
 import io.spirula.osd.store.NotInMemory;
 import io.spirula.osd.store.ObjectStore;
 import io.spirula.osd.store.StoreException;
+import io.spirula.osd.store.disk.Slots;
 import java.util.Map;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;

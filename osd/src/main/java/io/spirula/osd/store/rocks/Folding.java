@@ -4,6 +4,7 @@ import io.spirula.common.encoding.Bytes;
 import io.spirula.osd.store.ObjectChange;
 import io.spirula.osd.store.ObjectStore;
 import io.spirula.osd.store.StoreException;
+import io.spirula.osd.store.disk.Slots;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

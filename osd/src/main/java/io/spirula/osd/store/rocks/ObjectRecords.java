@@ -2,14 +2,11 @@ package io.spirula.osd.store.rocks;
 
 import io.spirula.osd.store.StoreException;
 import java.util.Arrays;
-import org.rocksdb.ReadOptions;
-import org.rocksdb.RocksDBException;
-import org.rocksdb.RocksIterator;
 
 /**
  * Lists objects' records in the order of their keys, including damaged ones, because a store must know which objects
- * exist even if some records cannot be read. A key in a damaged block is trusted if the database's bloom filter
- * contains it and {@link DamagedKeys} finds it correct.
+ * exist even if some records cannot be read. {@link DamagedRecords} decides whether the keys in a damaged block can be
+ * trusted.
  */
 final class ObjectRecords {
     private ObjectRecords() {}
@@ -31,35 +28,9 @@ final class ObjectRecords {
                 throw e;
             }
             byte[] rest = shown[0] == null ? first : Arrays.copyOf(shown[0], shown[0].length + 1);
-            if (!eachDamaged(db, rest, last, visitor)) {
+            if (!DamagedRecords.each(db, rest, last, visitor)) {
                 throw e;
             }
-        }
-    }
-
-    /** Lists records despite damaged blocks. Returns false if a key cannot be trusted. */
-    private static boolean eachDamaged(RocksDatabase db, byte[] first, byte[] last, RocksDatabase.Visitor visitor) {
-        try (ReadOptions options = RocksDatabase.unchecked();
-                RocksIterator at = db.iterator(RocksDatabase.OBJECTS, options);
-                DamagedKeys damagedKeys = new DamagedKeys(db.files(RocksDatabase.OBJECTS))) {
-            for (at.seek(first); at.isValid() && Arrays.compareUnsigned(at.key(), last) < 0; at.next()) {
-                byte[] key = at.key();
-                boolean certain = switch (db.probe(RocksDatabase.OBJECTS, key)) {
-                    case READABLE -> true;
-                    case DAMAGED -> damagedKeys.isCorrect(key);
-                    case NOT_THERE -> false;
-                };
-                if (!certain) {
-                    return false;
-                }
-                if (!visitor.visit(key, at.value())) {
-                    return true;
-                }
-            }
-            at.status();
-            return true;
-        } catch (RocksDBException e) {
-            return false;
         }
     }
 }

@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -138,6 +139,13 @@ public final class Onode {
             }
         }
         return blocks;
+    }
+
+    /** Returns the numbers that begin the keys of this object's blocks and omap pairs. */
+    LongStream numbers() {
+        return LongStream.concat(
+                        LongStream.of(number, blocks), shared.keySet().stream().mapToLong(set -> set))
+                .distinct();
     }
 
     /** Returns whether the block is, or would be, stored for this object alone. */

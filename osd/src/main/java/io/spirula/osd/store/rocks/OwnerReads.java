@@ -4,6 +4,7 @@ import io.spirula.common.encoding.Bytes;
 import io.spirula.osd.store.Attempt;
 import io.spirula.osd.store.NotInMemory;
 import io.spirula.osd.store.StoreException;
+import io.spirula.osd.store.disk.DirectReads;
 import io.spirula.osd.store.disk.LinuxFile;
 import java.util.Arrays;
 import java.util.function.Supplier;
@@ -104,7 +105,7 @@ final class OwnerReads {
         try {
             return findChecked(RocksDatabase.OBJECTS, key, what);
         } catch (StoreException e) {
-            Bytes beside = e.kind() == StoreException.Kind.DAMAGED ? db.findInDamagedBlock(key) : null;
+            Bytes beside = e.kind() == StoreException.Kind.DAMAGED ? DamagedRecords.find(db, key) : null;
             if (beside == null) {
                 throw e;
             }

@@ -14,6 +14,7 @@ import io.spirula.osd.store.StoreException;
 import io.spirula.osd.store.Transaction;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -120,6 +121,11 @@ public final class RocksCatalog {
 
     RemovedRanges removed() {
         return removed;
+    }
+
+    /** Returns the numbers of the OSD's own objects. */
+    Map<Ref, Long> own() {
+        return Collections.unmodifiableMap(own);
     }
 
     /** A state of the catalog for {@link #restore}. */

@@ -70,8 +70,7 @@ public final class RocksDatabase implements AutoCloseable {
 
     private final RocksDB db;
     private final List<ColumnFamilyHandle> families;
-    private final List<AbstractNativeReference> owned;
-    private final BackgroundErrors backgroundErrors;
+    private final Handles handles;
     private final RocksJournal journal;
     private final ReadOptions point = new ReadOptions();
     private final ReadOptions cached = new ReadOptions().setReadTier(ReadTier.BLOCK_CACHE_TIER);
@@ -82,17 +81,11 @@ public final class RocksDatabase implements AutoCloseable {
 
     private volatile boolean collectsAll;
 
-    private RocksDatabase(
-            RocksDB db,
-            List<ColumnFamilyHandle> families,
-            List<AbstractNativeReference> owned,
-            BackgroundErrors backgroundErrors,
-            RocksJournal journal) {
-        this.db = db;
-        this.families = families;
-        this.owned = owned;
-        this.backgroundErrors = backgroundErrors;
+    private RocksDatabase(Handles handles, RocksJournal journal) {
+        this.handles = handles;
         this.journal = journal;
+        db = handles.db;
+        families = handles.families;
     }
 
     static Path folder(Path directory) {
@@ -143,7 +136,11 @@ public final class RocksDatabase implements AutoCloseable {
                 StoreFormat.write(directory);
                 LOG.info("the store in {} has a journal now; earlier releases cannot open it any more", directory);
             }
+            db.db.enableAutoCompaction(db.families);
             return db;
+        } catch (RocksDBException e) {
+            db.close();
+            throw translate(e);
         } catch (IOException e) {
             db.close();
             throw new StoreException(
@@ -151,49 +148,93 @@ public final class RocksDatabase implements AutoCloseable {
         }
     }
 
+    /** Opens a store even if RocksDB cannot open some of its files. The files do not change while it is open. */
+    static RocksDatabase openDamaged(Path directory, RocksOptions options) {
+        if (!StoreFormat.isCurrent(directory)) {
+            throw new StoreException(
+                    StoreException.Kind.DAMAGED, "the store in " + directory + " has an earlier format");
+        }
+        return connect(directory, options, DirectFile::open, Found.DAMAGE);
+    }
+
     /** The contents of a store's directory before it is opened. */
     private enum Found {
         NOTHING,
         EARLIER_FORMAT,
-        CURRENT_FORMAT
+        CURRENT_FORMAT,
+        DAMAGE
+    }
+
+    /** RocksDB's native objects, which have to be closed together. */
+    record Handles(
+            RocksDB db,
+            List<ColumnFamilyHandle> families,
+            BackgroundErrors backgroundErrors,
+            List<AbstractNativeReference> owned)
+            implements AutoCloseable {
+        /** Creates an empty database without a journal. */
+        static Handles create(Path folder, RocksOptions options) throws RocksDBException {
+            Handles handles = open(folder, options, Found.NOTHING);
+            handles.db.enableAutoCompaction(handles.families);
+            return handles;
+        }
+
+        private static Handles open(Path folder, RocksOptions options, Found found) throws RocksDBException {
+            RocksDB.loadLibrary();
+            List<AbstractNativeReference> owned = new ArrayList<>();
+            Cache cache = new LRUCache(options.blockCacheBytes());
+            List<ColumnFamilyDescriptor> descriptors = new ArrayList<>();
+            for (int i = 0; i < NAMES.size(); i++) {
+                ColumnFamilyOptions familyOptions = RocksTuning.family(i, cache, options);
+                owned.add(familyOptions);
+                descriptors.add(
+                        new ColumnFamilyDescriptor(NAMES.get(i).getBytes(StandardCharsets.US_ASCII), familyOptions));
+            }
+            BackgroundErrors backgroundErrors = new BackgroundErrors();
+            DBOptions dbOptions = RocksTuning.database(options, found == Found.NOTHING)
+                    .setParanoidChecks(found != Found.DAMAGE)
+                    .setListeners(List.of(backgroundErrors));
+            owned.addAll(List.of(dbOptions, cache, backgroundErrors));
+            List<ColumnFamilyHandle> families = new ArrayList<>();
+            try {
+                RocksDB db = RocksDB.open(dbOptions, folder.toString(), descriptors, families);
+                return new Handles(db, families, backgroundErrors, owned);
+            } catch (RocksDBException e) {
+                owned.forEach(AbstractNativeReference::close);
+                throw e;
+            }
+        }
+
+        @Override
+        public void close() {
+            families.forEach(ColumnFamilyHandle::close);
+            db.close();
+            owned.forEach(AbstractNativeReference::close);
+        }
     }
 
     private static RocksDatabase connect(Path directory, RocksOptions options, BlockFile.Opener opener, Found found) {
-        String damage = ManifestCheck.damage(folder(directory));
-        if (damage != null) {
-            throw new StoreException(
-                    StoreException.Kind.DAMAGED, "the store in " + directory + " cannot be opened: " + damage);
-        }
-        RocksDB.loadLibrary();
-        List<AbstractNativeReference> owned = new ArrayList<>();
-        Cache cache = new LRUCache(options.blockCacheBytes());
-        List<ColumnFamilyDescriptor> descriptors = new ArrayList<>();
-        for (int i = 0; i < NAMES.size(); i++) {
-            ColumnFamilyOptions familyOptions = RocksTuning.family(i, cache, options);
-            owned.add(familyOptions);
-            descriptors.add(
-                    new ColumnFamilyDescriptor(NAMES.get(i).getBytes(StandardCharsets.US_ASCII), familyOptions));
-        }
-        DBOptions dbOptions = RocksTuning.database(options, found == Found.NOTHING);
-        BackgroundErrors backgroundErrors = new BackgroundErrors();
-        dbOptions.setListeners(List.of(backgroundErrors));
-        owned.add(dbOptions);
-        owned.add(cache);
-        owned.add(backgroundErrors);
-        List<ColumnFamilyHandle> families = new ArrayList<>();
-        RocksDB db = null;
+        Handles handles = null;
         RocksDatabase opened = null;
         try {
-            db = RocksDB.open(dbOptions, folder(directory).toString(), descriptors, families);
+            StoreRebuild.complete(directory);
+            String damage = ManifestCheck.damage(folder(directory));
+            if (damage != null) {
+                throw new StoreException(
+                        StoreException.Kind.DAMAGED, "the store in " + directory + " cannot be opened: " + damage);
+            }
+            handles = Handles.open(folder(directory), options, found);
+            StoreRebuild.removeLeftovers(directory);
+            boolean hasJournal = found == Found.CURRENT_FORMAT || found == Found.DAMAGE;
             RocksJournal journal =
-                    new RocksJournal(directory, db, families, options, opener, found == Found.CURRENT_FORMAT);
-            opened = new RocksDatabase(db, families, owned, backgroundErrors, journal);
+                    new RocksJournal(directory, handles.db, handles.families, options, opener, hasJournal);
+            opened = new RocksDatabase(handles, journal);
             return opened;
         } catch (IOException e) {
             throw journalFailed("open", e);
         } catch (RocksDBException e) {
             String message = String.valueOf(e.getMessage());
-            if (db == null && message.contains("LOCK")) {
+            if (handles == null && message.contains("LOCK")) {
                 throw new StoreException(
                         StoreException.Kind.LOCKED, "the store in " + directory + " is in use by another process", e);
             }
@@ -201,8 +242,8 @@ public final class RocksDatabase implements AutoCloseable {
             throw new StoreException(
                     why.kind(), "the store in " + directory + " cannot be opened: " + why.getMessage(), e);
         } finally {
-            if (opened == null) {
-                release(db, families, owned);
+            if (opened == null && handles != null) {
+                handles.close();
             }
         }
     }
@@ -218,14 +259,19 @@ public final class RocksDatabase implements AutoCloseable {
     }
 
     byte @Nullable [] find(int family, byte[] key) {
-        return find(family, key, point);
+        try {
+            return db.get(families.get(family), point, key);
+        } catch (RocksDBException e) {
+            throw readFailed(e);
+        }
     }
 
-    private byte @Nullable [] find(int family, byte[] key, ReadOptions options) {
+    /** Returns a value like {@link #find}, but does not log errors. */
+    byte @Nullable [] findQuietly(int family, byte[] key, ReadOptions options) {
         try {
             return db.get(families.get(family), options, key);
         } catch (RocksDBException e) {
-            throw readFailed(e);
+            throw translate(e);
         }
     }
 
@@ -278,18 +324,6 @@ public final class RocksDatabase implements AutoCloseable {
 
     View view(int family) {
         return new View(family);
-    }
-
-    /** Returns a record from a damaged block of a file, or null if the record or its key may be damaged, too. */
-    @Nullable
-    Bytes findInDamagedBlock(byte[] key) {
-        try (ReadOptions options = unchecked();
-                DamagedKeys damagedKeys = new DamagedKeys(files(OBJECTS))) {
-            byte[] value = db.get(families.get(OBJECTS), options, key);
-            return value != null && hasRightChecksum(value) && damagedKeys.isCorrect(key) ? checked(value, "") : null;
-        } catch (RocksDBException e) {
-            return null;
-        }
     }
 
     public static Bytes checked(byte[] value, Object what) {
@@ -360,14 +394,6 @@ public final class RocksDatabase implements AutoCloseable {
         });
     }
 
-    /**
-     * Returns options for reads that do not verify the checksums of blocks, and that do not cache blocks, because other
-     * reads would take a damaged one for a good one. The caller closes the options.
-     */
-    static ReadOptions unchecked() {
-        return new ReadOptions().setVerifyChecksums(false).setFillCache(false);
-    }
-
     /** Returns an iterator over a column family. The caller closes it. */
     RocksIterator iterator(int family, ReadOptions options) {
         return db.newIterator(families.get(family), options);
@@ -379,25 +405,6 @@ public final class RocksDatabase implements AutoCloseable {
         return db.getLiveFilesMetaData().stream()
                 .filter(file -> Arrays.equals(file.columnFamilyName(), name))
                 .toList();
-    }
-
-    /** The result of {@link #probe}. */
-    enum Answer {
-        READABLE,
-        DAMAGED,
-        NOT_THERE
-    }
-
-    Answer probe(int family, byte[] key) {
-        try {
-            return db.get(families.get(family), point, key) == null ? Answer.NOT_THERE : Answer.READABLE;
-        } catch (RocksDBException e) {
-            StoreException why = translate(e);
-            if (why.kind() == StoreException.Kind.DAMAGED) {
-                return Answer.DAMAGED;
-            }
-            throw why;
-        }
     }
 
     /**
@@ -449,7 +456,7 @@ public final class RocksDatabase implements AutoCloseable {
      * writes to the database. The handler may run on any thread.
      */
     void onBackgroundError(Consumer<StoreException> handler) {
-        backgroundErrors.handle(handler);
+        handles.backgroundErrors.handle(handler);
     }
 
     /** Runs {@code task} while background work does not change the files, so that they can be copied. */
@@ -536,18 +543,9 @@ public final class RocksDatabase implements AutoCloseable {
         } catch (IOException e) {
             throw journalFailed("close", e);
         } finally {
-            release(db, families, owned);
+            handles.close();
             point.close();
             cached.close();
         }
-    }
-
-    private static void release(
-            @Nullable RocksDB db, List<ColumnFamilyHandle> families, List<AbstractNativeReference> owned) {
-        families.forEach(ColumnFamilyHandle::close);
-        if (db != null) {
-            db.close();
-        }
-        owned.forEach(AbstractNativeReference::close);
     }
 }

@@ -86,7 +86,6 @@ final class RocksJournal implements AutoCloseable {
                 replay();
             }
             restart();
-            db.enableAutoCompaction(families);
         } catch (IOException | RocksDBException | RuntimeException e) {
             close();
             throw e;

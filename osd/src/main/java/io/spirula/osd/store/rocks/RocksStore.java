@@ -16,6 +16,7 @@ import io.spirula.osd.store.StoreException;
 import io.spirula.osd.store.Transaction;
 import io.spirula.osd.store.disk.BlockFile;
 import io.spirula.osd.store.disk.DirectFile;
+import io.spirula.osd.store.disk.Slots;
 import io.spirula.osd.store.rocks.RocksCatalog.Ref;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -396,7 +397,7 @@ public final class RocksStore implements ObjectStore {
     private void prepareOmap(ObjectId object, Onode onode) {
         if (onode.isOmapDamaged) {
             throw new StoreException(
-                    StoreException.Kind.DAMAGED, "the omap of " + object + " is the copy of a damaged one");
+                    StoreException.Kind.DAMAGED, "the omap of " + object + " has lost pairs to damage");
         }
         blocks.settleOmap(onode);
     }

@@ -8,6 +8,7 @@ import io.spirula.osd.store.ObjectChange;
 import io.spirula.osd.store.ObjectStore;
 import io.spirula.osd.store.StoreException;
 import io.spirula.osd.store.Transaction;
+import io.spirula.osd.store.disk.Slots;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;

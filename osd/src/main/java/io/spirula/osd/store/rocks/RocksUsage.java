@@ -2,6 +2,7 @@ package io.spirula.osd.store.rocks;
 
 import io.spirula.osd.store.ObjectStore;
 import io.spirula.osd.store.StoreException;
+import io.spirula.osd.store.disk.Slots;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.FileStore;

@@ -9,6 +9,7 @@ import io.spirula.osd.store.NotInMemory;
 import io.spirula.osd.store.ObjectChange;
 import io.spirula.osd.store.StoreException;
 import io.spirula.osd.store.Transaction;
+import io.spirula.osd.store.disk.Slots;
 import io.spirula.osd.store.rocks.RocksCatalog.Ref;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

@@ -1,5 +1,6 @@
 package io.spirula.osd.store.rocks;
 
+import io.spirula.osd.store.disk.Slots;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;

@@ -3,6 +3,7 @@ package io.spirula.osd.store.rocks;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.osd.store.ObjectChange;
 import io.spirula.osd.store.ObjectStore;
+import io.spirula.osd.store.disk.Slots;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.List;

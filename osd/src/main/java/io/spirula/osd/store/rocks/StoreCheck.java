@@ -108,7 +108,7 @@ public final class StoreCheck {
             problem("object " + id + " has the same number as another: " + onode.number);
         }
         if (onode.isOmapDamaged) {
-            problem("object " + id + ": its omap is the copy of a damaged one");
+            problem("object " + id + ": its omap has lost pairs to damage");
         }
         onode.places().forEach(place -> place(id, place));
         shared.addAll(onode.shared().keySet());

@@ -15,6 +15,7 @@ import io.spirula.common.types.PgId;
 import io.spirula.common.types.ShardPgId;
 import io.spirula.osd.store.CollectionId;
 import io.spirula.osd.store.ObjectChange;
+import io.spirula.osd.store.ObjectStore;
 import io.spirula.osd.store.StoreException;
 import io.spirula.osd.store.Transaction;
 import java.io.IOException;
@@ -29,7 +30,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.rocksdb.LiveFileMetaData;
 
 /**
  * Tests damage to the database's files while a store is open. Damaged objects can be replaced, no read returns wrong
@@ -310,25 +310,6 @@ class RocksDamageTest {
         assertThat(failures).isEmpty();
     }
 
-    /** A compaction may delete a file after it was listed and before it is opened. */
-    @Test
-    void aDeletedFileHasNoDamagedKeys() throws Exception {
-        restart();
-        Path copy = temporary.resolve("copy");
-        store.withoutBackgroundWork(() -> StoreFiles.copy(directory, copy));
-        List<LiveFileMetaData> files;
-        try (RocksDatabase db = RocksDatabase.open(copy, OPTIONS)) {
-            files = db.files(RocksDatabase.OBJECTS);
-        }
-        assertThat(files).isNotEmpty();
-        for (LiveFileMetaData file : files) {
-            Files.delete(Path.of(file.path(), file.fileName()));
-        }
-        try (DamagedKeys damagedKeys = new DamagedKeys(files)) {
-            assertThat(damagedKeys.isCorrect(ObjectKeys.key(-1, FOO))).isTrue();
-        }
-    }
-
     private static ObjectId numbered(int number) {
         return object("object-with-a-long-name-so-that-few-are-in-a-block-" + number, Integer.reverse(number * 1000));
     }
@@ -365,7 +346,8 @@ class RocksDamageTest {
     }
 
     @Test
-    void aStoreFailsIfAnObjectsKeyIsDamaged() {
+    void aStoreWithADamagedKeyFailsUntilItIsRebuilt() {
+        commit(new Transaction().add(PG, new ObjectChange.OmapSet(OWN, pairs(A, A))));
         makeMany();
         Bytes name = Bytes.of("-block-77");
         assertThat(StoreFiles.flip(directory, ".sst", name)).isEqualTo(1);
@@ -374,6 +356,20 @@ class RocksDamageTest {
         assertNothingIsAcknowledged();
         store.close();
         assertThat(kindOf(this::open)).isEqualTo(StoreException.Kind.DAMAGED);
+        rebuild();
+        assertReadsRight();
+        assertThat(store.omap(PG, OWN, null, 10)).containsOnlyKeys(ObjectStore.INCOMPLETE, A);
+        assertThat(store.list(PG, ObjectId.MIN, ObjectId.MAX, 1000))
+                .hasSizeBetween(170, 202)
+                .doesNotContain(numbered(77));
+    }
+
+    private void rebuild() {
+        assertThat(failures).isNotEmpty().allMatch(StoreRebuild::isRemedyFor);
+        failures.clear();
+        outstanding = 0;
+        StoreRebuild.run(directory, OPTIONS);
+        store = open();
     }
 
     private void assertNothingIsAcknowledged() {
@@ -384,7 +380,7 @@ class RocksDamageTest {
     }
 
     @Test
-    void aCompactionThatFindsDamageEndsTheStoreWithoutAnyWrite() {
+    void aCompactionThatFindsDamageEndsTheStoreUntilItIsRebuilt() {
         restart();
         assertThat(StoreFiles.flip(directory, ".sst", TINY)).isEqualTo(1);
         for (int i = 0; i < 10 && failures.isEmpty(); i++) { // each turn adds a table file
@@ -399,6 +395,13 @@ class RocksDamageTest {
         // The error comes from the compaction, or from the first write after it.
         assertThat(failures.getFirst().getMessage()).contains("checksum").doesNotContain("\n");
         assertNothingIsAcknowledged();
+        rebuild();
+        for (int i = 0; i < 10; i++) {
+            commit(new Transaction().add(PG, new ObjectChange.Write(FOO, 0, TINY)));
+            restart();
+        }
+        assertThat(read(FOO)).isEqualTo(TINY);
+        assertThat(failures).isEmpty();
     }
 
     @Test

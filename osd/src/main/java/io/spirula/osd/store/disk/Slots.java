@@ -1,4 +1,4 @@
-package io.spirula.osd.store.rocks;
+package io.spirula.osd.store.disk;
 
 import io.spirula.osd.store.StoreException;
 import java.util.BitSet;
@@ -15,7 +15,7 @@ import java.util.Set;
  * free when the transaction that removed the reference is durable and no read of the slot is in progress. Until then, a
  * crash may restore the record that refers to it.
  */
-final class Slots {
+public final class Slots {
     /** The number of slots whose space is returned to the file system at a time. */
     private static final int MAX_DISCARDED = 4096;
 
@@ -37,12 +37,12 @@ final class Slots {
     private int lowestFree;
 
     /** @param limit the number of slots */
-    Slots(int limit) {
+    public Slots(int limit) {
         this.limit = limit;
     }
 
     /** Adds a reference to a slot. */
-    void addReference(int slot) {
+    public void addReference(int slot) {
         if (taken.get(slot)) {
             shared.merge(slot, 2, (n, two) -> n + 1);
         } else {
@@ -52,7 +52,7 @@ final class Slots {
     }
 
     /** Returns whether several objects refer to a slot. */
-    boolean isShared(int slot) {
+    public boolean isShared(int slot) {
         return shared.containsKey(slot);
     }
 
@@ -60,7 +60,7 @@ final class Slots {
      * Removes a reference to a slot. Returns whether it was the last one. The caller then {@linkplain #free frees} the
      * slot when the removal is durable.
      */
-    boolean removeReference(int slot) {
+    public boolean removeReference(int slot) {
         Integer names = shared.get(slot);
         if (names == null) {
             return true;
@@ -77,7 +77,7 @@ final class Slots {
      * Makes the next calls of {@link #take} return {@code count} adjacent slots, if that many are free, so that they
      * are written and read in one operation.
      */
-    void seek(int count) {
+    public void seek(int count) {
         lowestFree = taken.nextClearBit(lowestFree);
         cursor = lowestFree;
         for (int from = lowestFree; from < limit; ) {
@@ -91,7 +91,7 @@ final class Slots {
     }
 
     /** Allocates a free slot. Throws StoreException of kind NO_SPACE if there is none. */
-    int take() {
+    public int take() {
         int slot = taken.nextClearBit(cursor);
         if (slot >= limit) {
             lowestFree = taken.nextClearBit(lowestFree);
@@ -107,7 +107,7 @@ final class Slots {
         return slot;
     }
 
-    void free(int slot) {
+    public void free(int slot) {
         if (readers.containsKey(slot)) {
             freedWhileRead.add(slot);
             return;
@@ -117,22 +117,22 @@ final class Slots {
     }
 
     /** Prevents a slot from being allocated again until {@link #unpin}, even if it is freed. */
-    void pin(int slot) {
+    public void pin(int slot) {
         readers.merge(slot, 1, Integer::sum);
     }
 
-    void unpin(int slot) {
+    public void unpin(int slot) {
         if (readers.computeIfPresent(slot, (s, n) -> n == 1 ? null : n - 1) == null && freedWhileRead.remove(slot)) {
             free(slot);
         }
     }
 
-    int count() {
+    public int count() {
         return taken.cardinality() - discarding;
     }
 
     /** Notes that the first {@code count} slots may have space in the file system, from an earlier start. */
-    void assumeAllocated(int count) {
+    public void assumeAllocated(int count) {
         allocated.set(0, Math.min(count, limit));
     }
 
@@ -142,7 +142,7 @@ final class Slots {
      *
      * @param kept the number of free slots that keep their space, because writes to them are cheaper
      */
-    BitSet takeToDiscard(long kept) {
+    public BitSet takeToDiscard(long kept) {
         int used = taken.cardinality();
         long count = Math.min(allocated.cardinality() - used - kept, Math.min(MAX_DISCARDED, (limit - used) / 2));
         BitSet some = new BitSet();
@@ -157,7 +157,7 @@ final class Slots {
         return some;
     }
 
-    void discarded(BitSet some) {
+    public void discarded(BitSet some) {
         allocated.andNot(some);
         discarding -= some.cardinality();
         some.stream().forEach(this::free);

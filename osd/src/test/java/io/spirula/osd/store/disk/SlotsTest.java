@@ -1,4 +1,4 @@
-package io.spirula.osd.store.rocks;
+package io.spirula.osd.store.disk;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

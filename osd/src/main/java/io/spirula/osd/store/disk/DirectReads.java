@@ -1,4 +1,4 @@
-package io.spirula.osd.store.rocks;
+package io.spirula.osd.store.disk;
 
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * cannot tell whether it has, so the time that former reads have waited for the disk decides. After a read that other
  * clients may have noticed, other threads read for a while in any case.
  */
-final class DirectReads {
+public final class DirectReads {
     /** The processor time that it takes to pass a read to another thread and its result back. */
     private static final long HAND_OVER_NANOS = 50_000;
 
@@ -33,18 +33,18 @@ final class DirectReads {
      * @param clock returns the time in nanoseconds, on any thread
      * @param diskReads returns a counter of the calling thread that changes when the thread reads from a disk
      */
-    DirectReads(LongSupplier clock, LongSupplier diskReads) {
+    public DirectReads(LongSupplier clock, LongSupplier diskReads) {
         this.clock = clock;
         this.diskReads = diskReads;
         pauseEndsNanos = clock.getAsLong();
     }
 
-    boolean areAllowed() {
+    public boolean areAllowed() {
         return averageNanos < HAND_OVER_NANOS && clock.getAsLong() - pauseEndsNanos >= 0;
     }
 
     /** Runs a read on the reactor and takes its time. */
-    <T extends @Nullable Object> T time(Supplier<T> read) {
+    public <T extends @Nullable Object> T time(Supplier<T> read) {
         long start = clock.getAsLong();
         try {
             return read.get();
@@ -63,14 +63,14 @@ final class DirectReads {
      * Starts to take the time of a read on another thread. The result, called on the same thread, returns the time in
      * nanoseconds that the read has waited for the disk.
      */
-    LongSupplier startElsewhere() {
+    public LongSupplier startElsewhere() {
         long reads = diskReads.getAsLong();
         long start = clock.getAsLong();
         return () -> diskReads.getAsLong() == reads ? 0 : clock.getAsLong() - start;
     }
 
     /** Counts a read of the database that any thread has completed. Called on the reactor. */
-    void waited(long nanos) {
+    public void waited(long nanos) {
         averageNanos = (averageNanos * MEMORY + Math.min(nanos, NOTICED_NANOS)) / (MEMORY + 1);
     }
 

@@ -1,0 +1,119 @@
+package io.spirula.osd.peering;
+
+import io.spirula.common.encoding.Encoder;
+import io.spirula.common.pg.ObjectInfo;
+import io.spirula.common.pg.PastIntervals;
+import io.spirula.common.pg.PgInfo;
+import io.spirula.common.types.EVersion;
+import io.spirula.common.types.ObjectId;
+import io.spirula.common.types.ShardPgId;
+import io.spirula.osd.pglog.PgLog;
+import io.spirula.osd.pglog.PgMeta;
+import io.spirula.osd.pglog.Rollbacks;
+import io.spirula.osd.store.CollectionId;
+import io.spirula.osd.store.ObjectChange;
+import io.spirula.osd.store.ObjectStore;
+import io.spirula.osd.store.StoreException;
+import io.spirula.osd.store.Transaction;
+import java.util.List;
+import java.util.function.Consumer;
+
+/** Changes whether the stored copy of a group that is not loaded counts as complete. */
+public final class PgCompleteness {
+    private static final int LISTED_AT_ONCE = 1000;
+
+    private PgCompleteness() {}
+
+    /** Returns whether the store {@linkplain ObjectStore#INCOMPLETE reports} that the copy has lost something. */
+    public static boolean hasLoss(ObjectStore store, ShardPgId pg) {
+        PgMeta meta = new PgMeta(pg);
+        return !store.omapValues(meta.collection(), meta.object(), List.of(ObjectStore.INCOMPLETE))
+                .isEmpty();
+    }
+
+    /**
+     * Returns the transaction that makes a copy a target of backfill. The copy keeps its objects, and its history, so
+     * that it still prevents an outdated copy from serving. Throws StoreException if the history is lost.
+     */
+    public static Transaction markIncomplete(ObjectStore store, ShardPgId pg) {
+        PgPeering.Stored stored = PgPeering.stored(store, pg);
+        Transaction transaction =
+                withEmptyLog(stored, stored.info().toBuilder().lastBackfill(ObjectId.MIN), EVersion.ZERO);
+        if (pg.shard() != ShardPgId.NO_SHARD) {
+            CollectionId collection = CollectionId.of(pg);
+            eachObject(store, collection, object -> {
+                if (Rollbacks.isPreserved(object)) { // its record was in the log
+                    transaction.add(collection, new ObjectChange.Remove(object));
+                }
+            });
+        }
+        return transaction;
+    }
+
+    /**
+     * Returns the transaction that declares an incomplete copy the authoritative one, with the objects that it has.
+     * Throws IllegalArgumentException for a complete copy, and for a shard, which has no whole objects. Ceph:
+     * ceph-objectstore-tool --op mark-complete.
+     *
+     * @param epoch the epoch of the OSD's newest map
+     */
+    public static Transaction markComplete(ObjectStore store, ShardPgId pg, int epoch) {
+        PgPeering.Stored stored = PgPeering.stored(store, pg);
+        PgInfo info = stored.info();
+        if (pg.shard() != ShardPgId.NO_SHARD) {
+            throw new IllegalArgumentException("a shard of an erasure-coded PG cannot be marked complete");
+        }
+        if (!info.isIncomplete() && !hasLoss(store, pg)) {
+            throw new IllegalArgumentException("this copy of PG " + pg + " is complete already");
+        }
+        long userVersion = Math.max(info.lastUserVersion(), newestUserVersion(store, CollectionId.of(pg)));
+        int interval = info.history().sameIntervalSince();
+        PgInfo.Builder complete = info.toBuilder()
+                .lastBackfill(ObjectId.MAX)
+                .lastUserVersion(userVersion)
+                .started(epoch, interval)
+                .history(PgInfos.withStarted(info.history(), epoch, interval))
+                .stats(info.stats().toBuilder()
+                        .stats(info.stats().stats(), true)
+                        .build());
+        // No other copy has this version, so all of them are backfilled.
+        long version = Math.max(info.lastUpdate().version(), userVersion) + 1;
+        return withEmptyLog(stored, complete, new EVersion(epoch, version));
+    }
+
+    private static long newestUserVersion(ObjectStore store, CollectionId collection) {
+        long[] newest = {0};
+        eachObject(store, collection, object -> {
+            try {
+                ObjectInfo info = ObjectInfo.read(store.attribute(collection, object, ObjectInfo.ATTRIBUTE));
+                newest[0] = Math.max(newest[0], info == null ? 0 : info.userVersion());
+            } catch (StoreException e) {
+                e.requireDamage();
+            }
+        });
+        return newest[0];
+    }
+
+    private static void eachObject(ObjectStore store, CollectionId collection, Consumer<ObjectId> action) {
+        List<ObjectId> page = store.list(collection, ObjectId.MIN, ObjectId.MAX, LISTED_AT_ONCE);
+        while (page.size() == LISTED_AT_ONCE) {
+            page.subList(0, LISTED_AT_ONCE - 1).forEach(action);
+            page = store.list(collection, page.getLast(), ObjectId.MAX, LISTED_AT_ONCE);
+        }
+        page.forEach(action);
+    }
+
+    private static Transaction withEmptyLog(PgPeering.Stored stored, PgInfo.Builder info, EVersion head) {
+        PgMeta meta = new PgMeta(stored.info().pg());
+        meta.put(
+                PgCore.INFO_KEY,
+                PgInfo.CODEC.toBytes(
+                        info.lastUpdate(head).lastComplete(head).logTail(head).build()));
+        meta.put(PgCore.PAST_KEY, PastIntervals.CODEC.toBytes(stored.past()));
+        meta.put(PgCore.EPOCH_KEY, new Encoder(4).u32(stored.epoch()).toBytes());
+        meta.put(PgLog.TAIL_KEY, EVersion.CODEC.toBytes(head));
+        Transaction transaction = new Transaction().add(meta.collection(), new ObjectChange.OmapClear(meta.object()));
+        meta.writeTo(transaction);
+        return transaction;
+    }
+}

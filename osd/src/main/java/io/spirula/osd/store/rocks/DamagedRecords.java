@@ -1,0 +1,238 @@
+package io.spirula.osd.store.rocks;
+
+import io.spirula.common.encoding.Bytes;
+import io.spirula.common.encoding.MalformedInput;
+import io.spirula.osd.store.StoreException;
+import io.spirula.osd.store.disk.TableFile;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+import org.rocksdb.LiveFileMetaData;
+import org.rocksdb.Options;
+import org.rocksdb.ReadOptions;
+import org.rocksdb.ReadTier;
+import org.rocksdb.RocksDBException;
+import org.rocksdb.RocksIterator;
+import org.rocksdb.SstFileReader;
+import org.rocksdb.SstFileReaderIterator;
+
+/**
+ * Reads objects' records in a range where RocksDB reports a damaged block. A block has one checksum for all its keys
+ * and values, but each record also has a checksum of its own. The keys of a damaged block count as correct if one of
+ * its records has a wrong checksum, which explains the damage, and if the file's bloom filter contains them.
+ */
+final class DamagedRecords implements AutoCloseable {
+    /** A table file, and its block that was read last. */
+    private static final class Table implements AutoCloseable {
+        final Bytes first;
+        final Bytes last;
+        private final Options options = new Options();
+        private final SstFileReader checker = new SstFileReader(options);
+        private final TableFile file;
+        List<TableFile.Entry> block = List.of();
+        boolean isDamaged;
+
+        Table(LiveFileMetaData live) throws IOException, RocksDBException {
+            first = Bytes.wrap(live.smallestKey());
+            last = Bytes.wrap(live.largestKey());
+            try {
+                checker.open(path(live).toString());
+                file = new TableFile(path(live));
+            } catch (IOException | RocksDBException | RuntimeException e) {
+                checker.close();
+                options.close();
+                throw e;
+            }
+        }
+
+        /** Moves to the block with a key. Throws MalformedInput if the block has damage that no record explains. */
+        void seek(Bytes key) throws IOException {
+            if (!block.isEmpty() && block.getLast().key().compareTo(key) >= 0) {
+                return;
+            }
+            block = file.blockAt(key);
+            if (block.isEmpty()) {
+                throw new MalformedInput("the last key is damaged");
+            }
+            List<TableFile.Entry> records =
+                    block.stream().filter(entry -> !entry.value().isEmpty()).toList();
+            // RocksDB's iterator skips deletions, and might then fail in the next block.
+            isDamaged =
+                    !isReadable((records.isEmpty() ? block : records).getFirst().key());
+            if (isDamaged
+                    && records.stream()
+                            .allMatch(entry ->
+                                    RocksDatabase.hasRightChecksum(entry.value().toArray()))) {
+                throw new MalformedInput("a key is damaged");
+            }
+        }
+
+        private boolean isReadable(Bytes key) {
+            try (ReadOptions read = new ReadOptions();
+                    SstFileReaderIterator at = checker.newIterator(read)) {
+                at.seek(key.toArray());
+                return ReadablePairs.isSound(at);
+            }
+        }
+
+        @Override
+        public void close() throws IOException {
+            checker.close();
+            options.close();
+            file.close();
+        }
+    }
+
+    private final RocksDatabase db;
+    private final ReadOptions all = new ReadOptions();
+    private final ReadOptions memtables = new ReadOptions().setReadTier(ReadTier.MEMTABLE_TIER);
+    private final ReadOptions files = new ReadOptions().setReadTier(ReadTier.PERSISTED_TIER);
+    /** Created before the files are listed, so that a flush hides no key. */
+    private final RocksIterator recent;
+    /** The newest first. */
+    private final List<Table> tables = new ArrayList<>();
+
+    private DamagedRecords(RocksDatabase db) {
+        this.db = db;
+        recent = db.iterator(RocksDatabase.OBJECTS, memtables);
+    }
+
+    /**
+     * Passes the records from the key {@code first} (inclusive) to {@code end} (exclusive) to {@code visitor}, without
+     * verifying their checksums. Returns false if it is uncertain which objects exist. Waits for the disk.
+     */
+    static boolean each(RocksDatabase db, byte[] first, byte[] end, RocksDatabase.Visitor visitor) {
+        try (DamagedRecords records = new DamagedRecords(db)) {
+            records.open(Bytes.wrap(first), Bytes.wrap(end));
+            return records.each(Bytes.wrap(first), Bytes.wrap(end), visitor);
+        } catch (MalformedInput e) {
+            return false;
+        } catch (RocksDBException e) {
+            RocksDatabase.translate(e).requireDamage();
+            return false;
+        } catch (IOException e) {
+            throw new StoreException(StoreException.Kind.IO, "cannot read a table file: " + e, e);
+        }
+    }
+
+    /** Returns a record without its checksum, or null if the record or its key may be damaged. */
+    static @Nullable Bytes find(RocksDatabase db, byte[] key) {
+        List<byte[]> found = new ArrayList<>();
+        boolean isCertain = each(db, key, OwnerReads.after(key), (same, value) -> found.add(value));
+        return isCertain && !found.isEmpty() && RocksDatabase.hasRightChecksum(found.getFirst())
+                ? RocksDatabase.checked(found.getFirst(), "a record")
+                : null;
+    }
+
+    private static Path path(LiveFileMetaData file) {
+        return Path.of(file.path(), file.fileName());
+    }
+
+    private void open(Bytes first, Bytes end) throws IOException, RocksDBException {
+        List<LiveFileMetaData> live = db.files(RocksDatabase.OBJECTS).stream()
+                .filter(file -> Bytes.wrap(file.smallestKey()).compareTo(end) < 0
+                        && Bytes.wrap(file.largestKey()).compareTo(first) >= 0)
+                .sorted(Comparator.comparingInt(LiveFileMetaData::level)
+                        .thenComparingLong(file -> -file.largestSeqno()))
+                .toList();
+        for (LiveFileMetaData file : live) {
+            try {
+                tables.add(new Table(file));
+            } catch (IOException | RocksDBException e) {
+                if (Files.exists(path(file))
+                        || db.files(RocksDatabase.OBJECTS).stream()
+                                .anyMatch(now -> path(now).equals(path(file)))) {
+                    throw e;
+                }
+                closeTables(); // a compaction has replaced the file
+                open(first, end);
+                return;
+            }
+        }
+    }
+
+    /** Goes through the range in steps, each of which ends where one of the files continues with another block. */
+    private boolean each(Bytes first, Bytes end, RocksDatabase.Visitor visitor) throws IOException {
+        recent.seek(first.toArray());
+        for (Bytes from = first; from.compareTo(end) < 0; ) {
+            Bytes to = end;
+            SortedMap<Bytes, Version> newest = new TreeMap<>();
+            for (Table table : tables) {
+                if (table.first.compareTo(from) > 0) {
+                    to = min(to, table.first);
+                } else if (table.last.compareTo(from) >= 0) {
+                    table.seek(from);
+                    table.block.forEach(e -> newest.putIfAbsent(e.key(), new Version(e.value(), table.isDamaged)));
+                    to = min(
+                            to,
+                            Bytes.wrap(
+                                    OwnerReads.after(table.block.getLast().key().toArray())));
+                }
+            }
+            for (; recent.isValid() && Bytes.wrap(recent.key()).compareTo(to) < 0; recent.next()) {
+                newest.putIfAbsent(Bytes.wrap(recent.key()), new Version(Bytes.EMPTY, false));
+            }
+            for (Map.Entry<Bytes, Version> entry : newest.subMap(from, to).entrySet()) {
+                byte[] key = entry.getKey().toArray();
+                if (entry.getValue().isInDamagedBlock && !isUnreadable(key)) {
+                    return false;
+                }
+                byte[] record = record(key, entry.getValue());
+                if (record != null && !visitor.visit(key, record)) {
+                    return true;
+                }
+            }
+            from = to;
+        }
+        return true;
+    }
+
+    /** The newest value of a key in the files; empty for a deletion. */
+    private record Version(Bytes value, boolean isInDamagedBlock) {}
+
+    /** Returns whether RocksDB looks for a key in a damaged block, which it does only if the filter has the key. */
+    private boolean isUnreadable(byte[] key) {
+        try {
+            db.findQuietly(RocksDatabase.OBJECTS, key, files);
+            return false;
+        } catch (StoreException e) {
+            e.requireDamage();
+            return true;
+        }
+    }
+
+    private byte @Nullable [] record(byte[] key, Version inFiles) {
+        try {
+            return db.findQuietly(RocksDatabase.OBJECTS, key, all);
+        } catch (StoreException e) {
+            e.requireDamage();
+            return inFiles.value.isEmpty() ? null : inFiles.value.toArray();
+        }
+    }
+
+    private static Bytes min(Bytes one, Bytes other) {
+        return one.compareTo(other) <= 0 ? one : other;
+    }
+
+    private void closeTables() throws IOException {
+        while (!tables.isEmpty()) {
+            tables.removeLast().close();
+        }
+    }
+
+    @Override
+    public void close() throws IOException {
+        recent.close();
+        all.close();
+        memtables.close();
+        files.close();
+        closeTables();
+    }
+}
