@@ -3,12 +3,15 @@ package io.spirula.it.sim;
 import io.spirula.common.auth.AuthClient;
 import io.spirula.common.auth.AuthServer;
 import io.spirula.common.config.Config;
+import io.spirula.common.encoding.Bytes;
 import io.spirula.common.maps.mon.MonInfo;
 import io.spirula.common.monclient.MonClientSettings;
 import io.spirula.common.msgr.Messenger;
 import io.spirula.common.msgr.MessengerOptions;
 import io.spirula.common.types.EntityId;
 import io.spirula.common.types.EntityType;
+import io.spirula.common.types.ObjectId;
+import io.spirula.common.types.ShardPgId;
 import io.spirula.common.types.Uuid;
 import io.spirula.it.cluster.ClusterBlueprint;
 import io.spirula.osd.OsdException;
@@ -18,10 +21,16 @@ import io.spirula.osd.daemon.OsdMessengers;
 import io.spirula.osd.daemon.OsdSettings;
 import io.spirula.osd.hook.ObjectHooks;
 import io.spirula.osd.location.LocationHook;
+import io.spirula.osd.pglog.PgMeta;
+import io.spirula.osd.store.CollectionId;
+import io.spirula.osd.store.ObjectChange;
+import io.spirula.osd.store.ObjectStore;
 import io.spirula.osd.store.StoreException;
+import io.spirula.osd.store.Transaction;
 import io.spirula.osd.store.memory.MemoryStore;
 import java.time.Duration;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -107,6 +116,33 @@ public final class SimOsd {
     public void replaceDisk() {
         contents.wipe();
         makeStore();
+    }
+
+    /**
+     * Removes objects and log entries of some groups from the disk of an OSD that is down, and reports the loss, as the
+     * rebuild of a damaged database does.
+     */
+    public void loseRecords(RandomGenerator choices) {
+        MemoryStore offline = new MemoryStore(contents, Runnable::run);
+        Transaction loss = new Transaction();
+        for (CollectionId collection : offline.collections()) {
+            ShardPgId pg = collection.pg();
+            if (pg != null && choices.nextBoolean()) {
+                ObjectId meta = PgMeta.objectOf(pg);
+                for (ObjectId object : offline.list(collection, ObjectId.MIN, ObjectId.MAX, Integer.MAX_VALUE)) {
+                    if (!object.equals(meta) && choices.nextInt(3) == 0) {
+                        loss.add(collection, new ObjectChange.Remove(object));
+                    }
+                }
+                Bytes firstLost = Bytes.of(choices.nextBoolean() ? "0" : "9"); // the keys of entries are digits
+                loss.add(collection, new ObjectChange.OmapRemoveRange(meta, firstLost, Bytes.of(":")));
+                loss.add(
+                        collection,
+                        new ObjectChange.OmapSet(meta, new TreeMap<>(Map.of(ObjectStore.INCOMPLETE, Bytes.EMPTY))));
+            }
+        }
+        offline.submit(loss, () -> {});
+        offline.close();
     }
 
     /** Sets the factor by which the disk is slower than usual. */

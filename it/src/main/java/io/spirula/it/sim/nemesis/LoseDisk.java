@@ -5,8 +5,8 @@ import java.time.Duration;
 import java.util.random.RandomGenerator;
 
 /**
- * Crashes an OSD and replaces its disk by an empty one; sometimes the OSD has been declared lost. The other copies are
- * complete when it happens.
+ * Crashes an OSD and replaces its disk by an empty one; sometimes the OSD has been declared lost. Half of the strikes
+ * only remove some records, as the rebuild of a damaged database does. The other copies are complete when it happens.
  */
 final class LoseDisk implements Nemesis {
     @Override
@@ -22,8 +22,14 @@ final class LoseDisk implements Nemesis {
     @Override
     public void strike(Stage stage, RandomGenerator random) {
         SimOsd osd = stage.anyOsd(random);
-        stage.note("osd." + osd.id() + " loses its disk");
         osd.crash();
+        if (random.nextBoolean()) {
+            stage.note("osd." + osd.id() + " loses records");
+            osd.loseRecords(random);
+            stage.damage(Stage.aWhile(random, Duration.ofSeconds(40)), osd::restart);
+            return;
+        }
+        stage.note("osd." + osd.id() + " loses its disk");
         osd.replaceDisk();
         if (random.nextBoolean()) {
             stage.later(
