@@ -15,6 +15,9 @@ public final class DirectReads {
     private static final long HAND_OVER_NANOS = 50_000;
 
     private static final long NOTICED_NANOS = 2_000_000;
+    /** A wait that is too long to be one for a processor. */
+    private static final long STALL_NANOS = 20_000_000;
+
     /** A pause is this many times as long as the read before it, so such reads take a hundredth of the time at most. */
     private static final int PAUSE_FACTOR = 100;
     /** The weight of former reads in the average; the latest read has a weight of 1. */
@@ -25,6 +28,8 @@ public final class DirectReads {
     /** The average time that the last reads have waited for the disk, by whichever thread. */
     private long averageNanos = NOTICED_NANOS;
 
+    private final long[] lastWaits = {Long.MAX_VALUE, Long.MAX_VALUE, Long.MAX_VALUE, Long.MAX_VALUE};
+    private int waits;
     private long pauseEndsNanos;
     /** The last known value of {@link #diskReads} on the reactor. */
     private long reactorsDiskReads;
@@ -51,9 +56,7 @@ public final class DirectReads {
         } finally {
             long end = clock.getAsLong();
             long waited = end - start >= HAND_OVER_NANOS && hasReadDisk() ? end - start : 0;
-            if (waited < NOTICED_NANOS) {
-                waited(waited);
-            } else {
+            if (waited(waited) >= NOTICED_NANOS || waited >= STALL_NANOS) {
                 pauseEndsNanos = end + PAUSE_FACTOR * waited;
             }
         }
@@ -69,9 +72,21 @@ public final class DirectReads {
         return () -> diskReads.getAsLong() == reads ? 0 : clock.getAsLong() - start;
     }
 
-    /** Counts a read of the database that any thread has completed. Called on the reactor. */
-    public void waited(long nanos) {
-        averageNanos = (averageNanos * MEMORY + Math.min(nanos, NOTICED_NANOS)) / (MEMORY + 1);
+    /**
+     * Counts a read of the database that any thread has completed, and returns the part of its wait that is due to the
+     * disk. On a busy machine, a thread also waits for a processor after the disk has answered. So the shortest of the
+     * last waits counts. Called on the reactor.
+     */
+    public long waited(long nanos) {
+        long forDisk = nanos;
+        if (nanos > 0) {
+            lastWaits[waits++ & (lastWaits.length - 1)] = nanos;
+            for (long wait : lastWaits) {
+                forDisk = Math.min(forDisk, wait);
+            }
+        }
+        averageNanos = (averageNanos * MEMORY + Math.min(forDisk, NOTICED_NANOS)) / (MEMORY + 1);
+        return forDisk;
     }
 
     /**

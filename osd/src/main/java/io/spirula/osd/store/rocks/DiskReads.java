@@ -84,6 +84,7 @@ final class DiskReads {
                 if (waited != null) {
                     blocks.directReads().waited(nanos);
                 }
+                plan.fillCache();
                 finish(plan, () -> done.done(data));
             });
         });

@@ -91,7 +91,7 @@ final class Folding {
         long length = (chunks.getLast() + 1L) * Onode.CHUNK - start;
         ReadPlan plan;
         try {
-            plan = blocks.plan(onode, start, length);
+            plan = blocks.plan(onode, start, length, false);
         } catch (StoreException e) {
             giveUp(object, end); // a scrub reports the damage
             return;

@@ -60,12 +60,12 @@ final class OwnerReads {
         if (now == null) {
             return db.find(family, key);
         }
+        if (direct.areAllowed()) {
+            return direct.time(() -> db.find(family, key));
+        }
         byte[] value = db.findInMemory(family, key);
         if (value != RocksDatabase.ON_DISK) {
             return value;
-        }
-        if (direct.areAllowed()) {
-            return direct.time(() -> db.find(family, key));
         }
         Where where = new Where(family, Bytes.wrap(key));
         if (!now.hasRead(where)) {

@@ -2,8 +2,10 @@ package io.spirula.osd.store.rocks;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.LentBuffer;
+import io.spirula.osd.store.disk.BlockCache;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -53,6 +55,9 @@ final class ReadPlan {
     private final List<InMemory> inMemory = new ArrayList<>();
     private final List<InFile> inFile = new ArrayList<>();
     private final List<InDatabase> inDatabase = new ArrayList<>(0);
+    private final List<Map.Entry<Pending.BlockKey, Bytes>> found = new ArrayList<>(0);
+    private @Nullable BlockCache<Pending.BlockKey> cache;
+    private long generation;
 
     ReadPlan(int length) {
         this(length, true);
@@ -62,6 +67,34 @@ final class ReadPlan {
     ReadPlan(int length, boolean looksInMemory) {
         this.length = length;
         this.looksInMemory = looksInMemory;
+    }
+
+    /** Makes the plan use a cache for blocks in the database. It must not have any pieces yet. */
+    void use(BlockCache<Pending.BlockKey> blocks) {
+        cache = blocks;
+        generation = blocks.generation();
+    }
+
+    /** Returns a block if the plan uses a cache that has it. Called on the reactor. */
+    @Nullable
+    Bytes cached(Pending.BlockKey key) {
+        return cache == null ? null : cache.get(key);
+    }
+
+    /** Notes a block that was read from the database for this plan. */
+    void found(Pending.BlockKey key, Bytes block) {
+        if (cache != null && found.size() < MAX_SMALL) {
+            found.add(Map.entry(key, block));
+        }
+    }
+
+    /** Offers the blocks of a small plan to its cache after the plan was executed. Called on the reactor. */
+    void fillCache() {
+        if (cache != null && isSmall()) {
+            for (Map.Entry<Pending.BlockKey, Bytes> block : found) {
+                cache.offer(block.getKey(), block.getValue(), generation);
+            }
+        }
     }
 
     /** Returns whether to look for the next database block in memory. */
@@ -138,6 +171,7 @@ final class ReadPlan {
     private Bytes complete(byte[] out, Finder database) {
         for (InDatabase piece : inDatabase) {
             Bytes block = StoredBlocks.stored(database, piece.block);
+            found(piece.block, block);
             BlockSource.part(block, piece.from, piece.to).copyTo(out, piece.at);
         }
         for (InMemory piece : inMemory) {

@@ -129,7 +129,7 @@ public final class RocksStore implements ObjectStore {
         readRecords();
         io = new BlockIo(file);
         committer = new RocksCommitter(db, io, reactor, e -> reactor.execute(() -> fail(e)), "store-commit");
-        blocks = new StoredBlocks(db, pending, io, committer, db.reads().direct());
+        blocks = new StoredBlocks(db, pending, io, committer, options.blockCacheBytes());
         snapshots = new SnapshotIndex(db, pending, committer);
         diskReads = new DiskReads(db, io, blocks, slots, reactor);
         submitter = new RocksSubmitter(
@@ -319,13 +319,14 @@ public final class RocksStore implements ObjectStore {
             if (onode == null) {
                 throw new StoreException(StoreException.Kind.NO_SUCH_OBJECT, object + " is not in " + collection);
             }
-            plan = blocks.plan(onode, offset, length);
+            plan = blocks.plan(onode, offset, length, done.isForClient());
             data = blocks.executeAtOnce(plan);
         } catch (StoreException e) {
             done.failed(e);
             return;
         }
         if (data != null) {
+            plan.fillCache();
             done.done(data);
         } else {
             diskReads.read(plan, done);
@@ -513,6 +514,7 @@ public final class RocksStore implements ObjectStore {
     @Override
     public void forgetCached() {
         catalog.forgetCached();
+        blocks.cache().clear();
     }
 
     @Override

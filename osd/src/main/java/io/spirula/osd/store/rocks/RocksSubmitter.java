@@ -220,5 +220,6 @@ final class RocksSubmitter {
             }
         });
         pending.add(built.changes(), number);
+        built.changes().blocks().keySet().forEach(blocks.cache()::changed);
     }
 }

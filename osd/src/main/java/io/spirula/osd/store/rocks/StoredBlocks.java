@@ -2,6 +2,7 @@ package io.spirula.osd.store.rocks;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.osd.store.StoreException;
+import io.spirula.osd.store.disk.BlockCache;
 import io.spirula.osd.store.disk.DirectReads;
 import java.nio.ByteBuffer;
 import java.util.Objects;
@@ -17,14 +18,18 @@ final class StoredBlocks implements BlockSource {
     private final BlockIo io;
     private final RocksCommitter committer;
     private final DirectReads directReads;
+    /** The blocks in the database that clients have read. */
+    private final BlockCache<Pending.BlockKey> cache;
+
     /** Finds blocks in the database, on any thread. */
     private final ReadPlan.Finder latest;
 
     /** Finds blocks in the database, on the reactor. */
     private final ReadPlan.Finder reactors;
 
-    StoredBlocks(RocksDatabase db, Pending pending, BlockIo io, RocksCommitter committer, DirectReads directReads) {
-        this.directReads = directReads;
+    StoredBlocks(RocksDatabase db, Pending pending, BlockIo io, RocksCommitter committer, long cacheBytes) {
+        cache = new BlockCache<>(cacheBytes);
+        directReads = db.reads().direct();
         this.db = db;
         this.pending = pending;
         this.io = io;
@@ -92,11 +97,16 @@ final class StoredBlocks implements BlockSource {
     /**
      * Returns the plan that reads up to {@code length} bytes from {@code offset}. A length of 0 or less reads up to the
      * object's end.
+     *
+     * @param isCached whether to use the cache. Scrubs must not, because they verify the disk
      */
-    ReadPlan plan(Onode onode, long offset, long length) {
+    ReadPlan plan(Onode onode, long offset, long length, boolean isCached) {
         long end = length <= 0 || length > onode.size - offset ? onode.size : offset + length;
         ReadPlan plan = new ReadPlan(Math.toIntExact(Math.max(0, end - offset)), !onode.isFromDisk);
         onode.isFromDisk = false;
+        if (isCached) {
+            plan.use(cache);
+        }
         for (long at = offset; at < end; ) {
             int first = (int) (at % Onode.CHUNK);
             int count = (int) Math.min(Onode.CHUNK - first, end - at);
@@ -144,9 +154,15 @@ final class StoredBlocks implements BlockSource {
      */
     private void stored(ReadPlan plan, Pending.BlockKey block, int from, int to, int at) {
         Bytes recent = pending.block(block);
+        if (recent == null) {
+            recent = plan.cached(block);
+        }
         if (recent == null && plan.looksInMemory() && !directReads.areAllowed()) {
             byte[] value = db.findInMemory(RocksDatabase.DATA, key(block));
-            recent = value == RocksDatabase.ON_DISK ? null : checked(value, block);
+            if (value != RocksDatabase.ON_DISK) {
+                recent = checked(value, block);
+                plan.found(block, recent);
+            }
         }
         if (recent == null) {
             plan.add(new ReadPlan.InDatabase(block, from, to, at));
@@ -182,6 +198,10 @@ final class StoredBlocks implements BlockSource {
             return null;
         }
         return plan.executeCached(io, key -> directReads.time(() -> latest.find(key)));
+    }
+
+    BlockCache<Pending.BlockKey> cache() {
+        return cache;
     }
 
     DirectReads directReads() {

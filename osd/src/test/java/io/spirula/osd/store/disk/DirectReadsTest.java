@@ -70,6 +70,24 @@ class DirectReadsTest {
     }
 
     @Test
+    void waitsForAProcessorAfterAFastDiskChangeNothing() {
+        for (int i = 0; i < 1000; i++) {
+            readDirectly(i % 10 != 0 ? 20 * MICROSECOND : i % 20 == 0 ? 100 * MICROSECOND : 5 * MILLISECOND);
+            assertThat(reads.areAllowed()).isTrue();
+        }
+    }
+
+    @Test
+    void everyWaitForASlowDiskStartsAPause() {
+        for (int i = 0; i < 10; i++) {
+            readDirectly(8 * MILLISECOND);
+            otherThreadsRead(500, 20 * MICROSECOND);
+            assertThat(reads.areAllowed()).isFalse();
+            now += SECOND;
+        }
+    }
+
+    @Test
     void aReadThatHeldUpOthersIsNotRepeatedSoon() {
         readDirectly(30 * MILLISECOND);
         otherThreadsRead(500, 20 * MICROSECOND);

@@ -120,13 +120,33 @@ abstract class ObjectStoreContract {
     }
 
     Bytes read(ObjectStore from, CollectionId collection, ObjectId object, long offset, long length) {
-        return read(from, reactor, collection, object, offset, length);
+        Bytes data = read(from, reactor, collection, object, offset, length);
+        assertThat(read(from, reactor, collection, object, offset, length, true))
+                .as("for a client, which uses the cache")
+                .isEqualTo(data);
+        return data;
     }
 
     static Bytes read(
             ObjectStore from, TestReactor reactor, CollectionId collection, ObjectId object, long offset, long length) {
+        return read(from, reactor, collection, object, offset, length, false);
+    }
+
+    static Bytes read(
+            ObjectStore from,
+            TestReactor reactor,
+            CollectionId collection,
+            ObjectId object,
+            long offset,
+            long length,
+            boolean isForClient) {
         List<Object> got = new ArrayList<>();
         from.read(collection, object, offset, length, new ObjectStore.ReadDone() {
+            @Override
+            public boolean isForClient() {
+                return isForClient;
+            }
+
             @Override
             public void done(Bytes data) {
                 got.add(data);

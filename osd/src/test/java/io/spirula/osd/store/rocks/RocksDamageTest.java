@@ -123,6 +123,17 @@ class RocksDamageTest {
         damagedDataIsItsReadersErrorUntilTheObjectIsWrittenAnew(".blob", BAR, SMALL);
     }
 
+    @Test
+    void theCacheOfClientsReadsDoesNotHideDamageFromAScrub() {
+        restart(RocksOptions.DEFAULT);
+        assertThat(ObjectStoreContract.read(store, reactor, PG, BAR, 0, 0, true))
+                .isEqualTo(SMALL);
+        assertThat(StoreFiles.flip(directory, ".blob", SMALL)).isEqualTo(1);
+        assertThat(ObjectStoreContract.read(store, reactor, PG, BAR, 0, 0, true))
+                .isEqualTo(SMALL);
+        assertThat(kindOf(() -> read(BAR))).isEqualTo(StoreException.Kind.DAMAGED);
+    }
+
     private void damagedDataIsItsReadersErrorUntilTheObjectIsWrittenAnew(String ending, ObjectId object, Bytes data) {
         restart();
         assertThat(StoreFiles.flip(directory, ending, data)).isEqualTo(1);

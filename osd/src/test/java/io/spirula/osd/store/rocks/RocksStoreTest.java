@@ -234,25 +234,7 @@ class RocksStoreTest extends ObjectStoreContract {
     }
 
     private Bytes readForClient(long offset, long length) {
-        List<Bytes> results = new ArrayList<>();
-        store.read(PG, FOO, offset, length, new ObjectStore.ReadDone() {
-            @Override
-            public void done(Bytes data) {
-                results.add(data);
-            }
-
-            @Override
-            public void failed(StoreException why) {
-                throw why;
-            }
-
-            @Override
-            public boolean isForClient() {
-                return true;
-            }
-        });
-        reactor.runUntil(() -> !results.isEmpty());
-        return results.getFirst();
+        return read(store, reactor, PG, FOO, offset, length, true);
     }
 
     @Test
