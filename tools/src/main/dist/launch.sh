@@ -43,7 +43,9 @@ case $kind in
   daemon)
     # A full collection of the serial collector stops an OSD for most of a second after each million writes, because their
     # log entries fill the old generation. G1's regions are so large that buffers of 4 MiB are ordinary objects.
-    options="$options -XX:+UseG1GC -XX:G1HeapRegionSize=16m -Xms256m -Xmx2g -XX:MaxTenuringThreshold=2"
+    options="$options -XX:+UseG1GC -XX:G1HeapRegionSize=16m -Xms256m -Xmx2g -XX:MaxTenuringThreshold=1"
+    # Log entries keep about half of the heap alive. With G1's own threshold, it marks them again and again.
+    options="$options -XX:-G1UseAdaptiveIHOP -XX:InitiatingHeapOccupancyPercent=70"
     # Inlining only small methods takes a third of the compiler's time, and costs a daemon that has run for long nothing.
     options="$options -XX:FreqInlineSize=80 -XX:InlineSmallCode=800 -XX:MaxInlineLevel=6"
     options="$options -XX:+ExitOnOutOfMemoryError"

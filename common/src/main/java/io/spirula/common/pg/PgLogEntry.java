@@ -243,6 +243,9 @@ public record PgLogEntry(
                 extra = withReturnCodes(extra, b.map(Decoder::i32, Decoder::i32));
             }
             CleanRegions clean = structVersion >= 13 ? b.get(CleanRegions.CODEC) : CleanRegions.DIRTY;
+            // An OSD has some 100,000 entries in memory, so they share the usual values.
+            clean = clean.equals(CleanRegions.DIRTY) ? CleanRegions.DIRTY : clean;
+            prior = prior.equals(EVersion.ZERO) ? EVersion.ZERO : prior;
             List<OpReturn> returns = List.of();
             if (structVersion >= 14) {
                 returnCode = op == Op.ERROR ? returnCode : b.i32();

@@ -30,6 +30,9 @@ public final class IntervalSet {
 
     private static IntervalSet decode(Decoder in) {
         int count = in.count(16);
+        if (count == 0) {
+            return EMPTY;
+        }
         TreeMap<Long, Long> ranges = new TreeMap<>(Long::compareUnsigned);
         for (int i = 0; i < count; i++) {
             long from = in.u64();

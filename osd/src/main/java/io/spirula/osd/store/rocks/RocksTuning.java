@@ -46,7 +46,7 @@ final class RocksTuning {
                 .setChecksumType(ChecksumType.kXXH3);
         boolean hasPointReads = family == RocksDatabase.OBJECTS || family == RocksDatabase.DATA;
         if (hasPointReads) {
-            table.setFilterPolicy(new BloomFilter(10));
+            table.setFilterPolicy(new BloomFilter(16));
         }
         ColumnFamilyOptions o = withInsertHints(family)
                 .setTableFormatConfig(table)
@@ -66,8 +66,12 @@ final class RocksTuning {
         } else {
             o.setWriteBufferSize(Math.max(1 << 20, share / 3));
         }
-        if (hasPointReads) {
-            // The filter tells without a search that a memtable does not have a key.
+        if (family == RocksDatabase.OBJECTS || family == RocksDatabase.PGLOG) {
+            // New files overlap all old ones, so each compaction rewrites a whole level. Filters and the rarity of
+            // reads of logs make more files cheap.
+            o.setLevel0FileNumCompactionTrigger(8);
+        }
+        if (hasPointReads) { // The filter tells without a search that a memtable does not have a key.
             o.setMemtableWholeKeyFiltering(true).setMemtablePrefixBloomSizeRatio(0.003);
         }
         return o;
