@@ -16,6 +16,8 @@ import rados
 
 ROOT = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
 BIN = os.path.join(ROOT, "tools/target/spirula/bin")
+# Many virtual machines call their disk rotational, and OSDs on such a disk rest 0.1 s after each recovered object.
+AS_SSD = {**os.environ, "CEPH_ARGS": "--osd_class=ssd"}
 POOL = "bench"
 # The objects are as small as the writes, because load-gen writes at any offset where there is room.
 OVERWRITE = (
@@ -71,7 +73,7 @@ def cpu_seconds(folder):
 def start_spirula(folder, port=None, programs=BIN, rgw=None):
     where = ["--port", str(port)] if port else []
     where += ["--rgw", str(rgw)] if rgw else []
-    call(f"{programs}/vstart", "start", "--dir", folder, "--osds", "3", "--auth", "cephx", *where)
+    call(f"{programs}/vstart", "start", "--dir", folder, "--osds", "3", "--auth", "cephx", *where, env=AS_SSD)
 
 
 def stop_spirula(folder, programs=BIN):
@@ -249,7 +251,7 @@ def osd_command(folder, side, osd):
 
 def start_osd(folder, side, osd):
     if side == "spirula":
-        call(f"{BIN}/vstart", "start", "--dir", folder, f"osd.{osd}")
+        call(f"{BIN}/vstart", "start", "--dir", folder, f"osd.{osd}", env=AS_SSD)
     else:
         call(*osd_command(folder, side, osd))
 
