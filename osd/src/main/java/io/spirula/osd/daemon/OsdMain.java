@@ -224,7 +224,7 @@ public final class OsdMain {
                             ? forPeople(disk, why)
                             : e;
                 }
-                rebuild(disk, e.getCause() instanceof StoreException why ? why : e);
+                rebuild(disk, e.getCause() instanceof StoreException why ? why.getMessage() : e.getMessage());
                 if (!program.prepareRestart()) {
                     return 0;
                 }
@@ -236,12 +236,17 @@ public final class OsdMain {
         return failure != null && rebuilds < MAX_REBUILDS && StoreRebuild.isRemedyFor(failure);
     }
 
-    private void rebuild(Path disk, RuntimeException damage) {
-        LOG.warn("rebuilding the damaged database of the store in {}: {}", disk, damage.getMessage());
+    private void rebuild(Path disk, @Nullable String damage) {
+        LOG.warn("rebuilding the damaged database of the store in {}: {}", disk, damage);
         try {
             StoreRebuild.run(disk, limits());
         } catch (StoreException e) {
-            throw forPeople(disk, e);
+            // A file that is missing or unreadable makes the rebuild fail, too.
+            throw forPeople(
+                    disk,
+                    e.kind() == StoreException.Kind.IO
+                            ? new StoreException(StoreException.Kind.DAMAGED, String.valueOf(e.getMessage()), e)
+                            : e);
         }
     }
 

@@ -8,14 +8,21 @@ import io.spirula.common.maps.OsdMap;
 import io.spirula.common.maps.OsdMapIncremental;
 import io.spirula.common.maps.SimpleOsdMap;
 import io.spirula.common.message.mon.OsdMapMessage;
+import io.spirula.common.types.ObjectId;
 import io.spirula.common.types.Uuid;
 import io.spirula.osd.OsdException;
+import io.spirula.osd.store.CollectionId;
+import io.spirula.osd.store.ObjectChange;
+import io.spirula.osd.store.ObjectStore;
+import io.spirula.osd.store.StoreException;
+import io.spirula.osd.store.Transaction;
 import io.spirula.osd.store.memory.MemoryStore;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.TreeMap;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -25,12 +32,13 @@ class MapFeedTest {
     private final List<String> asked = new ArrayList<>();
     private final OsdMap first =
             SimpleOsdMap.of(FSID, Instant.EPOCH, 3).toBuilder().epoch(1).build();
+    private final MemoryStore store = new MemoryStore(new MemoryStore.Disk(), Runnable::run);
     private int kept = 120;
     private MapFeed feed;
 
     @BeforeEach
     void aNewOsd() {
-        MemoryStore store = new MemoryStore(new MemoryStore.Disk(), Runnable::run);
+
         MetaStore.initialize(store, FSID, 0, FSID, () -> {});
         feed = new MapFeed(MetaStore.open(store), store, OsdMap.empty(FSID), () -> kept, new MapFeed.Follower() {
             @Override
@@ -123,6 +131,46 @@ class MapFeedTest {
         assertThat(asked).containsExactly("from 2");
         feed.handle(new OsdMapMessage(FSID, Map.of(), Map.of(9, nine.encoded()), 3, 9, Map.of()));
         assertThat(feed.current().epoch()).isEqualTo(9);
+    }
+
+    /** Removes the map or the increment of an epoch, as the rebuild of a damaged database does. */
+    private void lose(String name, int epoch) {
+        ObjectId object = ObjectId.head(-1, Bytes.EMPTY, Bytes.EMPTY, Bytes.of(name), 0);
+        store.submit(
+                new Transaction()
+                        .add(
+                                CollectionId.META,
+                                new ObjectChange.OmapRemove(object, List.of(Bytes.of("%010d".formatted(epoch)))))
+                        .add(
+                                CollectionId.META,
+                                new ObjectChange.OmapSet(
+                                        object, new TreeMap<>(Map.of(ObjectStore.INCOMPLETE, Bytes.EMPTY)))),
+                () -> {});
+    }
+
+    @Test
+    void lostMapsAreComputedFromIncrementsOrTrimmed() {
+        OsdMap last = follow(first, 9, 1);
+        lose("osdmaps", 3);
+        lose("inc_osdmaps", 3);
+        lose("osdmaps", 8);
+        lose("osdmaps", 9);
+        MetaStore.open(store).restoreLostMaps();
+
+        MetaStore meta = MetaStore.open(store);
+        assertThat(meta.oldest()).isEqualTo(4);
+        assertThat(meta.full(2)).isNull();
+        assertThat(meta.full(9)).isEqualTo(last.encoded());
+    }
+
+    @Test
+    void aStoreWithoutItsNewestMapIsRefused() {
+        follow(first, 9, 1);
+        lose("osdmaps", 9);
+        lose("inc_osdmaps", 9);
+        assertThatThrownBy(MetaStore.open(store)::restoreLostMaps)
+                .isInstanceOf(StoreException.class)
+                .hasMessage("the OSD map of epoch 9 is lost");
     }
 
     @Test
