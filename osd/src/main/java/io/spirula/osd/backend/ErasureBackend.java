@@ -28,6 +28,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 
 /**
  * Keeps a shard of each object on every member. All members have the object's attributes and the log. A write that did
@@ -123,6 +124,9 @@ public final class ErasureBackend implements PgBackend {
 
     /** Reads the old data that a write changes, and encodes the new data. */
     private final class Preparation {
+        /** Stands for the size of an object whose record is damaged. */
+        private static final long DAMAGED_SIZE = -1;
+
         private final ObjectId object;
         private final List<ObjectChange> changes;
         private final Ready ready;
@@ -136,7 +140,18 @@ public final class ErasureBackend implements PgBackend {
         }
 
         void start() {
-            store.lookUp(this::sizes, found -> found.ifPresentOrElse(this::readOld, () -> fail(Errno.EIO)));
+            store.lookUp(this::sizes, sizes -> {
+                List<ObjectId> damaged = sizes.entrySet().stream()
+                        .filter(size -> size.getValue() == DAMAGED_SIZE)
+                        .map(Map.Entry::getKey)
+                        .toList();
+                if (damaged.isEmpty()) {
+                    readOld(sizes);
+                } else if (startedIn == interval) {
+                    group.isDamagedAt(group.self(), damaged);
+                    fail(Errno.EIO);
+                }
+            });
         }
 
         private void fail(int errno) {
@@ -146,17 +161,19 @@ public final class ErasureBackend implements PgBackend {
         }
 
         /** Returns the sizes of the object, and of one that replaces it; 0 for objects that do not exist. */
-        private Optional<Map<ObjectId, Long>> sizes() {
-            Map<ObjectId, Long> sizes = new HashMap<>();
+        private Map<ObjectId, Long> sizes() {
+            Map<ObjectId, Long> sizes = new TreeMap<>();
+            sizes.put(object, sizeUnlessDamaged(object));
+            changes.forEach(change -> sizes.computeIfAbsent(change.object(), this::sizeUnlessDamaged));
+            return sizes;
+        }
+
+        private long sizeUnlessDamaged(ObjectId id) {
             try {
-                sizes.put(object, sizeOf(object));
-                for (ObjectChange change : changes) {
-                    sizes.put(change.object(), sizeOf(change.object()));
-                }
+                return sizeOf(id);
             } catch (StoreException | MalformedInput e) {
-                return Optional.empty();
+                return DAMAGED_SIZE;
             }
-            return Optional.of(sizes);
         }
 
         private void readOld(Map<ObjectId, Long> sizes) {

@@ -152,6 +152,12 @@ class SimulatorTest {
                 .isZero();
     }
 
+    /** A rollback in an erasure-coded pool failed with EIO, because the primary's record of the head was damaged. */
+    @Test
+    void aRollbackWaitsForTheRepairOfItsHead() {
+        run(2_613_266, Settings.DEFAULT);
+    }
+
     static Run.Summary run(long seed, Settings settings) {
         try {
             return Run.of(seed, settings);
