@@ -538,7 +538,10 @@ public final class OpExecution {
     }
 
     private @Nullable ObjectId unchangeable() {
-        List<ObjectChange> all = changes.isEmpty() ? List.of(new ObjectChange.Touch(id())) : changes;
+        // Changes that replace the object need its record, too, because a snapshot may make the write clone it first.
+        List<ObjectChange> all = new ArrayList<>(changes.size() + 1);
+        all.add(new ObjectChange.Touch(id()));
+        all.addAll(changes);
         return environment.store().unchangeable(environment.collection(), all);
     }
 

@@ -152,10 +152,11 @@ class SimulatorTest {
                 .isZero();
     }
 
-    /** A rollback in an erasure-coded pool failed with EIO, because the primary's record of the head was damaged. */
-    @Test
-    void aRollbackWaitsForTheRepairOfItsHead() {
-        run(2_613_266, Settings.DEFAULT);
+    /** The primary's record of the head is damaged. In these runs, a rollback failed with EIO, or ended the OSD. */
+    @ParameterizedTest
+    @ValueSource(longs = {2_613_266, 2_614_919})
+    void aRollbackWaitsForTheRepairOfItsHead(long seed) {
+        run(seed, Settings.DEFAULT);
     }
 
     static Run.Summary run(long seed, Settings settings) {
