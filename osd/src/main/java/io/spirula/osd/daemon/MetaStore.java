@@ -264,9 +264,7 @@ final class MetaStore {
         try {
             return value(INCREMENTAL, epoch);
         } catch (StoreException e) {
-            if (e.kind() != StoreException.Kind.DAMAGED) {
-                throw e;
-            }
+            e.requireDamage();
             return null;
         }
     }

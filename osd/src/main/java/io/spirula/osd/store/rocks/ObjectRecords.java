@@ -1,7 +1,6 @@
 package io.spirula.osd.store.rocks;
 
 import io.spirula.osd.store.StoreException;
-import java.util.Arrays;
 
 /**
  * Lists objects' records in the order of their keys, including damaged ones, because a store must know which objects
@@ -24,10 +23,8 @@ final class ObjectRecords {
                 return visitor.visit(key, value);
             });
         } catch (StoreException e) {
-            if (e.kind() != StoreException.Kind.DAMAGED) {
-                throw e;
-            }
-            byte[] rest = shown[0] == null ? first : Arrays.copyOf(shown[0], shown[0].length + 1);
+            e.requireDamage();
+            byte[] rest = shown[0] == null ? first : OwnerReads.after(shown[0]);
             if (!DamagedRecords.each(db, rest, last, visitor)) {
                 throw e;
             }

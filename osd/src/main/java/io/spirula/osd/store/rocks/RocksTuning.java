@@ -71,7 +71,8 @@ final class RocksTuning {
             // reads of logs make more files cheap.
             o.setLevel0FileNumCompactionTrigger(8);
         }
-        if (hasPointReads) { // The filter tells without a search that a memtable does not have a key.
+        if (hasPointReads) {
+            // The filter tells without a search that a memtable does not have a key.
             o.setMemtableWholeKeyFiltering(true).setMemtablePrefixBloomSizeRatio(0.003);
         }
         return o;

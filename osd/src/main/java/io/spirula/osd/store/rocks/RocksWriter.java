@@ -182,9 +182,7 @@ final class RocksWriter implements BlockWriter.Sink {
             try {
                 clearLeftover(ref);
             } catch (StoreException e) {
-                if (e.kind() != StoreException.Kind.DAMAGED) {
-                    throw e;
-                }
+                e.requireDamage();
             }
             dirty.put(ref, null);
         }
@@ -285,9 +283,7 @@ final class RocksWriter implements BlockWriter.Sink {
             look(ref);
             return false;
         } catch (StoreException e) {
-            if (e.kind() != StoreException.Kind.DAMAGED) {
-                throw e;
-            }
+            e.requireDamage();
             LOG.error("a write to {} is left out, because its record is damaged: {}", ref.object(), e.getMessage());
             return true;
         }
@@ -409,9 +405,7 @@ final class RocksWriter implements BlockWriter.Sink {
         try {
             onode = change(ref);
         } catch (StoreException e) {
-            if (e.kind() != StoreException.Kind.DAMAGED) {
-                throw e;
-            }
+            e.requireDamage();
             dirty.put(ref, null);
             return;
         }
@@ -586,9 +580,7 @@ final class RocksWriter implements BlockWriter.Sink {
                     return true;
                 });
             } catch (StoreException e) {
-                if (e.kind() != StoreException.Kind.DAMAGED) {
-                    throw e;
-                }
+                e.requireDamage();
                 damagedOmaps.add(n); // the clone is damaged too, and is repaired from another copy like its source
             }
             return all;
@@ -669,9 +661,7 @@ final class RocksWriter implements BlockWriter.Sink {
         try {
             return block(onode, chunk, part);
         } catch (StoreException e) {
-            if (e.kind() != StoreException.Kind.DAMAGED) {
-                throw e;
-            }
+            e.requireDamage();
             return null;
         }
     }

@@ -17,7 +17,6 @@ import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.function.BiConsumer;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -126,7 +125,8 @@ public final class StoreRebuild {
         LongStream.Builder numbers = LongStream.builder();
         catalog.own().values().forEach(numbers::add);
         // The catalog was readable, so only the index of snapshots can have gaps.
-        boolean needsIndex = !ReadablePairs.each(old, RocksDatabase.COLLECTIONS, into(RocksDatabase.COLLECTIONS))
+        boolean needsIndex = !ReadablePairs.each(
+                        old, RocksDatabase.COLLECTIONS, (key, value) -> put(RocksDatabase.COLLECTIONS, key, value))
                 .isEmpty();
         List<Gap> lostObjects = ReadablePairs.each(old, RocksDatabase.OBJECTS, (key, record) -> {
             put(RocksDatabase.OBJECTS, key, record);
@@ -247,10 +247,6 @@ public final class StoreRebuild {
         } catch (StoreException | MalformedInput e) {
             return null;
         }
-    }
-
-    private BiConsumer<byte[], byte[]> into(int family) {
-        return (key, value) -> put(family, key, value);
     }
 
     private void put(int family, byte[] key, byte[] value) {
