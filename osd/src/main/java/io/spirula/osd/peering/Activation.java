@@ -44,11 +44,10 @@ final class Activation {
                     core.info, core.map.epoch(), core.info.history().sameIntervalSince()));
         }
         core.followLog(core.info.lastUserVersion());
-        core.lease.mayBeServing(core.notHeard(), core.map);
-        core.lease.serve(core.map.shards(core.map.acting()).stream()
-                .filter(shard -> !shard.equals(core.self))
-                .map(PgShard::osd)
-                .toList());
+        core.lease.activate(
+                core.notHeard(),
+                core.map,
+                core.otherParticipants().stream().map(PgShard::osd).toList());
         for (PgShard peer : core.otherParticipants()) {
             bringUpToDate(peer);
         }

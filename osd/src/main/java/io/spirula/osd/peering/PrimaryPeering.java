@@ -23,7 +23,7 @@ final class PrimaryPeering {
 
     PeeringState start() {
         PriorSet prior = PriorSet.of(core.map, core.past, core.info.history().lastEpochStarted());
-        core.lease.mayBeServing(core.notHeard(), core.map);
+
         core.needUpThru = core.map.upThru(core.self.osd()) < core.info.history().sameIntervalSince();
         if (core.needUpThru && !prior.pgDown()) {
             core.out.ask(new Effects.MonitorRequest.UpThru(core.info.history().sameIntervalSince()));
@@ -33,10 +33,8 @@ final class PrimaryPeering {
 
     void renewLease() {
         PgLease lease = core.lease.renew();
-        for (PgShard peer : core.map.shards(core.map.acting())) {
-            if (!peer.equals(core.self)) {
-                core.out.send(peer, new PeerMessage.Lease(core.map.epoch(), lease));
-            }
+        for (PgShard peer : core.otherParticipants()) {
+            core.out.send(peer, new PeerMessage.Lease(core.map.epoch(), lease));
         }
     }
 

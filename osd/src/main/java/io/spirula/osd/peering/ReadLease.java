@@ -10,7 +10,7 @@ import java.util.function.Supplier;
 
 /**
  * The time until which a group's primary may serve, so that no client reads from a primary that was replaced without
- * noticing. A primary serves as long as every acting replica has promised to follow no other primary until some time. A
+ * noticing. A primary serves as long as every replica has promised to follow no other primary until some time. A
  * replica remembers the latest promise, and the next primary waits for that time to pass, unless all OSDs that may
  * still believe to serve were queried or are known to be dead. Times are nanoseconds of this OSD's monotonic clock and
  * never leave it: messages contain durations, whose delay on the way only makes them longer than needed. Source of the
@@ -19,7 +19,8 @@ import java.util.function.Supplier;
  *
  * <p>Unlike in Ceph, replicas never serve reads, so a primary that stays the primary need not wait. And the OSDs that
  * may still serve are searched among all that took part since the group was last clean, not only since it was last
- * active.
+ * active. Backfill targets must grant the lease, too, because the next primary believes the shortest time that any OSD
+ * of the interval reports.
  */
 final class ReadLease {
     private final Clock clock;
@@ -38,6 +39,7 @@ final class ReadLease {
     private long sentUntil;
 
     private long servingUntil;
+    private boolean activated;
     private final TreeMap<Integer, Long> agreedUntil = new TreeMap<>();
 
     ReadLease(Clock clock, Supplier<Duration> interval) {
@@ -70,6 +72,7 @@ final class ReadLease {
         primaryUntil = 0;
         sentUntil = 0;
         servingUntil = 0;
+        activated = false;
         agreedUntil.clear();
     }
 
@@ -83,19 +86,13 @@ final class ReadLease {
         priorUntil = prior.isZero() ? 0 : now() + prior.toNanos();
     }
 
-    /** On a new primary: notes OSDs that have served and were not queried. */
-    void mayBeServing(SortedSet<Integer> osds, PeeringMap map) {
-        priorServing.addAll(osds);
-        mapped(map);
-        if (priorServing.isEmpty()) {
-            priorUntil = 0;
-        }
-    }
-
-    /** Returns whether a map ends the wait, because the last OSD that may be serving is known to be dead. */
+    /**
+     * Returns whether a map ends the wait, because the last OSD that may be serving is known to be dead. No wait ends
+     * during peering: an OSD that is up and has not answered yet may be serving, too.
+     */
     boolean mapped(PeeringMap map) {
-        boolean changed = priorServing.removeIf(osd -> map.isUp(osd) || map.isDead(osd));
-        if (changed && priorServing.isEmpty() && isWaiting()) {
+        priorServing.removeIf(osd -> map.isUp(osd) || map.isDead(osd));
+        if (activated && priorServing.isEmpty() && isWaiting()) {
             priorUntil = 0;
             return true;
         }
@@ -107,8 +104,16 @@ final class ReadLease {
         return priorUntil > now();
     }
 
-    /** On a primary that activates: sets the OSDs whose grants are needed. */
-    void serve(Iterable<Integer> replicas) {
+    /**
+     * Begins the interval's lease on a primary that activates.
+     *
+     * @param notHeard the OSDs that have served and were not queried
+     * @param replicas the OSDs whose grants are needed
+     */
+    void activate(SortedSet<Integer> notHeard, PeeringMap map, Iterable<Integer> replicas) {
+        activated = true;
+        priorServing.addAll(notHeard);
+        mapped(map);
         agreedUntil.clear();
         replicas.forEach(replica -> agreedUntil.put(replica, 0L));
         renew();

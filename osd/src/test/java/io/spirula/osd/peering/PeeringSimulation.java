@@ -91,7 +91,7 @@ final class PeeringSimulation {
     /** Runs one pending task. Returns false if there is none. */
     boolean step() {
         List<String> due = wires.entrySet().stream()
-                .filter(e -> !e.getValue().isEmpty())
+                .filter(e -> !e.getValue().isEmpty() && !e.getKey().contains(String.valueOf(map().cutOff())))
                 .map(Map.Entry::getKey)
                 .toList();
         if (due.isEmpty()) {
@@ -123,6 +123,11 @@ final class PeeringSimulation {
             }
         });
         publish(map().withUp(osd, false));
+    }
+
+    /** Cuts an OSD off from all others and from the monitor for good. It keeps running. */
+    void cutOff(int osd) {
+        maps.set(maps.size() - 1, map().withCutOff(osd));
     }
 
     /** Drops all messages that are on their way from one OSD to another. */

@@ -49,6 +49,22 @@ class PeeringTest {
     }
 
     @Test
+    void aNewPrimaryWaitsForTheLeaseOfOneThatWasUpButSilentWhenPeeringBegan() {
+        PeeringSimulation world = started(4, 3, 2);
+        writeAll(world, 0, 1);
+        world.cutOff(0);
+        world.publish(world.map().withOrder(List.of(1, 2, 3, 0)));
+        world.settle();
+        world.publish(world.map().withUp(0, false));
+        world.settle();
+        assertThat(world.osds.getFirst().pg().isReadable())
+                .as("the old primary's lease lasts")
+                .isTrue();
+        assertThat(world.primary().pg().report().stateBits() & PgState.ACTIVE).isNotZero();
+        assertThat(world.primary().pg().isReadable()).isFalse();
+    }
+
+    @Test
     void writesReachAllReplicas() {
         PeeringSimulation world = started(3, 3, 2);
         writeAll(world, 0, 5);

@@ -3,7 +3,11 @@ package io.spirula.osd.peering;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The simulation's OSD map of a few OSDs and one group. Each change returns the map of the next epoch. */
+/**
+ * The simulation's OSD map of a few OSDs and one group. Each change returns the map of the next epoch.
+ *
+ * @param cutOff the OSD that runs although nobody hears it, or -1. All others that do not answer have crashed.
+ */
 record SimulatedMap(
         int epoch,
         List<Integer> order,
@@ -13,7 +17,8 @@ record SimulatedMap(
         List<Integer> temp,
         List<Integer> lost,
         int size,
-        int minSize)
+        int minSize,
+        int cutOff)
         implements PeeringMap {
 
     static SimulatedMap first(int osds, int size, int minSize) {
@@ -27,7 +32,7 @@ record SimulatedMap(
             zeros.add(0);
             ups.add(true);
         }
-        return new SimulatedMap(1, order, ones, ones, ups, List.of(), zeros, size, minSize);
+        return new SimulatedMap(1, order, ones, ones, ups, List.of(), zeros, size, minSize, -1);
     }
 
     SimulatedMap withUp(int osd, boolean isUp) {
@@ -40,29 +45,37 @@ record SimulatedMap(
                 temp,
                 lost,
                 size,
-                minSize);
+                minSize,
+                cutOff);
     }
 
     SimulatedMap withUpThru(int osd, int thru) {
         List<Integer> thrus = set(upThrus, osd, Math.max(thru, upThrus.get(osd)));
-        return new SimulatedMap(epoch + 1, order, upFroms, thrus, ups, temp, lost, size, minSize);
+        return new SimulatedMap(epoch + 1, order, upFroms, thrus, ups, temp, lost, size, minSize, cutOff);
     }
 
     SimulatedMap withTemp(List<Integer> acting) {
-        return new SimulatedMap(epoch + 1, order, upFroms, upThrus, ups, List.copyOf(acting), lost, size, minSize);
+        return new SimulatedMap(
+                epoch + 1, order, upFroms, upThrus, ups, List.copyOf(acting), lost, size, minSize, cutOff);
     }
 
     SimulatedMap withOrder(List<Integer> newOrder) {
-        return new SimulatedMap(epoch + 1, List.copyOf(newOrder), upFroms, upThrus, ups, temp, lost, size, minSize);
+        return new SimulatedMap(
+                epoch + 1, List.copyOf(newOrder), upFroms, upThrus, ups, temp, lost, size, minSize, cutOff);
     }
 
     SimulatedMap withLost(int osd) {
         return new SimulatedMap(
-                epoch + 1, order, upFroms, upThrus, ups, temp, set(lost, osd, epoch + 1), size, minSize);
+                epoch + 1, order, upFroms, upThrus, ups, temp, set(lost, osd, epoch + 1), size, minSize, cutOff);
+    }
+
+    /** Returns the same map, in which an OSD does not count as dead when it is down. */
+    SimulatedMap withCutOff(int osd) {
+        return new SimulatedMap(epoch, order, upFroms, upThrus, ups, temp, lost, size, minSize, osd);
     }
 
     SimulatedMap withSizes(int newSize, int newMinSize) {
-        return new SimulatedMap(epoch + 1, order, upFroms, upThrus, ups, temp, lost, newSize, newMinSize);
+        return new SimulatedMap(epoch + 1, order, upFroms, upThrus, ups, temp, lost, newSize, newMinSize, cutOff);
     }
 
     private static <T> List<T> set(List<T> list, int index, T value) {
@@ -119,7 +132,7 @@ record SimulatedMap(
 
     @Override
     public boolean isDead(int osd) {
-        return !isUp(osd); // a simulated OSD that does not answer has crashed
+        return !isUp(osd) && osd != cutOff;
     }
 
     @Override
