@@ -403,6 +403,7 @@ public final class PlacementGroup {
         scrubs.reset();
         trimmer.reset();
         recount.stop();
+        watches.connections().forEach(host::shareMap); // so that they reconnect at once, and not at their next ping
         watches.reset();
         contexts.clear();
         ops.reset(isPrimary());

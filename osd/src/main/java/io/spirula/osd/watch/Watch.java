@@ -58,6 +58,11 @@ public final class Watch {
         return connection != null;
     }
 
+    @Nullable
+    Connection connection() {
+        return connection;
+    }
+
     boolean isConnectedOver(Connection candidate) {
         return candidate.equals(connection);
     }

@@ -12,6 +12,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -166,6 +167,11 @@ public final class Watches implements Watchers {
                 expire(watch);
             }
         }
+    }
+
+    /** Returns the connections of the connected watchers. */
+    public List<Connection> connections() {
+        return list().stream().map(Watch::connection).filter(Objects::nonNull).toList();
     }
 
     /** Drops all watches and notifications at the end of the interval. */

@@ -102,6 +102,25 @@ class WatchesTest {
     }
 
     @Test
+    void aWatcherThatMissesAShortNotificationIsStillAwaited() {
+        ThreeOsds.Client notifier = new ThreeOsds.Client();
+        for (int seconds : List.of(1, 10)) {
+            Bytes input =
+                    new Encoder().u32(1).u32(seconds).bytes(Bytes.of("hello")).toBytes();
+            ask(notifier, new ObjectOp(OsdOpCode.NOTIFY, new ObjectOpArgs.Notify(1), input));
+            cluster.settle();
+            cluster.pass(Duration.ofSeconds(2));
+            assertThat(ended(notifier)).isEqualTo(1);
+        }
+    }
+
+    @Test
+    void anIdleWatcherGetsTheMapThatEndsTheInterval() {
+        cluster.setUp(false, List.of(cluster.map.pgToUpActing(pg.pg()).acting().get(1)));
+        assertThat(client.mapsShared).isPositive();
+    }
+
+    @Test
     void whoIsAnsweredInAnotherIntervalKnowsOfItBefore() {
         ask(client, ThreeOsds.op(OsdOpCode.APPEND, Bytes.of("more")));
         ask(client, watch(ObjectOpArgs.Watch.PING));
