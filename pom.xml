@@ -172,7 +172,8 @@
         <executions>
           <execution>
             <goals><goal>select-jdk-toolchain</goal></goals>
-            <configuration><version>[25,)</version></configuration>
+            <!-- Selects a toolchain even if Maven itself runs on JDK 25: the java on the PATH may be older. -->
+            <configuration><version>[25,)</version><useJdk>Never</useJdk></configuration>
           </execution>
         </executions>
       </plugin>
