@@ -28,13 +28,17 @@ OVERWRITE = (
 WORK = {
     "write 4 KiB, depth 16": ["write", "-b", "4096", "-t", "16", "--no-cleanup", "--run-name", "w4k"],
     "overwrite 4 KiB, depth 16": OVERWRITE.split(),
-    "random read 4 KiB, depth 16": ["rand", "-t", "16", "--run-name", "w4k"],
+    "random read 4 KiB, depth 16": ["rand", "-t", "16", "--run-name", "r4k"],
     "write 4 KiB, depth 1": ["write", "-b", "4096", "-t", "1", "--no-cleanup", "--run-name", "q1"],
-    "random read 4 KiB, depth 1": ["rand", "-t", "1", "--run-name", "q1"],
+    "random read 4 KiB, depth 1": ["rand", "-t", "1", "--run-name", "r4k"],
     "write 64 KiB, depth 16": ["write", "-b", "65536", "-t", "16", "--no-cleanup", "--run-name", "w64k"],
     "write 4 MiB, depth 8": ["write", "-b", "4194304", "-t", "8", "--no-cleanup", "--run-name", "w4m"],
     "sequential read 4 MiB, depth 8": ["seq", "-t", "8", "--run-name", "w4m"],
 }
+# Random reads get the same number of objects on every cluster. If they read what the timed writes left, a cluster that
+# writes faster would have to read from a larger set, with fewer hits in its caches.
+READ_OBJECTS = 20_000
+filled = set()
 
 
 def call(*command, timeout=180, **options):
@@ -155,6 +159,9 @@ def bench(folder, seconds, words):
 
     Returns operations a second, their mean latency in ms, and the daemons' CPU time for one in µs.
     """
+    if words[0] == "rand" and folder not in filled:
+        write_many(folder, READ_OBJECTS, 4096, "r4k")
+        filled.add(folder)
     generated = words[0] == "load-gen"
     words = [*words, "--run-length", str(seconds)] if generated else ["bench", str(seconds), *words]
     before = cpu_seconds(folder)
