@@ -489,6 +489,11 @@ public final class PgPeering {
         }
         PgQuery query = e.message().query();
         core.updateHistory(query.history());
+        boolean isFromActive =
+                query.history().lastIntervalStarted() == query.history().sameIntervalSince();
+        if (isFromActive && state instanceof PeeringState.Stray) {
+            core.lease.forget();
+        }
         switch (query.kind()) {
             case INFO -> core.sendNotify(e.from(), query.epochSent());
             case LOG, MISSING ->

@@ -23,6 +23,9 @@ import java.util.function.Supplier;
  * of the interval reports.
  */
 final class ReadLease {
+    /** The bound that an OSD reports if it knows none. Any other OSD's bound is tighter. */
+    private static final Duration UNKNOWN = Duration.ofDays(36_500);
+
     private final Clock clock;
     private final Supplier<Duration> interval;
     private final long origin;
@@ -55,6 +58,13 @@ final class ReadLease {
     /** Sets the promise to the longest possible one, because this OSD was restarted and does not remember it. */
     void restarted() {
         priorUntil = interval.get().toNanos();
+    }
+
+    /**
+     * Notes that this OSD has heard of an active primary without promising it anything, so it cannot bound its lease.
+     */
+    void forget() {
+        learn(UNKNOWN);
     }
 
     /** Takes over the promises of a group that this one was split from, or that merges into it. */
@@ -112,6 +122,7 @@ final class ReadLease {
      */
     void activate(SortedSet<Integer> notHeard, PeeringMap map, Iterable<Integer> replicas) {
         activated = true;
+        priorUntil = Math.min(priorUntil, now() + interval.get().toNanos());
         priorServing.addAll(notHeard);
         mapped(map);
         agreedUntil.clear();

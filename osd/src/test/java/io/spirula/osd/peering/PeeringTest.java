@@ -65,6 +65,28 @@ class PeeringTest {
     }
 
     @Test
+    void aStrayThatWasAskedForUnfoundObjectsDoesNotShortenTheWaitForALease() {
+        PeeringSimulation world = started(4, 3, 1);
+        List.of(0, 1, 3).forEach(world::crash);
+        world.settle();
+        writeAll(world, 0, 1);
+        world.recovers = false;
+        List.of(0, 1, 3).forEach(world::restart);
+        world.settle();
+        world.crash(2);
+        world.publish(world.map().withOrder(List.of(0, 1, 3, 2)));
+        world.settle();
+        world.restart(2);
+        world.settle();
+        world.cutOff(0);
+        world.publish(world.map().withUp(0, false));
+        world.settle();
+        assertThat(world.primary().pg().report().stateBits() & PgState.ACTIVE).isNotZero();
+        assertThat(world.primary().pg().isReadable()).isFalse();
+        assertThat(world.primary().pg().formerLeaseRemaining()).isEqualTo(PeeringSimulation.LEASE);
+    }
+
+    @Test
     void writesReachAllReplicas() {
         PeeringSimulation world = started(3, 3, 2);
         writeAll(world, 0, 5);
