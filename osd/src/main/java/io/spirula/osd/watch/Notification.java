@@ -22,12 +22,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class Notification {
     private static final Duration GRACE = Duration.ofSeconds(1);
-    /**
-     * The time between a client's pings. A healthy watcher may need that long to find a new primary, so a shorter
-     * silence says nothing about it.
-     */
-    private static final Duration PING_INTERVAL = Duration.ofSeconds(5);
-
     private static final Comparator<NotifyReplies.Reply> ORDER = Comparator.<NotifyReplies.Reply, Long>comparing(
                     r -> r.watcher().client(), Long::compareUnsigned)
             .thenComparing(r -> r.watcher().cookie(), Long::compareUnsigned);
@@ -63,12 +57,7 @@ final class Notification {
     void begin(List<Watch> watches, Duration timeout, Reactor reactor) {
         awaited.addAll(watches);
         watches.forEach(watch -> watch.begin(this));
-        timer = reactor.schedule(timeout, () -> {
-            if (timeout.compareTo(PING_INTERVAL) >= 0) {
-                awaited.forEach(Watch::missed);
-            }
-            timeOut();
-        });
+        timer = reactor.schedule(timeout, this::timeOut);
         if (watches.stream().anyMatch(Watch::isMissing) && timeout.compareTo(GRACE) > 0) {
             grace = reactor.schedule(GRACE, () -> {
                 graceIsOver = true;
@@ -113,6 +102,7 @@ final class Notification {
     /** Ends the notification, and reports the watchers that have not replied to the client. */
     void timeOut() {
         if (!over) {
+            awaited.forEach(Watch::missed);
             end(-Errno.ETIMEDOUT);
         }
     }

@@ -19,12 +19,17 @@ import org.jspecify.annotations.Nullable;
  * before the timeout. Ceph: Watch.
  */
 public final class Watch {
+    /** The time in which a healthy client finds a new primary: it learns of it with its next ping, 5 s at most. */
+    private static final Duration RECONNECT = Duration.ofSeconds(6);
+
     private final ObjectId object;
     private final ObjectContext.Watch stored;
     private final Reactor reactor;
     private final Consumer<Watch> silent;
     private final Map<Long, Notification> underWay = new LinkedHashMap<>(2);
+    private final long loadedNanos;
     private @Nullable Connection connection;
+    private boolean hasConnected;
     private boolean pings;
     private boolean overdue;
     /** Whether the client has missed a notification and has given no sign of life since. */
@@ -38,6 +43,7 @@ public final class Watch {
         this.stored = stored;
         this.reactor = reactor;
         this.silent = silent;
+        loadedNanos = reactor.clock().nanoTime();
         expectSign();
     }
 
@@ -74,6 +80,7 @@ public final class Watch {
     void connected(Connection client, boolean willPing) {
         boolean known = isConnectedOver(client);
         connection = client;
+        hasConnected = true;
         pings = willPing;
         overdue = false;
         missing = false;
@@ -102,9 +109,12 @@ public final class Watch {
         }
     }
 
-    /** Notes that the client has not replied to a notification in time. Later ones do not wait for it. */
+    /**
+     * Notes that the client has not replied to a notification in time. Later ones do not wait for it, unless it may
+     * still be looking for this primary.
+     */
     void missed() {
-        missing = true;
+        missing = hasConnected || reactor.clock().nanoTime() - loadedNanos >= RECONNECT.toNanos();
     }
 
     boolean isMissing() {

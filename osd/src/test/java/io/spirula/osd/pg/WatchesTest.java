@@ -102,7 +102,8 @@ class WatchesTest {
     }
 
     @Test
-    void aWatcherThatMissesAShortNotificationIsStillAwaited() {
+    void aWatcherThatHasNotFoundTheNewPrimaryYetIsStillAwaited() {
+        cluster.setUp(false, List.of(cluster.map.pgToUpActing(pg.pg()).acting().get(1)));
         ThreeOsds.Client notifier = new ThreeOsds.Client();
         for (int seconds : List.of(1, 10)) {
             Bytes input =
