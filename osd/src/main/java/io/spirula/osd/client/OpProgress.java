@@ -267,6 +267,11 @@ final class OpProgress {
     }
 
     private void run(ClientOp op, ObjectContext context) {
+        if (osd.map().isBlocklisted(op.address())) { // while the request has waited
+            context.release();
+            refuse(op, Errno.ESHUTDOWN);
+            return;
+        }
         OsdOp m = op.message();
         OpSource source = new OpSource(op.reqid(), op.address(), m.mtime());
         OpExecution execution = new OpExecution(parts.environment().get(), context, source, m.ops());

@@ -7,6 +7,7 @@ import io.spirula.common.event.ObjectEvent;
 import io.spirula.common.message.op.OsdOpCode;
 import io.spirula.common.message.op.OsdOpReply;
 import io.spirula.common.message.pg.OsdPgCreate2;
+import io.spirula.common.types.EntityAddr;
 import io.spirula.common.types.Errno;
 import io.spirula.common.types.ObjectId;
 import io.spirula.common.types.PgId;
@@ -20,6 +21,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -140,6 +142,21 @@ class HooksTest {
     }
 
     @Test
+    void waitingWritesOfAClientThatIsBlocklistedMeanwhileAreRefused() {
+        decides = (write, answer) -> asked.add(answer);
+        send("a", OsdOpCode.APPEND, "1");
+        send("a", OsdOpCode.APPEND, "2");
+        TreeMap<EntityAddr, Instant> blocklist = new TreeMap<>(cluster.map.blocklist());
+        blocklist.put(ThreeOsds.Client.ADDRESS, Instant.MAX);
+        cluster.next(cluster.map.toBuilder().blocklist(blocklist));
+        while (!asked.isEmpty()) {
+            asked.remove().allow();
+            cluster.settle();
+        }
+        assertThat(answers()).containsExactly("1: " + -Errno.ESHUTDOWN, "2: " + -Errno.ESHUTDOWN);
+    }
+
+    @Test
     void aWriteWithoutAnAnswerFailsAtTheDeadline() {
         decides = (write, answer) -> asked.add(answer);
         send("a", OsdOpCode.WRITEFULL, "late");
@@ -172,7 +189,7 @@ class HooksTest {
 
     @Test
     void aPoolWithAHookThatIsNotInstalledTakesNoWrites() {
-        cluster.applicationSettings(Map.of("hooks", "guard,other"));
+        cluster.applicationSettings(Map.of("hooks", "guard.other"));
         send("a", OsdOpCode.WRITEFULL, "new");
         assertThat(answers()).containsExactly("1: " + -Errno.EOPNOTSUPP);
         assertThat(read("a")).isEqualTo("error " + Errno.ENOENT);

@@ -487,6 +487,8 @@ final class ThreeOsds {
 
     /** A client's connection. Keeps the replies, and counts the requests held in memory. */
     static final class Client implements Connection {
+        static final EntityAddr ADDRESS = new EntityAddr(EntityAddr.Kind.ANY, 7, "127.0.0.1", 0);
+
         final List<Message> answers = new ArrayList<>();
         int held;
         int mapsShared;
@@ -521,7 +523,7 @@ final class ThreeOsds {
 
         @Override
         public EntityAddrs peerAddrs() {
-            return EntityAddrs.NONE;
+            return EntityAddrs.of(ADDRESS);
         }
 
         @Override
