@@ -1,8 +1,10 @@
 package io.spirula.osd.store.disk;
 
+import io.spirula.common.env.Reactor;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A file that is read and written in whole blocks: the one with large blocks of objects' data, or one of the journal.
@@ -31,6 +33,14 @@ public interface BlockFile extends AutoCloseable {
      */
     default boolean readCached(long position, ByteBuffer target, boolean wait) {
         return false;
+    }
+
+    /**
+     * Returns the means for a reactor to wait until {@link #readCached} finds a page, or null if there are none. The
+     * caller closes them before the file.
+     */
+    default @Nullable PageWaits openWaits(Reactor reactor) {
+        return null;
     }
 
     /** Returns the space of a range to the file system, if that is possible. Its bytes have undefined values then. */

@@ -1,5 +1,6 @@
 package io.spirula.osd.store.disk;
 
+import io.spirula.common.env.Reactor;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -105,6 +106,12 @@ public final class DirectFile implements BlockFile {
     public boolean readCached(long position, ByteBuffer target, boolean wait) {
         LinuxFile opened = wait ? linux() : linux;
         return opened != null && opened.read(position, target, wait);
+    }
+
+    @Override
+    public @Nullable PageWaits openWaits(Reactor reactor) {
+        LinuxFile opened = linux();
+        return opened == null ? null : opened.openWaits(reactor);
     }
 
     @Override

@@ -1,15 +1,12 @@
 package io.spirula.osd.store.disk;
 
 import static java.lang.foreign.ValueLayout.ADDRESS;
-import static java.lang.foreign.ValueLayout.JAVA_INT;
 import static java.lang.foreign.ValueLayout.JAVA_LONG;
 
+import io.spirula.common.env.Reactor;
 import java.lang.foreign.Arena;
-import java.lang.foreign.FunctionDescriptor;
 import java.lang.foreign.Linker;
-import java.lang.foreign.MemoryLayout;
 import java.lang.foreign.MemorySegment;
-import java.lang.invoke.MethodHandle;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicLong;
@@ -36,25 +33,6 @@ public final class LinuxFile implements AutoCloseable {
 
     private static final int RU_INBLOCK = 11;
 
-    /** The functions of the C library. They are linked when the first one is called. */
-    private static final class C {
-        static final MethodHandle OPEN = function("open", JAVA_INT, ADDRESS, JAVA_INT);
-        static final MethodHandle CLOSE = function("close", JAVA_INT, JAVA_INT);
-        static final MethodHandle FADVISE =
-                function("posix_fadvise", JAVA_INT, JAVA_INT, JAVA_LONG, JAVA_LONG, JAVA_INT);
-        static final MethodHandle FALLOCATE = function("fallocate", JAVA_INT, JAVA_INT, JAVA_INT, JAVA_LONG, JAVA_LONG);
-        static final MethodHandle GETRUSAGE = function("getrusage", JAVA_INT, JAVA_INT, ADDRESS);
-        static final MethodHandle PREADV2 =
-                function("preadv2", JAVA_LONG, JAVA_INT, ADDRESS, JAVA_INT, JAVA_LONG, JAVA_INT);
-
-        @SuppressWarnings("restricted")
-        private static MethodHandle function(String name, MemoryLayout result, MemoryLayout... parameters) {
-            Linker linker = Linker.nativeLinker();
-            return linker.downcallHandle(
-                    linker.defaultLookup().findOrThrow(name), FunctionDescriptor.of(result, parameters));
-        }
-    }
-
     /** Memory for the structures that a thread passes to a function. */
     private static final ThreadLocal<MemorySegment> SCRATCH =
             ThreadLocal.withInitial(() -> Arena.ofAuto().allocate(JAVA_LONG, RUSAGE_LONGS));
@@ -74,14 +52,14 @@ public final class LinuxFile implements AutoCloseable {
             return null;
         }
         try (Arena arena = Arena.ofConfined()) {
-            int descriptor = (int) C.OPEN.invokeExact(arena.allocateFrom(path.toString()), O_RDWR_CLOEXEC);
+            int descriptor = (int) LinuxCalls.OPEN.invokeExact(arena.allocateFrom(path.toString()), O_RDWR_CLOEXEC);
             if (descriptor < 0) {
                 return null;
             }
-            int _ = (int) C.FADVISE.invokeExact(descriptor, 0L, 0L, POSIX_FADV_RANDOM);
+            int _ = (int) LinuxCalls.FADVISE.invokeExact(descriptor, 0L, 0L, POSIX_FADV_RANDOM);
             return new LinuxFile(descriptor);
         } catch (Throwable e) {
-            throw new AssertionError("a native function throws no exception", e);
+            throw LinuxCalls.impossible(e);
         }
     }
 
@@ -94,19 +72,25 @@ public final class LinuxFile implements AutoCloseable {
         vector.setAtIndex(JAVA_LONG, 0, MemorySegment.ofBuffer(target).address());
         vector.setAtIndex(JAVA_LONG, 1, target.remaining());
         try {
-            long count = (long) C.PREADV2.invokeExact(descriptor, vector, 1, position, wait ? 0 : RWF_NOWAIT);
+            long count = (long) LinuxCalls.PREADV2.invokeExact(descriptor, vector, 1, position, wait ? 0 : RWF_NOWAIT);
             return count == target.remaining();
         } catch (Throwable e) {
-            throw new AssertionError("a native function throws no exception", e);
+            throw LinuxCalls.impossible(e);
         }
+    }
+
+    @Nullable
+    PageWaits openWaits(Reactor reactor) {
+        return PageWaits.open(descriptor, reactor);
     }
 
     /** Returns a range's blocks to the file system, if it supports that. */
     void punchHole(long position, long length) {
         try {
-            int _ = (int) C.FALLOCATE.invokeExact(descriptor, FALLOC_FL_PUNCH_HOLE_KEEP_SIZE, position, length);
+            int _ = (int)
+                    LinuxCalls.FALLOCATE.invokeExact(descriptor, FALLOC_FL_PUNCH_HOLE_KEEP_SIZE, position, length);
         } catch (Throwable e) {
-            throw new AssertionError("a native function throws no exception", e);
+            throw LinuxCalls.impossible(e);
         }
     }
 
@@ -120,19 +104,15 @@ public final class LinuxFile implements AutoCloseable {
         }
         MemorySegment usage = SCRATCH.get();
         try {
-            int failed = (int) C.GETRUSAGE.invokeExact(RUSAGE_THREAD, usage);
+            int failed = (int) LinuxCalls.GETRUSAGE.invokeExact(RUSAGE_THREAD, usage);
             return failed == 0 ? usage.getAtIndex(JAVA_LONG, RU_INBLOCK) : UNKNOWN_READS.incrementAndGet();
         } catch (Throwable e) {
-            throw new AssertionError("a native function throws no exception", e);
+            throw LinuxCalls.impossible(e);
         }
     }
 
     @Override
     public void close() {
-        try {
-            int _ = (int) C.CLOSE.invokeExact(descriptor);
-        } catch (Throwable e) {
-            throw new AssertionError("a native function throws no exception", e);
-        }
+        LinuxCalls.close(descriptor);
     }
 }

@@ -5,23 +5,40 @@ import io.spirula.osd.store.Attempt;
 import io.spirula.osd.store.NotInMemory;
 import io.spirula.osd.store.ObjectStore;
 import io.spirula.osd.store.StoreException;
+import io.spirula.osd.store.disk.DiskOperations;
+import io.spirula.osd.store.disk.PageWaits;
 import io.spirula.osd.store.disk.Slots;
 import java.util.Map;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Runs reads of the disk on other threads, and passes their results to the reactor. */
+/**
+ * Runs reads of the disk on other threads, and passes their results to the reactor. Small reads of the block file need
+ * no thread where the system offers {@link PageWaits}.
+ */
 final class DiskReads {
     private final RocksDatabase db;
     private final BlockIo io;
     private final StoredBlocks blocks;
     private final Slots slots;
     private final Executor reactor;
+    /** Opens {@link #pageWaits}. Null once the first small read of the block file has done that. */
+    private @Nullable Supplier<@Nullable PageWaits> openWaits;
+
+    private @Nullable PageWaits pageWaits;
     private boolean closed;
 
-    DiskReads(RocksDatabase db, BlockIo io, StoredBlocks blocks, Slots slots, Executor reactor) {
+    DiskReads(
+            RocksDatabase db,
+            BlockIo io,
+            StoredBlocks blocks,
+            Slots slots,
+            Executor reactor,
+            Supplier<@Nullable PageWaits> openWaits) {
+        this.openWaits = openWaits;
         this.db = db;
         this.io = io;
         this.blocks = blocks;
@@ -32,6 +49,9 @@ final class DiskReads {
     /** Drops the results of all reads that have not completed. */
     void close() {
         closed = true;
+        if (pageWaits != null) {
+            pageWaits.close();
+        }
     }
 
     /** Does the reads that an attempt was missing, and passes their results to {@code then}. */
@@ -60,6 +80,50 @@ final class DiskReads {
      */
     void read(ReadPlan plan, ObjectStore.ReadDone done) {
         plan.inFile().forEach(piece -> slots.pin(piece.place().slot()));
+        if (!plan.needsCacheOnly() || !awaitPage(plan, done)) {
+            readElsewhere(plan, done);
+        }
+    }
+
+    /** Executes a small plan on the reactor once the page cache has its data. Returns false if that is not possible. */
+    private boolean awaitPage(ReadPlan plan, ObjectStore.ReadDone done) {
+        if (pageWaits == null) {
+            openPageWaits();
+            return false;
+        }
+        DiskOperations.Operation operation = io.operations().begin();
+        boolean waits = pageWaits.await(plan.inFile().getLast().fileEnd() - 1, () -> {
+            operation.close();
+            Bytes data = blocks.executeAtOnce(plan);
+            if (data == null) {
+                readElsewhere(plan, done);
+            } else {
+                finish(plan, () -> done.done(data));
+            }
+        });
+        if (!waits) {
+            operation.close();
+        }
+        return waits;
+    }
+
+    private void openPageWaits() {
+        Supplier<@Nullable PageWaits> open = openWaits;
+        openWaits = null;
+        if (open != null) {
+            io.runReader(() -> {
+                PageWaits opened = open.get();
+                reactor.execute(() -> {
+                    pageWaits = opened;
+                    if (closed) {
+                        close();
+                    }
+                });
+            });
+        }
+    }
+
+    private void readElsewhere(ReadPlan plan, ObjectStore.ReadDone done) {
         boolean mayLend = done.isForClient();
         RocksDatabase.View view = plan.needsDatabase() ? db.view(RocksDatabase.DATA) : null;
         io.runReader(() -> {

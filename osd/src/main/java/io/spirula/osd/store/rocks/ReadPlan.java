@@ -122,6 +122,14 @@ final class ReadPlan {
         return (inFile.isEmpty() || length <= BlockIo.MAX_CACHED_READ) && inDatabase.size() <= MAX_SMALL;
     }
 
+    /** Returns whether the bytes that are not in memory are read through the cache of the block file. */
+    boolean needsCacheOnly() {
+        return !inFile.isEmpty()
+                && isSmall()
+                && !needsDatabase()
+                && inFile.stream().noneMatch(InFile::isWhole);
+    }
+
     /** Returns the pieces to read from the block file, in the order of the range. */
     List<InFile> inFile() {
         return inFile;
