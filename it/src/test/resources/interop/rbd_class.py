@@ -424,6 +424,17 @@ def data(c):
     c.rbd("none", "sparsify", u64(16), YES, note="on a missing object")
 
 
+def whiteouts(c):
+    """A deleted object still knows its snapshots as long as it has clones."""
+    c.io.write_full("deleted", b"data")
+    snapshot = c.io.create_self_managed_snap()
+    c.io.set_self_managed_snap_write([snapshot])
+    c.io.remove_object("deleted")
+    for state in 0, 1:
+        for more in 1, 0:
+            c.rbd("deleted", "assert_snapc_seq", u64(snapshot + more), u8(state), note=f"+{more} {state}")
+
+
 def object_maps(c):
     def new(states, checksums=None):
         packed = bytes(sum((states[i + n] if i + n < len(states) else 0) << (6 - 2 * n) for n in range(4)) for i in range(0, len(states), 4))
@@ -713,7 +724,7 @@ def mirror_images(c):
 
 
 PARTS = (everything, header, parents, snapshots, children, directories, metadata, data, object_maps, migrations, old_format, trash, groups,
-         mirror_pools, mirror_images)
+         mirror_pools, mirror_images, whiteouts)
 
 
 def main():

@@ -189,6 +189,13 @@ public final class Decoder {
         return at - source.backingOffset();
     }
 
+    /**
+     * Returns the bytes that were read since {@link #position} returned {@code start}. They share the source's array.
+     */
+    public Bytes since(int start) {
+        return source.slice(start, position() - start);
+    }
+
     /** Reads all remaining bytes. */
     public Bytes rest() {
         return raw(remaining());

@@ -8,6 +8,7 @@ import io.spirula.common.types.EntityId;
 import io.spirula.common.types.Errno;
 import java.time.Instant;
 import java.util.Collection;
+import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -45,8 +46,11 @@ public interface ClassContext {
     /** Returns the time of the last change, by the clock of the client that made it. */
     Instant modified();
 
-    /** Returns the newest snapshot that the object knows, or 0. Ceph: cls_get_snapset_seq. */
-    long snapSequence();
+    /**
+     * Returns the newest snapshot that the object knows, or 0. The result is empty if neither the object nor a clone of
+     * it exists. Ceph: cls_get_snapset_seq.
+     */
+    OptionalLong snapSequence();
 
     /** Returns whether a client watches the object. The kind of its address does not matter. */
     boolean isWatchedBy(EntityId client, EntityAddr address);

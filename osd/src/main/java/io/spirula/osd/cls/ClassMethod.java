@@ -1,6 +1,7 @@
 package io.spirula.osd.cls;
 
 import io.spirula.common.encoding.Bytes;
+import java.util.Objects;
 import java.util.Set;
 
 /** One method of an object class. */
@@ -40,6 +41,10 @@ public record ClassMethod(String name, Set<Flag> flags, Body body) {
      */
     public record Result(int code, Bytes output) {
         public static final Result OK = of(Bytes.EMPTY);
+
+        public Result {
+            Objects.requireNonNull(output, "output");
+        }
 
         public static Result of(Bytes output) {
             return new Result(0, output);

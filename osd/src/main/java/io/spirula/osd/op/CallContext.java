@@ -17,6 +17,7 @@ import io.spirula.osd.store.CollectionId;
 import io.spirula.osd.store.ObjectStore;
 import java.time.Instant;
 import java.util.Collection;
+import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.random.RandomGenerator;
@@ -143,8 +144,8 @@ final class CallContext implements ClassContext {
     }
 
     @Override
-    public long snapSequence() {
-        return x.context.snapSequence();
+    public OptionalLong snapSequence() {
+        return x.exists() || x.context.isWhiteout() ? OptionalLong.of(x.context.snapSequence()) : OptionalLong.empty();
     }
 
     @Override

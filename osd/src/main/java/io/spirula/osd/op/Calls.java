@@ -12,6 +12,7 @@ import io.spirula.osd.cls.ClassMethod;
 import io.spirula.osd.cls.ObjectClasses;
 import io.spirula.osd.store.NotInMemory;
 import io.spirula.osd.store.StoreException;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -98,7 +99,7 @@ final class Calls {
 
     private static ClassMethod.Result run(ClassMethod method, CallContext context, Request request) {
         try {
-            return method.body().call(context, request.input);
+            return Objects.requireNonNull(method.body().call(context, request.input), "the method's result");
         } catch (NotInMemory | StoreException e) {
             throw e; // The method runs again, or this copy of the object is damaged.
         } catch (ClassException e) {

@@ -11,6 +11,7 @@ import io.spirula.common.message.op.OsdOpCode;
 import io.spirula.common.types.Errno;
 import io.spirula.common.types.ObjectId;
 import io.spirula.osd.store.ObjectChange;
+import io.spirula.osd.store.OmapPairs;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -250,7 +251,7 @@ final class Copies {
             }
             state.omapCleared();
             if (!omap.isEmpty()) {
-                OmapWrites.set(x, omap);
+                OmapWrites.set(x, OmapPairs.of(omap));
             }
             if (!omapHeader.isEmpty()) {
                 OmapWrites.setHeader(x, omapHeader);

@@ -45,12 +45,14 @@ final class DataWrites {
             // A newer truncation has overtaken this write: only the part within the object is written.
             data = data.slice(0, offset > x.state.size ? 0 : (int) (x.state.size - offset));
         }
-        if (Integer.toUnsignedLong(args.truncateSequence()) > seq) {
-            truncateAsAnnounced(x, args);
-        }
-        int refused = checkRange(x, offset, data.size());
+        boolean truncates = Integer.toUnsignedLong(args.truncateSequence()) > seq;
+        int refused = truncates && x.exists() ? checkRange(x, 0, args.truncateSize()) : 0;
+        refused = refused != 0 ? refused : checkRange(x, offset, data.size());
         if (refused != 0) {
             return refused;
+        }
+        if (truncates) {
+            truncateAsAnnounced(x, args);
         }
         x.create();
         put(x, offset, data);

@@ -5,9 +5,10 @@ import io.spirula.common.encoding.Decoder;
 import io.spirula.common.encoding.Encoder;
 import io.spirula.common.message.op.ObjectOp;
 import io.spirula.osd.cls.OmapPage;
-import java.util.Map;
+import io.spirula.osd.store.ObjectStore;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 
 /**
  * Executes the operations that read an object's omap. The last byte of a listing is 1 if there are more pairs. As in
@@ -30,15 +31,16 @@ final class OmapReads {
     }
 
     private static int list(OpExecution x, Bytes after, long max, Bytes prefix, boolean withValues) {
-        OmapPage page = page(x, after, prefix, max, withValues);
-        Encoder out = new Encoder(1024).u32(page.pairs().size());
-        page.pairs().forEach((key, value) -> {
+        Encoder out = new Encoder(1024).u32(0);
+        Listing listing = new Listing(x, prefix, max, withValues, (key, value) -> {
             out.bytes(key);
             if (withValues) {
                 out.bytes(value);
             }
         });
-        x.output(out.bool(page.more()).toBytes());
+        listing.run(after);
+        out.patchU32(0, listing.count);
+        x.output(out.bool(listing.more).toBytes());
         x.stats.read(out.size());
         return 0;
     }
@@ -49,32 +51,52 @@ final class OmapReads {
      * @param withValues whether the reply has the values, which then count towards its limit
      */
     static OmapPage page(OpExecution x, Bytes after, Bytes prefix, long max, boolean withValues) {
-        OpLimits limits = x.environment.limits().get();
-        int most = max < 0 || max > limits.maxOmapEntries() ? limits.maxOmapEntries() : (int) max;
-        SortedMap<Bytes, Bytes> found = x.state.hasOmap() ? from(x, after, prefix, most + 1) : new TreeMap<>();
-        int count = 0;
-        long bytes = 0;
-        for (Map.Entry<Bytes, Bytes> e : found.entrySet()) {
-            boolean matches = e.getKey().startsWith(prefix);
-            if (!matches || count >= most || bytes >= limits.maxOmapBytes()) {
-                return new OmapPage(found.headMap(e.getKey()), matches);
-            }
-            count++;
-            bytes += 4L + e.getKey().size() + (withValues ? 4L + e.getValue().size() : 0);
-        }
-        return new OmapPage(found, false);
+        SortedMap<Bytes, Bytes> pairs = new TreeMap<>();
+        Listing listing = new Listing(x, prefix, max, withValues, pairs::put);
+        listing.run(after);
+        return new OmapPage(pairs, listing.more);
     }
 
-    /** Returns the next pairs whose keys are greater than {@code after} and not less than {@code prefix}. */
-    private static SortedMap<Bytes, Bytes> from(OpExecution x, Bytes after, Bytes prefix, int max) {
-        if (prefix.compareTo(after) <= 0) {
-            return x.store().omap(x.environment.collection(), x.id(), after, max);
+    /** Passes on the pairs whose keys start with a prefix, up to the limits of one operation. */
+    private static final class Listing {
+        private final OpExecution x;
+        private final Bytes prefix;
+        private final long maxCount;
+        private final boolean withValues;
+        private final BiConsumer<Bytes, Bytes> found;
+        private long bytesLeft;
+        private int count;
+        private boolean more;
+
+        Listing(OpExecution x, Bytes prefix, long max, boolean withValues, BiConsumer<Bytes, Bytes> found) {
+            OpLimits limits = x.environment.limits().get();
+            this.x = x;
+            this.prefix = prefix;
+            this.withValues = withValues;
+            this.found = found;
+            maxCount = max < 0 ? limits.maxOmapEntries() : Math.min(max, limits.maxOmapEntries());
+            bytesLeft = limits.maxOmapBytes();
         }
-        SortedMap<Bytes, Bytes> pairs =
-                x.store().omapValues(x.environment.collection(), x.id(), java.util.List.of(prefix));
-        SortedMap<Bytes, Bytes> all = new TreeMap<>(pairs);
-        all.putAll(x.store().omap(x.environment.collection(), x.id(), prefix, max));
-        return all;
+
+        /** Lists the pairs whose keys are greater than {@code after}. */
+        void run(Bytes after) {
+            if (x.state.hasOmap()) {
+                Bytes first = prefix.compareTo(after) > 0 ? prefix : ObjectStore.keyAfter(after);
+                x.store().visitOmap(x.environment.collection(), x.id(), first, this::visit);
+            }
+        }
+
+        private boolean visit(Bytes key, Bytes value) {
+            boolean matches = key.startsWith(prefix);
+            if (!matches || count >= maxCount || bytesLeft <= 0) {
+                more = matches;
+                return false;
+            }
+            count++;
+            bytesLeft -= 4L + key.size() + (withValues ? 4L + value.size() : 0);
+            found.accept(key, value);
+            return true;
+        }
     }
 
     static int valuesByKeys(OpExecution x, ObjectOp op) {

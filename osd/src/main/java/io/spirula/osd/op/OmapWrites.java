@@ -5,9 +5,8 @@ import io.spirula.common.encoding.Decoder;
 import io.spirula.common.message.op.ObjectOp;
 import io.spirula.common.types.Errno;
 import io.spirula.osd.store.ObjectChange;
+import io.spirula.osd.store.OmapPairs;
 import java.util.List;
-import java.util.SortedMap;
-import java.util.TreeMap;
 
 /** Executes the operations that change an object's omap. */
 final class OmapWrites {
@@ -17,20 +16,14 @@ final class OmapWrites {
         if (!x.environment.supportsOmap()) {
             return -Errno.EOPNOTSUPP;
         }
-        Decoder in = new Decoder(op.input());
-        SortedMap<Bytes, Bytes> pairs = new TreeMap<>();
-        int count = in.count(8);
-        for (int i = 0; i < count; i++) {
-            Bytes key = in.name();
-            pairs.put(key, in.name());
-        }
+        OmapPairs pairs = OmapPairs.decode(new Decoder(op.input()));
         x.stats.write(op.input().size());
         x.create();
         set(x, pairs);
         return 0;
     }
 
-    static void set(OpExecution x, SortedMap<Bytes, Bytes> pairs) {
+    static void set(OpExecution x, OmapPairs pairs) {
         x.change(new ObjectChange.OmapSet(x.id(), pairs));
         x.state.omapChanged();
     }

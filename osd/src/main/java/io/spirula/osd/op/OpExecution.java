@@ -4,6 +4,7 @@ import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.MalformedInput;
 import io.spirula.common.maps.pool.SnapContext;
 import io.spirula.common.message.op.ObjectOp;
+import io.spirula.common.message.op.ObjectOpArgs;
 import io.spirula.common.message.op.OsdOpCode;
 import io.spirula.common.pg.ObjectInfo;
 import io.spirula.common.pg.PgLogEntry;
@@ -13,6 +14,7 @@ import io.spirula.common.types.Errno;
 import io.spirula.common.types.ObjectId;
 import io.spirula.osd.store.ObjectChange;
 import io.spirula.osd.store.ObjectStore;
+import io.spirula.osd.store.OmapPairs;
 import io.spirula.osd.store.StoreException;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -97,6 +99,9 @@ public final class OpExecution {
     private boolean failsAsPending;
 
     private boolean ended;
+
+    /** The size of the data in {@link #changes}. Operations such as writesame make far more data than they carry. */
+    private long writtenBytes;
 
     /** The result of one operation: Ceph's rval and outdata. */
     public record Outcome(int code, Bytes output) {
@@ -184,7 +189,7 @@ public final class OpExecution {
     /** Sets a pair of the object's omap. Creates the object if it does not exist. */
     public void setOmap(Bytes key, Bytes value) {
         create();
-        OmapWrites.set(this, new TreeMap<>(Map.of(key, value)));
+        OmapWrites.set(this, OmapPairs.of(Map.of(key, value)));
     }
 
     public void setOmapHeader(Bytes header) {
@@ -317,6 +322,9 @@ public final class OpExecution {
     }
 
     void change(ObjectChange op) {
+        if (op instanceof ObjectChange.Write write) {
+            writtenBytes += write.data().size();
+        }
         changes.add(op);
         modified = true;
     }
@@ -470,7 +478,7 @@ public final class OpExecution {
     /** Executes the remaining operations. Returns false if one has to wait for its data. */
     private boolean execute() {
         while (next < operations.size()) {
-            ObjectOp op = operations.get(next);
+            ObjectOp op = normalized(operations.get(next));
             pendingOutput = Bytes.EMPTY;
             if (isWrite(op)) {
                 userModified = true;
@@ -500,6 +508,13 @@ public final class OpExecution {
         return true;
     }
 
+    /** Returns an operation without the truncation by which CephFS's clients say that a file was never truncated. */
+    private static ObjectOp normalized(ObjectOp op) {
+        return op.args() instanceof ObjectOpArgs.Extent e && e.truncateSequence() == 1 && e.truncateSize() == -1
+                ? new ObjectOp(op.code(), op.flags(), new ObjectOpArgs.Extent(e.offset(), e.length(), 0, 0), op.input())
+                : op;
+    }
+
     private static boolean isWrite(ObjectOp op) {
         OsdOpCode code = op.op();
         return code != null
@@ -516,7 +531,9 @@ public final class OpExecution {
     private boolean record(int code) {
         loaded.clear();
         outputBytes += pendingOutput.size();
-        if (outputBytes > MOST_OUTPUT_BYTES) {
+        OpLimits limits = environment.limits().get();
+        if (outputBytes > MOST_OUTPUT_BYTES
+                || writtenBytes > Math.max(limits.maxWriteBytes(), limits.maxObjectBytes())) {
             outcomes[next] = new Outcome(-Errno.EMSGSIZE, Bytes.EMPTY);
             result = -Errno.EMSGSIZE;
             return false;

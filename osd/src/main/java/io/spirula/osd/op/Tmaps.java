@@ -6,6 +6,7 @@ import io.spirula.common.encoding.Encoder;
 import io.spirula.common.message.op.ObjectOp;
 import io.spirula.common.message.op.ObjectOpArgs;
 import io.spirula.common.types.Errno;
+import io.spirula.osd.store.OmapPairs;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -139,7 +140,7 @@ final class Tmaps {
             x.stats.write(data.size());
             DataWrites.cut(x, 0);
             OmapWrites.setHeader(x, tmap.header.compact());
-            OmapWrites.set(x, tmap.pairs);
+            OmapWrites.set(x, OmapPairs.of(tmap.pairs));
             return 0;
         });
     }

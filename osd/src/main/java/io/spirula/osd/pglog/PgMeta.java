@@ -65,7 +65,7 @@ public final class PgMeta {
             removals.clear();
         }
         if (!sets.isEmpty()) {
-            transaction.add(collection, new ObjectChange.OmapSet(object, new TreeMap<>(sets)));
+            transaction.add(collection, new ObjectChange.OmapSet(object, sets));
             sets.clear();
         }
     }

@@ -13,6 +13,7 @@ import io.spirula.osd.store.Transaction;
 import java.time.Duration;
 import java.util.List;
 import java.util.SortedMap;
+import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -182,8 +183,8 @@ public final class MeteredStore implements ObjectStore {
     }
 
     @Override
-    public SortedMap<Bytes, Bytes> omap(CollectionId collection, ObjectId object, @Nullable Bytes after, int max) {
-        return store.omap(collection, object, after, max);
+    public void visitOmap(CollectionId collection, ObjectId object, Bytes first, BiPredicate<Bytes, Bytes> visitor) {
+        store.visitOmap(collection, object, first, visitor);
     }
 
     @Override

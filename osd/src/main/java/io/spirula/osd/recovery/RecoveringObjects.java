@@ -9,6 +9,7 @@ import io.spirula.common.types.ObjectId;
 import io.spirula.osd.store.CollectionId;
 import io.spirula.osd.store.ObjectChange;
 import io.spirula.osd.store.ObjectStore;
+import io.spirula.osd.store.OmapPairs;
 import io.spirula.osd.store.Transaction;
 import java.util.ArrayList;
 import java.util.List;
@@ -83,7 +84,7 @@ public final class RecoveringObjects {
     private void write(PushOp push, ObjectId at, Transaction transaction) {
         transaction.addAll(collection, writes(push, at));
         if (!push.omapEntries().isEmpty()) {
-            transaction.add(collection, new ObjectChange.OmapSet(at, new TreeMap<>(push.omapEntries())));
+            transaction.add(collection, new ObjectChange.OmapSet(at, OmapPairs.of(push.omapEntries())));
         }
     }
 

@@ -87,7 +87,7 @@ public final class ChangesCodec {
                 case ObjectChange.Clone o -> head(CLONE, o.object()).put(ObjectId.CODEC, o.target());
                 case ObjectChange.Rename o -> head(RENAME, o.object()).put(ObjectId.CODEC, o.target());
                 case ObjectChange.OmapSet o ->
-                    head(OMAP_SET, o.object()).map(o.pairs(), (k, e) -> e.bytes(k), (v, e) -> e.bytes(v));
+                    head(OMAP_SET, o.object()).raw(o.pairs().encoded());
                 case ObjectChange.OmapRemove o -> head(OMAP_REMOVE, o.object()).list(o.keys(), (k, e) -> e.bytes(k));
                 case ObjectChange.OmapRemoveRange o ->
                     head(OMAP_REMOVE_RANGE, o.object()).bytes(o.first()).bytes(o.last());
@@ -135,7 +135,7 @@ public final class ChangesCodec {
                 case REMOVE_ATTRIBUTES -> new ObjectChange.RemoveAttributes(object);
                 case CLONE -> new ObjectChange.Clone(object, in.get(ObjectId.CODEC));
                 case RENAME -> new ObjectChange.Rename(object, in.get(ObjectId.CODEC));
-                case OMAP_SET -> new ObjectChange.OmapSet(object, pairs());
+                case OMAP_SET -> new ObjectChange.OmapSet(object, OmapPairs.decode(in));
                 case OMAP_REMOVE -> new ObjectChange.OmapRemove(object, in.list(Decoder::name));
                 case OMAP_REMOVE_RANGE -> new ObjectChange.OmapRemoveRange(object, in.name(), in.name());
                 case OMAP_CLEAR -> new ObjectChange.OmapClear(object);

@@ -63,7 +63,11 @@ public sealed interface ObjectChange {
         }
     }
 
-    record OmapSet(ObjectId object, SortedMap<Bytes, Bytes> pairs) implements ObjectChange {}
+    record OmapSet(ObjectId object, OmapPairs pairs) implements ObjectChange {
+        public OmapSet(ObjectId object, SortedMap<Bytes, Bytes> pairs) {
+            this(object, OmapPairs.of(pairs));
+        }
+    }
 
     record OmapRemove(ObjectId object, List<Bytes> keys) implements ObjectChange {}
 

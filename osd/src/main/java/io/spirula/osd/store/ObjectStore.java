@@ -9,6 +9,8 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -124,7 +126,27 @@ public interface ObjectStore extends AutoCloseable {
      * Returns up to {@code max} omap pairs with keys greater than {@code after}, in the order of keys. If {@code after}
      * is null, the result starts with the first pair.
      */
-    SortedMap<Bytes, Bytes> omap(CollectionId collection, ObjectId object, @Nullable Bytes after, int max);
+    default SortedMap<Bytes, Bytes> omap(CollectionId collection, ObjectId object, @Nullable Bytes after, int max) {
+        SortedMap<Bytes, Bytes> some = new TreeMap<>();
+        if (max > 0) {
+            visitOmap(collection, object, after == null ? Bytes.EMPTY : keyAfter(after), (key, value) -> {
+                some.put(key, value);
+                return some.size() < max;
+            });
+        }
+        return some;
+    }
+
+    /**
+     * Passes the omap pairs from the key {@code first} on to {@code visitor}, in the order of keys, until it returns
+     * false.
+     */
+    void visitOmap(CollectionId collection, ObjectId object, Bytes first, BiPredicate<Bytes, Bytes> visitor);
+
+    /** Returns the smallest omap key that is greater than {@code key}. */
+    static Bytes keyAfter(Bytes key) {
+        return Bytes.concat(List.of(key, Bytes.zeros(1)));
+    }
 
     /** Returns the omap pairs of those {@code keys} that exist. */
     SortedMap<Bytes, Bytes> omapValues(CollectionId collection, ObjectId object, Iterable<Bytes> keys);

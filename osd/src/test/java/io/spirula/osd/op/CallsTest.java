@@ -184,6 +184,13 @@ class CallsTest {
     }
 
     @Test
+    @SuppressWarnings("NullAway") // the mistake under test
+    void aMissingResultFailsTheCallOnly() {
+        assertThat(resultOf(Set.of(READ), (o, input) -> null)).isEqualTo(-Errno.EIO);
+        assertThat(resultOf(Set.of(READ), (o, input) -> Result.of(null))).isEqualTo(-Errno.EIO);
+    }
+
+    @Test
     void anExceptionFailsTheCallOnly() {
         assertThat(resultOf(Set.of(READ), (o, input) -> {
                     throw new IllegalStateException("a mistake in a class");

@@ -374,6 +374,33 @@ class OpExecutionTest {
         assertThat(object.contents()).isEqualTo("12");
     }
 
+    @Test
+    void theTruncationOfAFileThatWasNeverTruncatedIsIgnored() {
+        object.run(writeFull("abcdef"));
+        assertThat(object.result(new ObjectOp(OsdOpCode.WRITE, new ObjectOpArgs.Extent(0, 1, -1, 1), Bytes.of("X"))))
+                .isZero();
+        assertThat(object.contents()).isEqualTo("Xbcdef");
+    }
+
+    @Test
+    void anAnnouncedTruncationBeyondTheLargestSizeIsRefused() {
+        object.run(writeFull("abcdef"));
+        for (long size : new long[] {-1, 1L << 40, (128L << 20) + 1}) {
+            ObjectOp write = new ObjectOp(OsdOpCode.WRITE, new ObjectOpArgs.Extent(0, 1, size, 2), Bytes.of("X"));
+            assertThat(object.result(write)).isEqualTo(-Errno.EFBIG);
+        }
+        assertThat(object.contents()).isEqualTo("abcdef");
+    }
+
+    @Test
+    void theDataThatOneRequestGeneratesIsLimited() {
+        OpLimits limits = new OpLimits(1 << 10, 1 << 10, 100, 100, 0, 100, 1024, 100, 64, 100);
+        OneObject limited = new OneObject(ObjectClasses.NONE, limits);
+        ObjectOp fill = new ObjectOp(OsdOpCode.WRITESAME, new ObjectOpArgs.WriteSame(0, 1 << 10, 1), Bytes.of("x"));
+        assertThat(limited.result(fill)).isZero();
+        assertThat(limited.result(fill, fill)).isEqualTo(-Errno.EMSGSIZE);
+    }
+
     private long size() {
         return new Decoder(object.run(stat()).output(0)).u64();
     }

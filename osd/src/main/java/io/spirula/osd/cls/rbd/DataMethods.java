@@ -12,6 +12,7 @@ import io.spirula.osd.cls.ClassMethod;
 import io.spirula.osd.cls.Methods;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -55,7 +56,8 @@ final class DataMethods {
     private static void assertSequence(ClassContext object, Decoder in) {
         long sequence = in.u64();
         int state = in.u8();
-        boolean newer = !object.exists() || Long.compareUnsigned(sequence, object.snapSequence()) > 0;
+        OptionalLong known = object.snapSequence();
+        boolean newer = known.isEmpty() || Long.compareUnsigned(sequence, known.getAsLong()) > 0;
         switch (state) {
             case 0 -> require(newer, Errno.ERANGE);
             case 1 -> require(!newer, Errno.ERANGE);

@@ -154,8 +154,10 @@ public final class MemoryCollections {
             case ObjectChange.Rename o -> rename(collection, o);
             case ObjectChange.OmapSet o -> {
                 MemoryObject object = make(collection, o.object());
-                object.omap.putAll(o.pairs());
-                object.damagedPairs.removeAll(o.pairs().keySet());
+                o.pairs().forEach((key, value) -> {
+                    object.omap.put(key.compact(), value.compact());
+                    object.damagedPairs.remove(key);
+                });
             }
             case ObjectChange.OmapRemove o -> {
                 MemoryObject object = find(collection, o.object());

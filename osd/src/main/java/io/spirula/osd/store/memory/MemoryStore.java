@@ -18,11 +18,11 @@ import java.util.ArrayDeque;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.Executor;
+import java.util.function.BiPredicate;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -418,16 +418,17 @@ public final class MemoryStore implements ObjectStore {
     }
 
     @Override
-    public SortedMap<Bytes, Bytes> omap(CollectionId collection, ObjectId object, @Nullable Bytes after, int max) {
+    public void visitOmap(CollectionId collection, ObjectId object, Bytes first, BiPredicate<Bytes, Bytes> visitor) {
         MemoryObject found = find(collection, object);
         if (found == null) {
-            return Collections.emptySortedMap();
+            return;
         }
-        NavigableMap<Bytes, Bytes> from = after == null ? found.omap : found.omap.tailMap(after, false);
-        TreeMap<Bytes, Bytes> some = new TreeMap<>();
-        from.entrySet().stream().limit(Math.max(0, max)).forEach(e -> some.put(e.getKey(), e.getValue()));
-        found.requirePairs(some.keySet());
-        return some;
+        for (Map.Entry<Bytes, Bytes> pair : found.omap.tailMap(first, true).entrySet()) {
+            found.requirePairs(List.of(pair.getKey()));
+            if (!visitor.test(pair.getKey(), pair.getValue())) {
+                return;
+            }
+        }
     }
 
     @Override

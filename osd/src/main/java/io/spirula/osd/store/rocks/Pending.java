@@ -12,9 +12,9 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The changes of submitted transactions that the database does not have yet, because they are not durable. Reads look
- * here first. Omap pairs are not kept here: a read of an omap with such changes waits until the database has them.
- * Clients' reads never wait for that, because they start only when the changes that they would see are durable.
+ * The changes of submitted transactions that the database does not have yet. Reads look here first. Omap pairs are not
+ * kept here: a read of an omap with such changes waits until the database has them. Clients' reads seldom wait for
+ * that, because they start only when the changes that they would see are durable.
  */
 public final class Pending {
     /** The key of a block in the database: object number, chunk, part number. */

@@ -49,6 +49,17 @@ public final class RocksBatch {
         append(value.backingArray(), value.backingOffset(), value.size());
     }
 
+    /** Adds a value whose key is {@code prefix} in big-endian order, followed by {@code name}. */
+    void put(int columnFamily, long prefix, Bytes name, Bytes value) {
+        tag(VALUE, columnFamily, Long.BYTES + name.size() + value.size() + 20);
+        varint(Long.BYTES + name.size());
+        ByteBuffer.wrap(array).putLong(size, prefix);
+        size += Long.BYTES;
+        append(name.backingArray(), name.backingOffset(), name.size());
+        varint(value.size());
+        append(value.backingArray(), value.backingOffset(), value.size());
+    }
+
     /** Adds a value followed by its CRC32C. */
     void putChecked(int columnFamily, byte[] key, Bytes value) {
         start(VALUE, columnFamily, key, value.size() + 4);
@@ -75,6 +86,11 @@ public final class RocksBatch {
     void addAll(Bytes batch) {
         count += batch.asReadOnlyBuffer().order(ByteOrder.LITTLE_ENDIAN).getInt(8);
         append(batch.backingArray(), batch.backingOffset() + HEADER, batch.size() - HEADER);
+    }
+
+    /** Returns the number of records. */
+    int count() {
+        return count;
     }
 
     /** Returns the length of the batch in bytes. */

@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The commit thread. It makes all transactions submitted so far durable with one record of the journal, writes them to
- * the database, and then runs their completions on the reactor, in the order of submission. Data in the block file is
- * made durable first, so a record never refers to data that a crash could lose.
+ * the database, and runs their completions on the reactor, in the order of submission. Data in the block file is made
+ * durable first, so a record never refers to data that a crash could lose.
  */
 final class RocksCommitter {
     /** The time in nanoseconds after which a wait for the disk fails. */
@@ -21,12 +21,27 @@ final class RocksCommitter {
     private static final int RECORD_BYTES = 8 << 20;
 
     /**
+     * The number of keys from which completions run before the database has the keys. Inserting so many takes longer
+     * than a second hand-over to the reactor.
+     */
+    private static final int MANY_KEYS = 512;
+
+    /**
+     * The callbacks of a batch.
+     *
+     * @param readable runs when the database has the batch
+     * @param committed runs when the batch is durable
+     * @param mayBeEarly whether {@code committed} may run before {@code readable}
+     */
+    record Completion(Runnable readable, Runnable committed, boolean mayBeEarly) {}
+
+    /**
      * A queued transaction.
      *
      * @param batch the changes of the database, in the format of {@link RocksBatch}; empty if there are none
      * @param data the data in the block file that the batch refers to; null if there is none
      */
-    private record Waiting(Bytes batch, BlockIo.@Nullable Writing data, Runnable committed) {}
+    private record Waiting(Bytes batch, BlockIo.@Nullable Writing data, Completion completion) {}
 
     private final RocksDatabase db;
     private final BlockIo io;
@@ -57,8 +72,8 @@ final class RocksCommitter {
      * Queues a batch. It is written to the database once {@code data} is durable, and before all batches that are
      * queued later. Returns the batch's number; numbers start at 1 and increase. Must be called on the reactor.
      */
-    long add(RocksBatch batch, BlockIo.@Nullable Writing data, Runnable committed) {
-        Waiting one = new Waiting(batch.isEmpty() ? Bytes.EMPTY : Bytes.wrap(batch.toArray()), data, committed);
+    long add(RocksBatch batch, BlockIo.@Nullable Writing data, Completion completion) {
+        Waiting one = new Waiting(batch.isEmpty() ? Bytes.EMPTY : Bytes.wrap(batch.toArray()), data, completion);
         synchronized (lock) {
             waiting.add(one);
             if (idle) {
@@ -143,15 +158,17 @@ final class RocksCommitter {
                 end(new StoreException(StoreException.Kind.IO, "cannot commit: " + e, e));
                 return;
             }
-            List<Waiting> durable = batch;
-            reactor.execute(() -> {
-                for (Waiting one : durable) {
-                    if (!broken) {
-                        one.committed.run();
-                    }
-                }
-            });
         }
+    }
+
+    private void complete(List<Waiting> batch, Consumer<Completion> step) {
+        reactor.execute(() -> {
+            for (Waiting one : batch) {
+                if (!broken) {
+                    step.accept(one.completion);
+                }
+            }
+        });
     }
 
     private void end(StoreException why) {
@@ -171,24 +188,31 @@ final class RocksCommitter {
             io.finish(data);
         }
         for (Waiting one : batch) {
+            if (record.size() >= RECORD_BYTES) {
+                writeRecord(() -> {});
+            }
             if (!one.batch.isEmpty()) {
                 record.addAll(one.batch);
             }
-            if (record.size() >= RECORD_BYTES) {
-                writeRecord();
-            }
         }
-        writeRecord();
+        boolean isEarly = record.count() >= MANY_KEYS && batch.stream().allMatch(one -> one.completion.mayBeEarly);
+        writeRecord(isEarly ? () -> complete(batch, one -> one.committed.run()) : () -> {});
         synchronized (lock) {
             written += batch.size();
             lock.notifyAll();
         }
+        complete(batch, one -> {
+            one.readable.run();
+            if (!isEarly) {
+                one.committed.run();
+            }
+        });
     }
 
-    private void writeRecord() {
+    private void writeRecord(Runnable durable) {
         if (!record.isEmpty() && !broken) {
             try (var _ = io.operations().begin()) {
-                db.write(record);
+                db.write(record, durable);
             }
         }
         record.clear();

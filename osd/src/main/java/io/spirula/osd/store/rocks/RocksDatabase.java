@@ -412,8 +412,13 @@ public final class RocksDatabase implements AutoCloseable {
      * must be cleared before it is used again.
      */
     void write(RocksBatch batch) {
+        write(batch, () -> {});
+    }
+
+    /** Writes a batch, and runs {@code durable} when it is durable but not yet visible. */
+    void write(RocksBatch batch, Runnable durable) {
         try {
-            journal.write(batch);
+            journal.write(batch, durable);
         } catch (RocksDBException e) {
             throw translate(e);
         } catch (IOException e) {

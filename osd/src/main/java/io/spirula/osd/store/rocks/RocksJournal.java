@@ -143,13 +143,17 @@ final class RocksJournal implements AutoCloseable {
         }
     }
 
-    /** Makes a batch durable and then visible to reads. Adds a record to {@code batch}. */
-    void write(RocksBatch batch) throws IOException, RocksDBException {
+    /**
+     * Makes a batch durable, runs {@code durable}, and then makes the batch visible to reads. Adds a record to
+     * {@code batch}.
+     */
+    void write(RocksBatch batch, Runnable durable) throws IOException, RocksDBException {
         if (journal.end().offset() >= fileBytes) {
             switchFiles();
         }
         journal.append(batch.bytes());
         mark.note(journal.end().sequence());
+        durable.run();
         apply(batch, journal.end());
     }
 

@@ -29,6 +29,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -131,7 +132,7 @@ public final class RocksStore implements ObjectStore {
         committer = new RocksCommitter(db, io, reactor, e -> reactor.execute(() -> fail(e)), "store-commit");
         blocks = new StoredBlocks(db, pending, io, committer, options.blockCacheBytes());
         snapshots = new SnapshotIndex(db, pending, committer);
-        diskReads = new DiskReads(db, io, blocks, slots, reactor);
+        diskReads = new DiskReads(db, io, blocks, slots, reactor, () -> file.openWaits(owner));
         submitter = new RocksSubmitter(
                 db, catalog, pending, blocks, slots, sharedBlocks, io, committer, diskReads, this::fail);
         folding = new Folding(this, catalog, blocks, slots, diskReads, submitter);
@@ -352,21 +353,19 @@ public final class RocksStore implements ObjectStore {
     }
 
     @Override
-    public SortedMap<Bytes, Bytes> omap(CollectionId collection, ObjectId object, @Nullable Bytes after, int max) {
+    public void visitOmap(CollectionId collection, ObjectId object, Bytes first, BiPredicate<Bytes, Bytes> visitor) {
         Onode onode = find(collection, object);
-        if (onode == null || !onode.hasOmap || max <= 0) {
-            return Collections.emptySortedMap();
+        if (onode == null || !onode.hasOmap) {
+            return;
         }
         prepareOmap(object, onode);
-        TreeMap<Bytes, Bytes> some = new TreeMap<>();
-        byte[] first = after == null
-                ? RocksWriter.omapStart(onode)
-                : RocksWriter.omapKey(onode, Bytes.concat(List.of(after, Bytes.zeros(1))));
-        db.reads().each(RocksWriter.family(object), first, RocksWriter.omapEnd(onode), (key, value) -> {
-            some.put(Bytes.wrap(key, 8, key.length - 8), Bytes.wrap(value));
-            return some.size() < max;
-        });
-        return some;
+        db.reads()
+                .each(
+                        RocksWriter.family(object),
+                        RocksWriter.omapKey(onode, first),
+                        RocksWriter.omapEnd(onode),
+                        (key, value) ->
+                                visitor.test(Bytes.wrap(key, Long.BYTES, key.length - Long.BYTES), Bytes.wrap(value)));
     }
 
     @Override

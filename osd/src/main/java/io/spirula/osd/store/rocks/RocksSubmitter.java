@@ -162,7 +162,7 @@ final class RocksSubmitter {
         } finally {
             db.reads().leave(before);
         }
-        submit(built, committed);
+        submit(built, committed, !transaction.changesCollections());
     }
 
     /** Deletes the records of removed objects. */
@@ -174,7 +174,7 @@ final class RocksSubmitter {
             failed.accept(e);
             return;
         }
-        submit(built, done);
+        submit(built, done, false);
     }
 
     /** Rewrites whole chunks of an object with staged data. */
@@ -187,7 +187,7 @@ final class RocksSubmitter {
             failed.accept(e);
             return;
         }
-        submit(built, done);
+        submit(built, done, false);
     }
 
     /** Lets the second object use the blocks of the first one in the ranges in which they are equal. */
@@ -200,25 +200,30 @@ final class RocksSubmitter {
             failed.accept(e);
             return;
         }
-        submit(built, () -> {});
+        submit(built, () -> {}, true);
     }
 
-    private void submit(RocksWriter.Built built, Runnable committed) {
+    /** @param mayBeEarly false if {@code committed} starts work that reads the database without {@link Pending} */
+    private void submit(RocksWriter.Built built, Runnable committed, boolean mayBeEarly) {
         List<BlockIo.SlotData> data = built.changes().data();
         long bytes = data.isEmpty()
                 ? 0
                 : data.stream().mapToLong(one -> one.data().size()).sum();
         bytesInFlight += bytes;
         BlockIo.Writing writing = data.isEmpty() ? null : io.begin(data, bytes);
-        long number = committer.add(built.batch(), writing, () -> {
+        Runnable readable = () -> {
             pending.remove(built.changes());
             built.freed().forEach(slots::free);
+        };
+        Runnable durable = () -> {
             bytesInFlight -= bytes;
             committed.run();
             if (!backlog.isEmpty()) {
                 backlog.resume();
             }
-        });
+        };
+        long number =
+                committer.add(built.batch(), writing, new RocksCommitter.Completion(readable, durable, mayBeEarly));
         pending.add(built.changes(), number);
         built.changes().blocks().keySet().forEach(blocks.cache()::changed);
     }

@@ -592,11 +592,11 @@ final class RocksWriter implements BlockWriter.Sink {
         Onode onode = known != null && known.hasOmap ? known : make(shard, o.object());
         onode.hasOmap |= !o.pairs().isEmpty();
         if (cloned.contains(o.object())) {
-            omapNow(onode, o.object()).putAll(o.pairs());
+            o.pairs().forEach(omapNow(onode, o.object())::put);
         }
         changedOmaps.add(onode.number);
         int family = family(o.object());
-        o.pairs().forEach((k, v) -> batch.put(family, omapKey(onode, k), v));
+        o.pairs().forEach((k, v) -> batch.put(family, onode.number, k, v));
     }
 
     private void omapRemove(int shard, ObjectChange.OmapRemove o) {

@@ -11,7 +11,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
+import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -124,6 +126,18 @@ class ColdRocksStoreTest extends ObjectStoreContract {
         @Override
         public Bytes omapHeader(CollectionId collection, ObjectId object) {
             return ask(() -> store.omapHeader(collection, object));
+        }
+
+        @Override
+        public void visitOmap(
+                CollectionId collection, ObjectId object, Bytes first, BiPredicate<Bytes, Bytes> visitor) {
+            for (Map.Entry<Bytes, Bytes> pair : omap(collection, object, null, Integer.MAX_VALUE)
+                    .tailMap(first)
+                    .entrySet()) {
+                if (!visitor.test(pair.getKey(), pair.getValue())) {
+                    return;
+                }
+            }
         }
 
         @Override

@@ -1,0 +1,70 @@
+package io.spirula.osd.store;
+
+import io.spirula.common.encoding.Bytes;
+import io.spirula.common.encoding.Decoder;
+import io.spirula.common.encoding.Encoder;
+import java.util.Map;
+import java.util.function.BiConsumer;
+
+/**
+ * The keys and values that a change sets in an omap. They stay in Ceph's encoding of a map from the client's request to
+ * the stores of all replicas, so a large batch costs no object and no comparison for each pair. The keys may be in any
+ * order. Of two equal keys, the later one counts.
+ */
+public final class OmapPairs {
+    private final Bytes encoded;
+
+    private OmapPairs(Bytes encoded) {
+        this.encoded = encoded;
+    }
+
+    public static OmapPairs of(Map<Bytes, Bytes> pairs) {
+        int size = Integer.BYTES;
+        for (Map.Entry<Bytes, Bytes> pair : pairs.entrySet()) {
+            size += 2 * Integer.BYTES + pair.getKey().size() + pair.getValue().size();
+        }
+        return new OmapPairs(new Encoder(size)
+                .map(pairs, (k, e) -> e.bytes(k), (v, e) -> e.bytes(v))
+                .toBytes());
+    }
+
+    /** Reads pairs, which share the decoder's array. Throws MalformedInput if they are cut short. */
+    public static OmapPairs decode(Decoder in) {
+        int start = in.position();
+        for (int left = in.count(2 * Integer.BYTES); left > 0; left--) {
+            in.skip(in.count(1)).skip(in.count(1));
+        }
+        return new OmapPairs(in.since(start));
+    }
+
+    Bytes encoded() {
+        return encoded;
+    }
+
+    public boolean isEmpty() {
+        return encoded.size() == Integer.BYTES;
+    }
+
+    /** Passes each key and value to {@code action}. They share one array, so an action that keeps them copies them. */
+    public void forEach(BiConsumer<Bytes, Bytes> action) {
+        Decoder in = new Decoder(encoded);
+        for (int left = in.i32(); left > 0; left--) {
+            action.accept(in.bytes(), in.bytes());
+        }
+    }
+
+    @Override
+    public boolean equals(Object other) {
+        return other instanceof OmapPairs pairs && encoded.equals(pairs.encoded);
+    }
+
+    @Override
+    public int hashCode() {
+        return encoded.hashCode();
+    }
+
+    @Override
+    public String toString() {
+        return new Decoder(encoded).i32() + " pairs";
+    }
+}
