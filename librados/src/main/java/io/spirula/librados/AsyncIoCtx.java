@@ -459,7 +459,7 @@ public final class AsyncIoCtx {
         return submit(
                 target(object),
                 settings.snapshot(),
-                what(object),
+                operation.lastCall.isEmpty() ? what(object) : what(object) + ", in a call of " + operation.lastCall,
                 List.copyOf(operation.ops),
                 operation.inputBytes,
                 flags,

@@ -17,6 +17,10 @@ import java.util.function.Function;
  */
 public abstract sealed class ObjectOperation<SELF extends ObjectOperation<SELF>> permits ReadOperation, WriteOperation {
     final List<ObjectOp> ops = new ArrayList<>(4);
+
+    /** The last class method that the operation calls, for error messages; empty if there is none. */
+    String lastCall = "";
+
     long inputBytes;
 
     ObjectOperation() {}
@@ -88,6 +92,7 @@ public abstract sealed class ObjectOperation<SELF extends ObjectOperation<SELF>>
     public Step<Bytes> exec(String objectClass, String method, Bytes input) {
         Bytes c = Bytes.of(objectClass);
         Bytes m = Bytes.of(method);
+        lastCall = objectClass + "." + method;
         add(new ObjectOp(
                 OsdOpCode.CALL,
                 new ObjectOpArgs.Call(c.size(), m.size(), 0, input.size()),

@@ -1,6 +1,7 @@
 package io.spirula.it.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.event.ObjectEvent;
@@ -76,6 +77,11 @@ class EventsOfPoolTest {
                 Rados rados = cluster.connect()) {
             rados.createPool("data");
             command(rados, "osd pool application enable", "\"app\":\"spirula\"");
+            assertThatThrownBy(() -> command(
+                            rados,
+                            "osd pool application set",
+                            "\"app\":\"spirula\",\"key\":\"events\",\"value\":\"on\""))
+                    .hasMessageContaining("needs a number");
             command(rados, "osd pool application set", "\"app\":\"spirula\",\"key\":\"events\",\"value\":\"1000000\"");
             IoCtx io = rados.ioCtx("data");
             for (int osd = 0; osd < 3; osd++) {

@@ -11,10 +11,14 @@ import io.spirula.common.types.Errno;
 import io.spirula.mon.osdmap.OsdmapService;
 import java.util.Collections;
 import java.util.NavigableMap;
+import java.util.Set;
 import java.util.TreeMap;
 
 /** The commands that set the applications of pools and their metadata. Source of their answers: mon/OSDMonitor.cc. */
 public final class PoolApplicationCommands {
+    /** The settings of hooks and events that are numbers. A mistake in one would turn events off. */
+    private static final Set<String> NUMERIC_KEYS = Set.of("events", "hook_timeout_ms");
+
     private final OsdmapService osdmap;
 
     public PoolApplicationCommands(OsdmapService osdmap) {
@@ -126,6 +130,9 @@ public final class PoolApplicationCommands {
         TreeMap<String, String> keys = new TreeMap<>(application(pool, name, app));
         if (!set && !keys.containsKey(key)) {
             return Outcome.text("application '" + app + "' on pool '" + name + "' does not have key '" + key + "'");
+        }
+        if (set && app.equals("spirula") && NUMERIC_KEYS.contains(key) && !value.matches("[0-9]{1,18}")) {
+            return Outcome.refused(Errno.EINVAL, "key '" + key + "' needs a number, not '" + value + "'");
         }
         if (set) {
             keys.put(key, value);

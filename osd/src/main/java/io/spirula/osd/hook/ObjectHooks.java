@@ -7,6 +7,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.ServiceLoader;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -14,18 +16,23 @@ import org.slf4j.LoggerFactory;
 
 /** The hooks that are installed on this OSD, by name. */
 public final class ObjectHooks {
-    /** An empty set of hooks. */
-    public static final ObjectHooks NONE = of(List.of());
-
     private static final Logger LOG = LoggerFactory.getLogger(ObjectHooks.class);
 
     /** The name under which a pool's application metadata has the settings. */
     private static final String APPLICATION = "spirula";
 
-    private static final Pattern SEPARATORS = Pattern.compile("[, ]+");
+    /** The separators of hooks' names. Stock's {@code ceph} allows only the dot in a setting. */
+    private static final Pattern SEPARATORS = Pattern.compile("[., ]+");
+
     private static final Duration TIMEOUT = Duration.ofSeconds(1);
 
+    /** An empty set of hooks. */
+    public static final ObjectHooks NONE = of(List.of());
+
     private final Map<String, ObjectHook> hooks;
+
+    /** The missing hooks that were logged. */
+    private final Set<String> reported = ConcurrentHashMap.newKeySet();
 
     private ObjectHooks(Map<String, ObjectHook> hooks) {
         this.hooks = hooks;
@@ -36,10 +43,13 @@ public final class ObjectHooks {
         return of(ServiceLoader.load(ObjectHook.class));
     }
 
-    /** Throws IllegalStateException if two hooks have the same name. */
+    /** Throws IllegalStateException if two hooks have the same name, or if a name has a dot, comma or space. */
     public static ObjectHooks of(Iterable<ObjectHook> hooks) {
         Map<String, ObjectHook> byName = new HashMap<>();
         for (ObjectHook hook : hooks) {
+            if (SEPARATORS.matcher(hook.name()).find()) {
+                throw new IllegalStateException("a hook's name must have no dot, comma or space: " + hook.name());
+            }
             if (byName.put(hook.name(), hook) != null) {
                 throw new IllegalStateException("two hooks have the name " + hook.name());
             }
@@ -64,6 +74,12 @@ public final class ObjectHooks {
                 named.add(hook);
             } else if (!name.isEmpty()) {
                 complete = false;
+                if (reported.add(name)) {
+                    LOG.warn(
+                            "a pool refuses all writes, because it names the hook {}; this OSD has {}",
+                            name,
+                            hooks.keySet());
+                }
             }
         }
         long millis = number(settings, "hook_timeout_ms", TIMEOUT.toMillis());
