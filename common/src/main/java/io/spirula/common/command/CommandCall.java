@@ -76,10 +76,7 @@ public record CommandCall(
             throw new Refusal(Errno.EINVAL, "not JSON object " + shown(text));
         }
         try (JsonParser json = new JsonFactory().createParser(text)) {
-            arguments = object(json);
-            if (json.nextToken() != null) {
-                throw new IOException("data after the object");
-            }
+            arguments = object(json); // Like Ceph, this ignores text after the object. Stock's rbd sends some.
         } catch (IOException e) {
             throw new Refusal(Errno.EINVAL, "unparseable JSON " + shown(text));
         }
