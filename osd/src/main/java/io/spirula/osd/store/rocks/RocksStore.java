@@ -359,13 +359,11 @@ public final class RocksStore implements ObjectStore {
             return;
         }
         prepareOmap(object, onode);
-        db.reads()
-                .each(
-                        RocksWriter.family(object),
-                        RocksWriter.omapKey(onode, first),
-                        RocksWriter.omapEnd(onode),
-                        (key, value) ->
-                                visitor.test(Bytes.wrap(key, Long.BYTES, key.length - Long.BYTES), Bytes.wrap(value)));
+        diskReads.visitPage(
+                RocksWriter.family(object),
+                RocksWriter.omapKey(onode, first),
+                RocksWriter.omapEnd(onode),
+                (key, value) -> visitor.test(Bytes.wrap(key, Long.BYTES, key.length - Long.BYTES), Bytes.wrap(value)));
     }
 
     @Override

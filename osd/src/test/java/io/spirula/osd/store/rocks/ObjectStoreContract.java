@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.encoding.Decoder;
+import io.spirula.common.encoding.Encoder;
 import io.spirula.common.pg.SnapSet;
 import io.spirula.common.types.IntervalSet;
 import io.spirula.common.types.ObjectId;
@@ -12,6 +14,7 @@ import io.spirula.common.types.ShardPgId;
 import io.spirula.osd.store.CollectionId;
 import io.spirula.osd.store.ObjectChange;
 import io.spirula.osd.store.ObjectStore;
+import io.spirula.osd.store.OmapPairs;
 import io.spirula.osd.store.StoreException;
 import io.spirula.osd.store.Transaction;
 import io.spirula.osd.store.memory.MemoryCollections;
@@ -398,6 +401,32 @@ abstract class ObjectStoreContract {
         submit(new Transaction.Change(PG, new ObjectChange.RemoveAttributes(FOO)));
         assertThat(store.attributes(PG, FOO)).isEmpty();
         assertThat(store.size(PG, FOO)).isZero();
+    }
+
+    @Test
+    void aLargeBatchOfUnsortedPairsIsReadableWhenItIsCommittedAndAfterARestart() {
+        int count = 5000;
+        Encoder encoded = new Encoder().u32(count + 1).string("key-7").string("replaced");
+        TreeMap<Bytes, Bytes> expected = new TreeMap<>();
+        for (int i = 0; i < count; i++) {
+            encoded.string("key-" + i).bytes(pattern(i, 100));
+            expected.put(Bytes.of("key-" + i), pattern(i, 100));
+        }
+        OmapPairs pairs = OmapPairs.decode(new Decoder(encoded.toBytes()));
+        commit(new Transaction().add(PG, new ObjectChange.OmapSet(FOO, pairs)));
+        assertThat(listByPages()).isEqualTo(expected);
+        restart();
+        assertThat(listByPages()).isEqualTo(expected);
+    }
+
+    private TreeMap<Bytes, Bytes> listByPages() {
+        TreeMap<Bytes, Bytes> all = new TreeMap<>();
+        for (var page = store.omap(PG, FOO, null, 500);
+                !page.isEmpty();
+                page = store.omap(PG, FOO, all.lastKey(), 500)) {
+            all.putAll(page);
+        }
+        return all;
     }
 
     @Test
