@@ -123,7 +123,7 @@ class RbdImagesTest {
                         "images",
                         String.valueOf(seed),
                         String.valueOf(STEPS));
-                assertThat(result.out()).as(result.err()).startsWith("seed " + seed + ":");
+                assertThat(result.ok().out()).startsWith("seed " + seed + ":");
             }
         }
     }
