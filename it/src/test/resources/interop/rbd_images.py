@@ -276,6 +276,8 @@ class Run:
 
     def check_diff(self, name, since, old, snap, new):
         """Checks that the diff between two states has each changed block, both from the OSDs and from object maps."""
+        if not new.size():
+            return  # librbd 16.2.15 cannot compute a fast diff of no bytes.
         changed = set(new.changes(old))
         self.changed_blocks += len(changed)
         with self.open(name, snap) as image:
@@ -310,8 +312,8 @@ class Run:
         self.note("rebuild", name, target)
         self.rbd.create(self.io, target, MIB, order=self.ORDER)
         since = []
-        for snap, _ in model.states():
-            whole = ["--whole-object"] if self.random.random() < 0.3 else []
+        for snap, data in model.states():
+            whole = ["--whole-object"] if self.random.random() < 0.3 and data.size() else []
             diff = self.tool("export-diff", *since, *whole, self.spec(name, snap), "-")
             self.tool("import-diff", "-", self.spec(target), data=diff)
             since = ["--from-snap", snap]
