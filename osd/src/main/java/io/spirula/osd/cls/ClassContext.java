@@ -35,6 +35,12 @@ public interface ClassContext {
     /** Returns an id that no other call of this method returns for this object. Ceph: cls_cxx_subop_version. */
     String uniqueId();
 
+    /** Returns the version of the object before the client's request. */
+    long version();
+
+    /** Ends the method if it has used up its time. A method that computes for long calls this now and then. */
+    void checkTime();
+
     boolean exists();
 
     /** Returns whether the object existed before the client's request, so that there is something to read. */

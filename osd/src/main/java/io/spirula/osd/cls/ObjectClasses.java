@@ -1,12 +1,15 @@
 package io.spirula.osd.cls;
 
+import io.spirula.common.config.Config;
 import io.spirula.common.types.Errno;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.ServiceLoader;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -40,6 +43,9 @@ public final class ObjectClasses {
             "user",
             "version");
 
+    /** The class of Ceph that is installed, but not on the default list: it runs code that clients send. */
+    private static final String LUA = "lua";
+
     /** A class's methods and filters by their names. */
     private record Members(Map<String, ClassMethod> methods, Map<String, ListingFilter.Factory> filters) {}
 
@@ -47,7 +53,10 @@ public final class ObjectClasses {
 
     private final ClassBudget budget;
 
-    private ObjectClasses(Map<String, Members> classes, ClassBudget budget) {
+    private final Supplier<Set<String>> loadList;
+
+    private ObjectClasses(Map<String, Members> classes, ClassBudget budget, Supplier<Set<String>> loadList) {
+        this.loadList = loadList;
         this.classes = classes;
         this.budget = budget;
     }
@@ -67,11 +76,22 @@ public final class ObjectClasses {
                 throw new IllegalStateException("two object classes have the name " + one.name());
             }
         }
-        return new ObjectClasses(Map.copyOf(byName), ClassBudget.DEFAULT);
+        return new ObjectClasses(Map.copyOf(byName), ClassBudget.DEFAULT, () -> LISTED);
     }
 
     public ObjectClasses withBudget(ClassBudget changed) {
-        return new ObjectClasses(classes, changed);
+        return new ObjectClasses(classes, changed, loadList);
+    }
+
+    /** Returns the names in the option osd_class_load_list. The name {@code *} stands for all classes. */
+    public static Set<String> loadList(Config config) {
+        return Set.copyOf(Arrays.asList(
+                config.string("osd_class_load_list", String.join(" ", LISTED)).split("[\\s,;]+", -1)));
+    }
+
+    /** Returns these classes without those of Ceph that the current list does not name. Other classes need no entry. */
+    public ObjectClasses withLoadList(Supplier<Set<String>> names) {
+        return new ObjectClasses(classes, budget, names);
     }
 
     public ClassBudget budget() {
@@ -88,12 +108,19 @@ public final class ObjectClasses {
      * missing class as a missing permission.
      */
     public boolean isKnown(String className) {
-        return LISTED.contains(className) || classes.containsKey(className);
+        Set<String> names = loadList.get();
+        return names.contains(className)
+                || names.contains("*")
+                || (classes.containsKey(className) && !LISTED.contains(className) && !className.equals(LUA));
+    }
+
+    private @Nullable Members loaded(String className) {
+        return isKnown(className) ? classes.get(className) : null;
     }
 
     /** Returns a method, or null if the class or the method does not exist. */
     public @Nullable ClassMethod find(String className, String method) {
-        Members members = classes.get(className);
+        Members members = loaded(className);
         return members == null ? null : members.methods.get(method);
     }
 
@@ -104,7 +131,7 @@ public final class ObjectClasses {
     public ListingFilter.Factory filter(String name) {
         int dot = name.indexOf('.');
         String className = name.substring(0, Math.max(dot, 0));
-        Members members = classes.get(className);
+        Members members = loaded(className);
         ListingFilter.Factory filter = members == null ? null : members.filters.get(name.substring(dot + 1));
         if (filter == null) {
             throw new ClassException(className.isEmpty() || isKnown(className) ? Errno.EINVAL : Errno.EPERM);

@@ -80,6 +80,7 @@ final class GroupHost implements PgHost {
     private final Live<BackoffPolicy> backoffPolicy;
     private final Live<LogBudget> logBudget;
     private final Live<OpLimits> opLimits;
+    private final ObjectClasses classes;
     private final RecoveryResources recovery;
     private final OsdScrubs scrubs;
     private final OsdSnapTrims snapTrims;
@@ -92,6 +93,7 @@ final class GroupHost implements PgHost {
         backoffPolicy = Live.of(config(), BackoffPolicy::of);
         logBudget = Live.of(config(), LogBudget::of);
         opLimits = Live.of(config(), OpLimits::of);
+        classes = osd.classes.withLoadList(Live.of(config(), ObjectClasses::loadList));
         recovery = new RecoveryResources(config(), osd.reactor, osd.settings.isRotating());
         scrubs = new OsdScrubs(config());
         snapTrims = new OsdSnapTrims(config(), reactor());
@@ -194,7 +196,7 @@ final class GroupHost implements PgHost {
 
     @Override
     public ObjectClasses classes() {
-        return osd.classes;
+        return classes;
     }
 
     @Override

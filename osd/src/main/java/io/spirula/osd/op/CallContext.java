@@ -27,11 +27,11 @@ import org.jspecify.annotations.Nullable;
  * client could send, so that the same limits apply.
  */
 final class CallContext implements ClassContext {
-    /** Ends a method whose data is not in memory. */
-    private static final class Waiting extends RuntimeException {
+    /** Ends a method whose data is not in memory, or that has broken a rule. Methods do not know this exception. */
+    private static final class Ended extends RuntimeException {
         private static final long serialVersionUID = 1;
 
-        Waiting() {
+        Ended() {
             super(null, null, false, false);
         }
     }
@@ -84,7 +84,8 @@ final class CallContext implements ClassContext {
         change(code, ObjectOpArgs.Raw.NONE, input);
     }
 
-    private void checkTime() {
+    @Override
+    public void checkTime() {
         boolean inTime =
                 x.environment.clock().nanoTime() - started <= budget.time().toNanos();
         check(inTime, "runs for more than " + budget.time());
@@ -93,7 +94,7 @@ final class CallContext implements ClassContext {
     private void check(boolean fulfilled, String otherwise) {
         if (!fulfilled) {
             violation = otherwise;
-            throw new ClassException(Errno.EIO);
+            throw new Ended();
         }
     }
 
@@ -120,6 +121,11 @@ final class CallContext implements ClassContext {
     @Override
     public String uniqueId() {
         return x.state.userVersion + "." + x.nextSuboperation();
+    }
+
+    @Override
+    public long version() {
+        return x.userVersion();
     }
 
     @Override
@@ -181,7 +187,7 @@ final class CallContext implements ClassContext {
         }
         if (result == OpExecution.SUSPENDED) {
             waiting = true;
-            throw new Waiting();
+            throw new Ended();
         }
         throw new ClassException(-result);
     }

@@ -85,6 +85,9 @@ final class Calls {
                 LOG.warn("the class method {} {}", request, context.violation());
                 return -Errno.EIO;
             }
+            if (result.code() == OpExecution.SUSPENDED || result.code() == OpExecution.AGAIN) {
+                return -Errno.EIO; // A client's script chooses its result, and must not suspend the operation with it.
+            }
             x.output(result.output());
             x.stats.read(result.output().size());
             succeeded = result.code() >= 0;
@@ -106,7 +109,7 @@ final class Calls {
         } catch (MalformedInput e) {
             return ClassMethod.Result.failed(Errno.EINVAL);
         } catch (RuntimeException | LinkageError | AssertionError | StackOverflowError e) {
-            if (!context.isWaiting()) {
+            if (!context.isWaiting() && context.violation() == null) {
                 LOG.warn("the class method {} failed", request, e);
             }
             return ClassMethod.Result.failed(Errno.EIO);
