@@ -89,6 +89,17 @@ class CallsTest {
             o.writeFull(Bytes.concat(List.of(second, first)));
             return Result.OK;
         });
+        OpExecution x = runWithSlowDisk(object, run(""));
+        assertThat(x.result()).isZero();
+        assertThat(runs[0]).isEqualTo(3);
+        assertThat(x.seal(new EVersion(1, 9), 8, SnapContext.EMPTY).getLast().changes())
+                .filteredOn(c -> c.toString().contains("SetAttributes"))
+                .as("the last run's attribute and the object's info")
+                .hasSize(2);
+    }
+
+    /** Runs an operation while each read of data has to wait. */
+    static OpExecution runWithSlowDisk(OneObject object, ObjectOp op) {
         Deque<Runnable> disk = new ArrayDeque<>();
         OpEnvironment fast = object.environment;
         ObjectStore store = withSlowReads(fast.store(), disk);
@@ -106,17 +117,12 @@ class CallsTest {
                 fast.watchers(),
                 OtherObjects.NONE);
         OpSource source = new OpSource(ReqId.NONE, EntityAddr.NONE, OneObject.NOW);
-        OpExecution x = new OpExecution(slow, object.contexts.load(OneObject.ID), source, List.of(run("")));
+        OpExecution x = new OpExecution(slow, object.contexts.load(OneObject.ID), source, List.of(op));
         x.run(() -> {});
         while (!x.hasEnded()) {
             disk.remove().run();
         }
-        assertThat(x.result()).isZero();
-        assertThat(runs[0]).isEqualTo(3);
-        assertThat(x.seal(new EVersion(1, 9), 8, SnapContext.EMPTY).getLast().changes())
-                .filteredOn(c -> c.toString().contains("SetAttributes"))
-                .as("the last run's attribute and the object's info")
-                .hasSize(2);
+        return x;
     }
 
     private static ObjectStore withSlowReads(ObjectStore store, Deque<Runnable> disk) {

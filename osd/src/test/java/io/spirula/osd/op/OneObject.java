@@ -46,6 +46,9 @@ final class OneObject {
     /** The snapshots that the client of {@link #run} names. */
     SnapContext snaps = SnapContext.EMPTY;
 
+    /** The time that passes whenever the OSD reads its monotonic clock. */
+    Duration tick = Duration.ZERO;
+
     private long version;
     /** The only other object, from which this one can be copied. */
     @Nullable
@@ -67,6 +70,7 @@ final class OneObject {
 
             @Override
             public long nanoTime() {
+                passed = passed.plus(tick);
                 return passed.toNanos();
             }
         };
