@@ -94,6 +94,10 @@ final class ClientWrites {
         boolean existed = execution.context().exists();
         SnapContext snaps =
                 parts.environment().get().snapshots().forWrite(op.message().snaps());
+        if (OpProgress.isOnEvents(op)) {
+            snaps = SnapContext.EMPTY; // no snapshot keeps events, so the removal frees their space
+            events.removedByClient();
+        }
         List<LoggedChange> sealed = execution.seal(pg.nextVersion(), pg.lastUserVersion(), snaps);
         ObjectContext context = execution.context();
         LoggedChange own = sealed.removeLast();

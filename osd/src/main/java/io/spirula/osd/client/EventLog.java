@@ -1,6 +1,7 @@
 package io.spirula.osd.client;
 
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.encoding.Encoder;
 import io.spirula.common.event.EventObjects;
 import io.spirula.common.event.ObjectEvent;
 import io.spirula.common.maps.pool.PgPool;
@@ -24,6 +25,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Clients' writes never wait for an event object that is being read or copied, or that a member lacks: the next
  * event starts a new one instead. Readers hold the object's lock, so they see only durable events.
+ *
+ * <p>Event objects belong to no snapshot: all their writes have an empty snap context, so they never have clones.
  */
 final class EventLog {
     /** The number of events after which a new event object is started. */
@@ -49,6 +52,12 @@ final class EventLog {
     void reset() {
         locator = null;
         newest = null;
+        retention.forgetCount();
+    }
+
+    /** Notes that a client removes an event object, which is how it acknowledges events. */
+    void removedByClient() {
+        retention.forgetCount();
     }
 
     /** Returns the object for the event of the next write, which exists already or will be created. */
@@ -95,6 +104,7 @@ final class EventLog {
         OpSource source = new OpSource(ReqId.NONE, EntityAddr.NONE, event.time());
         OpExecution write = new OpExecution(parts.environment().get(), context, source, List.of());
         write.setOmap(EventObjects.key(event.version()), ObjectEvent.CODEC.toBytes(event));
+        write.setAttribute(EventRetention.COUNT, new Encoder(4).u32(events).toBytes());
         LoggedChange change =
                 write.seal(at, pg.lastUserVersion(), SnapContext.EMPTY).getLast();
         parts.statistics().count(context.id(), write.stats());

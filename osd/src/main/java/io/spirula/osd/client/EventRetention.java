@@ -1,6 +1,7 @@
 package io.spirula.osd.client;
 
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.encoding.Decoder;
 import io.spirula.common.encoding.MalformedInput;
 import io.spirula.common.event.EventObjects;
 import io.spirula.common.maps.pool.SnapContext;
@@ -17,6 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -25,17 +27,22 @@ import org.slf4j.LoggerFactory;
  * the next event object gets the key of the last removed event, by which readers notice the gap.
  */
 final class EventRetention {
+    /** The name in the store of the attribute with the number of events in an event object. */
+    static final Bytes COUNT = Bytes.of("_events");
+
     private static final Logger LOG = LoggerFactory.getLogger(EventRetention.class);
 
     /** The number of versions that a write takes: its own, and that of its event. */
     private static final int VERSIONS_PER_WRITE = 2;
 
     private static final int PAGE = 1000;
+    private static final int OBJECTS_PER_STEP = 16;
 
     private final PgContext pg;
     private final ClientHost osd;
     private final ClientOps.Parts parts;
     private final OwnWrites own;
+    private @Nullable Count counted;
 
     EventRetention(PgContext pg, ClientHost osd, ClientOps.Parts parts) {
         this.pg = pg;
@@ -44,50 +51,98 @@ final class EventRetention {
         own = new OwnWrites(pg, parts.environment(), parts.writes());
     }
 
+    /**
+     * The progress of counting the group's events.
+     *
+     * @param events the number of events in the event objects after {@code oldest}, up to and including {@code last}
+     */
+    private record Count(ObjectId oldest, ObjectId last, long events) {}
+
     /** The two oldest event objects, and the key of the last event in the first. */
     private record Oldest(ObjectId first, ObjectId second, Bytes lastKey) {}
+
+    /** A removal, or none if more objects were counted, and the count after it. */
+    private record Step(@Nullable Oldest removal, Count count) {}
+
+    /** Makes the next trim count from the start, because counted event objects may be gone. */
+    void forgetCount() {
+        counted = null;
+    }
 
     /**
      * Removes event objects until the group has no surplus. If one is in use, it remains until the next call.
      *
-     * @param newest one of the group's event objects
+     * @param newest one of the group's event objects; the older ones get no more events
      */
     void trim(ObjectId newest) {
-        osd.store().lookUp(() -> find(newest), found -> {
-            if (found.isPresent() && pg.isActive() && remove(found.get())) {
-                osd.reactor().execute(pg.inThisInterval(() -> trim(newest)));
-            }
-        });
+        osd.store().lookUp(() -> find(newest), found -> found.ifPresent(step -> take(step, newest)));
     }
 
-    private Optional<Oldest> find(ObjectId newest) {
+    private void take(Step step, ObjectId newest) {
+        if (pg.isActive() && (step.removal == null || remove(step.removal))) {
+            counted = step.count;
+            osd.reactor().execute(pg.inThisInterval(() -> trim(newest)));
+        }
+    }
+
+    private Optional<Step> find(ObjectId newest) {
         try {
-            return oldest(newest);
+            return nextStep(newest);
         } catch (StoreException | MalformedInput e) {
             LOG.warn("{}: old events can't be removed: {}", pg, e.getMessage());
             return Optional.empty();
         }
     }
 
-    /** Returns the oldest event objects if the events in the others are enough. */
-    private Optional<Oldest> oldest(ObjectId newest) {
-        ObjectId begin = EventObjects.begin(newest);
-        List<ObjectId> objects = osd.store().list(pg.collection(), begin, newest, 2);
+    /** Returns the removal of the oldest event object if the events in the others are enough, or else counts on. */
+    private Optional<Step> nextStep(ObjectId newest) {
+        List<ObjectId> objects = osd.store().list(pg.collection(), EventObjects.begin(newest), newest, 2);
         long kept = parts.hooks().get().events();
-        if (objects.size() < 2
-                || (pg.lastUpdate().version()
-                                        - EventObjects.first(objects.get(1)).version())
-                                / VERSIONS_PER_WRITE
-                        < kept) {
+        if (kept == 0 || objects.size() < 2 || mostEventsSince(objects.get(1)) < kept) {
             return Optional.empty();
         }
+        ObjectId first = objects.get(0);
+        ObjectId second = objects.get(1);
+        Count count = counted != null && counted.oldest.equals(first) ? counted : new Count(first, first, 0);
+        if (count.events < kept) {
+            Count further = countOn(count, newest);
+            return further.equals(count) ? Optional.empty() : Optional.of(new Step(null, further));
+        }
+        Count rest = new Count(second, count.last, count.events - eventsIn(second));
+        return Optional.of(new Step(new Oldest(first, second, lastKey(first)), rest));
+    }
+
+    /** Returns an upper limit that needs no reads. Failed writes, watches and others take versions without events. */
+    private long mostEventsSince(ObjectId object) {
+        return (pg.lastUpdate().version() - EventObjects.first(object).version()) / VERSIONS_PER_WRITE;
+    }
+
+    private Count countOn(Count from, ObjectId newest) {
+        if (from.last.compareTo(newest) >= 0) {
+            return from; // a later trim has counted further
+        }
+        Count count = from;
+        for (ObjectId object : osd.store().list(pg.collection(), from.last, newest, OBJECTS_PER_STEP)) {
+            if (!object.equals(from.last)) {
+                count = new Count(from.oldest, object, count.events + eventsIn(object));
+            }
+        }
+        return count;
+    }
+
+    private int eventsIn(ObjectId object) {
+        Bytes count = osd.store().attribute(pg.collection(), object, COUNT);
+        return count == null ? 0 : new Decoder(count).i32();
+    }
+
+    private Bytes lastKey(ObjectId object) {
         Bytes last = Bytes.EMPTY;
-        SortedMap<Bytes, Bytes> page = osd.store().omap(pg.collection(), objects.get(0), null, PAGE);
+        SortedMap<Bytes, Bytes> page = osd.store().omap(pg.collection(), object, null, PAGE);
         while (!page.isEmpty()) {
             last = page.lastKey();
-            page = osd.store().omap(pg.collection(), objects.get(0), last, PAGE);
+            page = osd.store().omap(pg.collection(), object, last, PAGE);
         }
-        return Optional.of(new Oldest(objects.get(0), objects.get(1), last));
+        return last;
     }
 
     private boolean remove(Oldest oldest) {

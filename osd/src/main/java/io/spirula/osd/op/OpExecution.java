@@ -192,6 +192,11 @@ public final class OpExecution {
         OmapWrites.setHeader(this, header);
     }
 
+    /** Sets an attribute of the object, which must exist, under its name in the store. */
+    public void setAttribute(Bytes storedName, Bytes value) {
+        Attributes.set(this, storedName, value);
+    }
+
     /** Removes the object, which must exist. */
     public void remove() {
         DataWrites.remove(this);

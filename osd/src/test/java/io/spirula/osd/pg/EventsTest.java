@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.event.EventObjects;
 import io.spirula.common.event.ObjectEvent;
+import io.spirula.common.maps.pool.PgPool;
+import io.spirula.common.maps.pool.PoolFlag;
+import io.spirula.common.maps.pool.PoolSnap;
 import io.spirula.common.message.op.OsdOpCode;
 import io.spirula.common.message.op.OsdOpReply;
 import io.spirula.common.message.pg.OsdPgCreate2;
@@ -20,6 +23,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -166,7 +170,7 @@ class EventsTest {
             write(i, "a");
             write(i, "bb");
         }
-        List<String> dropped = new ArrayList<>(written.subList(0, 8));
+        List<String> dropped = new ArrayList<>(written.subList(0, 6));
         written.removeAll(dropped);
         assertEventsEverywhere();
         CollectionId collection = CollectionId.of(pg);
@@ -175,6 +179,86 @@ class EventsTest {
         Bytes first =
                 cluster.hosts.get(0).store().omap(collection, oldest, null, 1).firstKey();
         assertThat(header).isGreaterThan(Bytes.EMPTY).isLessThan(first);
+    }
+
+    /** Writes once in each of several intervals, so that each event has an event object of its own. */
+    private void writeInIntervals(int intervals, Runnable afterEach) {
+        int replica = cluster.map.pgToUpActing(pg.pg()).acting().getLast();
+        cluster.next(cluster.map.toBuilder()
+                .osds(cluster.map.osds().stream()
+                        .map(row -> row.withInfo(row.info().withUpThru(1000)))
+                        .toList()));
+        for (int i = 0; i < intervals; i++) {
+            cluster.setUp(false, List.of(replica));
+            cluster.setUp(true, List.of(replica));
+            cluster.pass(Duration.ofSeconds(20));
+            write(i, "a");
+            afterEach.run();
+        }
+    }
+
+    private void acknowledge(ObjectId eventObject) {
+        send(eventObject, OsdOpCode.DELETE, "");
+        cluster.settle();
+        assertThat(((OsdOpReply) client.answers.getLast()).result()).isZero();
+    }
+
+    @Test
+    void aPoolSnapshotKeepsNeitherAcknowledgedNorSurplusEvents() {
+        cluster.applicationSettings(Map.of("events", "2"));
+        TreeMap<Long, PgPool> pools = new TreeMap<>(cluster.map.pools());
+        pools.replaceAll((id, pool) -> pool.toBuilder()
+                .flag(PoolFlag.POOL_SNAPS, true)
+                .snapSeq(1)
+                .snaps(new TreeMap<>(Map.of(1L, new PoolSnap(1, Instant.EPOCH, "before"))))
+                .build());
+        cluster.next(cluster.map.toBuilder().pools(pools));
+        writeInIntervals(2, () -> {});
+        List<ObjectId> before = eventObjects(0);
+
+        acknowledge(before.getFirst());
+        assertThat(eventObjects(0)).containsExactly(before.getLast());
+
+        writeInIntervals(5, () -> {});
+        written.subList(0, 4).clear();
+        assertEventsEverywhere();
+    }
+
+    @Test
+    void failedWritesDoNotCountAsEvents() {
+        cluster.applicationSettings(Map.of("events", "20"));
+        Runnable failures = () -> {
+            for (int i = 0; i < 20; i++) {
+                send(object(99), OsdOpCode.DELETE, "");
+            }
+            cluster.settle();
+            assertThat(((OsdOpReply) client.answers.getLast()).result()).isEqualTo(-Errno.ENOENT);
+        };
+        writeInIntervals(21, failures);
+        assertEventsEverywhere();
+
+        writeInIntervals(3, failures);
+        written.subList(0, 3).clear();
+        assertEventsEverywhere();
+    }
+
+    @Test
+    void acknowledgedEventsDoNotCount() {
+        cluster.applicationSettings(Map.of("events", "2500"));
+        Runnable anEventObject = () -> {
+            for (int i = 0; i < 1000; i++) {
+                write(1, "a");
+            }
+        };
+        for (int i = 0; i < 5; i++) {
+            anEventObject.run();
+        }
+        assertThat(events(0)).hasSize(4000); // the newest object is not counted yet
+        List<ObjectId> before = eventObjects(0);
+
+        acknowledge(before.get(1));
+        anEventObject.run();
+        assertThat(eventObjects(0)).hasSize(4).startsWith(before.getFirst());
     }
 
     @Test
