@@ -15,7 +15,6 @@ import io.spirula.common.types.ShardPgId;
 import io.spirula.common.types.Uuid;
 import io.spirula.it.cluster.ClusterBlueprint;
 import io.spirula.osd.OsdException;
-import io.spirula.osd.cls.ObjectClasses;
 import io.spirula.osd.daemon.OsdDaemon;
 import io.spirula.osd.daemon.OsdMessengers;
 import io.spirula.osd.daemon.OsdSettings;
@@ -196,7 +195,7 @@ public final class SimOsd {
                 MonClientSettings.of(config),
                 blueprint.authSettings(ClusterBlueprint.osdName(id)),
                 blueprint.keyringOf(ClusterBlueprint.osdName(id)),
-                ObjectClasses.installed(),
+                SimClass.withInstalled(),
                 ObjectHooks.installed(),
                 LocationHook.NONE,
                 this::failed));

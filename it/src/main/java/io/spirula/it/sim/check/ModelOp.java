@@ -50,6 +50,9 @@ public sealed interface ModelOp extends Operation {
     /** Overwrites an object only if it exists. */
     record WriteIfThere(Bytes data) implements ModelOp {}
 
+    /** Several parts in one request, at least one of which writes. If a part fails, the request has no effect. */
+    record Compound(List<RequestPart> parts) implements ModelOp {}
+
     record Remove() implements ModelOp {}
 
     record Read() implements ModelOp {}
@@ -76,6 +79,7 @@ public sealed interface ModelOp extends Operation {
                                 .withOmap(all -> all.put(a.name, a.data)))
                         : new Effect(before, Result.of(-Errno.ECANCELED));
             case WriteIfThere w -> ifThere(before, before.withData(w.data));
+            case Compound c -> allOrNothing(before, c.parts);
             case Remove r -> ifThere(before, ObjectState.ABSENT);
             case Read r -> new Effect(before, before.exists() ? new Result(0, before) : NOT_THERE);
         };
@@ -87,6 +91,18 @@ public sealed interface ModelOp extends Operation {
 
     private static Effect ifThere(ObjectState before, ObjectState after) {
         return before.exists() ? done(after) : new Effect(before, NOT_THERE);
+    }
+
+    private static Effect allOrNothing(ObjectState before, List<RequestPart> parts) {
+        ObjectState now = before;
+        for (RequestPart part : parts) {
+            Effect effect = part.on(before, now);
+            if (effect.result().code() < 0) {
+                return new Effect(before, effect.result());
+            }
+            now = effect.next();
+        }
+        return done(now);
     }
 
     private static Bytes appended(ObjectState before, Bytes data) {
@@ -138,10 +154,12 @@ public sealed interface ModelOp extends Operation {
                 .thenApply(result -> new Result(
                         0,
                         new ObjectState(
-                                true,
-                                result.get(data).compact(),
-                                compact(result.get(attributes)),
-                                compact(result.get(omap).entries()))));
+                                        true,
+                                        result.get(data).compact(),
+                                        compact(result.get(attributes)),
+                                        compact(result.get(omap).entries()))
+                                .withAttributes(all -> all.computeIfPresent(
+                                        RequestPart.VERSION, (name, value) -> RequestPart.versionNumber(value)))));
     }
 
     private static TreeMap<Bytes, Bytes> compact(Map<Bytes, Bytes> pairs) {
@@ -170,6 +188,10 @@ public sealed interface ModelOp extends Operation {
                         .setXattr(a.name.utf8(), a.data)
                         .setOmap(Map.of(a.name, a.data));
             case WriteIfThere w -> op.assertExists().writeFull(w.data);
+            case Compound c -> {
+                c.parts.forEach(part -> part.addTo(op));
+                yield op;
+            }
             case Remove r -> op.remove();
             case Read r -> throw new IllegalStateException("a read");
         };

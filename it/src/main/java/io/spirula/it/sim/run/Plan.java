@@ -24,6 +24,7 @@ import java.util.random.RandomGenerator;
  * @param snapshots the number of clients that take snapshots of objects
  * @param events whether the pool has events, which a client reads
  * @param erasure whether the pool is erasure-coded
+ * @param calls whether clients also send requests of several parts, with calls of object classes and guards
  * @param gateways the number of S3 gateways
  * @param logEntries the maximum length of the groups' logs; 0 for the default. A short log makes an OSD that was down
  *     need backfill. With a very short log, a moment is enough for that, and a client may repeat a request whose entry
@@ -45,6 +46,7 @@ record Plan(
         int snapshots,
         boolean events,
         boolean erasure,
+        boolean calls,
         int gateways,
         int logEntries,
         ActingCosts actingCosts,
@@ -155,6 +157,7 @@ record Plan(
                                 ? settings.events() > 0
                                 : new SplittableRandom(seed ^ 0xe7e47).nextInt(4) == 0),
                 erasure,
+                settings.calls() >= 0 ? settings.calls() > 0 : new SplittableRandom(seed ^ 0xca115).nextBoolean(),
                 settings.gateways(),
                 logEntries,
                 actingCosts(new SplittableRandom(seed ^ 0xa57c)),

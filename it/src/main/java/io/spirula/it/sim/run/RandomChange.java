@@ -2,20 +2,31 @@ package io.spirula.it.sim.run;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.it.sim.check.ModelOp;
+import io.spirula.it.sim.check.RequestPart;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.random.RandomGenerator;
 
-/** Draws changes of small objects. */
-final class RandomChange {
-    private RandomChange() {}
+/**
+ * Draws changes of small objects.
+ *
+ * @param coded whether the pool is erasure-coded: it has no omaps, classes cannot read its data, and the changes spread
+ *     over several stripes
+ * @param calls whether a third of the changes are requests of several parts, with calls of object classes and guards
+ */
+record RandomChange(boolean coded, boolean calls) {
+    private static final int MOST_PARTS = 4;
 
     /**
      * Returns a change.
      *
      * @param name the name of the attribute or the omap key that it may concern
      * @param unique the data, or the value, that it may write
-     * @param coded whether the pool is erasure-coded: it has no omaps, and the changes spread over several stripes
      */
-    static ModelOp of(RandomGenerator random, Bytes name, Bytes unique, boolean coded) {
+    ModelOp next(RandomGenerator random, Bytes name, Bytes unique) {
+        if (calls && random.nextInt(3) == 0) {
+            return compound(random, name, unique);
+        }
         int scale = coded ? 10 : 1;
         return switch (random.nextInt(17)) {
             case 0, 1 -> new ModelOp.WriteFull(unique);
@@ -34,6 +45,40 @@ final class RandomChange {
             case 14 -> coded ? new ModelOp.Append(unique) : new ModelOp.AppendIf(name, unique, unique);
             case 15 -> new ModelOp.WriteIfThere(unique);
             default -> new ModelOp.Remove();
+        };
+    }
+
+    /** Returns a request whose guards may come before, between or after its changes. */
+    private ModelOp compound(RandomGenerator random, Bytes name, Bytes unique) {
+        List<RequestPart> parts = new ArrayList<>();
+        for (int i = random.nextInt(MOST_PARTS); i > 0; i--) {
+            parts.add(random.nextBoolean() ? change(random, name, unique) : guard(random, name, unique));
+        }
+        parts.add(random.nextInt(parts.size() + 1), change(random, name, unique));
+        if (parts.contains(new RequestPart.Capitalize())) {
+            parts.addFirst(new RequestPart.IfExists());
+        }
+        return new ModelOp.Compound(List.copyOf(parts));
+    }
+
+    private RequestPart change(RandomGenerator random, Bytes name, Bytes unique) {
+        return switch (random.nextInt(coded ? 3 : 5)) {
+            case 0 -> new RequestPart.Append(Bytes.of("x" + unique.utf8())); // with a letter to capitalize
+            case 1 -> new RequestPart.IncrementBelow(random.nextInt(1, 10));
+            case 2 -> new RequestPart.Quote(name);
+            case 3 -> new RequestPart.Add(random.nextInt(1, 3));
+            default -> new RequestPart.Capitalize();
+        };
+    }
+
+    /** Returns a guard that often holds and often fails. */
+    private RequestPart guard(RandomGenerator random, Bytes name, Bytes unique) {
+        return switch (random.nextInt(coded ? 3 : 4)) {
+            case 0 -> new RequestPart.IfExists();
+            case 1 -> new RequestPart.IfAttribute(name, random.nextInt(4) > 0, unique);
+            case 2 -> new RequestPart.IfVersionBelow(random.nextInt(1, 6));
+            default ->
+                new RequestPart.IfCounter(Bytes.of(List.of("", "", "1", "2").get(random.nextInt(4))));
         };
     }
 }

@@ -195,7 +195,7 @@ public final class Run implements Session.Board, GatewayWorkload.Board {
         beginWatching(io);
         SplittableRandom choices = new SplittableRandom(simulation.seed() ^ 0x5a9c4);
         for (int i = 0; i < plan.snapshots(); i++) {
-            snapshots.add(new SnapshotSession(i, cluster, choices.split(), pool, plan.erasure()));
+            snapshots.add(new SnapshotSession(i, cluster, choices.split(), pool, changes()));
         }
         snapshots.forEach(SnapshotSession::start);
         if (plan.events()) {
@@ -481,8 +481,8 @@ public final class Run implements Session.Board, GatewayWorkload.Board {
     }
 
     @Override
-    public boolean isErasureCoded() {
-        return plan.erasure();
+    public RandomChange changes() {
+        return new RandomChange(plan.erasure(), plan.calls());
     }
 
     @Override

@@ -29,8 +29,7 @@ final class Session implements Stage.Client {
     interface Board {
         long pool();
 
-        /** Returns whether the pool is erasure-coded. */
-        boolean isErasureCoded();
+        RandomChange changes();
 
         List<ObjectHistory> objects();
 
@@ -190,7 +189,7 @@ final class Session implements Stage.Client {
         if (random.nextInt(READS_OF) < reads) {
             return new ModelOp.Read();
         }
-        return RandomChange.of(random, name, unique, board.isErasureCoded());
+        return board.changes().next(random, name, unique);
     }
 
     void perform(int object, ModelOp op) {

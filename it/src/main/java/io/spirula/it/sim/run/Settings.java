@@ -37,6 +37,7 @@ public record Settings(
             "--snapshots",
             "--events",
             "--erasure",
+            "--calls",
             "--gateways");
 
     /** The options that a run with gateways sets to a small value unless they are given, to have time for gateways. */
@@ -109,6 +110,11 @@ public record Settings(
     /** Returns 1 if the pool is erasure-coded, 0 if it is replicated; negative if the seed determines it. */
     int erasure() {
         return numbers.getOrDefault("--erasure", -1);
+    }
+
+    /** Returns 1 if clients call object classes, 0 if not; negative if the seed determines it. */
+    int calls() {
+        return numbers.getOrDefault("--calls", -1);
     }
 
     /** Returns the number of S3 gateways. */
@@ -198,7 +204,7 @@ public record Settings(
     }
 
     private static boolean isLeftToTheSeed(String option, int n) {
-        return List.of("--watchers", "--hasty", "--hosts", "--snapshots", "--events", "--erasure")
+        return List.of("--watchers", "--hasty", "--hosts", "--snapshots", "--events", "--erasure", "--calls")
                         .contains(option)
                 ? n < 0
                 : n == 0;

@@ -31,8 +31,7 @@ final class SnapshotSession {
     private final SimHost host;
     private final RandomGenerator random;
     private final long pool;
-    /** Whether the pool is erasure-coded. */
-    private final boolean coded;
+    private final RandomChange changes;
 
     private final List<Bytes> objects = new ArrayList<>();
     private final List<ObjectState> now = new ArrayList<>();
@@ -47,11 +46,11 @@ final class SnapshotSession {
     private int begun;
     private boolean stopped;
 
-    SnapshotSession(int number, SimCluster cluster, RandomGenerator random, long pool, boolean coded) {
+    SnapshotSession(int number, SimCluster cluster, RandomGenerator random, long pool, RandomChange changes) {
         this.cluster = cluster;
         this.random = random;
         this.pool = pool;
-        this.coded = coded;
+        this.changes = changes;
         host = new SimHost(cluster.simulation(), "snapshots." + number);
         for (int i = random.nextInt(1, 4); i > 0; i--) {
             objects.add(Bytes.of("kept" + number + "." + i));
@@ -165,7 +164,7 @@ final class SnapshotSession {
 
     private void change(int object) {
         Bytes name = NAMES.get(random.nextInt(NAMES.size()));
-        ModelOp change = RandomChange.of(random, name, Bytes.of("<" + ++begun + ">"), coded);
+        ModelOp change = changes.next(random, name, Bytes.of("<" + ++begun + ">"));
         expect(object, change, connected().withSnapContext(context), now.get(object));
     }
 

@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.types.Errno;
 import io.spirula.it.sim.SimulationFailure;
+import java.util.List;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
@@ -120,6 +122,17 @@ class ObjectHistoryTest {
         history.begin(4, "client.1/1", new ModelOp.Read());
         assertThatCode(() -> history.end(4, seen("ab"))).doesNotThrowAnyException();
         history.abandon(2);
+    }
+
+    @Test
+    void theChangesBeforeAFailedGuardMayNotRemain() {
+        write(1, "a");
+        List<RequestPart> parts =
+                List.of(new RequestPart.Append(Bytes.of("b")), new RequestPart.IfCounter(Bytes.of("1")));
+        history.begin(2, "client.1", new ModelOp.Compound(parts));
+        history.end(2, Operation.Result.of(-Errno.ECANCELED));
+        history.begin(3, "client.1", new ModelOp.Read());
+        assertThatThrownBy(() -> history.end(3, seen("ab"))).isInstanceOf(SimulationFailure.class);
     }
 
     private void write(int id, String data) {

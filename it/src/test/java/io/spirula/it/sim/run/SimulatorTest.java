@@ -22,6 +22,9 @@ class SimulatorTest {
     private static final int FIXED_SEEDS = 16;
     private static final int NEW_SEEDS = 4;
 
+    /** The settings of seeds that found a bug with a workload without calls of object classes. */
+    private static final Settings WITHOUT_CALLS = Settings.DEFAULT.with("--calls", "0");
+
     static List<Long> seeds() {
         List<Long> seeds = new ArrayList<>();
         for (long seed = 1; seed <= FIXED_SEEDS; seed++) {
@@ -63,11 +66,7 @@ class SimulatorTest {
     @ParameterizedTest
     @ValueSource(longs = {1008, 1028, 1192, 1210})
     void powerFailuresLoseNothing(long seed) {
-        run(
-                seed,
-                Settings.DEFAULT
-                        .with("--watchers", "0")
-                        .with("--nemeses", "crash-everything,crash-osd,crash-at-write"));
+        run(seed, WITHOUT_CALLS.with("--watchers", "0").with("--nemeses", "crash-everything,crash-osd,crash-at-write"));
     }
 
     /**
@@ -117,14 +116,14 @@ class SimulatorTest {
     @ParameterizedTest
     @ValueSource(longs = {11, 28})
     void groupsOfPoolsCreatedLateSurviveAPowerFailure(long seed) {
-        run(seed, Settings.DEFAULT.with("--watchers", "0").with("--nemeses", "pools,crash-everything"));
+        run(seed, WITHOUT_CALLS.with("--watchers", "0").with("--nemeses", "pools,crash-everything"));
     }
 
     /** A write waited for an OSD that did not belong to its placement group. */
     @ParameterizedTest
     @ValueSource(longs = {70742})
     void writesWaitForMembersOnly(long seed) {
-        run(seed, Settings.DEFAULT);
+        run(seed, WITHOUT_CALLS);
     }
 
     /**
@@ -133,7 +132,7 @@ class SimulatorTest {
      */
     @Test
     void aWriteThatArrivesDuringAPauseKeepsItsPlace() {
-        run(793169, Settings.DEFAULT);
+        run(793169, WITHOUT_CALLS);
     }
 
     /**
@@ -143,12 +142,12 @@ class SimulatorTest {
     @ParameterizedTest
     @ValueSource(longs = {2, 14})
     void watchesAreNotLostWithoutCause(long seed) {
-        run(seed, Settings.DEFAULT.with("--watchers", "3"));
+        run(seed, WITHOUT_CALLS.with("--watchers", "3"));
     }
 
     /** Repeats a failed run with the arguments that the simulator printed. */
     private static void replay(String words) {
-        assertThat(Simulate.run(List.of((words + " --watchers 0 --hasty 0").split(" "))))
+        assertThat(Simulate.run(List.of((words + " --watchers 0 --hasty 0 --calls 0").split(" "))))
                 .isZero();
     }
 
@@ -156,7 +155,7 @@ class SimulatorTest {
     @ParameterizedTest
     @ValueSource(longs = {2_613_266, 2_614_919})
     void aRollbackWaitsForTheRepairOfItsHead(long seed) {
-        run(seed, Settings.DEFAULT);
+        run(seed, WITHOUT_CALLS);
     }
 
     static Run.Summary run(long seed, Settings settings) {
