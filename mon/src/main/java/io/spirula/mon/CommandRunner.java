@@ -11,7 +11,9 @@ import io.spirula.common.message.mon.LogEntry;
 import io.spirula.common.types.Errno;
 import io.spirula.mon.log.LogService;
 import io.spirula.mon.service.Proposals;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -30,6 +32,7 @@ public final class CommandRunner {
     private final CommandTable table;
     private final Proposals proposals;
     private final Audit audit;
+    private final Map<String, ModuleHandler> delegated = new HashMap<>();
 
     /**
      * Creates the runner for the commands of a monitor and its manager.
@@ -41,6 +44,11 @@ public final class CommandRunner {
         this.table = table;
         this.proposals = proposals;
         audit = new Audit(log::audit, manager);
+    }
+
+    /** Lets a module run a command in place of the table's handler. The table still describes the command. */
+    public void delegate(String prefix, ModuleHandler handler) {
+        delegated.put(prefix, handler);
     }
 
     public void run(
@@ -87,7 +95,10 @@ public final class CommandRunner {
             return;
         }
         audit.dispatched(spec, call);
-        Runnable work = () -> carryOut(command, call, reply);
+        ModuleHandler module = delegated.get(spec.prefix());
+        Runnable work = module != null && call.mismatch(spec) == null
+                ? () -> module.handle(call, arguments -> permit.allows(spec, arguments), reply)
+                : () -> carryOut(command, call, reply);
         boolean queued = spec.isWrite() ? proposals.whenWriteable(work) : proposals.whenReadable(work);
         if (!queued) {
             reply.accept(Monitor.busy());

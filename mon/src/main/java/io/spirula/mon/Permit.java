@@ -5,6 +5,7 @@ import io.spirula.common.command.CommandCall;
 import io.spirula.common.command.CommandSpec;
 import io.spirula.common.command.Outcome;
 import io.spirula.common.types.Errno;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** Decides whether a command is permitted. */
@@ -16,6 +17,11 @@ public interface Permit {
     /** Returns the error for a command that is not permitted, or null. */
     @Nullable
     Outcome refusal(CommandSpec spec, CommandCall call);
+
+    /** Returns whether a permitted command of a manager module may work on what the arguments name, such as a pool. */
+    default boolean allows(CommandSpec spec, Map<String, String> arguments) {
+        return true;
+    }
 
     /** Returns a permit based on capabilities for the monitors. Ceph: Monitor::_allowed_command. */
     static Permit of(MonCaps caps) {

@@ -32,6 +32,7 @@ public final class Errno {
     public static final int EFBIG = 27;
     public static final int ENOSPC = 28;
     public static final int EROFS = 30;
+    public static final int EMLINK = 31;
     public static final int EPIPE = 32;
     public static final int EDOM = 33;
     public static final int ERANGE = 34;
@@ -89,6 +90,7 @@ public final class Errno {
                     new Named(EFBIG, "EFBIG", "File too large"),
                     new Named(ENOSPC, "ENOSPC", "No space left on device"),
                     new Named(EROFS, "EROFS", "Read-only file system"),
+                    new Named(EMLINK, "EMLINK", "Too many links"),
                     new Named(EPIPE, "EPIPE", "Broken pipe"),
                     new Named(EDOM, "EDOM", "Numerical argument out of domain"),
                     new Named(ERANGE, "ERANGE", "Numerical result out of range"),

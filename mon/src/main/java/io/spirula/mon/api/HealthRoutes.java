@@ -109,7 +109,7 @@ final class HealthRoutes {
                             "duration",
                             Duration.between(e.startedAt(), e.finishedAt()).toMillis() / 1000.0)
                     .put("progress", 100)
-                    .put("success", true)
+                    .put("success", e.failure() == null)
                     .put("ret_value", null)
                     .put("exception", null));
         }

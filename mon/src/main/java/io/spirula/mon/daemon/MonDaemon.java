@@ -60,6 +60,7 @@ import io.spirula.mon.quorum.MonState;
 import io.spirula.mon.quorum.SeedMap;
 import io.spirula.mon.quorum.StoreSync;
 import io.spirula.mon.quorum.TimeCheck;
+import io.spirula.mon.rbd.Images;
 import io.spirula.mon.service.PaxosService;
 import io.spirula.mon.service.Proposals;
 import io.spirula.mon.session.MonOps;
@@ -329,6 +330,11 @@ public final class MonDaemon {
         };
     }
 
+    /** Lets the manager remove rbd images in the background. Without this call, it refuses such tasks. */
+    public void removeImagesWith(Images.Connector connector) {
+        manager.removeImagesWith(connector);
+    }
+
     /** Notifies the other parts of this monitor when it joins or leaves the quorum. */
     private final class QuorumListener implements Membership.Listener {
         @Override
@@ -402,6 +408,7 @@ public final class MonDaemon {
         public void left() {
             leftNanos = env.clock().nanoTime();
             services.proposals().lost();
+            manager.stopImageTasks();
             timeCheck.stop();
             monitor.noQuorum();
         }

@@ -19,6 +19,7 @@ import io.spirula.common.msgr.netty.NettyMessenger;
 import io.spirula.common.msgr.netty.NettyReactor;
 import io.spirula.common.types.EntityId;
 import io.spirula.common.types.EntityType;
+import io.spirula.mon.rbd.Images;
 import io.spirula.mon.store.RocksKeyValueStore;
 import io.spirula.mon.store.StoreFailure;
 import java.nio.file.Files;
@@ -29,6 +30,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -46,15 +48,28 @@ public final class MonMain {
 
     private final DaemonProgram program = new DaemonProgram("ceph-mon", Set.of(StoreFailure.class));
 
-    private MonMain() {}
+    private final Images.@Nullable Connector images;
+
+    private MonMain(Images.@Nullable Connector images) {
+        this.images = images;
+    }
 
     public static void main(String[] args) {
         System.exit(run(List.of(args), DaemonLog.NONE));
     }
 
-    /** Runs the program and returns its exit code. */
+    /** Runs the program without tasks for rbd images, and returns its exit code. */
     public static int run(List<String> args, DaemonLog log) {
-        MonMain main = new MonMain();
+        return run(args, log, null);
+    }
+
+    /**
+     * Runs the program and returns its exit code.
+     *
+     * @param images the manager's access to rbd images, or null
+     */
+    public static int run(List<String> args, DaemonLog log, Images.@Nullable Connector images) {
+        MonMain main = new MonMain(images);
         return main.program.run(() -> {
             DaemonOptions options = DaemonOptions.parse(args, EntityType.MON, OWN_OPTIONS, System.getenv());
             String name = options.config().name().id();
@@ -109,6 +124,9 @@ public final class MonMain {
             MonDaemon daemon = DaemonProgram.on(reactor, () -> {
                 MonDaemon d = new MonDaemon(name, env);
                 d.whenOut(why -> program.failed(new StoreFailure(why)));
+                if (images != null) {
+                    d.removeImagesWith(images);
+                }
                 d.start();
                 d.metrics().start();
                 return d;

@@ -26,7 +26,10 @@ import io.spirula.mon.mgrmap.ManagerAdmin;
 import io.spirula.mon.pool.AutoscaleCommands;
 import io.spirula.mon.pool.PgNumSteps;
 import io.spirula.mon.pool.PoolAutoscale;
+import io.spirula.mon.rbd.Images;
+import io.spirula.mon.rbd.TaskCommands;
 import java.time.ZoneId;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The manager in a monitor's process, which is active on the leader. Holds its messenger, its log and its modules. For
@@ -47,6 +50,8 @@ final class ResidentManager {
     private final PoolAutoscale autoscale;
     private final PgNumSteps pgNumSteps;
     private final ManagementServer server;
+    private final CommandRunner commands;
+    private @Nullable TaskCommands imageTasks;
 
     /**
      * Creates the manager of one monitor.
@@ -65,6 +70,7 @@ final class ResidentManager {
         this.env = env;
         this.config = config;
         this.services = services;
+        this.commands = commands;
         Traffic traffic = new Traffic();
         CommandTable own = new CommandTable();
         new ManagerAdmin(services.mgrmap(), config, traffic.group()).register(own);
@@ -108,6 +114,18 @@ final class ResidentManager {
         server.register(table);
     }
 
+    void removeImagesWith(Images.Connector connector) {
+        imageTasks = new TaskCommands(connector, services, config, env.reactor(), env.random());
+        imageTasks.register(commands);
+    }
+
+    /** Stops the work on images, which another manager may take over as soon as this monitor has left the quorum. */
+    void stopImageTasks() {
+        if (imageTasks != null) {
+            imageTasks.stop();
+        }
+    }
+
     /** Returns the configurations that the daemons have reported. */
     DaemonConfigs daemonConfigs() {
         return daemonConfigs;
@@ -128,6 +146,7 @@ final class ResidentManager {
 
     /** Deactivates the manager after another monitor has become the leader. */
     void deactivate() {
+        stopImageTasks();
         role.deactivate();
         server.stop();
     }
@@ -165,9 +184,13 @@ final class ResidentManager {
         pgNumSteps.tick();
         balancer.tick();
         server.tick();
+        if (imageTasks != null) {
+            imageTasks.tick();
+        }
     }
 
     void stop() {
+        stopImageTasks();
         server.stop();
         role.deactivate();
         messenger.shutdown();

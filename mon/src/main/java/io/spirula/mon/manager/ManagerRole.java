@@ -26,12 +26,14 @@ import io.spirula.common.types.EntityType;
 import io.spirula.common.types.Errno;
 import io.spirula.common.types.Uuid;
 import io.spirula.mon.CommandRunner;
+import io.spirula.mon.Permit;
 import io.spirula.mon.mgr.DaemonConfigs;
 import io.spirula.mon.mgr.DaemonHealth;
 import io.spirula.mon.mgr.PgMap;
 import io.spirula.mon.osdmap.OsdmapService;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -201,8 +203,19 @@ public final class ManagerRole implements Dispatcher {
             Connection connection, AuthenticatedPeer peer, List<String> command, Bytes input, Consumer<Outcome> reply) {
         MgrCaps caps = caps(connection, peer);
         boolean mayAll = mayAll(peer, caps);
-        commands.run(
-                command, input, (spec, call) -> refusal(spec, call, caps, mayAll), caller(connection, peer), reply);
+        Permit permit = new Permit() {
+            @Override
+            public @Nullable Outcome refusal(CommandSpec spec, CommandCall call) {
+                return ManagerRole.refusal(spec, call, caps, mayAll);
+            }
+
+            @Override
+            public boolean allows(CommandSpec spec, Map<String, String> arguments) {
+                String module = ManagerModules.moduleOf(spec.prefix());
+                return mayAll || caps.allows("", module, "", arguments, spec.permission());
+            }
+        };
+        commands.run(command, input, permit, caller(connection, peer), reply);
     }
 
     /**

@@ -11,7 +11,6 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The commands of {@code ceph progress}, and the progress section of {@code ceph -s}. Source: the manager's module
@@ -63,7 +62,9 @@ public final class ProgressCommands {
             out.append('\n');
         }
         progress.completed()
-                .forEach(e -> out.append("[Complete]: ").append(twoLines(e, 4)).append('\n'));
+                .forEach(e -> out.append(e.failure() == null ? "[Complete]: " : "[Failed]: ")
+                        .append(twoLines(e, 4))
+                        .append('\n'));
         return Outcome.output(out.toString());
     }
 
@@ -76,25 +77,33 @@ public final class ProgressCommands {
                     .put("id", e.id())
                     .put("message", e.message())
                     .put("progress", e.done())
-                    .put("refs", refs(e.osd()))
+                    .put("refs", refs(e))
                     .put("started_at", seconds(e.startedAt()))
                     .put("time_remaining", remaining == null ? null : remaining.toSeconds()));
         }
         List<Json> completed = new ArrayList<>();
         for (Progress.Event e : progress.completed()) {
-            completed.add(Json.object()
-                    .put("add_to_ceph_s:", e.isInStatus()) // Stock's key has this colon, too.
-                    .put("finished_at", seconds(e.finishedAt()))
+            Json json = Json.object().put("add_to_ceph_s:", e.isInStatus()); // Stock's key has this colon, too.
+            if (e.failure() != null) {
+                json.put("failed", true).put("failure_message", e.failure());
+            }
+            completed.add(json.put("finished_at", seconds(e.finishedAt()))
                     .put("id", e.id())
                     .put("message", e.message())
-                    .put("refs", refs(e.osd()))
+                    .put("refs", refs(e))
                     .put("started_at", seconds(e.startedAt())));
         }
         return Outcome.output(
                 Json.render(Json.object().put("completed", completed).put("events", events), "json-pretty"));
     }
 
-    private static List<Object> refs(@Nullable Integer osd) {
+    private static Object refs(Progress.Event event) {
+        if (!event.refs().isEmpty()) {
+            Json refs = Json.object();
+            event.refs().forEach(refs::put);
+            return refs;
+        }
+        Integer osd = event.osd();
         return List.of(osd == null ? List.of("global", "") : List.of("osd", osd));
     }
 

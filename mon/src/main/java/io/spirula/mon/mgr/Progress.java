@@ -22,11 +22,13 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Computes the progress of data movement in the cluster. There is one event for each OSD that was marked out or in, and
- * one for all recovering placement groups. Source of the semantics: the manager's module {@code progress}.
+ * one for all recovering placement groups. Other modules report events of their own. Source of the semantics: the
+ * manager's module {@code progress}.
  *
  * <p>Unlike Ceph, weights each placement group by the largest number of objects that it lacked. The estimate of the
  * remaining time therefore does not depend on small groups.
@@ -40,11 +42,24 @@ public final class Progress {
     /**
      * A running or completed event.
      *
-     * @param osd the OSD that was marked in or out; null for the event about all placement groups
+     * @param osd the OSD that was marked in or out; null for other events
      * @param done the progress from 0 to 1
+     * @param refs what the event of another module is about; empty for data movement
+     * @param failure the reason why the event has failed, or null
      */
     public record Event(
-            String id, String message, @Nullable Integer osd, Instant startedAt, Instant finishedAt, double done) {
+            String id,
+            String message,
+            @Nullable Integer osd,
+            Instant startedAt,
+            Instant finishedAt,
+            double done,
+            Map<String, String> refs,
+            @Nullable String failure) {
+        private Event with(Instant finished, double newDone, @Nullable String newFailure) {
+            return new Event(id, message, osd, startedAt, finished, newDone, refs, newFailure);
+        }
+
         /** Returns whether {@code ceph -s} shows the event. */
         public boolean isInStatus() {
             return osd == null;
@@ -85,9 +100,7 @@ public final class Progress {
                 whole += 1 + e.getValue();
                 left += clean ? 0 : 1 + (heard ? lacking : e.getValue());
             }
-            Event e = event;
-            event = new Event(
-                    e.id(), e.message(), e.osd(), e.startedAt(), e.finishedAt(), whole == 0 ? 1 : 1 - left / whole);
+            event = event.with(Instant.EPOCH, whole == 0 ? 1 : 1 - left / whole, null);
         }
     }
 
@@ -95,6 +108,7 @@ public final class Progress {
     private final RandomGenerator random;
     private final BooleanSupplier enabled;
     private final LinkedHashMap<String, Tracked> events = new LinkedHashMap<>();
+    private final LinkedHashMap<String, Event> reported = new LinkedHashMap<>();
     private final ArrayDeque<Event> completed = new ArrayDeque<>();
     private @Nullable OsdMap followed;
     /** True after the search for events that began before this manager was active. */
@@ -120,6 +134,7 @@ public final class Progress {
     /** Removes all progress events. */
     public void clear() {
         events.clear();
+        reported.clear();
         completed.clear();
     }
 
@@ -132,7 +147,32 @@ public final class Progress {
 
     /** Returns the progress events that are not completed yet. */
     public List<Event> events() {
-        return events.values().stream().map(t -> t.event).toList();
+        return Stream.concat(events.values().stream().map(t -> t.event), reported.values().stream())
+                .toList();
+    }
+
+    /** Starts or updates the event of a task of the module {@code rbd_support}. */
+    public void report(String id, String message, Map<String, String> refs, double done) {
+        if (isEnabled()) {
+            Event before = reported.get(id);
+            Map<String, String> all = new TreeMap<>(refs);
+            all.put("origin", "rbd_support");
+            Instant started = before == null ? clock.now() : before.startedAt();
+            reported.put(id, new Event(id, message, null, started, Instant.EPOCH, done, all, null));
+        }
+    }
+
+    /** Completes a reported event. {@code failure} is null after a success. */
+    public void finish(String id, @Nullable String failure) {
+        Event event = reported.remove(id);
+        if (event != null) {
+            remember(event.with(clock.now(), 1, failure));
+        }
+    }
+
+    /** Removes a reported event whose work has been interrupted. */
+    public void withdraw(String id) {
+        reported.remove(id);
     }
 
     /** Returns the completed progress events, the oldest first. */
@@ -167,15 +207,19 @@ public final class Progress {
 
     private void complete(Tracked t) {
         events.remove(t.event.id());
-        Event e = t.event;
-        completed.add(new Event(e.id(), e.message(), e.osd(), e.startedAt(), clock.now(), 1));
+        remember(t.event.with(clock.now(), 1, null));
+    }
+
+    private void remember(Event event) {
+        completed.add(event);
         if (completed.size() > COMPLETED_KEPT) {
             completed.remove();
         }
     }
 
     private Tracked begin(String message, @Nullable Integer osd, int epoch) {
-        Event event = new Event(Uuid.random(random).toString(), message, osd, clock.now(), Instant.EPOCH, 0);
+        Event event =
+                new Event(Uuid.random(random).toString(), message, osd, clock.now(), Instant.EPOCH, 0, Map.of(), null);
         Tracked tracked = new Tracked(event, epoch);
         events.put(event.id(), tracked);
         return tracked;

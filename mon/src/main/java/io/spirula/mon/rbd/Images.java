@@ -1,0 +1,67 @@
+package io.spirula.mon.rbd;
+
+import io.spirula.common.command.Refusal;
+import io.spirula.common.config.Config;
+import io.spirula.common.env.Clock;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+import java.util.function.DoubleConsumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The rbd images and the stored tasks of a cluster. No method blocks. The futures complete on any thread, and fail with
+ * a {@link io.spirula.common.command.Refusal} if a request to the cluster fails or passes its deadline.
+ */
+public interface Images {
+    /** The option with which librbd moves an image to the trash when it is asked to remove it. */
+    String MOVE_TO_TRASH = "rbd_move_to_trash_on_remove";
+
+    /** Creates the access to a cluster's images. */
+    @FunctionalInterface
+    interface Connector {
+        /** Returns at once. {@code client} has the name, the key and the monitor to use. */
+        Images connect(Config client, Clock clock);
+    }
+
+    /**
+     * The tasks that a pool stores, in all namespaces.
+     *
+     * @param lastSequence the highest number in use, also by tasks of a kind that is not supported
+     */
+    record Stored(List<Task> tasks, long lastSequence) {}
+
+    /**
+     * An image that was looked up.
+     *
+     * @param id empty if there is no such image
+     * @param refusal the reason why no new task may remove the image, or null
+     */
+    record Found(String id, @Nullable Refusal refusal) {}
+
+    /** The ways in which a removal ends for good. One that is worth another attempt fails instead. */
+    enum End {
+        REMOVED,
+        NO_IMAGE,
+        CANCELED
+    }
+
+    CompletableFuture<Stored> stored(String pool);
+
+    CompletableFuture<Found> find(ImageSpec spec, boolean inTrash);
+
+    CompletableFuture<Void> store(Task task);
+
+    /** Removes a task from its pool. Succeeds if the task or the pool does not exist. */
+    CompletableFuture<Void> forget(Task task);
+
+    /**
+     * Removes a task's image, or continues an earlier attempt. Both callbacks run on another thread.
+     *
+     * @param progress receives the share of the work that is done
+     */
+    CompletableFuture<End> remove(Task task, BooleanSupplier canceled, DoubleConsumer progress);
+
+    /** Stops all work and disconnects. */
+    void close();
+}
