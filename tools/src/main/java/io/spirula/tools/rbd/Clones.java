@@ -1,0 +1,124 @@
+package io.spirula.tools.rbd;
+
+import io.spirula.common.encoding.Decoder;
+import io.spirula.common.encoding.Encoder;
+import io.spirula.librados.IoCtx;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Detaches clones from their parents, and removes the snapshots that only these clones have kept. Ceph: librbd's
+ * image/DetachChildRequest.cc and operation/SnapshotRemoveRequest.cc.
+ */
+final class Clones {
+    private static final Logger LOG = LoggerFactory.getLogger(Clones.class);
+    private static final int HEADER_UPDATE = 3;
+    private static final int SNAP_REMOVE = 9;
+    /** The number of ancestors that one removal cleans up. Damaged headers may form a cycle. */
+    private static final int GENERATIONS_MAX = 64;
+
+    private final Consumer<Image> whenChildless;
+    private int generation;
+
+    /** @param whenChildless receives each parent that has lost its last snapshot */
+    Clones(Consumer<Image> whenChildless) {
+        this.whenChildless = whenChildless;
+    }
+
+    /** Removes an image from its parent's list of clones. Does nothing if it has no parent. */
+    void detach(Image child) {
+        Image.Parent link = child.parent();
+        if (link == null) {
+            return;
+        }
+        IoCtx io = child.pool().io();
+        if (!child.isCloneOfVersion2()) {
+            Consumer<Encoder> entry = in -> in.u64(link.pool())
+                    .string(link.image())
+                    .u64(link.snapshot())
+                    .string(child.id());
+            RbdPool.ifExists(() -> child.pool().change("rbd_children", "remove_child", entry));
+            return;
+        }
+        RbdPool pool = child.pool().other(link.pool(), link.namespace());
+        if (pool == null) {
+            return;
+        }
+        Image parent = new Image(pool, link.image());
+        Consumer<Encoder> spec = in -> in.u64(io.poolId()).string(child.id()).bytes(io.namespace());
+        RbdPool.ifExists(() -> pool.change(
+                parent.header(), "child_detach", in -> in.u64(link.snapshot()).struct(2, 1, spec)));
+        Image.Snapshot snapshot = parent.snapshot(link.snapshot());
+        if (generation++ >= GENERATIONS_MAX) {
+            return;
+        }
+        if (snapshot != null && snapshot.isLeftOver()) {
+            RbdPool.ifExists(() -> release(parent, snapshot));
+        }
+        List<Long> remaining = RbdPool.orNull(parent::snapshotIds);
+        if (remaining == null || remaining.isEmpty()) {
+            whenChildless.accept(parent);
+        }
+    }
+
+    /** Removes a parent's snapshot if that is possible now. Otherwise it stays until the parent is removed. */
+    private void release(Image parent, Image.Snapshot snapshot) {
+        if (parent.hasUnknownFeatures() || parent.has(Image.MIGRATING)) {
+            return;
+        }
+        boolean needsLock = parent.has(Image.FAST_DIFF | Image.JOURNALING);
+        try (ImageLock lock = needsLock ? ImageLock.tryTake(parent) : null) {
+            if (needsLock && lock == null) {
+                // The holder has the object map in its memory, so it must do the work.
+                parent.announce(SNAP_REMOVE, out -> out.bytes(snapshot.name()).raw(snapshot.namespace()));
+            } else {
+                removeSnapshot(parent, snapshot.id());
+                parent.announce(HEADER_UPDATE, RbdPool.NO_INPUT);
+            }
+        }
+        if (parent.snapshot(snapshot.id()) != null) {
+            LOG.info("the client that holds {} has not yet removed its snapshot {}", parent.header(), snapshot.id());
+        }
+    }
+
+    /** Removes a snapshot that is in the trash and has no clones. The caller holds the image's lock if it needs one. */
+    void removeSnapshot(Image image, long snapshot) {
+        List<Long> others = Stream.concat(image.snapshotIds().stream(), Stream.of(Image.HEAD))
+                .filter(id -> id != snapshot)
+                .toList();
+        if (image.usesParent(snapshot) && others.stream().noneMatch(image::usesParent)) {
+            detach(image);
+        }
+        if (image.has(Image.FAST_DIFF)) {
+            long next = others.stream().filter(id -> id > snapshot).findFirst().orElse(Image.HEAD);
+            passOnChanges(image, snapshot, next);
+        }
+        image.pool().remove(image.objectMap(snapshot));
+        RbdPool data = image.dataPool();
+        if (data != null) {
+            RbdPool.ifExists(() -> data.io().removeSelfManagedSnapshot(snapshot));
+        }
+        RbdPool.ifExists(() -> image.pool().change(image.header(), "snapshot_remove", in -> in.u64(snapshot)));
+    }
+
+    /** Marks the objects that changed before a snapshot as changed in the next object map, or marks that as invalid. */
+    private static void passOnChanges(Image image, long snapshot, long next) {
+        RbdPool pool = image.pool();
+        if (RbdPool.orNull(() -> pool.io().stat(image.objectMap(snapshot))) == null) {
+            return; // An earlier attempt has passed them on.
+        }
+        Decoder map = image.hasValidObjectMap(snapshot) ? DataObjects.loadMap(image, snapshot) : null;
+        if (map != null && DataObjects.loadMap(image, next) != null) {
+            pool.change(image.objectMap(next), "object_map_snap_remove", in -> in.raw(map.rest()));
+        } else {
+            long invalid = Image.FLAG_OBJECT_MAP_INVALID | Image.FLAG_FAST_DIFF_INVALID;
+            pool.change(
+                    image.header(),
+                    "set_flags",
+                    in -> in.u64(invalid).u64(invalid).u64(next));
+        }
+    }
+}

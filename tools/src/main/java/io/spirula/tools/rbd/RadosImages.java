@@ -1,0 +1,242 @@
+package io.spirula.tools.rbd;
+
+import io.spirula.common.command.Refusal;
+import io.spirula.common.config.Config;
+import io.spirula.common.encoding.Bytes;
+import io.spirula.common.encoding.Decoder;
+import io.spirula.common.env.Clock;
+import io.spirula.common.types.Errno;
+import io.spirula.librados.IoCtx;
+import io.spirula.librados.Rados;
+import io.spirula.librados.RadosException;
+import io.spirula.librados.RadosInternals;
+import io.spirula.librados.WriteOperation;
+import io.spirula.mon.rbd.ImageSpec;
+import io.spirula.mon.rbd.Images;
+import io.spirula.mon.rbd.Task;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.DoubleConsumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The manager's access to images through librados. Each call runs on a virtual thread; the caller limits them. */
+public final class RadosImages implements Images {
+    private static final Logger LOG = LoggerFactory.getLogger(RadosImages.class);
+    private static final Bytes TASKS = Bytes.of("rbd_task");
+    private static final int NAMESPACES_A_PAGE = 1024;
+    /** The number of tasks that are read from one pool, which its clients can fill as they like. */
+    private static final int STORED_MAX = 10_000;
+
+    private final Config config;
+    private final Clock clock;
+    private @Nullable Rados rados;
+    private volatile boolean closed;
+
+    public RadosImages(Config config, Clock clock) {
+        this.clock = clock;
+        this.config = config.with(Map.of("client_mount_timeout", "30", "rados_mon_op_timeout", "30"));
+    }
+
+    @Override
+    public CompletableFuture<Stored> stored(String pool) {
+        return call(client -> {
+            List<Task> tasks = new ArrayList<>();
+            long last = 0;
+            for (String namespace : namespaces(open(client, pool, ""))) {
+                IoCtx io = open(client, pool, namespace).io();
+                List<Map.Entry<Bytes, Bytes>> entries = RbdPool.orNull(() ->
+                        io.omapEntries(TASKS).limit(STORED_MAX - tasks.size()).toList());
+                for (Map.Entry<Bytes, Bytes> entry : entries == null ? List.<Map.Entry<Bytes, Bytes>>of() : entries) {
+                    String key = entry.getKey().utf8();
+                    last = Math.max(last, key.matches("0[0-9A-F]{15}") ? Long.parseLong(key, 16) : 0);
+                    Task task = Task.decode(entry.getValue());
+                    // A client that may write here must not get images elsewhere removed.
+                    if (task != null
+                            && task.key().equals(entry.getKey())
+                            && task.spec().pool().equals(pool)
+                            && task.spec().namespace().equals(namespace)) {
+                        tasks.add(task);
+                    } else {
+                        LOG.warn("ignoring the task {} in {}/{}: it removes no image there", key, pool, namespace);
+                    }
+                }
+            }
+            return new Stored(tasks, last);
+        });
+    }
+
+    /** Returns the namespaces of a pool that may have images, including the default one. */
+    private static List<String> namespaces(RbdPool pool) {
+        List<String> all = new ArrayList<>(List.of(""));
+        List<String> page;
+        do {
+            Decoder names = pool.find(
+                    "rbd_namespace",
+                    "namespace_list",
+                    in -> in.string(all.getLast()).u64(NAMESPACES_A_PAGE));
+            page = names == null ? List.of() : names.list(Decoder::string);
+            all.addAll(page);
+        } while (page.size() == NAMESPACES_A_PAGE);
+        return all;
+    }
+
+    @Override
+    public CompletableFuture<Found> find(ImageSpec spec, boolean inTrash) {
+        return call(client -> {
+            RbdPool pool = open(client, spec.pool(), spec.namespace());
+            return inTrash ? findTrashed(new Image(pool, spec.image())) : findNamed(pool, spec);
+        });
+    }
+
+    private static Found findTrashed(Image image) {
+        if (TrashEntry.of(image) == null) {
+            return new Found("", asPython(Errno.ENOENT, "error retrieving image from trash"));
+        }
+        return new Found(image.id(), image.isMirrored() ? unsupported("mirrored images") : null);
+    }
+
+    private Found findNamed(RbdPool pool, ImageSpec spec) {
+        Image image = new Image(pool, pool.lookUp(RbdPool.DIRECTORY, "dir_get_id", spec.image()));
+        if (image.id().isEmpty()) {
+            boolean isOld = RbdPool.orNull(() -> pool.io().stat(spec.image() + ".rbd")) != null;
+            return new Found(
+                    "",
+                    isOld
+                            ? unsupported("images of format 1")
+                            : asPython(Errno.ENOENT, "Image " + spec + " does not exist"));
+        }
+        Refusal refusal = null;
+        List<Long> snapshots = RbdPool.orNull(image::snapshotIds);
+        if (image.isMirrored()) {
+            refusal = unsupported("mirrored images");
+        } else if (snapshots != null && !snapshots.isEmpty()) {
+            refusal = asPython(Errno.EBUSY, "Image " + spec + " has snapshots");
+        } else if (movesToTrash(open(pool.rados(), spec.pool(), ""))) {
+            refusal = unsupported("pools with " + MOVE_TO_TRASH);
+        }
+        return new Found(image.id(), refusal);
+    }
+
+    private boolean movesToTrash(RbdPool pool) {
+        String ofPool = pool.lookUp("rbd_info", "metadata_get", "conf_" + MOVE_TO_TRASH);
+        return ofPool.isEmpty() ? config.bool(MOVE_TO_TRASH, false) : !ofPool.matches("(?i)false|0");
+    }
+
+    /** Returns a refusal with the words after which ceph-csi does the work itself. */
+    private static Refusal unsupported(String what) {
+        return new Refusal(Errno.EOPNOTSUPP, "No handler found for tasks of " + what + ": use the rbd tool");
+    }
+
+    /** Returns a refusal with the text that an exception of Python's module {@code rbd} has. */
+    private static Refusal asPython(int errno, String what) {
+        String kind = switch (errno) {
+            case Errno.EPERM -> "permission error";
+            case Errno.ENOENT -> "image not found";
+            case Errno.EBUSY -> "image is busy";
+            case Errno.EROFS -> "read-only image";
+            case Errno.ENOTEMPTY -> "image has snapshots";
+            case Errno.EOPNOTSUPP -> "operation not supported";
+            default -> "";
+        };
+        return new Refusal(
+                errno, "[errno " + errno + "] " + (kind.isEmpty() ? what : "RBD " + kind + " (" + what + ")"));
+    }
+
+    @Override
+    public CompletableFuture<Void> store(Task task) {
+        return run(client -> open(client, task).io().setOmap(TASKS, Map.of(task.key(), task.encode())));
+    }
+
+    @Override
+    public CompletableFuture<Void> forget(Task task) {
+        WriteOperation removal = new WriteOperation().removeOmap(List.of(task.key()));
+        return run(client -> RbdPool.ifExists(() -> open(client, task).io().operate(TASKS, removal)));
+    }
+
+    @Override
+    public CompletableFuture<End> remove(Task task, BooleanSupplier canceled, DoubleConsumer progress) {
+        return call(client -> {
+            RbdPool pool = RbdPool.orNull(() -> open(client, task));
+            if (pool == null) {
+                return End.NO_IMAGE;
+            }
+            Image image = new Image(pool, task.imageId());
+            ImageRemoval removal = new ImageRemoval(clock, () -> closed || canceled.getAsBoolean());
+            try {
+                boolean found = task.fromTrash()
+                        ? removal.removeTrashed(image, progress)
+                        : removal.removeNamed(image, task.spec().image(), progress);
+                return found ? End.REMOVED : End.NO_IMAGE;
+            } catch (CancellationException e) {
+                return End.CANCELED;
+            } catch (Refusal why) {
+                String what = task.fromTrash() ? "error deleting image from trash" : "error removing image";
+                throw new Refusal(why.errno(), asPython(why.errno(), what).text() + ": " + why.text());
+            }
+        });
+    }
+
+    private static RbdPool open(Rados client, Task task) {
+        return open(client, task.spec().pool(), task.spec().namespace());
+    }
+
+    private static RbdPool open(Rados client, String pool, String namespace) {
+        return new RbdPool(client, RbdPool.within(client.ioCtx(pool), Bytes.of(namespace)));
+    }
+
+    private CompletableFuture<Void> run(Consumer<Rados> work) {
+        return CompletableFuture.allOf(call(client -> {
+            work.accept(client);
+            return true;
+        }));
+    }
+
+    private <T> CompletableFuture<T> call(Function<Rados, T> work) {
+        return CompletableFuture.supplyAsync(
+                () -> {
+                    Rados client = null;
+                    try {
+                        client = connected();
+                        client.waitForLatestOsdMap(); // A pool's name may stand for another pool by now.
+                        return work.apply(client);
+                    } catch (RadosException e) {
+                        if (client != null && e.is(Errno.ESHUTDOWN)) {
+                            disconnect(client); // The client is on the blocklist. The next one has another address.
+                        }
+                        throw new Refusal(e.errno(), "[errno " + e.errno() + "] " + e.getMessage());
+                    }
+                },
+                Thread::startVirtualThread);
+    }
+
+    private synchronized Rados connected() {
+        if (closed) {
+            throw new RadosException(Errno.EAGAIN, "this manager is not active");
+        }
+        if (rados == null) {
+            rados = RadosInternals.connect(config);
+        }
+        return rados;
+    }
+
+    private synchronized void disconnect(@Nullable Rados which) {
+        if (rados != null && (which == null || which.equals(rados))) {
+            rados.close();
+            rados = null;
+        }
+    }
+
+    @Override
+    public void close() {
+        closed = true;
+        Thread.startVirtualThread(() -> disconnect(null));
+    }
+}

@@ -1,0 +1,93 @@
+package io.spirula.tools.rbd;
+
+import io.spirula.common.encoding.Bytes;
+import io.spirula.common.encoding.Decoder;
+import io.spirula.common.encoding.Encoder;
+import io.spirula.common.pg.NotifyReplies;
+import io.spirula.common.types.Errno;
+import io.spirula.librados.IoCtx;
+import io.spirula.librados.Rados;
+import io.spirula.librados.RadosException;
+import io.spirula.librados.WriteOperation;
+import java.time.Duration;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** One namespace of a pool, with the calls of the object class {@code rbd}. All methods throw RadosException. */
+record RbdPool(Rados rados, IoCtx io) {
+    static final String DIRECTORY = "rbd_directory";
+    static final Consumer<Encoder> NO_INPUT = in -> {};
+    private static final Duration NOTIFY_PATIENCE = Duration.ofSeconds(5);
+
+    /** Returns a namespace of another pool, or null if that pool has been deleted. */
+    @Nullable
+    RbdPool other(long pool, Bytes namespace) {
+        return orNull(() -> new RbdPool(rados, within(rados.ioCtx(pool), namespace)));
+    }
+
+    /** Returns a namespace in which every request has a deadline. */
+    static IoCtx within(IoCtx pool, Bytes namespace) {
+        return pool.withNamespace(namespace).withTimeout(Duration.ofSeconds(30));
+    }
+
+    Decoder query(String object, String method, Consumer<Encoder> input) {
+        return new Decoder(io.exec(Bytes.of(object), "rbd", method, encode(input)));
+    }
+
+    /** Returns the answer to a query, or null if the object or the entry does not exist. */
+    @Nullable
+    Decoder find(String object, String method, Consumer<Encoder> input) {
+        return orNull(() -> query(object, method, input));
+    }
+
+    /** Returns the text that a key stands for, or an empty text if there is none. */
+    String lookUp(String object, String method, String key) {
+        Decoder value = find(object, method, in -> in.string(key));
+        return value == null ? "" : value.string();
+    }
+
+    void change(String object, String method, Consumer<Encoder> input) {
+        WriteOperation operation = new WriteOperation();
+        operation.exec("rbd", method, encode(input));
+        io.operate(Bytes.of(object), operation);
+    }
+
+    void remove(String object) {
+        ifExists(() -> io.remove(object));
+    }
+
+    /** Sends one of librbd's notifications to an object's watchers. Ceph: librbd's NotifyMessage. */
+    NotifyReplies announce(String object, int version, Consumer<Encoder> message) {
+        return io.notify(Bytes.of(object), encode(out -> out.struct(version, 1, message)), NOTIFY_PATIENCE);
+    }
+
+    private static Bytes encode(Consumer<Encoder> input) {
+        Encoder out = new Encoder();
+        input.accept(out);
+        return out.toBytes();
+    }
+
+    /** Returns the result of a request, or null if it fails with ENOENT. */
+    static <T> @Nullable T orNull(Supplier<T> request) {
+        try {
+            return request.get();
+        } catch (RadosException e) {
+            if (e.is(Errno.ENOENT)) {
+                return null;
+            }
+            throw e;
+        }
+    }
+
+    /** Runs a request for which ENOENT means that nothing is left to do. */
+    static void ifExists(Runnable request) {
+        try {
+            request.run();
+        } catch (RadosException e) {
+            if (!e.is(Errno.ENOENT)) {
+                throw e;
+            }
+        }
+    }
+}
