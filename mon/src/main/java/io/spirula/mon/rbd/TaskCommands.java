@@ -14,7 +14,8 @@ import io.spirula.common.types.Errno;
 import io.spirula.mon.CommandRunner;
 import io.spirula.mon.ModuleHandler;
 import io.spirula.mon.cluster.Services;
-import java.util.LinkedHashSet;
+import java.util.Collections;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -46,7 +47,7 @@ public final class TaskCommands {
     private final Reactor reactor;
     private final RandomGenerator random;
     /** The answers of the commands that are in progress. */
-    private final Set<CompletableFuture<Outcome>> waiting = new LinkedHashSet<>();
+    private final Set<CompletableFuture<Outcome>> waiting = Collections.newSetFromMap(new IdentityHashMap<>());
 
     private @Nullable TaskQueue queue;
     /** The key that the queue's client uses. */
@@ -70,7 +71,8 @@ public final class TaskCommands {
         commands.delegate("rbd task cancel", handler(this::cancel));
     }
 
-    @SuppressWarnings("FutureReturnValueIgnored") // errors become answers
+    // Errors become answers, and the set compares by identity.
+    @SuppressWarnings({"FutureReturnValueIgnored", "CollectionUndefinedEquality"})
     private ModuleHandler handler(BiFunction<CommandCall, Predicate<ImageSpec>, CompletableFuture<Outcome>> command) {
         return (call, allowed, reply) -> {
             if (waiting.size() >= WAITING_MAX || !services.proposals().isLeading()) {
