@@ -51,7 +51,7 @@ final class OmapReads {
      * @param withValues whether the reply has the values, which then count towards its limit
      */
     static OmapPage page(OpExecution x, Bytes after, Bytes prefix, long max, boolean withValues) {
-        SortedMap<Bytes, Bytes> pairs = new TreeMap<>();
+        TreeMap<Bytes, Bytes> pairs = new TreeMap<>();
         Listing listing = new Listing(x, prefix, max, withValues, pairs::put);
         listing.run(after);
         return new OmapPage(pairs, listing.more);
