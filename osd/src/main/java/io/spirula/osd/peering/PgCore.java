@@ -207,14 +207,12 @@ final class PgCore {
     }
 
     void updateHistory(PgHistory other) {
-        int started = Integer.compareUnsigned(
-                other.lastIntervalStarted(), info.history().lastIntervalStarted());
-        Duration prior = other.priorReadableUntilUpperBound();
-        // An OSD of a later interval knows which primaries have served since. Within the same interval the tighter
-        // bound holds.
-        if (started > 0 || started == 0 && prior.compareTo(lease.prior()) < 0) {
-            lease.learn(prior);
-        }
+        updateHistory(other, other.lastIntervalStarted());
+    }
+
+    /** @param activated the last interval in which the sender knows of an activation, even of an incomplete one */
+    void updateHistory(PgHistory other, int activated) {
+        lease.hear(other.priorReadableUntilUpperBound(), activated, lastActivated(info));
         PgHistory merged = PgInfos.merge(info.history(), other);
         if (!merged.equals(info.history())) {
             info(PgInfos.withHistory(info, merged));
@@ -222,6 +220,10 @@ final class PgCore {
                 past(PastIntervals.EMPTY);
             }
         }
+    }
+
+    static int lastActivated(PgInfo info) {
+        return Math.max(info.lastIntervalStarted(), info.history().lastIntervalStarted());
     }
 
     /** Takes the results of the primary's scrubs, for the case that this OSD becomes the primary. */

@@ -10,6 +10,7 @@ import io.spirula.osd.pglog.LogMerge;
 import io.spirula.osd.pglog.MissingSet;
 import java.util.List;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /** The steps of a primary's peering: GetInfo, GetLog, GetMissing, WaitUpThru. Each method returns the next state. */
 final class PrimaryPeering {
@@ -104,7 +105,7 @@ final class PrimaryPeering {
             // since
         }
         core.peerInfo.put(from, theirs);
-        core.updateHistory(theirs.history());
+        core.updateHistory(theirs.history(), PgCore.lastActivated(theirs));
         core.hearReport(theirs.stats());
         return true;
     }
@@ -244,12 +245,30 @@ final class PrimaryPeering {
                 }
             }
         }
-        core.updateHistory(theirs.history());
+        core.updateHistory(theirs.history(), PgCore.lastActivated(theirs));
         core.peerInfo.put(from, theirs);
         core.peerMissing.put(from, theirMissing);
     }
 
+    /**
+     * Returns whether too few shards of a recent write are intact to restore its object. The write may not have been
+     * acknowledged. Once the group is active it cannot be undone, and the version before it would be lost as well.
+     */
+    private boolean hasDoubtfulWrite() {
+        EVersion started = new EVersion(core.info.history().lastEpochStarted(), 0);
+        return !core.map.redundancy().areCopies()
+                && Stream.concat(Stream.of(core.missing), core.peerMissing.values().stream())
+                        .flatMap(missing -> missing.byNeed().tailMap(started).entrySet().stream())
+                        .filter(e -> core.log.rollbacks().canUndo(e.getKey()) || core.missing.contains(e.getValue()))
+                        .anyMatch(e -> !core.unfound.isRecoverable(e.getValue(), e.getKey()));
+    }
+
     private PeeringState agree(PriorSet prior) {
+        PriorSet waiting = prior.waitingForAll(core.map, core.info.history().lastIntervalStarted());
+        if (waiting.pgDown() && hasDoubtfulWrite()) {
+            return new PeeringState.Down(
+                    waiting); // a missing member either has the write, or shows that it can be undone
+        }
         return core.needUpThru ? new PeeringState.WaitUpThru(prior) : activation.asPrimary();
     }
 

@@ -61,6 +61,17 @@ public record PriorSet(
                 Collections.unmodifiableSortedMap(blockedBy));
     }
 
+    /** Returns this set, blocked by all OSDs that are down, except for those that were declared lost after an epoch. */
+    PriorSet waitingForAll(PeeringMap map, int since) {
+        TreeMap<Integer, Integer> mayReturn = new TreeMap<>();
+        for (int osd : down) {
+            if (map.exists(osd) && map.lostAt(osd) <= since) {
+                mayReturn.put(osd, map.lostAt(osd));
+            }
+        }
+        return new PriorSet(probe, down, !mayReturn.isEmpty(), Collections.unmodifiableSortedMap(mayReturn));
+    }
+
     /** Returns whether a map changes the set of OSDs that are needed. */
     boolean isAffectedBy(PeeringMap map) {
         for (PgShard shard : probe) {

@@ -43,6 +43,9 @@ final class ReadLease {
 
     private long servingUntil;
     private boolean activated;
+    /** The interval of the last peer whose bound was taken over. */
+    private int heardOf;
+
     private final TreeMap<Integer, Long> agreedUntil = new TreeMap<>();
 
     ReadLease(Clock clock, Supplier<Duration> interval) {
@@ -91,8 +94,22 @@ final class ReadLease {
         return Duration.ofNanos(Math.max(0, priorUntil - now()));
     }
 
-    /** Takes over a peer's bound on the remaining time for which a primary of an earlier interval may serve. */
-    void learn(Duration prior) {
+    /**
+     * Handles a peer's bound on the remaining time for which a former primary may serve. An OSD of a later interval
+     * knows which primaries have served since. Within the same interval the tighter bound holds.
+     *
+     * @param theirs the last interval in which the peer knows of an activation
+     * @param mine the same for this OSD
+     */
+    void hear(Duration bound, int theirs, int mine) {
+        int known = Math.max(mine, heardOf);
+        if (theirs > known || theirs == known && bound.compareTo(prior()) < 0) {
+            heardOf = theirs;
+            learn(bound);
+        }
+    }
+
+    private void learn(Duration prior) {
         priorUntil = prior.isZero() ? 0 : now() + prior.toNanos();
     }
 

@@ -92,6 +92,11 @@ public final class Rollbacks {
         }
     }
 
+    /** Returns whether a log entry is not yet known to be durable on all members. */
+    public boolean canUndo(EVersion entry) {
+        return !records.isEmpty() && records.firstKey().compareTo(entry) <= 0;
+    }
+
     public boolean isEmpty() {
         return records.isEmpty();
     }

@@ -158,6 +158,12 @@ class SimulatorTest {
         run(seed, WITHOUT_CALLS);
     }
 
+    /** An unacknowledged write has reached two of four shards, one of them damaged, and the others are down. */
+    @Test
+    void anErasureCodedGroupWaitsForTheMemberThatDecidesAboutADoubtfulWrite() {
+        run(2_634_033, Settings.DEFAULT);
+    }
+
     static Run.Summary run(long seed, Settings settings) {
         try {
             return Run.of(seed, settings);
