@@ -100,7 +100,7 @@ final class EventLog {
     Appended append(ObjectEvent event, EVersion at) {
         ObjectContext context = parts.contexts().load(next());
         context.acquire(false, true, () -> {});
-        events++;
+        events = context.exists() ? events + 1 : 1; // a client may have removed the object
         OpSource source = new OpSource(ReqId.NONE, EntityAddr.NONE, event.time());
         OpExecution write = new OpExecution(parts.environment().get(), context, source, List.of());
         write.setOmap(EventObjects.key(event.version()), ObjectEvent.CODEC.toBytes(event));

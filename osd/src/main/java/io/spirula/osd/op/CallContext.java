@@ -50,7 +50,7 @@ final class CallContext implements ClassContext {
         this.x = x;
         this.method = method;
         budget = x.environment.classes().budget();
-        started = x.environment.clock().nanoTime();
+        started = x.callsStartedNanos();
     }
 
     /** Returns whether the method has to run again, because it waits for data from the disk. */

@@ -102,6 +102,7 @@ final class Calls {
 
     private static ClassMethod.Result run(ClassMethod method, CallContext context, Request request) {
         try {
+            context.checkTime();
             return Objects.requireNonNull(method.body().call(context, request.input), "the method's result");
         } catch (NotInMemory | StoreException e) {
             throw e; // The method runs again, or this copy of the object is damaged.

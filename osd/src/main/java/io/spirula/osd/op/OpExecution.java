@@ -18,6 +18,7 @@ import io.spirula.osd.store.OmapPairs;
 import io.spirula.osd.store.StoreException;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
@@ -102,6 +103,9 @@ public final class OpExecution {
 
     /** The size of the data in {@link #changes}. Operations such as writesame make far more data than they carry. */
     private long writtenBytes;
+
+    private boolean hasCalled;
+    private long callsStartedNanos;
 
     /** The result of one operation: Ceph's rval and outdata. */
     public record Outcome(int code, Bytes output) {
@@ -327,11 +331,33 @@ public final class OpExecution {
     }
 
     void change(ObjectChange op) {
-        if (op instanceof ObjectChange.Write write) {
-            writtenBytes += write.data().size();
-        }
+        writtenBytes += switch (op) {
+            case ObjectChange.Write o -> o.data().size();
+            case ObjectChange.OmapSet o -> o.pairs().size();
+            case ObjectChange.OmapSetHeader o -> o.header().size();
+            case ObjectChange.OmapRemove o -> size(o.keys());
+            case ObjectChange.SetAttributes o -> size(o.attributes().values());
+            default -> 0;
+        };
         changes.add(op);
         modified = true;
+    }
+
+    private static long size(Collection<Bytes> all) {
+        long size = 0;
+        for (Bytes one : all) {
+            size += one.size();
+        }
+        return size;
+    }
+
+    /** Returns the time at which the first class method since the last wait began. The methods share one budget. */
+    long callsStartedNanos() {
+        if (!hasCalled) {
+            hasCalled = true;
+            callsStartedNanos = environment.clock().nanoTime();
+        }
+        return callsStartedNanos;
     }
 
     /** Marks the vector as a change that users see, which raises the object's user version. */
@@ -482,6 +508,7 @@ public final class OpExecution {
 
     /** Executes the remaining operations. Returns false if one has to wait for its data. */
     private boolean execute() {
+        hasCalled = false;
         while (next < operations.size()) {
             ObjectOp op = normalized(operations.get(next));
             pendingOutput = Bytes.EMPTY;

@@ -41,6 +41,11 @@ public final class OmapPairs {
         return encoded;
     }
 
+    /** Returns the length of the encoding in bytes. */
+    public int size() {
+        return encoded.size();
+    }
+
     public boolean isEmpty() {
         return encoded.size() == Integer.BYTES;
     }

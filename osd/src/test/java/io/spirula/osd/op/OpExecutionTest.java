@@ -399,6 +399,7 @@ class OpExecutionTest {
         ObjectOp fill = new ObjectOp(OsdOpCode.WRITESAME, new ObjectOpArgs.WriteSame(0, 1 << 10, 1), Bytes.of("x"));
         assertThat(limited.result(fill)).isZero();
         assertThat(limited.result(fill, fill)).isEqualTo(-Errno.EMSGSIZE);
+        assertThat(limited.result(fill, omapSet("key", "value"))).isEqualTo(-Errno.EMSGSIZE);
     }
 
     private long size() {
