@@ -262,6 +262,18 @@ def refuse():
     RBD.migration_prepare(io, 'source', io, 'target')
     retried('target', '.*it is being migrated')
 
+    shared = pool('shared')
+    victim = create(shared, 'victim', features=1)
+    forged = create(io, 'forged', features=1, objects=(), data_pool='shared')
+    prefix = ('rbd_data.' + victim).encode()
+    with rados.WriteOpCtx() as write:
+        io.set_omap(write, ('object_prefix',), (len(prefix).to_bytes(4, 'little') + prefix,))
+        io.operate_write_op(write, 'rbd_header.' + forged)
+    task = add('kept/forged', False)
+    assert 'names the data of another image' in outcome(task)
+    same(mgr('rbd task cancel', task_id=task), (0, ''))
+    same(shared.read('rbd_data.%s.%016x' % (victim, 0)), b'x')
+
     same(mgr('rbd task add remove', image_spec='kept/none'),
          (errno.ENOENT, '[errno 2] RBD image not found (Image kept/none does not exist)'))
     same(mgr('rbd task add remove', image_spec='kept/a@b'), (errno.EINVAL, 'Invalid image spec: kept/a@b'))

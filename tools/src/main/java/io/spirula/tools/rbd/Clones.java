@@ -66,7 +66,7 @@ final class Clones {
 
     /** Removes a parent's snapshot if that is possible now. Otherwise it stays until the parent is removed. */
     private void release(Image parent, Image.Snapshot snapshot) {
-        if (parent.hasUnknownFeatures() || parent.has(Image.MIGRATING)) {
+        if (parent.hasUnknownFeatures() || parent.has(Image.MIGRATING) || parent.hasForeignData()) {
             return;
         }
         boolean needsLock = parent.has(Image.FAST_DIFF | Image.JOURNALING);
@@ -84,7 +84,10 @@ final class Clones {
         }
     }
 
-    /** Removes a snapshot that is in the trash and has no clones. The caller holds the image's lock if it needs one. */
+    /**
+     * Removes a snapshot that is in the trash and has no clones, of an image without foreign data. The caller holds the
+     * image's lock if it needs one.
+     */
     void removeSnapshot(Image image, long snapshot) {
         List<Long> others = Stream.concat(image.snapshotIds().stream(), Stream.of(Image.HEAD))
                 .filter(id -> id != snapshot)
@@ -97,10 +100,7 @@ final class Clones {
             passOnChanges(image, snapshot, next);
         }
         image.pool().remove(image.objectMap(snapshot));
-        RbdPool data = image.dataPool();
-        if (data != null) {
-            RbdPool.ifExists(() -> data.io().removeSelfManagedSnapshot(snapshot));
-        }
+        RbdPool.ifExists(() -> image.pool().io().removeSelfManagedSnapshot(snapshot));
         RbdPool.ifExists(() -> image.pool().change(image.header(), "snapshot_remove", in -> in.u64(snapshot)));
     }
 

@@ -57,6 +57,10 @@ final class DataObjects {
             return;
         }
         String prefix = image.query("get_object_prefix").string() + ".";
+        // The prefix itself is checked, because a client could replace the header between two queries.
+        if (data.io().poolId() != image.pool().io().poolId() && !prefix.equals(image.foreignPrefix())) {
+            throw new RadosException(Errno.EPERM, "the header of " + image.id() + " names the data of another image");
+        }
         Supplier<LongStream> numbers = candidates(image, data, prefix);
         long total = numbers.get().count();
         long step = Math.max(1, total / PROGRESS_STEPS);

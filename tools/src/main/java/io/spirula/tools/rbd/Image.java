@@ -126,6 +126,20 @@ record Image(RbdPool pool, String id) {
         return (query("op_features_get").u64() & OPERATION_CLONE_CHILD) != 0;
     }
 
+    /**
+     * Returns whether the data is in another pool. The client that wrote the header may have no rights there, so the
+     * manager must not act there on the header's word alone.
+     */
+    boolean hasForeignData() {
+        long data = query("get_data_pool").u64();
+        return data >= 0 && data != pool.io().poolId();
+    }
+
+    /** Returns the beginning of the names that librbd gives this image's objects in another pool. */
+    String foreignPrefix() {
+        return "rbd_data." + pool.io().poolId() + "." + id + ".";
+    }
+
     /** Returns the pool with the image's data, or null if it has been deleted. */
     @Nullable
     RbdPool dataPool() {

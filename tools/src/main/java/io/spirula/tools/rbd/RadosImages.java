@@ -10,6 +10,7 @@ import io.spirula.librados.IoCtx;
 import io.spirula.librados.Rados;
 import io.spirula.librados.RadosException;
 import io.spirula.librados.RadosInternals;
+import io.spirula.librados.ReadOperation;
 import io.spirula.librados.WriteOperation;
 import io.spirula.mon.rbd.ImageSpec;
 import io.spirula.mon.rbd.Images;
@@ -35,6 +36,8 @@ public final class RadosImages implements Images {
     /** The number of tasks that are read from one pool, which its clients can fill as they like. */
     private static final int STORED_MAX = 10_000;
 
+    private static final int TASK_BYTES_MAX = 4096;
+
     private final Config config;
     private final Clock clock;
     private @Nullable Rados rados;
@@ -50,14 +53,14 @@ public final class RadosImages implements Images {
         return call(client -> {
             List<Task> tasks = new ArrayList<>();
             long last = 0;
+            int read = 0;
             for (String namespace : namespaces(open(client, pool, ""))) {
                 IoCtx io = open(client, pool, namespace).io();
-                List<Map.Entry<Bytes, Bytes>> entries = RbdPool.orNull(() ->
-                        io.omapEntries(TASKS).limit(STORED_MAX - tasks.size()).toList());
-                for (Map.Entry<Bytes, Bytes> entry : entries == null ? List.<Map.Entry<Bytes, Bytes>>of() : entries) {
+                Map.Entry<Bytes, Bytes> entry = next(io, Bytes.EMPTY);
+                for (; entry != null && ++read <= STORED_MAX; entry = next(io, entry.getKey())) {
                     String key = entry.getKey().utf8();
                     last = Math.max(last, key.matches("0[0-9A-F]{15}") ? Long.parseLong(key, 16) : 0);
-                    Task task = Task.decode(entry.getValue());
+                    Task task = entry.getValue().size() > TASK_BYTES_MAX ? null : Task.decode(entry.getValue());
                     // A client that may write here must not get images elsewhere removed.
                     if (task != null
                             && task.key().equals(entry.getKey())
@@ -71,6 +74,18 @@ public final class RadosImages implements Images {
             }
             return new Stored(tasks, last);
         });
+    }
+
+    /**
+     * Returns the stored task after a key, or null. Tasks are read one by one, because a client may store huge ones.
+     */
+    private static Map.@Nullable Entry<Bytes, Bytes> next(IoCtx io, Bytes after) {
+        ReadOperation operation = new ReadOperation();
+        var page = operation.omap(after, Bytes.EMPTY, 1);
+        var found = RbdPool.orNull(() -> io.operate(TASKS, operation).get(page));
+        return found == null
+                ? null
+                : found.entries().entrySet().stream().findFirst().orElse(null);
     }
 
     /** Returns the namespaces of a pool that may have images, including the default one. */
