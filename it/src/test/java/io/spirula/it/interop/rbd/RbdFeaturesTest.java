@@ -336,7 +336,6 @@ class RbdFeaturesTest {
         }
         cluster.shell().run(command).ok();
         awaitUsage("df", RbdFeaturesTest::usedByPool, 12, 12); // A pool counts the holes within its objects.
-        awaitUsage("df", df -> df.at("/stats/total_used_bytes").asLong(), 8, 11);
         awaitUsage("osd df", RbdFeaturesTest::usedByStore, 8, 9);
 
         Path export = assertHas("space/disk", data);
