@@ -1,6 +1,5 @@
 package io.spirula.it.command;
 
-import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
@@ -12,7 +11,9 @@ import java.util.random.RandomGenerator;
  * and values are replaced. They are only sent to Spirula's daemons.
  */
 final class DamagedCommands {
-    private static final ObjectMapper JSON = new ObjectMapper().enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
+    /** Ignores text after the first value, as Ceph does. */
+    private static final ObjectMapper JSON = new ObjectMapper();
+
     private static final List<String> VALID = List.of(
             "{\"prefix\":\"osd dump\",\"format\":\"json\",\"epoch\":1}",
             "{\"prefix\":\"osd tree\",\"states\":[\"up\",\"in\"],\"format\":\"plain\"}",
