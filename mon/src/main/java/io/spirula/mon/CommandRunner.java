@@ -46,7 +46,7 @@ public final class CommandRunner {
         audit = new Audit(log::audit, manager);
     }
 
-    /** Lets a module run a command in place of the table's handler. The table still describes the command. */
+    /** Registers a module's handler in place of the table's handler. The table still describes the command. */
     public void delegate(String prefix, ModuleHandler handler) {
         delegated.put(prefix, handler);
     }

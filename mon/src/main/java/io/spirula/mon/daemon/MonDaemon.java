@@ -330,7 +330,7 @@ public final class MonDaemon {
         };
     }
 
-    /** Lets the manager remove rbd images in the background. Without this call, it refuses such tasks. */
+    /** Enables the background removal of rbd images. Without this call, the manager refuses such tasks. */
     public void removeImagesWith(Images.Connector connector) {
         manager.removeImagesWith(connector);
     }

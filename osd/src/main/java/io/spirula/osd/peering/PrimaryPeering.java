@@ -266,8 +266,8 @@ final class PrimaryPeering {
     private PeeringState agree(PriorSet prior) {
         PriorSet waiting = prior.waitingForAll(core.map, core.info.history().lastIntervalStarted());
         if (waiting.pgDown() && hasDoubtfulWrite()) {
-            return new PeeringState.Down(
-                    waiting); // a missing member either has the write, or shows that it can be undone
+            // A missing member either has the write, or shows that it can be undone.
+            return new PeeringState.Down(waiting);
         }
         return core.needUpThru ? new PeeringState.WaitUpThru(prior) : activation.asPrimary();
     }
