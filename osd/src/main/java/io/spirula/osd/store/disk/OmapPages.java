@@ -75,14 +75,8 @@ public record OmapPages(long number, int count, Bytes last) {
     /** Returns the first page that ends at or behind a key and whose last key is accepted, or null if there is none. */
     @Nullable
     Page next(Database db, Bytes key, Predicate<Bytes> accepts) {
-        @Nullable Page[] found = {null};
-        if (reach(key)) {
-            db.each(key(number, key), start(number + 1), (stored, pairs) -> {
-                found[0] = accepts.test(name(stored)) ? new Page(name(stored), Bytes.wrap(pairs)) : null;
-                return found[0] == null;
-            });
-        }
-        return found[0];
+        List<Page> found = reach(key) ? read(db, key, 1, accepts) : List.of();
+        return found.isEmpty() ? null : found.getFirst();
     }
 
     /**
@@ -93,7 +87,7 @@ public record OmapPages(long number, int count, Bytes last) {
     public void visit(Database db, long singles, Bytes first, BiPredicate<Bytes, Bytes> visitor) {
         Bytes from = first;
         for (int wanted = 1; reach(from); wanted = Math.min(MOST_AT_ONCE, 4 * wanted)) {
-            List<Page> run = read(db, from, wanted);
+            List<Page> run = read(db, from, wanted, _ -> true);
             if (run.isEmpty()) {
                 break;
             }
@@ -111,13 +105,14 @@ public record OmapPages(long number, int count, Bytes last) {
         db.each(key(singles, from), start(singles + 1), (key, value) -> visitor.test(name(key), Bytes.wrap(value)));
     }
 
-    /** Returns some consecutive pages, from the first one that ends at or behind a key. */
-    private List<Page> read(Database db, Bytes key, int most) {
+    /** Returns some pages with accepted last keys, from the first one that ends at or behind a key. */
+    private List<Page> read(Database db, Bytes key, int most, Predicate<Bytes> accepts) {
         List<Page> run = new ArrayList<>(most);
         db.each(
                 key(number, key),
                 start(number + 1),
-                (stored, pairs) -> run.add(new Page(name(stored), Bytes.wrap(pairs))) && run.size() < most);
+                (stored, pairs) -> !accepts.test(name(stored))
+                        || run.add(new Page(name(stored), Bytes.wrap(pairs))) && run.size() < most);
         return run;
     }
 

@@ -21,6 +21,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicIntegerArray;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -35,8 +36,14 @@ final class BlockIo {
     /** The number of large buffers that may wait to be sent to clients. Further reads copy their data to the heap. */
     private static final int MAX_LENT = 16;
 
-    /** The largest read in bytes that uses the operating system's cache. */
+    /** The largest read in bytes that always uses the operating system's cache. */
     static final int MAX_CACHED_READ = 32 << 10;
+
+    /** The number of large reads that are remembered. It is a prime, so that regular slots spread over the table. */
+    private static final int RECENT_READS = 509;
+
+    /** So many pieces stay in the processor's cache between their copy and the check of their checksums. */
+    private static final int CHECKED_AT_ONCE = 4;
 
     private static final int WRITERS = 2;
     /** The number of reads that can run at the same time. Idle threads end. */
@@ -66,6 +73,7 @@ final class BlockIo {
     private final Buffers small = new Buffers(SMALL_BUFFER);
     private final Buffers large = new Buffers(BUFFER);
     private final Semaphore lendable = new Semaphore(MAX_LENT);
+    private final AtomicIntegerArray recentReads = new AtomicIntegerArray(RECENT_READS);
 
     BlockIo(BlockFile file) {
         this.file = file;
@@ -364,13 +372,49 @@ final class BlockIo {
         try {
             for (List<ReadPlan.InFile> run : adjacent(pieces)) {
                 int at = run.getFirst().at();
-                readRun(run, buffer.slice(at, BUFFER - at));
+                ByteBuffer target = buffer.slice(at, BUFFER - at);
+                if (!isRepeated(run.getFirst()) || !readCached(run, target)) {
+                    readRun(run, target);
+                }
             }
         } catch (RuntimeException e) {
             giveBack.run();
             throw e;
         }
         return LentBuffer.wrap(buffer.slice(0, length), sums, giveBack);
+    }
+
+    /**
+     * Notes a client's large read, and returns whether a recent one began with the same data. Only such reads use the
+     * operating system's cache, which costs data that is read once a copy and evicts other data.
+     */
+    private boolean isRepeated(ReadPlan.InFile first) {
+        int tag = first.place().slot() ^ first.place().sums()[0];
+        return recentReads.getAndSet(Math.floorMod(tag, RECENT_READS), tag) == tag;
+    }
+
+    /** Reads like {@link #readRun}, but through the cache. Returns false if that fails or a checksum is wrong. */
+    private boolean readCached(List<ReadPlan.InFile> run, ByteBuffer buffer) {
+        long start = run.getFirst().fileStart();
+        try {
+            for (int done = 0; done < run.size(); ) {
+                List<ReadPlan.InFile> part = run.subList(done, Math.min(run.size(), done + CHECKED_AT_ONCE));
+                long from = part.getFirst().fileStart();
+                ByteBuffer rest =
+                        buffer.slice((int) (from - start), (int) (run.getLast().fileEnd() - from));
+                if (!file.readCached(from, rest.slice(0, (int) (part.getLast().fileEnd() - from)), false)) {
+                    part = run.subList(done, run.size()); // The disk is faster with one large read.
+                    if (!file.readCached(from, rest, true)) {
+                        return false;
+                    }
+                }
+                check(part, rest);
+                done += part.size();
+            }
+            return true;
+        } catch (StoreException e) {
+            return false;
+        }
     }
 
     private static Runnable giveBack(Buffers pool, ByteBuffer buffer, Semaphore lendable) {
@@ -405,8 +449,12 @@ final class BlockIo {
         } catch (IOException e) {
             throw StoreException.damaged("cannot read the block file at " + start + ": " + e.getMessage(), e);
         }
+        check(run, buffer);
+    }
+
+    private static void check(List<ReadPlan.InFile> run, ByteBuffer buffer) {
         for (ReadPlan.InFile piece : run) {
-            int at = (int) (piece.fileStart() - start);
+            int at = (int) (piece.fileStart() - run.getFirst().fileStart());
             int first = Place.start(piece.from());
             piece.place().check(first, piece.place().end(piece.to()), buffer, at);
         }
