@@ -27,8 +27,10 @@ public final class LentBuffer extends IndirectBytes {
     private byte @Nullable [] copy;
     private int users;
 
-    /** The CRC32C of each page, with seed -1; null until it is first needed. */
+    /** The CRC32C of the first {@link #summedPages} pages, with seed -1; null until it is first needed. */
     private int @Nullable [] pageSums;
+
+    private int summedPages;
 
     private LentBuffer(ByteBuffer buffer, Runnable giveBack) {
         this.buffer = buffer;
@@ -99,6 +101,16 @@ public final class LentBuffer extends IndirectBytes {
     }
 
     /**
+     * Computes the checksums of the first {@code length} bytes, which have been written into their {@link #view} and do
+     * not change any more. That is three times as fast while the processor still has them in a cache.
+     */
+    public static void filled(Bytes bytes, int length) {
+        if (bytes.indirect() instanceof LentBuffer lent) {
+            lent.pageSums(bytes.backingOffset() + length);
+        }
+    }
+
+    /**
      * Returns the CRC32C of a range from seed -1. The checksums of whole pages are remembered, so data that is checked
      * when it arrives is not read again when its pages are sent in another order.
      *
@@ -106,7 +118,9 @@ public final class LentBuffer extends IndirectBytes {
      */
     static int crc32c(Bytes bytes, ByteBuffer view, int from, int length) {
         int at = bytes.backingOffset() + from;
-        int[] pages = bytes.indirect() instanceof LentBuffer lent && (at | length) % PAGE == 0 ? lent.pageSums() : null;
+        int[] pages = bytes.indirect() instanceof LentBuffer lent && (at | length) % PAGE == 0
+                ? lent.pageSums(at + length)
+                : null;
         if (pages == null) {
             return crc32c(view, from, length);
         }
@@ -123,16 +137,17 @@ public final class LentBuffer extends IndirectBytes {
         return ~(int) crc.getValue();
     }
 
-    private synchronized int @Nullable [] pageSums() {
-        if (pageSums == null && buffer != null) {
+    /** Returns the checksums of at least the pages in the first {@code length} bytes, or null if these are gone. */
+    private synchronized int @Nullable [] pageSums(int length) {
+        if (summedPages < length / PAGE && buffer != null) {
             ByteBuffer view = buffer.duplicate();
-            int[] sums = new int[view.remaining() / PAGE];
-            for (int page = 0; page < sums.length; page++) {
-                sums[page] = crc32c(view, page * PAGE, PAGE);
+            int[] sums = pageSums != null ? pageSums : new int[view.remaining() / PAGE];
+            for (; summedPages < length / PAGE; summedPages++) {
+                sums[summedPages] = crc32c(view, summedPages * PAGE, PAGE);
             }
             pageSums = sums;
         }
-        return pageSums;
+        return summedPages < length / PAGE ? null : pageSums;
     }
 
     private synchronized @Nullable ByteBuffer slice(int from, int length) {

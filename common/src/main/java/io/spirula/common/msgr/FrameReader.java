@@ -105,6 +105,7 @@ final class FrameReader {
         while (true) {
             if (filling != null) {
                 source.fill(filling);
+                LentBuffer.filled(segments[DATA_SEGMENT], filling.position());
                 if (filling.hasRemaining()) {
                     return false;
                 }

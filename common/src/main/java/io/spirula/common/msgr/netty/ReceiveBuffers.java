@@ -13,6 +13,9 @@ import org.jspecify.annotations.Nullable;
 /** Provides the buffers into which Netty reads one socket: its own, or the rest of one that a link is filling. */
 @SuppressWarnings("deprecation") // Netty has deprecated Handle, but its allocators must return one.
 final class ReceiveBuffers extends AdaptiveRecvByteBufAllocator {
+    /** So many bytes stay in the processor's cache until their checksums are computed. */
+    private static final int FILLED_AT_ONCE_BYTES = 256 << 10;
+
     private final Supplier<@Nullable ByteBuffer> filling;
 
     /** @param largest the size in bytes of the largest of Netty's own buffers */
@@ -39,7 +42,9 @@ final class ReceiveBuffers extends AdaptiveRecvByteBufAllocator {
             ByteBuffer target = filling.get();
             return target == null
                     ? adaptive.allocate(allocator)
-                    : Unpooled.wrappedBuffer(target).clear();
+                    : Unpooled.wrappedBuffer(
+                                    target.slice(target.position(), Math.min(target.remaining(), FILLED_AT_ONCE_BYTES)))
+                            .clear();
         }
 
         @Override
