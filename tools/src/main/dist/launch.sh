@@ -60,7 +60,7 @@ case $kind in
       options="$options -Xms320m -XX:GCTimeRatio=1 -XX:MinHeapFreeRatio=10 -XX:MaxTenuringThreshold=0"
       options="$options -XX:+UnlockExperimentalVMOptions -XX:G1MaxNewSizePercent=30"
     fi
-    if [ "$cache" = ceph-osd ] || [ "$cache" = ceph-mds ]; then
+    if [ "$cache" = ceph-osd ] || [ "$cache" = ceph-mds ] || [ "$cache" = radosgw ]; then
       # These daemons' time goes into misses of the processor's caches, which smaller objects and larger pages make rarer.
       options="$options -XX:+UseCompactObjectHeaders"
       if read -r pages 2>/dev/null < /sys/kernel/mm/transparent_hugepage/enabled && [ "${pages%'[never]'}" = "$pages" ]; then
