@@ -6,13 +6,15 @@ import io.spirula.common.message.pg.OsdRepOpReply;
 import io.spirula.common.pg.PgLogEntry;
 import io.spirula.common.types.EVersion;
 import io.spirula.common.types.Errno;
+import io.spirula.osd.pgcore.PgContext;
+import io.spirula.osd.pglog.LogRecord;
 import io.spirula.osd.store.ObjectChange;
-import io.spirula.osd.store.ObjectStore;
 import io.spirula.osd.store.Transaction;
 import java.util.Collection;
+import java.util.List;
 
 /** The primary's writes at another member: decodes them, makes them durable and replies. */
-record AppliedWrites(PgBackend.Group group, ObjectStore store, Clock clock) {
+record AppliedWrites(PgContext pg, MessageOrder order, DamagedCopies copies) {
     /**
      * The result of a reply that reports an object as damaged to which a skipped write could not be applied. The
      * reply's {@code tid} is the number of that write's version.
@@ -23,18 +25,26 @@ record AppliedWrites(PgBackend.Group group, ObjectStore store, Clock clock) {
     PgWrite decode(OsdRepOp message) {
         PgWrite write = PgWrite.decode(message.logEntries(), message.transaction());
         for (ObjectChange change : write.changes()) {
-            group.requireOwn(change.object());
+            pg.requireOwn(change.object());
         }
         return write;
+    }
+
+    /** Adds a write's entries to the log, and returns the version up to which no object is missing. */
+    EVersion append(List<LogRecord> records, EVersion trimTo, Transaction transaction) {
+        pg.members().appendAsReplica(records, trimTo, pg.statistics().take(records.getLast()), transaction);
+        copies.note(transaction);
+        return pg.members().info().lastComplete();
     }
 
     /**
      * @param applies false if this OSD could not apply the changes, so that the transaction has the log entries only
      */
     void submit(OsdRepOp message, int epoch, Transaction transaction, boolean applies, EVersion lastComplete) {
+        Clock clock = pg.osd().clock();
         long started = clock.nanoTime();
-        store.submit(transaction, group.inThisInterval(() -> {
-            group.replicated(message.transaction().size(), clock.nanoTime() - started);
+        pg.store().submit(transaction, pg.inThisInterval(() -> {
+            pg.osd().replicated(message.transaction().size(), clock.nanoTime() - started);
             reply(message, epoch, message.tid(), applies ? 0 : -Errno.EIO, lastComplete);
         }));
     }
@@ -48,10 +58,13 @@ record AppliedWrites(PgBackend.Group group, ObjectStore store, Clock clock) {
     void submitSkipped(
             OsdRepOp message,
             int epoch,
-            Transaction transaction,
+            List<LogRecord> records,
             Collection<PgLogEntry> damaged,
-            EVersion lastComplete) {
-        store.submit(transaction, group.inThisInterval(() -> {
+            Transaction transaction) {
+        pg.members().appendSkipped(records, pg.statistics().take(records.getLast()), transaction);
+        damaged.forEach(entry -> pg.members().lostHere(entry.object(), entry.version(), transaction));
+        EVersion lastComplete = pg.members().info().lastComplete();
+        pg.store().submit(transaction, pg.inThisInterval(() -> {
             reportDamaged(message, epoch, damaged, lastComplete);
             if (message.tid() == WriteQueue.NO_WRITE) {
                 reply(message, epoch, message.tid(), 0, lastComplete);
@@ -60,7 +73,7 @@ record AppliedWrites(PgBackend.Group group, ObjectStore store, Clock clock) {
     }
 
     private void reply(OsdRepOp message, int epoch, long tid, int result, EVersion lastComplete) {
-        reportDamaged(message, epoch, group.takeUnreported(), lastComplete);
+        reportDamaged(message, epoch, pg.members().takeUnreported(), lastComplete);
         send(message, epoch, tid, result, lastComplete);
     }
 
@@ -76,11 +89,11 @@ record AppliedWrites(PgBackend.Group group, ObjectStore store, Clock clock) {
                 epoch,
                 message.minEpoch(),
                 message.reqId(),
-                group.id().at(message.from().shard()),
+                pg.id().at(message.from().shard()),
                 1,
                 result,
                 lastComplete,
-                group.self());
-        group.send(message.from().osd(), reply);
+                pg.self());
+        pg.send(message.from(), reply);
     }
 }

@@ -5,7 +5,9 @@ import io.spirula.common.pg.ObjectInfo;
 import io.spirula.common.pg.PgShard;
 import io.spirula.common.types.EVersion;
 import io.spirula.common.types.ObjectId;
+import io.spirula.osd.layout.StripeLayout;
 import io.spirula.osd.op.LoggedChange;
+import io.spirula.osd.pgcore.PgContext;
 import io.spirula.osd.pglog.LogRecord;
 import io.spirula.osd.pglog.PartialWrites;
 import io.spirula.osd.store.ObjectChange;
@@ -25,13 +27,13 @@ final class Backlogs {
     /** The number of writes in a row that may skip a member. The next one waits for it, even if it hangs. */
     private static final int MOST_RECORDS = 32;
 
-    private final PgBackend.Group group;
+    private final PgContext pg;
     private final WriteQueue queue;
     private final StripeLayout layout;
     private final Map<PgShard, List<LogRecord>> records = new TreeMap<>();
 
-    Backlogs(PgBackend.Group group, WriteQueue queue, StripeLayout layout) {
-        this.group = group;
+    Backlogs(PgContext pg, WriteQueue queue, StripeLayout layout) {
+        this.pg = pg;
         this.queue = queue;
         this.layout = layout;
     }
@@ -55,7 +57,7 @@ final class Backlogs {
             if (layout.isData(member.shard())
                     && shards.get(member.shard()).isEmpty()
                     && records.getOrDefault(member, List.of()).size() < MOST_RECORDS
-                    && group.maySkip(member, object)) {
+                    && pg.members().maySkip(member, object)) {
                 skipped.set(member.shard());
             }
         }
@@ -126,15 +128,10 @@ final class Backlogs {
 
     /** Sends all records. Members handle later messages after them, so nobody has to wait for the replies. */
     void send() {
-        records.forEach((member, skipped) -> group.send(
-                member.osd(),
+        records.forEach((member, skipped) -> pg.send(
+                member,
                 queue.message(
-                        WriteQueue.NO_WRITE,
-                        group.epoch(),
-                        PgWrite.NONE.after(skipped),
-                        EVersion.ZERO,
-                        member,
-                        queue.lastDurable())));
+                        WriteQueue.NO_WRITE, PgWrite.NONE.after(skipped), EVersion.ZERO, member, queue.lastDurable())));
         records.clear();
     }
 }

@@ -2,7 +2,6 @@ package io.spirula.osd.backend;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.LentBuffer;
-import io.spirula.common.env.Clock;
 import io.spirula.common.message.pg.OsdPgTrim;
 import io.spirula.common.message.pg.OsdRepOp;
 import io.spirula.common.pg.ObjectInfo;
@@ -11,7 +10,9 @@ import io.spirula.common.pg.PgShard;
 import io.spirula.common.types.EVersion;
 import io.spirula.common.types.Errno;
 import io.spirula.common.types.ObjectId;
+import io.spirula.osd.layout.StripeLayout;
 import io.spirula.osd.op.LoggedChange;
+import io.spirula.osd.pgcore.PgContext;
 import io.spirula.osd.pglog.FastInfo;
 import io.spirula.osd.pglog.LogRecord;
 import io.spirula.osd.pglog.PartialWrites;
@@ -30,6 +31,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.function.IntConsumer;
 
 /**
  * Keeps a shard of each object on every member. All members have the object's attributes and the log. A write that did
@@ -53,7 +56,7 @@ public final class ErasureBackend implements PgBackend {
     /** The time after the last write at which all members forget how to undo it. */
     private static final Duration SETTLES_AFTER = Duration.ofSeconds(1);
 
-    private final Group group;
+    private final PgContext pg;
     private final ObjectStore store;
     private final CollectionId collection;
     private final StripeLayout layout;
@@ -66,16 +69,15 @@ public final class ErasureBackend implements PgBackend {
 
     private boolean settling;
 
-    public ErasureBackend(
-            Group group, WriteQueue queue, ObjectStore store, Clock clock, Hedging hedging, StripeLayout layout) {
-        this.group = group;
+    ErasureBackend(PgContext pg, WriteQueue queue, AppliedWrites applied, StripeLayout layout) {
+        this.pg = pg;
         this.queue = queue;
-        this.store = store;
+        store = pg.store();
         this.layout = layout;
-        collection = CollectionId.of(group.id());
-        applied = new AppliedWrites(group, store, clock);
-        backlogs = new Backlogs(group, queue, layout);
-        reads = new ShardReads(group, store, clock, hedging, layout, backlogs);
+        collection = pg.collection();
+        this.applied = applied;
+        backlogs = new Backlogs(pg, queue, layout);
+        reads = new ShardReads(pg, layout, backlogs);
     }
 
     @Override
@@ -118,8 +120,13 @@ public final class ErasureBackend implements PgBackend {
     }
 
     @Override
-    public void prepare(ObjectId object, ObjectInfo.Summary before, List<ObjectChange> changes, Ready ready) {
-        new Preparation(object, before, changes, ready).start();
+    public void prepare(
+            ObjectId object,
+            ObjectInfo.Summary before,
+            List<ObjectChange> changes,
+            Consumer<Prepared> ready,
+            IntConsumer failed) {
+        new Preparation(object, before, changes, ready, failed).start();
     }
 
     /** Reads the old data that a write changes, and encodes the new data. */
@@ -127,21 +134,28 @@ public final class ErasureBackend implements PgBackend {
         private final ObjectId object;
         private final ObjectInfo.Summary before;
         private final List<ObjectChange> changes;
-        private final Ready ready;
+        private final Consumer<Prepared> ready;
+        private final IntConsumer failed;
         private final int startedIn = interval;
         private final Map<Extent, Bytes> old = new HashMap<>();
 
-        Preparation(ObjectId object, ObjectInfo.Summary before, List<ObjectChange> changes, Ready ready) {
+        Preparation(
+                ObjectId object,
+                ObjectInfo.Summary before,
+                List<ObjectChange> changes,
+                Consumer<Prepared> ready,
+                IntConsumer failed) {
             this.object = object;
             this.before = before;
             this.changes = changes;
             this.ready = ready;
+            this.failed = failed;
         }
 
         /** Makes sure that this OSD's shard is not stale. If it were, all other members would refuse the write. */
         void start() {
             if (before.version().equals(EVersion.ZERO)
-                    || !group.log().versionOf(object).equals(EVersion.ZERO)) {
+                    || !pg.log().versionOf(object).equals(EVersion.ZERO)) {
                 findOld();
                 return;
             }
@@ -184,14 +198,14 @@ public final class ErasureBackend implements PgBackend {
             if (startedIn == interval) {
                 Set<ObjectId> objects = new TreeSet<>(List.of(object));
                 changes.forEach(change -> objects.add(change.object()));
-                group.isDamagedAt(group.self(), objects);
-                fail(Errno.EIO);
+                objects.forEach(damaged -> pg.isDamagedAt(pg.self(), damaged));
+                fail();
             }
         }
 
-        private void fail(int errno) {
+        private void fail() {
             if (startedIn == interval) {
-                ready.failed(errno);
+                failed.accept(Errno.EIO);
             }
         }
 
@@ -203,44 +217,22 @@ public final class ErasureBackend implements PgBackend {
                     update.add(change);
                 }
             }
-            List<Extent> needed = update.needed();
-            int[] left = {needed.size() + 1};
-            boolean[] failed = {false};
-            Runnable arrived = () -> {
-                if (--left[0] == 0 && failed[0]) {
-                    fail(Errno.EIO);
-                } else if (left[0] == 0) {
-                    encode(update);
-                }
-            };
-            for (Extent range : needed) {
-                read(source, info, range.offset(), range.length(), new ObjectStore.ReadDone() {
-                    @Override
-                    public void done(Bytes data) {
-                        old.put(range, data);
-                        arrived.run();
-                    }
-
-                    @Override
-                    public void failed(StoreException why) {
-                        failed[0] = true;
-                        arrived.run();
-                    }
-                });
+            JoinedReads all = new JoinedReads();
+            for (Extent range : update.needed()) {
+                read(source, info, range.offset(), range.length(), all.add(data -> old.put(range, data)));
             }
-            arrived.run();
+            all.then(() -> encode(update), _ -> fail());
         }
 
         private void encode(StripeUpdate update) {
             List<List<ObjectChange>> shards = update.isAny() ? update.encode(old) : List.of();
-            List<ObjectChange> own =
-                    ofShard(changes, object, shards, group.self().shard());
+            List<ObjectChange> own = ofShard(changes, object, shards, pg.self().shard());
             own.add(new ObjectChange.Touch(object)); // its info changes, even if the data of this shard does not
             OldObject.read(store, collection, layout, Map.of(object, before.version()), own, found -> {
                 if (found.isEmpty()) {
                     isDamagedHere();
                 } else if (startedIn == interval) {
-                    ready.ready(new Encoded(object, shards, found.get()));
+                    ready.accept(new Encoded(object, shards, found.get()));
                 }
             });
         }
@@ -256,23 +248,23 @@ public final class ErasureBackend implements PgBackend {
         }
         settling = true;
         EVersion last = queue.lastDurable();
-        group.later(SETTLES_AFTER, () -> {
+        pg.later(SETTLES_AFTER, () -> {
             settling = false;
             if (!queue.isEmpty() || !queue.lastDurable().equals(last)) {
                 settleLater();
                 return;
             }
-            group.settled(last);
+            settled(last);
             backlogs.send();
             for (PgShard other : queue.others()) {
-                group.send(other.osd(), new OsdPgTrim(group.epoch(), group.id().at(other.shard()), last));
+                pg.send(other, new OsdPgTrim(pg.epoch(), pg.id().at(other.shard()), last));
             }
         });
     }
 
     @Override
     public void settled(EVersion durable) {
-        group.settled(durable);
+        pg.submit(transaction -> pg.members().settled(durable, transaction));
     }
 
     /**
@@ -295,8 +287,7 @@ public final class ErasureBackend implements PgBackend {
     }
 
     @Override
-    public void submit(
-            int epoch, List<LoggedChange> steps, Prepared prepared, FastInfo info, EVersion trimTo, Runnable durable) {
+    public void submit(List<LoggedChange> steps, Prepared prepared, FastInfo info, EVersion trimTo, Runnable durable) {
         Encoded data = prepared instanceof Encoded encoded ? encoded : Encoded.NOTHING;
         OldObject old = data.old.get(data.object);
         boolean maySkip = steps.size() == 1 && !data.shards.isEmpty();
@@ -314,12 +305,12 @@ public final class ErasureBackend implements PgBackend {
                 continue;
             }
             PgWrite theirs = write.with(ofShard(write.changes(), data.object, data.shards, other.shard()))
-                    .forMember(group, other)
+                    .forMember(pg, other)
                     .after(backlogs.take(other));
-            group.send(other.osd(), queue.message(tid, epoch, theirs, trimTo, other, queue.lastDurable()));
+            pg.send(other, queue.message(tid, theirs, trimTo, other, queue.lastDurable()));
         }
         List<ObjectChange> changes =
-                ofShard(write.changes(), data.object, data.shards, group.self().shard());
+                ofShard(write.changes(), data.object, data.shards, pg.self().shard());
         changes.replaceAll(ShardBuffers::forStore);
         // A lost object is deleted without preparation, even if its record is damaged. That cannot be undone.
         boolean canUndo = prepared instanceof Encoded || store.unchangeable(collection, touching(changes)) == null;
@@ -327,31 +318,29 @@ public final class ErasureBackend implements PgBackend {
                 ? UndoableWrite.of(write.newest().version(), changes, data.old)
                 : new UndoableWrite(changes, List.of());
         Transaction transaction = new Transaction().addAll(collection, own.changes());
-        group.rollbacks().trim(queue.lastDurable(), transaction);
-        group.rollbacks().add(write.newest().version(), own.undo());
-        EVersion complete = group.appendAsPrimary(write.records(), trimTo, transaction);
-        store.submit(transaction, () -> queue.committedHere(tid, complete));
+        pg.log().rollbacks().trim(queue.lastDurable(), transaction);
+        pg.log().rollbacks().add(write.newest().version(), own.undo());
+        queue.submitHere(tid, write, trimTo, transaction);
     }
 
     @Override
     public void replicate(OsdRepOp message, int epoch) {
         PgWrite all = applied.decode(message);
-        List<LogRecord> skipped = all.skipping(group.self().shard());
+        List<LogRecord> skipped = all.skipping(pg.self().shard());
         if (skipped.isEmpty()) {
             replicate(message, epoch, all);
             return;
         }
         List<PgLogEntry> entries = skipped.stream().map(LogRecord::entry).toList();
-        entries.forEach(entry -> group.requireOwn(entry.object()));
-        group.lookUp(() -> SkippedWrites.readInfos(store, collection, entries, List.of()), infos -> {
-            infos.keySet().removeIf(group::isMissing);
+        entries.forEach(entry -> pg.requireOwn(entry.object()));
+        applied.order().lookUp(() -> SkippedWrites.readInfos(store, collection, entries, List.of()), infos -> {
+            infos.keySet().removeIf(pg.members()::isMissing);
             Transaction transaction = new Transaction();
-            group.rollbacks().trim(message.minLastCompleteOndisk(), transaction);
+            pg.log().rollbacks().trim(message.minLastCompleteOndisk(), transaction);
             Collection<PgLogEntry> damaged = SkippedWrites.apply(
-                            entries, infos, group.rollbacks(), collection, transaction)
+                            entries, infos, pg.log().rollbacks(), collection, transaction)
                     .values();
-            EVersion complete = group.appendSkipped(skipped, damaged, transaction);
-            applied.submitSkipped(message, epoch, transaction, damaged, complete);
+            applied.submitSkipped(message, epoch, skipped, damaged, transaction);
             if (skipped.size() < all.records().size()) {
                 replicate(message, epoch, all.from(skipped.size()));
             }
@@ -359,14 +348,21 @@ public final class ErasureBackend implements PgBackend {
     }
 
     private void replicate(OsdRepOp message, int epoch, PgWrite sent) {
-        group.lookUp(
-                () -> applicable(sent),
-                found -> found.ifPresentOrElse(
-                        write -> group.<Optional<Map<ObjectId, OldObject>>>await(
-                                done -> OldObject.read(
-                                        store, collection, layout, priorVersions(write), write.changes(), done::accept),
-                                before -> apply(message, epoch, write, before)),
-                        () -> apply(message, epoch, sent, Optional.empty())));
+        applied.order()
+                .lookUp(
+                        () -> applicable(sent),
+                        found -> found.ifPresentOrElse(
+                                write -> applied.order()
+                                        .<Optional<Map<ObjectId, OldObject>>>await(
+                                                done -> OldObject.read(
+                                                        store,
+                                                        collection,
+                                                        layout,
+                                                        priorVersions(write),
+                                                        write.changes(),
+                                                        done::accept),
+                                                before -> apply(message, epoch, write, before)),
+                                () -> apply(message, epoch, sent, Optional.empty())));
     }
 
     /**
@@ -374,7 +370,7 @@ public final class ErasureBackend implements PgBackend {
      * first removes an old shard of it, which either this OSD has failed to remove or the primary has lost.
      */
     private Optional<PgWrite> applicable(PgWrite write) {
-        if (!group.canApply(touching(write.changes()))) {
+        if (!applied.copies().canApply(touching(write.changes()))) {
             return Optional.empty();
         }
         PgLogEntry entry = write.newest();
@@ -416,13 +412,13 @@ public final class ErasureBackend implements PgBackend {
         UndoableWrite own = before.map(old -> UndoableWrite.of(version, write.changes(), old))
                 .orElse(UndoableWrite.NONE);
         if (before.isEmpty()) {
-            group.isDamagedHere(write.changes());
+            applied.copies().add(write.changes());
         }
         Transaction transaction = new Transaction().addAll(collection, own.changes());
         Transaction trimmed = new Transaction();
-        group.rollbacks().trim(message.minLastCompleteOndisk(), trimmed);
-        group.rollbacks().add(version, own.undo());
-        EVersion complete = group.appendAsReplica(write.records(), message.trimTo(), transaction);
+        pg.log().rollbacks().trim(message.minLastCompleteOndisk(), trimmed);
+        pg.log().rollbacks().add(version, own.undo());
+        EVersion complete = applied.append(write.records(), message.trimTo(), transaction);
         transaction.addAll(trimmed.ops());
         applied.submit(message, epoch, transaction, before.isPresent(), complete);
     }

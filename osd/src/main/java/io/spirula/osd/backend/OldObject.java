@@ -4,6 +4,7 @@ import io.spirula.common.encoding.Bytes;
 import io.spirula.common.pg.ObjectInfo;
 import io.spirula.common.types.EVersion;
 import io.spirula.common.types.ObjectId;
+import io.spirula.osd.layout.StripeLayout;
 import io.spirula.osd.store.CollectionId;
 import io.spirula.osd.store.ObjectChange;
 import io.spirula.osd.store.ObjectStore;
@@ -17,6 +18,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -61,7 +63,7 @@ record OldObject(long size, SortedMap<Bytes, Bytes> attributes, SortedMap<Long, 
         store.lookUp(
                 () -> metadata(store, collection, layout, versions, objects),
                 found -> found.ifPresentOrElse(
-                        all -> new Reading(store, collection, all, done).start(changes), () -> done.accept(found)));
+                        all -> readData(store, collection, changes, all, done), () -> done.accept(found)));
     }
 
     /** The effect of a write on an object. */
@@ -114,78 +116,48 @@ record OldObject(long size, SortedMap<Bytes, Bytes> attributes, SortedMap<Long, 
                 && ShardPosition.isRight(attributes, position);
     }
 
-    /** The read of the old data. */
-    private static final class Reading {
-        private final ObjectStore store;
-        private final CollectionId collection;
-        private final Map<ObjectId, OldObject> found;
-        private final Done done;
-        private int left = 1;
-        private boolean failed;
-
-        Reading(ObjectStore store, CollectionId collection, Map<ObjectId, OldObject> found, Done done) {
-            this.store = store;
-            this.collection = collection;
-            this.found = found;
-            this.done = done;
-        }
-
-        void start(List<ObjectChange> changes) {
-            Map<ObjectId, List<Extent>> written = new LinkedHashMap<>();
-            Map<ObjectId, Long> bytes = new LinkedHashMap<>();
-            for (ObjectChange change : changes) {
-                OldObject old = found.get(change.object());
-                if (old == null) {
-                    continue;
-                }
-                switch (change) {
-                    case ObjectChange.Xor x ->
-                        read(x.object(), old, x.offset(), x.data().size());
-                    case ObjectChange.Write w -> {
-                        long overlap = Math.min(old.size, w.offset() + w.data().size()) - w.offset();
-                        if (overlap > 0) {
-                            written.computeIfAbsent(w.object(), o -> new ArrayList<>())
-                                    .add(new Extent(w.offset(), overlap));
-                            bytes.merge(w.object(), overlap, Long::sum);
-                        }
-                    }
-                    default -> {}
-                }
-            }
-            written.forEach((object, ranges) -> {
-                if (bytes.getOrDefault(object, 0L) <= MOST_BYTES) {
-                    OldObject old = Objects.requireNonNull(found.get(object));
-                    ranges.forEach(range -> read(object, old, range.offset(), range.length()));
-                }
-            });
-            arrived();
-        }
-
-        private void read(ObjectId object, OldObject old, long offset, long length) {
-            long there = Math.min(length, old.size - offset);
-            if (there <= 0) {
-                return;
-            }
-            left++;
-            store.read(collection, object, offset, there, new ObjectStore.ReadDone() {
-                @Override
-                public void done(Bytes data) {
-                    old.data.put(offset, data);
-                    arrived();
-                }
-
-                @Override
-                public void failed(StoreException why) {
-                    failed = true;
-                    arrived();
-                }
-            });
-        }
-
-        private void arrived() {
-            if (--left == 0) {
-                done.accept(failed ? Optional.empty() : Optional.of(found));
+    /** Reads the old data that a write changes. */
+    private static void readData(
+            ObjectStore store,
+            CollectionId collection,
+            List<ObjectChange> changes,
+            Map<ObjectId, OldObject> found,
+            Done done) {
+        JoinedReads reads = new JoinedReads();
+        BiConsumer<ObjectId, Extent> read = (object, range) -> {
+            OldObject old = Objects.requireNonNull(found.get(object));
+            Consumer<Bytes> keep = data -> old.data.put(range.offset(), data);
+            store.read(collection, object, range.offset(), range.length(), reads.add(keep));
+        };
+        Map<ObjectId, List<Extent>> written = new LinkedHashMap<>();
+        Map<ObjectId, Long> bytes = new LinkedHashMap<>();
+        for (ObjectChange change : changes) {
+            OldObject old = found.get(change.object());
+            Extent range = old == null
+                    ? null
+                    : switch (change) {
+                        case ObjectChange.Xor x -> old.overlap(x.offset(), x.data());
+                        case ObjectChange.Write w -> old.overlap(w.offset(), w.data());
+                        default -> null;
+                    };
+            if (range != null && change instanceof ObjectChange.Xor) {
+                read.accept(change.object(), range);
+            } else if (range != null) {
+                written.computeIfAbsent(change.object(), o -> new ArrayList<>()).add(range);
+                bytes.merge(change.object(), range.length(), Long::sum);
             }
         }
+        written.forEach((object, ranges) -> {
+            if (bytes.getOrDefault(object, 0L) <= MOST_BYTES) {
+                ranges.forEach(range -> read.accept(object, range));
+            }
+        });
+        reads.then(() -> done.accept(Optional.of(found)), _ -> done.accept(Optional.empty()));
+    }
+
+    /** Returns the range of the old data that new data covers, or null if it covers none. */
+    private @Nullable Extent overlap(long offset, Bytes covering) {
+        long length = Math.min(covering.size(), size - offset);
+        return length > 0 ? new Extent(offset, length) : null;
     }
 }

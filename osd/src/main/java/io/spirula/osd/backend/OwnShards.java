@@ -6,6 +6,7 @@ import io.spirula.common.message.pg.OsdEcSubOpRead.SubChunks;
 import io.spirula.common.pg.ObjectInfo;
 import io.spirula.common.types.Errno;
 import io.spirula.common.types.ObjectId;
+import io.spirula.osd.layout.StripeLayout;
 import io.spirula.osd.store.CollectionId;
 import io.spirula.osd.store.ObjectStore;
 import io.spirula.osd.store.StoreException;
@@ -18,25 +19,13 @@ import java.util.function.Consumer;
  * Reads this OSD's shards of a group's objects, for itself or for the primary. The store's checksums do not tell
  * whether a shard is the right one, so each read checks its position, its version and its size.
  */
-final class OwnShards {
+record OwnShards(ObjectStore store, CollectionId collection, StripeLayout layout, int position) {
     /** The result of a read of a shard that is newer than expected. */
     static final int NEWER = -Errno.ERANGE;
 
     /** Receives 0 and the data, or a negative errno. */
     interface Done {
         void read(int result, Bytes data);
-    }
-
-    private final ObjectStore store;
-    private final CollectionId collection;
-    private final StripeLayout layout;
-    private final int position;
-
-    OwnShards(ObjectStore store, CollectionId collection, StripeLayout layout) {
-        this.store = store;
-        this.collection = collection;
-        this.layout = layout;
-        position = ShardPosition.of(collection);
     }
 
     /** Reads an object's attributes. They are empty if the object is damaged or not there. */

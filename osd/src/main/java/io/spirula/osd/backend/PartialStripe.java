@@ -1,6 +1,7 @@
 package io.spirula.osd.backend;
 
 import io.spirula.common.encoding.Bytes;
+import io.spirula.osd.layout.StripeLayout;
 import io.spirula.osd.store.ObjectStore.Extent;
 import java.util.ArrayList;
 import java.util.List;

@@ -7,6 +7,7 @@ import io.spirula.common.pg.PgLogEntry;
 import io.spirula.common.pg.PgShard;
 import io.spirula.common.types.ObjectId;
 import io.spirula.osd.op.LoggedChange;
+import io.spirula.osd.pgcore.PgContext;
 import io.spirula.osd.pglog.FastInfo;
 import io.spirula.osd.pglog.LogRecord;
 import io.spirula.osd.pglog.PartialWrites;
@@ -114,21 +115,23 @@ public final class PgWrite {
      * Returns the write for a member: with all log entries, but without the changes of objects that the member gets
      * later. Tells the group of these objects.
      */
-    PgWrite forMember(PgBackend.Group group, PgShard member) {
+    PgWrite forMember(PgContext pg, PgShard member) {
         Set<ObjectId> later = new HashSet<>(0);
         for (ObjectId object : objects()) {
-            if (!group.takesWritesTo(member, object)) {
+            if (!pg.members().takesWritesTo(member, object)) {
                 later.add(object.withSnap(ObjectId.HEAD));
             }
         }
         if (later.isEmpty()) {
             return this;
         }
-        group.getsLater(
-                member,
-                records.stream()
-                        .filter(record -> later.contains(record.entry().object().withSnap(ObjectId.HEAD)))
-                        .toList());
+        pg.members()
+                .getsLater(
+                        member,
+                        records.stream()
+                                .filter(record ->
+                                        later.contains(record.entry().object().withSnap(ObjectId.HEAD)))
+                                .toList());
         return with(changes.stream()
                 .filter(change -> !later.contains(change.object().withSnap(ObjectId.HEAD)))
                 .toList());

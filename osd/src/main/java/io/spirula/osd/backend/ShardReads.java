@@ -12,7 +12,9 @@ import io.spirula.common.pg.PgShard;
 import io.spirula.common.types.EVersion;
 import io.spirula.common.types.Errno;
 import io.spirula.common.types.ObjectId;
-import io.spirula.osd.store.CollectionId;
+import io.spirula.osd.layout.StripeLayout;
+import io.spirula.osd.pgcore.PgContext;
+import io.spirula.osd.queue.Hedging;
 import io.spirula.osd.store.ObjectStore;
 import io.spirula.osd.store.StoreException;
 import java.time.Duration;
@@ -75,30 +77,24 @@ public final class ShardReads {
     /** The time after which recovery reads other shards instead of a late one. */
     private static final Duration RECOVERY_PATIENCE = Duration.ofSeconds(1);
 
-    private final PgBackend.Group group;
+    private final PgContext pg;
     private final OwnShards own;
     private final StripeLayout layout;
+    private final Backlogs backlogs;
     private final Clock clock;
     private final Hedging hedging;
-    private final Backlogs backlogs;
     private final TreeMap<Long, Request> requests = new TreeMap<>();
 
     private long lastTid;
     private int interval;
 
-    ShardReads(
-            PgBackend.Group group,
-            ObjectStore store,
-            Clock clock,
-            Hedging hedging,
-            StripeLayout layout,
-            Backlogs backlogs) {
+    ShardReads(PgContext pg, StripeLayout layout, Backlogs backlogs) {
         this.backlogs = backlogs;
-        this.clock = clock;
-        this.group = group;
-        this.hedging = hedging;
+        this.pg = pg;
         this.layout = layout;
-        own = new OwnShards(store, CollectionId.of(group.id()), layout);
+        clock = pg.osd().clock();
+        hedging = pg.osd().hedging();
+        own = new OwnShards(pg.store(), pg.collection(), layout, pg.id().shard());
     }
 
     /** Drops all reads, because the interval has ended. */
@@ -134,7 +130,7 @@ public final class ShardReads {
             }
         }
         long start = from;
-        Target target = new Target(object, info, group.self());
+        Target target = new Target(object, info, pg.self());
         new Read(target, start, (int) (to - start), wanted, Purpose.CLIENT, new Done() {
                     @Override
                     public boolean isSent() {
@@ -178,7 +174,7 @@ public final class ShardReads {
      */
     public void readAttributes(ObjectId object, Consumer<Metadata> done, Consumer<StoreException> failed) {
         backlogs.send();
-        readAttributes(object, new ArrayDeque<>(group.having(object).reversed()), done, failed);
+        readAttributes(object, new ArrayDeque<>(pg.members().having(object).reversed()), done, failed);
     }
 
     /** @param members the members to ask, this OSD first */
@@ -197,14 +193,14 @@ public final class ShardReads {
             }
             over[0] = true;
             ObjectInfo info = ObjectInfo.read(found.get(ObjectInfo.ATTRIBUTE));
-            if (info != null && info.version().compareTo(group.log().versionOf(object)) >= 0) {
+            if (info != null && info.version().compareTo(pg.log().versionOf(object)) >= 0) {
                 done.accept(new Metadata(object, member, found, info));
             } else {
-                group.isDamagedAt(member, List.of(object));
+                pg.isDamagedAt(member, object);
                 readAttributes(object, members, done, failed);
             }
         };
-        if (member.equals(group.self())) {
+        if (member.equals(pg.self())) {
             own.readAttributes(object, next);
             return;
         }
@@ -217,7 +213,7 @@ public final class ShardReads {
         Request request = new Request(member, reply -> next.accept(reply.attributes()), askAnother);
         send(request, object, new ObjectStore.Extent(0, 0), List.of(), Expected.NOTHING);
         if (!members.isEmpty()) {
-            group.later(hedging.usual(), askAnother);
+            pg.later(hedging.usual(), askAnother);
         }
     }
 
@@ -226,8 +222,8 @@ public final class ShardReads {
      * replies in time.
      */
     void isOutdated(ObjectId object, EVersion version, Consumer<Boolean> answer) {
-        PgShard other = group.having(object).stream()
-                .filter(member -> !member.equals(group.self()) && !hedging.isSlow(member.osd()))
+        PgShard other = pg.members().having(object).stream()
+                .filter(member -> !member.equals(pg.self()) && !hedging.isSlow(member.osd()))
                 .findFirst()
                 .orElse(null);
         if (other == null) {
@@ -249,7 +245,7 @@ public final class ShardReads {
         };
         Request request = new Request(other, answered, () -> once.accept(false));
         send(request, object, new ObjectStore.Extent(0, 0), List.of(), Expected.NOTHING);
-        group.later(RECOVERY_PATIENCE, request.gone);
+        pg.later(RECOVERY_PATIENCE, request.gone);
     }
 
     /** A request to one member. {@code gone} runs instead of {@code answered} if the member is down. */
@@ -259,13 +255,13 @@ public final class ShardReads {
     private void send(
             Request request, ObjectId object, ObjectStore.Extent range, List<SubChunks> parts, Expected expected) {
         requests.put(++lastTid, request);
-        group.send(
-                request.member.osd(),
+        pg.send(
+                request.member,
                 new OsdEcSubOpRead(
-                        group.id().at(request.member.shard()),
-                        group.epoch(),
-                        group.interval(),
-                        group.self(),
+                        pg.id().at(request.member.shard()),
+                        pg.epoch(),
+                        pg.interval(),
+                        pg.self(),
                         lastTid,
                         object,
                         range.offset(),
@@ -306,9 +302,9 @@ public final class ShardReads {
 
         void start() {
             SortedMap<Integer, PgShard> available = new TreeMap<>();
-            for (PgShard member : group.having(target.object)) {
+            for (PgShard member : pg.members().having(target.object)) {
                 if (!bad.contains(member)) {
-                    available.merge(member.shard(), member, (a, b) -> a.equals(group.self()) ? a : b);
+                    available.merge(member.shard(), member, (a, b) -> a.equals(pg.self()) ? a : b);
                 }
             }
             if (hedging.isAnySlow() && purpose == Purpose.CLIENT) {
@@ -344,14 +340,13 @@ public final class ShardReads {
 
         /** Handles a member's refusal to read its shard. */
         void refused(PgShard member, int result) {
-            if (result == OwnShards.NEWER
-                    && !group.log().versionOf(target.object).equals(target.info.version())) {
+            if (result == OwnShards.NEWER && !pg.log().versionOf(target.object).equals(target.info.version())) {
                 // The log does not confirm the version that was asked for, so the member that has named it is stale.
-                group.isDamagedAt(target.witness, List.of(target.object));
+                pg.isDamagedAt(target.witness, target.object);
                 fail(member + " has a newer version of " + target.object + " than " + target.witness);
             } else {
                 bad.add(member);
-                group.isDamagedAt(member, List.of(target.object));
+                pg.isDamagedAt(member, target.object);
                 start();
             }
         }
@@ -394,7 +389,7 @@ public final class ShardReads {
             if (!over && read.purpose == Purpose.CLIENT) {
                 hedging.watch(this);
             } else if (!over && read.purpose == Purpose.RECOVERY) {
-                group.later(RECOVERY_PATIENCE, this::isLate);
+                pg.later(RECOVERY_PATIENCE, this::isLate);
             }
         }
 
@@ -415,7 +410,7 @@ public final class ShardReads {
                 return;
             }
             long waited = clock.nanoTime() - startedNanos;
-            group.later(Duration.ofNanos(waited), this::isLate);
+            pg.later(Duration.ofNanos(waited), this::isLate);
             SortedMap<Integer, PgShard> late = new TreeMap<>(available);
             late.keySet().removeIf(shard -> !requested.contains(shard) || arrived.containsKey(shard));
             Set<Integer> others = new TreeSet<>(available.keySet());
@@ -433,7 +428,7 @@ public final class ShardReads {
                 return;
             }
             late.values().stream()
-                    .filter(member -> !member.equals(group.self()))
+                    .filter(member -> !member.equals(pg.self()))
                     .forEach(member -> hedging.avoid(member.osd()));
             if (parts.isEmpty()) {
                 requested = new TreeSet<>(requested);
@@ -464,7 +459,7 @@ public final class ShardReads {
             Expected expected = expected(read.target, shard);
             if (range.length() == 0) {
                 arrived(member, 0, Bytes.EMPTY);
-            } else if (member.equals(group.self())) {
+            } else if (member.equals(pg.self())) {
                 own.read(
                         object,
                         expected,
@@ -594,16 +589,16 @@ public final class ShardReads {
             return;
         }
         OsdEcSubOpReadReply reply = new OsdEcSubOpReadReply(
-                group.id().at(request.from().shard()),
-                group.epoch(),
+                pg.id().at(request.from().shard()),
+                pg.epoch(),
                 request.minEpoch(),
-                group.self(),
+                pg.self(),
                 request.tid(),
                 request.object(),
                 request.offset(),
                 result,
                 data,
                 attributes);
-        group.send(request.from().osd(), reply);
+        pg.send(request.from(), reply);
     }
 }

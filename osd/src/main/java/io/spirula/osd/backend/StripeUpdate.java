@@ -3,6 +3,7 @@ package io.spirula.osd.backend;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.LentBuffer;
 import io.spirula.common.types.ObjectId;
+import io.spirula.osd.layout.StripeLayout;
 import io.spirula.osd.store.ObjectChange;
 import io.spirula.osd.store.ObjectStore.Extent;
 import java.nio.ByteBuffer;

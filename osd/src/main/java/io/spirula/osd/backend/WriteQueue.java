@@ -6,7 +6,9 @@ import io.spirula.common.pg.PgLogEntry;
 import io.spirula.common.pg.PgShard;
 import io.spirula.common.types.EVersion;
 import io.spirula.common.types.ObjectId;
+import io.spirula.osd.pgcore.PgContext;
 import io.spirula.osd.pglog.PartialWrites;
+import io.spirula.osd.store.Transaction;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.BitSet;
@@ -17,7 +19,7 @@ import java.util.List;
  * A primary's writes that are not durable on all members yet. A write is completed once this OSD and every other member
  * that it does not skip have it on disk, and after all earlier writes. Ceph: the repop queue of PrimaryLogPG.
  */
-public final class WriteQueue {
+final class WriteQueue {
     /** The number of a message that no write waits for. */
     static final long NO_WRITE = 0;
 
@@ -47,15 +49,15 @@ public final class WriteQueue {
         }
     }
 
-    private final PgBackend.Group group;
+    private final PgContext pg;
     private final ArrayDeque<Write> queue = new ArrayDeque<>();
     private Members members = Members.NONE;
     private EVersion lastDurable = EVersion.ZERO;
     private EVersion localOndisk = EVersion.ZERO;
     private long lastTid;
 
-    public WriteQueue(PgBackend.Group group) {
-        this.group = group;
+    WriteQueue(PgContext pg) {
+        this.pg = pg;
     }
 
     /**
@@ -63,7 +65,7 @@ public final class WriteQueue {
      *
      * @param others the other members that get writes
      */
-    public void start(int intervalStart, List<PgShard> others, EVersion lastUpdate) {
+    void start(int intervalStart, List<PgShard> others, EVersion lastUpdate) {
         queue.clear();
         EVersion[] complete = new EVersion[others.size()];
         Arrays.fill(complete, EVersion.ZERO);
@@ -73,7 +75,7 @@ public final class WriteQueue {
     }
 
     /** Ends the interval: no write is completed any more. */
-    public void stop() {
+    void stop() {
         queue.clear();
         members = Members.NONE;
     }
@@ -91,7 +93,7 @@ public final class WriteQueue {
      * Returns the version up to which all members have all writes on disk, except those that skip them. Ceph:
      * last_update_ondisk.
      */
-    public EVersion lastDurable() {
+    EVersion lastDurable() {
         return lastDurable;
     }
 
@@ -99,7 +101,7 @@ public final class WriteQueue {
      * Returns the version up to which no member misses an object. Logs may be trimmed up to it. Ceph:
      * min_last_complete_ondisk.
      */
-    public EVersion minLastCompleteOndisk() {
+    EVersion minLastCompleteOndisk() {
         EVersion min = localOndisk;
         for (EVersion v : members.lastCompleteOndisk) {
             min = v.compareTo(min) < 0 ? v : min;
@@ -121,15 +123,15 @@ public final class WriteQueue {
     }
 
     /** Returns the message that has a member apply a write. */
-    OsdRepOp message(long tid, int epoch, PgWrite write, EVersion trimTo, PgShard to, EVersion durable) {
+    OsdRepOp message(long tid, PgWrite write, EVersion trimTo, PgShard to, EVersion durable) {
         PgWrite.Parts parts = write.encode();
         PgLogEntry newest = write.newest();
         return new OsdRepOp(
                 tid,
-                epoch,
+                pg.epoch(),
                 members.intervalStart,
                 newest.reqId(),
-                group.id().at(to.shard()),
+                pg.id().at(to.shard()),
                 newest.object(),
                 1,
                 newest.version(),
@@ -138,10 +140,17 @@ public final class WriteQueue {
                 trimTo,
                 ObjectId.MIN,
                 ObjectId.MIN,
-                group.self(),
+                pg.self(),
                 false,
                 durable,
                 parts.data());
+    }
+
+    /** Submits this OSD's part of a write: its changes in {@code transaction}, and its log entries. */
+    void submitHere(long tid, PgWrite write, EVersion trimTo, Transaction transaction) {
+        pg.members().appendAsPrimary(write.records(), trimTo, pg.statistics().now(), transaction);
+        EVersion complete = pg.members().info().lastComplete();
+        pg.store().submit(transaction, () -> committedHere(tid, complete));
     }
 
     /** Notes that a write is durable on this OSD. */
@@ -159,7 +168,7 @@ public final class WriteQueue {
     }
 
     /** Notes that a write is durable at another member. */
-    public void acknowledged(OsdRepOpReply reply) {
+    void acknowledged(OsdRepOpReply reply) {
         int index = members.others.indexOf(reply.from());
         if (index < 0 || Integer.compareUnsigned(reply.epoch(), members.intervalStart) < 0) {
             return; // of an earlier interval
@@ -169,15 +178,15 @@ public final class WriteQueue {
             members.lastCompleteOndisk[index] = complete;
         }
         if (reply.result() == AppliedWrites.NOT_CAUGHT_UP) {
-            group.log().after(complete).stream()
+            pg.log().after(complete).stream()
                     .filter(entry -> entry.version().version() == reply.tid())
-                    .forEach(entry -> group.isDamagedAt(reply.from(), List.of(entry.object())));
+                    .forEach(entry -> pg.isDamagedAt(reply.from(), entry.object()));
             return;
         }
         for (Write w : queue) {
             if (w.tid == reply.tid()) {
                 if (reply.result() < 0) {
-                    group.isDamagedAt(reply.from(), w.objects);
+                    w.objects.forEach(object -> pg.isDamagedAt(reply.from(), object));
                 }
                 w.awaited.clear(index);
                 complete();

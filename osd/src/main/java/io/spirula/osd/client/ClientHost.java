@@ -1,7 +1,6 @@
 package io.spirula.osd.client;
 
 import io.spirula.common.auth.caps.OsdCaps;
-import io.spirula.common.message.Message;
 import io.spirula.common.message.op.OsdOpReply;
 import io.spirula.common.msgr.Connection;
 import io.spirula.osd.hook.ObjectHooks;
@@ -11,9 +10,6 @@ import io.spirula.osd.pgcore.OsdServices;
 /** The services of an OSD that clients' operations use. */
 public interface ClientHost extends OsdServices {
     OpLimits limits();
-
-    /** Sends a message to a client. */
-    void sendToClient(Connection client, Message message);
 
     /** Sends a client the maps that it does not have. */
     void shareMap(Connection client);

@@ -3,12 +3,8 @@ package io.spirula.osd.client;
 import io.spirula.common.msgr.Connection;
 import io.spirula.common.types.Errno;
 import io.spirula.common.types.ObjectId;
-import io.spirula.osd.hook.PoolHooks;
-import io.spirula.osd.op.ObjectContexts;
-import io.spirula.osd.op.OpEnvironment;
+import io.spirula.osd.backend.GroupWrites;
 import io.spirula.osd.peering.PeeringState;
-import io.spirula.osd.pgcore.GroupStatistics;
-import io.spirula.osd.pgcore.GroupWrites;
 import io.spirula.osd.pgcore.PgContext;
 import io.spirula.osd.recovery.RecoveryDriver;
 import io.spirula.osd.scrub.ScrubDriver;
@@ -17,7 +13,6 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 
 /**
  * The clients' requests to one placement group of which this OSD is the primary. A request is in exactly one place:
@@ -32,15 +27,7 @@ public final class ClientOps {
     private static final int MAX_HELD = 20_000;
 
     /** The parts of the group that clients' operations use. */
-    public record Parts(
-            Supplier<OpEnvironment> environment,
-            ObjectContexts contexts,
-            GroupWrites writes,
-            GroupStatistics statistics,
-            Watches watches,
-            RecoveryDriver recovery,
-            ScrubDriver scrubs,
-            Supplier<PoolHooks> hooks) {}
+    public record Parts(GroupWrites writes, Watches watches, RecoveryDriver recovery, ScrubDriver scrubs) {}
 
     private final PgContext pg;
     private final ClientHost osd;
@@ -72,8 +59,7 @@ public final class ClientOps {
     public static void bounce(ClientHost osd, ClientOp op) {
         op.done();
         if (!op.connection().isClosed()) {
-            osd.sendToClient(
-                    op.connection(), Replies.error(op, Errno.EAGAIN, osd.map().epoch()));
+            op.connection().send(Replies.error(op, Errno.EAGAIN, osd.map().epoch()));
         }
     }
 

@@ -57,7 +57,7 @@ final class ClientWrites {
             repeats.add(op);
             return true;
         }
-        PgLog.Answer done = pg.members().log().answerTo(op.reqid());
+        PgLog.Answer done = pg.log().answerTo(op.reqid());
         if (done == null) {
             return false;
         }
@@ -71,9 +71,9 @@ final class ClientWrites {
 
     /** Returns whether a write adds an event to the group's event objects. */
     boolean hasEvent(ClientOp op, OpExecution execution) {
-        return parts.hooks().get().events() > 0
+        return pg.hooks().events() > 0
                 && isTold(op, execution)
-                && parts.environment().get().supportsOmap();
+                && pg.environment().supportsOmap();
     }
 
     /** Returns whether hooks and readers of events are told about a write. */
@@ -83,8 +83,7 @@ final class ClientWrites {
 
     void submit(ClientOp op, OpExecution execution, PgBackend.Prepared prepared, int result, List<Outcome> outcomes) {
         boolean existed = execution.context().exists();
-        SnapContext snaps =
-                parts.environment().get().snapshots().forWrite(op.message().snaps());
+        SnapContext snaps = pg.environment().snapshots().forWrite(op.message().snaps());
         if (OpProgress.isOnEvents(op)) {
             snaps = SnapContext.EMPTY; // no snapshot keeps events, so the removal frees their space
             events.removedByClient();
@@ -101,8 +100,8 @@ final class ClientWrites {
         } else {
             sealed.add(own);
         }
-        parts.statistics().count(context.id(), execution.stats());
-        PoolHooks hooks = parts.hooks().get();
+        pg.statistics().count(context.id(), execution.stats());
+        PoolHooks hooks = pg.hooks();
         boolean hasListener = hooks.events() > 0 || !hooks.hooks().isEmpty();
         ObjectEvent event = hasListener && isTold(op, execution) ? event(op, context, existed, entry) : null;
         Runnable durable = () -> {};
@@ -202,7 +201,7 @@ final class ClientWrites {
         }
         if (pg.members().isDegraded(object)) {
             progress.refuse(op, Errno.EIO);
-        } else if (pg.members().log().answerTo(op.reqid()) == null) {
+        } else if (pg.log().answerTo(op.reqid()) == null) {
             progress.restart(op); // an operator has given up this write's version
         } else {
             answered.run();

@@ -71,7 +71,7 @@ final class EventLog {
             parts.scrubs().repair().mendHere(object);
             return false;
         }
-        return parts.contexts().load(object).isWritable();
+        return pg.contexts().load(object).isWritable();
     }
 
     private ObjectId start() {
@@ -82,7 +82,7 @@ final class EventLog {
         }
         Bytes key = locator == null ? EventObjects.locator(pool, pg.id().pg().seed()) : locator;
         ObjectId object = EventObjects.object(pool, poolId, key, pg.nextVersion(), ++started);
-        parts.contexts().create(object);
+        pg.contexts().create(object);
         locator = key;
         newest = object;
         events = 0;
@@ -95,16 +95,16 @@ final class EventLog {
 
     /** Returns the change that stores an event. Its log entry gets the version {@code at}. */
     Appended append(ObjectEvent event, EVersion at) {
-        ObjectContext context = parts.contexts().load(next());
+        ObjectContext context = pg.contexts().load(next());
         context.acquire(false, true, () -> {});
         events = context.exists() ? events + 1 : 1; // a client may have removed the object
         OpSource source = new OpSource(ReqId.NONE, EntityAddr.NONE, event.time());
-        OpExecution write = new OpExecution(parts.environment().get(), context, source, List.of());
+        OpExecution write = new OpExecution(pg.environment(), context, source, List.of());
         write.setOmap(EventObjects.key(event.version()), ObjectEvent.CODEC.toBytes(event));
         write.setAttribute(EventRetention.COUNT, new Encoder(4).u32(events).toBytes());
         LoggedChange change =
                 write.seal(at, pg.lastUserVersion(), SnapContext.EMPTY).getLast();
-        parts.statistics().count(context.id(), write.stats());
+        pg.statistics().count(context.id(), write.stats());
         return new Appended(change, context);
     }
 }

@@ -10,7 +10,6 @@ import io.spirula.common.types.ObjectId;
 import io.spirula.osd.op.LoggedChange;
 import io.spirula.osd.op.ObjectContext;
 import io.spirula.osd.op.OpExecution;
-import io.spirula.osd.pgcore.OwnWrites;
 import io.spirula.osd.pgcore.PgContext;
 import io.spirula.osd.store.StoreException;
 import java.util.ArrayList;
@@ -39,13 +38,11 @@ final class EventRetention {
 
     private final PgContext pg;
     private final ClientOps.Parts parts;
-    private final OwnWrites own;
     private @Nullable Count counted;
 
     EventRetention(PgContext pg, ClientOps.Parts parts) {
         this.pg = pg;
         this.parts = parts;
-        own = new OwnWrites(pg, parts.environment(), parts.writes());
     }
 
     /**
@@ -94,7 +91,7 @@ final class EventRetention {
     /** Returns the removal of the oldest event object if the events in the others are enough, or else counts on. */
     private Optional<Step> nextStep(ObjectId newest) {
         List<ObjectId> objects = pg.store().list(pg.collection(), EventObjects.begin(newest), newest, 2);
-        long kept = parts.hooks().get().events();
+        long kept = pg.hooks().events();
         if (kept == 0 || objects.size() < 2 || mostEventsSince(objects.get(1)) < kept) {
             return Optional.empty();
         }
@@ -146,23 +143,23 @@ final class EventRetention {
         if (!isFree(oldest.first) || !isFree(oldest.second)) {
             return false;
         }
-        ObjectContext first = parts.contexts().load(oldest.first);
-        ObjectContext second = parts.contexts().load(oldest.second);
+        ObjectContext first = pg.contexts().load(oldest.first);
+        ObjectContext second = pg.contexts().load(oldest.second);
         if (!first.isWritable() || !second.isWritable() || !first.exists() || !second.exists()) {
             return false;
         }
         first.acquire(false, true, () -> {});
         second.acquire(false, true, () -> {});
-        OpExecution removal = own.begin(first);
+        OpExecution removal = parts.writes().begin(first);
         removal.remove();
-        OpExecution note = own.begin(second);
+        OpExecution note = parts.writes().begin(second);
         note.setOmapHeader(oldest.lastKey);
         EVersion version = pg.nextVersion();
         List<LoggedChange> steps = new ArrayList<>(removal.seal(version, pg.lastUserVersion(), SnapContext.EMPTY));
         steps.addAll(note.seal(
                 new EVersion(version.epoch(), version.version() + 1), pg.lastUserVersion(), SnapContext.EMPTY));
-        parts.statistics().count(first.id(), removal.stats());
-        parts.statistics().count(second.id(), note.stats());
+        pg.statistics().count(first.id(), removal.stats());
+        pg.statistics().count(second.id(), note.stats());
         parts.writes().write(steps, () -> {
             first.release();
             second.release();

@@ -157,7 +157,7 @@ final class GroupBackoffs {
     }
 
     private void send(Connection client, OsdBackoff.Op op, Backoff backoff) {
-        osd.sendToClient(client, new OsdBackoff(pg.id(), pg.epoch(), op, backoff.id, backoff.begin, backoff.end));
+        client.send(new OsdBackoff(pg.id(), pg.epoch(), op, backoff.id, backoff.begin, backoff.end));
     }
 
     /** Forgets the backoffs of a closed connection. */

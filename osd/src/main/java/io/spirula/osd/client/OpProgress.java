@@ -78,14 +78,13 @@ final class OpProgress {
         OpTraits traits;
         try {
             traits = OpTraits.of(
-                    parts.environment().get(), op.message().ops(), op.message().hasFlag(OsdOp.FLAG_RWORDERED));
+                    pg.environment(), op.message().ops(), op.message().hasFlag(OsdOp.FLAG_RWORDERED));
         } catch (MalformedInput e) {
             refuse(op, Errno.EINVAL);
             return;
         }
-        int errno = traits == null
-                ? OpTraits.missing(parts.environment().get(), op.message().ops())
-                : checks.refusal(op, traits);
+        int errno =
+                traits == null ? OpTraits.missing(pg.environment(), op.message().ops()) : checks.refusal(op, traits);
         if (errno != 0 || traits == null) {
             refuse(op, errno);
             return;
@@ -144,7 +143,7 @@ final class OpProgress {
                 || traits.writes() && writes.isRepeat(op)) {
             return;
         }
-        ObjectContext context = parts.contexts().load(object);
+        ObjectContext context = pg.contexts().load(object);
         boolean reads = traits.reads() || parts.writes().backend().preparesWrites();
         boolean now = context.acquire(reads, traits.writeOrdered(), () -> granted(op, context));
         if (now) {
@@ -226,7 +225,7 @@ final class OpProgress {
             return;
         }
         if (op.traits().writes()) {
-            int refused = refusal(m, parts.environment().get().snapshots().forWrite(m.snaps()), context);
+            int refused = refusal(m, pg.environment().snapshots().forWrite(m.snaps()), context);
             if (refused != 0) {
                 context.release();
                 refuse(op, refused);
@@ -236,14 +235,14 @@ final class OpProgress {
         if (asksHooks(op)) {
             op.reached(ClientOp.Stage.DELAYED, "waiting for hooks");
             context.close(op);
-            hooks.ask(op, parts.hooks().get(), errno -> decided(op, context, errno));
+            hooks.ask(op, pg.hooks(), errno -> decided(op, context, errno));
         } else {
             run(op, context);
         }
     }
 
     private boolean asksHooks(ClientOp op) {
-        PoolHooks pool = parts.hooks().get();
+        PoolHooks pool = pg.hooks();
         return op.traits().writes() && !op.allowed && !(pool.hooks().isEmpty() && pool.complete()) && !isOnEvents(op);
     }
 
@@ -274,7 +273,7 @@ final class OpProgress {
         }
         OsdOp m = op.message();
         OpSource source = new OpSource(op.reqid(), op.address(), m.mtime());
-        OpExecution execution = new OpExecution(parts.environment().get(), context, source, m.ops());
+        OpExecution execution = new OpExecution(pg.environment(), context, source, m.ops());
         execution.run(() -> {
             executed(op, execution);
             context.open(execution);
@@ -307,7 +306,7 @@ final class OpProgress {
         }
         ObjectId clone = op.message().hasFlag(OsdOp.FLAG_MAP_SNAP_CLONE)
                 ? Snapshots.findClone(context, snapshot)
-                : Snapshots.find(parts.environment().get(), context, snapshot);
+                : Snapshots.find(pg.environment(), context, snapshot);
         if (clone == null) {
             isAbsent(op);
             return true;
@@ -321,8 +320,8 @@ final class OpProgress {
 
     /** Returns whether a request has to wait for the recovery of a clone from which it restores the object. */
     private boolean waitsForRestored(ClientOp op, ObjectContext context) {
-        List<ObjectId> restored = Snapshots.restored(
-                parts.environment().get(), context, op.message().ops());
+        List<ObjectId> restored =
+                Snapshots.restored(pg.environment(), context, op.message().ops());
         return restored.stream().anyMatch(clone -> waitsForRecovery(op, clone));
     }
 
@@ -338,20 +337,17 @@ final class OpProgress {
             return;
         }
         ObjectContext context = execution.context();
-        backend.prepare(context.id(), context.summary(), execution.changes(), new PgBackend.Ready() {
-            @Override
-            public void ready(PgBackend.Prepared prepared) {
-                executed(op, execution, prepared);
-            }
-
-            @Override
-            public void failed(int errno) {
-                if (errno != Errno.EIO || !(waitsForRecovery(op, context.id()) || waitsForRestored(op, context))) {
-                    refuse(op, errno);
-                }
-                context.release();
-            }
-        });
+        backend.prepare(
+                context.id(),
+                context.summary(),
+                execution.changes(),
+                prepared -> executed(op, execution, prepared),
+                errno -> {
+                    if (errno != Errno.EIO || !(waitsForRecovery(op, context.id()) || waitsForRestored(op, context))) {
+                        refuse(op, errno);
+                    }
+                    context.release();
+                });
     }
 
     /** @param prepared what the backend needs for a write */
@@ -415,7 +411,7 @@ final class OpProgress {
                 ? Replies.absent(op, result, pg.epoch(), outcomes, pg.lastUpdate(), pg.lastUserVersion())
                 : Replies.read(op, result, pg.epoch(), outcomes, hasVersion ? execution.userVersion() : 0);
         if (result >= 0) {
-            parts.statistics().count(context.id(), execution.stats());
+            pg.statistics().count(context.id(), execution.stats());
             parts.watches().apply(op.connection(), op.reqid().name(), context, execution.watchEffects());
         }
         if (op.traits().writes()) {
@@ -440,7 +436,7 @@ final class OpProgress {
     private void list(ClientOp op) {
         PgPool pool = pg.pool();
         GroupListing listing = new GroupListing(
-                parts.environment().get(),
+                pg.environment(),
                 pg.id().pg(),
                 pool == null ? 1 : pool.pgNum(),
                 pg.members().missing().items());
@@ -480,7 +476,7 @@ final class OpProgress {
         op.done();
         op.reached(ClientOp.Stage.COMMIT_SENT, "commit_sent");
         if (!op.connection().isClosed()) {
-            osd.sendToClient(op.connection(), reply);
+            op.connection().send(reply);
         }
         op.reached(ClientOp.Stage.COMMIT_SENT, "done");
         osd.answered(op, reply);

@@ -13,7 +13,6 @@ import io.spirula.common.message.osd.OsdFull;
 import io.spirula.common.monclient.ClusterLog;
 import io.spirula.common.msgr.Connection;
 import io.spirula.common.optracker.OpHistory;
-import io.spirula.osd.backend.Hedging;
 import io.spirula.osd.client.BackoffPolicy;
 import io.spirula.osd.client.ClientOp;
 import io.spirula.osd.cls.ObjectClasses;
@@ -28,6 +27,7 @@ import io.spirula.osd.pg.PlacementGroups;
 import io.spirula.osd.pgcore.Fullness;
 import io.spirula.osd.pglog.LogBudget;
 import io.spirula.osd.pglog.PgLog;
+import io.spirula.osd.queue.Hedging;
 import io.spirula.osd.queue.MeteredStore;
 import io.spirula.osd.queue.OpQueue;
 import io.spirula.osd.queue.QueueSettings;
@@ -276,11 +276,6 @@ final class GroupHost implements PgHost {
                 client.send(news);
             }
         }
-    }
-
-    @Override
-    public void sendToClient(Connection client, Message message) {
-        client.send(message);
     }
 
     @Override

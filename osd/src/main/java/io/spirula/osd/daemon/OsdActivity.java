@@ -16,6 +16,7 @@ import io.spirula.osd.pg.ScrubScheduler;
 import io.spirula.osd.recovery.RecoveryResources;
 import io.spirula.osd.recovery.Reserver;
 import io.spirula.osd.scrub.OsdScrubs;
+import io.spirula.osd.watch.Watch;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
@@ -105,13 +106,13 @@ record OsdActivity(PgHost host, PlacementGroups groups, ScrubScheduler scrubs, S
     private Outcome watchers(CommandCall call) {
         List<Object> all = new ArrayList<>();
         for (PlacementGroup pg : groups.byId().values()) {
-            pg.watched().forEach(w -> all.add(watcher(w)));
+            pg.watches().list().forEach(w -> all.add(watcher(w)));
         }
         return Json.answer(call, all);
     }
 
-    private static Json watcher(PlacementGroup.Watched watched) {
-        ObjectContext.Watch w = watched.by();
+    private static Json watcher(Watch watched) {
+        ObjectContext.Watch w = watched.stored();
         return Json.object()
                 .put("namespace", watched.object().namespace().utf8())
                 .put("object", watched.object().name().utf8())

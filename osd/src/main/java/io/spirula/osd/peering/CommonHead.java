@@ -5,7 +5,7 @@ import io.spirula.common.pg.PgLogEntry;
 import io.spirula.common.pg.PgLogRecord;
 import io.spirula.common.pg.PgShard;
 import io.spirula.common.types.EVersion;
-import io.spirula.osd.backend.Redundancy;
+import io.spirula.osd.layout.Redundancy;
 import io.spirula.osd.pglog.PartialWrites;
 import java.util.Comparator;
 import java.util.List;

@@ -7,8 +7,8 @@ import io.spirula.common.maps.UpActing;
 import io.spirula.common.maps.pool.PgPool;
 import io.spirula.common.maps.pool.PoolFlag;
 import io.spirula.common.types.PgId;
-import io.spirula.osd.backend.Redundancy;
-import io.spirula.osd.backend.StripeLayout;
+import io.spirula.osd.layout.Redundancy;
+import io.spirula.osd.layout.StripeLayout;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

@@ -1,7 +1,7 @@
 package io.spirula.osd.peering;
 
 import io.spirula.common.pg.PgShard;
-import io.spirula.osd.backend.Redundancy;
+import io.spirula.osd.layout.Redundancy;
 import java.util.List;
 import java.util.TreeSet;
 

@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -391,9 +392,28 @@ public final class PgMembers {
         core.persist(transaction);
     }
 
-    /** Returns the objects that became missing here during activation, of which the primary has not been told yet. */
-    public Set<ObjectId> unreported() {
-        return unreported;
+    /** Notes an object that became missing here during activation, of which the primary has to be told. */
+    public void addUnreported(ObjectId object) {
+        unreported.add(object);
+    }
+
+    /** Returns the newest log entries of the unreported objects that are still missing. Returns each only once. */
+    public List<PgLogEntry> takeUnreported() {
+        if (unreported.isEmpty()) {
+            return List.of();
+        }
+        List<PgLogEntry> entries = unreported.stream()
+                .filter(this::isMissing)
+                .map(core.log::latest)
+                .filter(Objects::nonNull)
+                .toList();
+        unreported.clear();
+        return entries;
+    }
+
+    /** Returns the version below which this OSD's shard of an object is stale, as far as the log tells. */
+    public EVersion oldestValid(ObjectId object) {
+        return areCopies() ? EVersion.ZERO : core.log.versionOf(object);
     }
 
     /** Counts an object that was copied, here or to a peer, for the statistics. */

@@ -10,7 +10,7 @@ import io.spirula.common.pg.PgQuery;
 import io.spirula.common.pg.PgShard;
 import io.spirula.common.types.EVersion;
 import io.spirula.common.types.ObjectId;
-import io.spirula.osd.backend.Redundancy;
+import io.spirula.osd.layout.Redundancy;
 import io.spirula.osd.pglog.LogMerge;
 import io.spirula.osd.pglog.MissingSet;
 import io.spirula.osd.pglog.PartialWrites;

@@ -17,7 +17,6 @@ import io.spirula.osd.peering.PeerMessages;
 import io.spirula.osd.peering.PeeringEvent;
 import io.spirula.osd.peering.PeeringMap;
 import io.spirula.osd.peering.PgPeering;
-import io.spirula.osd.pgcore.PgContext;
 import io.spirula.osd.pglog.PgLog;
 import io.spirula.osd.pglog.PgMeta;
 import io.spirula.osd.recovery.StoredVersions;
@@ -42,15 +41,13 @@ import org.slf4j.LoggerFactory;
 final class PeeringDriver {
     private static final Logger LOG = LoggerFactory.getLogger(PeeringDriver.class);
 
-    private final PlacementGroup group;
-    private final PgContext pg;
+    private final PlacementGroup pg;
     private final PgHost host;
     private final PgPeering peering;
     private final PgReservations reservations;
     private boolean dismissed;
 
-    PeeringDriver(PlacementGroup group, PgContext pg, PgHost host, PgPeering peering) {
-        this.group = group;
+    PeeringDriver(PlacementGroup pg, PgHost host, PgPeering peering) {
         this.pg = pg;
         this.host = host;
         this.peering = peering;
@@ -109,7 +106,7 @@ final class PeeringDriver {
         }
         dismissed |= effects.notices().contains(Effects.Notice.REMOVE);
         if (effects.notices().contains(Effects.Notice.INTERVAL_CHANGED)) {
-            group.intervalChanged();
+            pg.intervalChanged();
         }
         Transaction transaction = applicable(effects.transaction()).follow(pg.collection());
         if (!effects.skipped().isEmpty()) {
@@ -126,21 +123,21 @@ final class PeeringDriver {
         }
         effects.now().forEach(this::send);
         effects.monitor().forEach(this::ask);
-        group.noticed(effects.notices());
+        pg.noticed(effects.notices());
         effects.reservations().forEach(reservations::carryOut);
-        group.handled(effects.notices());
+        pg.handled(effects.notices());
     }
 
     /** Adds the changes by merged entries that skip this OSD's shard. Objects that turn out damaged are missing. */
     private void applySkipped(List<PgLogEntry> entries, Transaction transaction) {
-        PgLog log = pg.members().log();
+        PgLog log = pg.log();
         Map<ObjectId, Bytes> infos =
                 SkippedWrites.readInfos(host.store(), pg.collection(), entries, ofObjects(transaction));
         for (ObjectId object : SkippedWrites.apply(entries, infos, log.rollbacks(), pg.collection(), transaction)
                 .keySet()) {
             EVersion need = StoredVersions.needed(log.latest(object), host.store(), pg.collection(), object);
             pg.members().lostHere(object, need, transaction);
-            pg.members().unreported().add(object);
+            pg.members().addUnreported(object);
         }
         pg.members().persist(transaction);
     }
@@ -187,7 +184,7 @@ final class PeeringDriver {
             }
         }
         for (ObjectId object : lost) {
-            PgLogEntry latest = pg.members().log().latest(object);
+            PgLogEntry latest = pg.log().latest(object);
             if (!object.name().isEmpty() && (latest == null || !latest.isDelete())) {
                 EVersion need = StoredVersions.needed(latest, host.store(), pg.collection(), object);
                 pg.members().lostHere(object, need, other);
@@ -203,7 +200,7 @@ final class PeeringDriver {
     private void ask(Effects.MonitorRequest request) {
         switch (request) {
             case Effects.MonitorRequest.UpThru r -> host.wantUpThru(r.epoch());
-            case Effects.MonitorRequest.PgTemp r -> host.wantActing(group, r.acting());
+            case Effects.MonitorRequest.PgTemp r -> host.wantActing(pg, r.acting());
             case Effects.MonitorRequest.PgCreated r ->
                 host.sendToMonitor(new OsdPgCreated(host.map().epoch(), pg.id().pg()));
         }

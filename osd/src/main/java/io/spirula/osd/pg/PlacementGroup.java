@@ -6,32 +6,22 @@ import io.spirula.common.maps.OsdMap;
 import io.spirula.common.maps.pool.PgMergeMeta;
 import io.spirula.common.maps.pool.PgPool;
 import io.spirula.common.maps.pool.PoolFlag;
-import io.spirula.common.message.pg.OsdEcSubOpRead;
-import io.spirula.common.message.pg.OsdEcSubOpReadReply;
-import io.spirula.common.message.pg.OsdRepOp;
 import io.spirula.common.pg.PgShard;
 import io.spirula.common.pg.PgStats;
-import io.spirula.common.types.EVersion;
 import io.spirula.common.types.ObjectId;
 import io.spirula.common.types.ShardPgId;
+import io.spirula.osd.backend.GroupWrites;
 import io.spirula.osd.backend.ShardReads;
 import io.spirula.osd.client.ClientOps;
 import io.spirula.osd.hook.PoolHooks;
-import io.spirula.osd.op.ObjectContext;
-import io.spirula.osd.op.ObjectContexts;
 import io.spirula.osd.op.OpEnvironment;
 import io.spirula.osd.op.PoolSnapshots;
 import io.spirula.osd.op.StatDelta;
 import io.spirula.osd.peering.Effects;
-import io.spirula.osd.peering.PeerMessage;
 import io.spirula.osd.peering.PeeringEvent;
 import io.spirula.osd.peering.PeeringMap;
-import io.spirula.osd.peering.PeeringState;
-import io.spirula.osd.peering.PgMembers;
 import io.spirula.osd.peering.PgPeering;
 import io.spirula.osd.pgcore.GroupStatistics;
-import io.spirula.osd.pgcore.GroupWrites;
-import io.spirula.osd.pgcore.OwnWrites;
 import io.spirula.osd.pgcore.PgContext;
 import io.spirula.osd.recovery.LostObjects;
 import io.spirula.osd.recovery.RecoveryDriver;
@@ -52,15 +42,11 @@ import org.jspecify.annotations.Nullable;
  * One placement group on this OSD. Connects the group's parts, passes events to them in the right order, and decides
  * whether the group serves clients. Ceph: PG.
  */
-public final class PlacementGroup implements PgContext.Owner {
-    private static final int IDLE_CONTEXTS = 512;
+public final class PlacementGroup extends PgContext {
 
-    private final ShardPgId id;
     private final PgHost host;
-    private final PgContext context;
     private final PgPeering peering;
     private final PeeringDriver driver;
-    private final ObjectContexts contexts;
     private final GroupStatistics statistics;
     private final StatsRecount recount;
     private final GroupWrites writes;
@@ -73,66 +59,52 @@ public final class PlacementGroup implements PgContext.Owner {
     private PoolHooks hooks;
 
     private PlacementGroup(ShardPgId id, PgHost host, PgPeering peering) {
-        this.id = id;
+        super(id, peering, host);
         this.host = host;
         this.peering = peering;
-        context = new PgContext(id, peering, host, this);
-        driver = new PeeringDriver(this, context, host, peering);
-        contexts = new ObjectContexts(host.store(), context.collection(), IDLE_CONTEXTS, this::oldestValid);
-        statistics = new GroupStatistics(context, this::changing);
-        recount = new StatsRecount(context, host.recovery().counts(), statistics);
-        writes = new GroupWrites(context, host, statistics, this::proceed, this::mendThere);
-        OwnWrites ownWrites = new OwnWrites(context, this::environment, writes);
-        Repairs repairs = new Repairs(context, host.scrubs()::repaired);
-        recovery = new RecoveryDriver(context, host, host.recovery(), contexts, writes, repairs, this::available);
-        scrubs = new ScrubDriver(
-                context,
-                host,
-                host.scrubs(),
-                new ScrubDriver.Parts(contexts, writes, ownWrites, statistics, recovery, repairs));
-        trimmer = new SnapTrimmer(
-                context,
-                host,
-                host.snapTrims(),
-                new SnapTrimmer.Parts(
-                        this::environment, contexts, writes, statistics, scrubs::holds, scrubs.repair()::mendHere));
-        WatchExpiry expiry = new WatchExpiry(context, host, contexts, ownWrites, scrubs::holds);
+        driver = new PeeringDriver(this, host, peering);
+        statistics = new GroupStatistics(this, this::changing);
+        recount = new StatsRecount(this, host.recovery().counts());
+        writes = new GroupWrites(this, () -> recovery().proceed());
+        Repairs repairs = new Repairs(this, host.scrubs()::repaired);
+        recovery = new RecoveryDriver(this, host.recovery(), writes, repairs, object -> ops().recovered(object));
+        scrubs = new ScrubDriver(this, host.scrubs(), writes, recovery);
+        trimmer = new SnapTrimmer(this, host.snapTrims(), writes, scrubs);
+        WatchExpiry expiry = new WatchExpiry(this, writes, scrubs::holds);
         watches = new Watches(host, expiry, host::nextNotifyId);
-        ops = new ClientOps(
-                context,
-                host,
-                new ClientOps.Parts(
-                        this::environment, contexts, writes, statistics, watches, recovery, scrubs, this::hooks));
+        ops = new ClientOps(this, host, new ClientOps.Parts(writes, watches, recovery, scrubs));
         environment = makeEnvironment();
-        hooks = host.hooks().of(context.pool());
+        hooks = host.hooks().of(pool());
     }
 
-    /** Returns the version below which this OSD's shard of an object is stale, as far as the log tells. */
-    private EVersion oldestValid(ObjectId object) {
-        return context.members().areCopies() ? EVersion.ZERO : writes.log().versionOf(object);
+    @Override
+    public GroupStatistics statistics() {
+        return statistics;
     }
 
-    private OpEnvironment environment() {
+    @Override
+    public OpEnvironment environment() {
         return environment;
     }
 
-    private PoolHooks hooks() {
+    @Override
+    public PoolHooks hooks() {
         return hooks;
     }
 
     private OpEnvironment makeEnvironment() {
-        PgPool pool = context.pool();
+        PgPool pool = pool();
         return new OpEnvironment(
                 host.store(),
                 writes.backend()::read,
-                context.collection(),
+                collection(),
                 host.clock(),
                 host.random(),
                 host::limits,
                 host.classes(),
                 pool == null || pool.isReplicated(),
                 pool == null || pool.isReplicated() || pool.has(PoolFlag.EC_OVERWRITES) ? 0 : pool.stripeWidth(),
-                PoolSnapshots.of(host.map(), id.pg().pool()),
+                PoolSnapshots.of(host.map(), id().pg().pool()),
                 watches,
                 host.otherObjects());
     }
@@ -143,15 +115,8 @@ public final class PlacementGroup implements PgContext.Owner {
         scrubs.changed(object, delta);
     }
 
-    private void available(ObjectId object) {
-        ops.recovered(object);
-    }
-
-    private void proceed() {
-        recovery.proceed();
-    }
-
-    private void mendThere(PgShard member, ObjectId object) {
+    @Override
+    public void isDamagedAt(PgShard member, ObjectId object) {
         scrubs.repair().mendThere(member, object);
     }
 
@@ -162,38 +127,16 @@ public final class PlacementGroup implements PgContext.Owner {
         return pg;
     }
 
-    public ShardPgId id() {
-        return id;
-    }
-
-    public PgShard self() {
-        return context.self();
-    }
-
-    PgContext context() {
-        return context;
-    }
-
-    /** Returns the contexts of objects that are, or were lately, in use. */
-    public ObjectContexts contexts() {
-        return contexts;
-    }
-
     public ClientOps ops() {
         return ops;
     }
 
-    /** An object, and a client that watches it. */
-    public record Watched(ObjectId object, ObjectContext.Watch by) {}
-
-    public List<Watched> watched() {
-        return watches.list().stream()
-                .map(w -> new Watched(w.object(), w.stored()))
-                .toList();
+    public Watches watches() {
+        return watches;
     }
 
-    public PgMembers members() {
-        return context.members();
+    PeeringDriver driver() {
+        return driver;
     }
 
     ScrubDriver scrubs() {
@@ -208,56 +151,6 @@ public final class PlacementGroup implements PgContext.Owner {
         return recovery;
     }
 
-    /** Carries out a primary's write. */
-    void replicate(OsdRepOp write) {
-        inOrder(() -> writes.replicate(write));
-        inOrder(scrubs::updated);
-    }
-
-    /** Handles a peer's message after the primary's writes that came before it. */
-    void inOrder(Runnable message) {
-        writes.inOrder(message);
-    }
-
-    /** Replies to the primary's read of this OSD's shard of an object. */
-    void serveShard(OsdEcSubOpRead request) {
-        ShardReads shards = writes.backend().shards();
-        if (shards != null) {
-            shards.serve(request);
-        }
-    }
-
-    /** Handles another member's shard of an object. */
-    void shardArrived(OsdEcSubOpReadReply reply) {
-        ShardReads shards = writes.backend().shards();
-        if (shards != null) {
-            shards.answered(reply);
-        }
-    }
-
-    public PeeringState state() {
-        return peering.state();
-    }
-
-    /** Returns the group's members in the newest map. */
-    public PeeringMap map() {
-        return peering.map();
-    }
-
-    public boolean isPrimary() {
-        return context.isPrimary();
-    }
-
-    /** Returns whether clients' operations are carried out now. */
-    public boolean isActive() {
-        return context.isActive();
-    }
-
-    /** Returns the first epoch with the present members. Ceph: same_interval_since. */
-    public int interval() {
-        return context.interval();
-    }
-
     /** Returns the statistics for the manager. */
     public PgStats stats() {
         return trimmer.decorate(
@@ -269,7 +162,7 @@ public final class PlacementGroup implements PgContext.Owner {
      * Refusal.
      */
     public Json listUnfound(@Nullable String offset) {
-        return UnfoundListing.of(context.members(), offset, peering.queryUnfound());
+        return UnfoundListing.of(members(), offset, peering.queryUnfound());
     }
 
     /**
@@ -277,7 +170,7 @@ public final class PlacementGroup implements PgContext.Owner {
      * the age is zero. Returns that time.
      */
     public Instant backdateScrub(boolean deep, Duration age) {
-        PgPool pool = context.pool();
+        PgPool pool = pool();
         Duration longest =
                 pool == null ? Duration.ZERO : host.scrubs().settings().times().longest(pool, deep);
         Instant last = host.clock().now().minus(age.isZero() ? longest : age);
@@ -287,7 +180,7 @@ public final class PlacementGroup implements PgContext.Owner {
 
     /** Gives up the unfound objects, and answers once that is durable. Throws Refusal. */
     public void markUnfoundLost(boolean revert, Consumer<Outcome> done) {
-        LostObjects.mark(context, host, new LostObjects.Parts(writes, statistics, contexts, recovery), revert, done);
+        LostObjects.mark(this, writes, recovery, revert, done);
     }
 
     /** Returns the latest state transitions, oldest first. */
@@ -298,7 +191,7 @@ public final class PlacementGroup implements PgContext.Owner {
     /** Returns the reply to {@code pg query}. Source: PrimaryLogPG::do_command. */
     public Json query() {
         Json json = peering.query(stats(), recovery.progress());
-        if (context.isServing()) {
+        if (isServing()) {
             json.put("scrubber", scrubs.dump());
         }
         return json.put("agent_state", Json.object());
@@ -332,16 +225,11 @@ public final class PlacementGroup implements PgContext.Owner {
     void mapsAreIn() {
         handle(new PeeringEvent.ActMap());
         environment = makeEnvironment();
-        hooks = host.hooks().of(context.pool());
+        hooks = host.hooks().of(pool());
         watches.mapAdvanced();
         scrubs.mapAdvanced();
         trimmer.mapAdvanced();
         recovery.proceed(); // recovery may have been stopped by a flag or a full disk
-    }
-
-    /** Handles a peer's message, whose epoch is not newer than this OSD's map. */
-    void received(PgShard from, PeerMessage message) {
-        driver.received(from, message);
     }
 
     @Override
@@ -363,7 +251,7 @@ public final class PlacementGroup implements PgContext.Owner {
     void noticed(Set<Effects.Notice> notices) {
         if (notices.contains(Effects.Notice.ACTIVE)) {
             activate();
-        } else if (context.isServing() && notices.contains(Effects.Notice.READABLE)) {
+        } else if (isServing() && notices.contains(Effects.Notice.READABLE)) {
             ops.activated();
         }
         if (notices.contains(Effects.Notice.CLEAN)) {
@@ -384,7 +272,7 @@ public final class PlacementGroup implements PgContext.Owner {
 
     /** Ends everything that was under way in the previous interval. */
     void intervalChanged() {
-        context.serving(false);
+        serving(false);
         writes.reset();
         recovery.reset();
         scrubs.reset();
@@ -392,7 +280,7 @@ public final class PlacementGroup implements PgContext.Owner {
         recount.stop();
         watches.connections().forEach(host::shareMap); // so that they reconnect at once, and not at their next ping
         watches.reset();
-        contexts.clear();
+        contexts().clear();
         ops.reset(isPrimary());
         host.actingSettled(this);
     }
@@ -400,28 +288,18 @@ public final class PlacementGroup implements PgContext.Owner {
     private void activate() {
         statistics.activated();
         writes.activated();
-        context.serving(true);
+        serving(true);
         driver.keepLease();
         if (isActive()) {
             ops.activated();
         }
     }
 
-    /** Returns whether the primary has told the group to leave this OSD. */
-    boolean isDismissed() {
-        return driver.isDismissed();
-    }
-
     /** Ends the group on this OSD. The caller removes the stored data, or merges it into another group. */
     void remove() {
-        context.end();
+        end();
         intervalChanged();
         driver.releaseReservations();
         ops.reset(false);
-    }
-
-    @Override
-    public String toString() {
-        return context.toString();
     }
 }

@@ -33,6 +33,8 @@ import io.spirula.common.types.Errno;
 import io.spirula.common.types.ObjectId;
 import io.spirula.common.types.PgId;
 import io.spirula.common.types.ShardPgId;
+import io.spirula.osd.backend.ErasureBackend;
+import io.spirula.osd.backend.ShardReads;
 import io.spirula.osd.client.ClientOp;
 import io.spirula.osd.client.ClientOps;
 import io.spirula.osd.client.SlowOps;
@@ -311,7 +313,7 @@ public final class PlacementGroups {
             }
             return;
         }
-        if (!pg.context().mayServe(message.epoch()) || !contains(id.pg(), message.object())) {
+        if (!pg.mayServe(message.epoch()) || !contains(id.pg(), message.object())) {
             sendAgain(op);
             return;
         }
@@ -375,12 +377,10 @@ public final class PlacementGroups {
         switch (message) {
             case OsdRepOp m -> {
                 host.recovery().throttle().clientServed();
-                whenMapIs(m.epoch(), () -> with(m.pg(), pg -> pg.replicate(m)));
+                whenMapIs(m.epoch(), () -> with(m.pg(), pg -> replicate(pg, m)));
             }
             case OsdPgTrim m ->
-                whenMapIs(
-                        m.epoch(),
-                        () -> with(m.pg(), pg -> pg.inOrder(() -> pg.writes().settled(m))));
+                whenMapIs(m.epoch(), () -> with(m.pg(), pg -> pg.writes().settled(m)));
             case OsdRepOpReply m -> {
                 with(m.pg(), pg -> pg.writes().acknowledged(m));
                 m.further().forEach(next -> dispatch(from, next));
@@ -400,12 +400,12 @@ public final class PlacementGroups {
             case OsdEcSubOpRead m ->
                 whenMapIs(m.epoch(), () -> {
                     if (groups.containsKey(m.pg())) {
-                        inThisInterval(m.pg(), m.minEpoch(), pg -> pg.serveShard(m));
+                        withShards(m.pg(), m.minEpoch(), shards -> shards.serve(m));
                     } else {
                         host.sendToOsd(from, OsdEcSubOpReadReply.failed(m, Errno.ENOENT, host.whoami()));
                     }
                 });
-            case OsdEcSubOpReadReply m -> inThisInterval(m.pg(), m.minEpoch(), pg -> pg.shardArrived(m));
+            case OsdEcSubOpReadReply m -> withShards(m.pg(), m.minEpoch(), shards -> shards.answered(m));
             case OsdScrubReserve m -> whenMapIs(m.epoch(), () -> scrub(m.pg(), m.epoch(), m));
             case OsdRepScrub m -> whenMapIs(m.epoch(), () -> scrub(m.pg(), m.epoch(), m));
             case OsdRepScrubMap m -> scrub(m.pg(), m.epoch(), m);
@@ -437,6 +437,19 @@ public final class PlacementGroups {
         }));
     }
 
+    private static void replicate(PlacementGroup pg, OsdRepOp write) {
+        pg.writes().inOrder(() -> pg.writes().replicate(write));
+        pg.writes().inOrder(pg.scrubs()::updated);
+    }
+
+    private void withShards(ShardPgId id, int epoch, Consumer<ShardReads> task) {
+        inThisInterval(id, epoch, pg -> {
+            if (pg.writes().backend() instanceof ErasureBackend erasure) {
+                task.accept(erasure.shards());
+            }
+        });
+    }
+
     private void recovery(int from, ShardPgId id, int epoch, Message message) {
         inThisInterval(id, epoch, pg -> pg.recovery().received(from, message));
     }
@@ -449,8 +462,8 @@ public final class PlacementGroups {
     private void inThisInterval(ShardPgId id, int epoch, Consumer<PlacementGroup> task) {
         with(
                 id,
-                pg -> pg.inOrder(() -> {
-                    if (pg.context().isOfThisInterval(epoch)) {
+                pg -> pg.writes().inOrder(() -> {
+                    if (pg.isOfThisInterval(epoch)) {
                         task.accept(pg);
                     }
                 }));
@@ -471,9 +484,9 @@ public final class PlacementGroups {
         PlacementGroup known = groups.get(arrived.pg());
         PlacementGroup pg = known == null ? makeFor(arrived) : known;
         if (pg != null) {
-            pg.inOrder(() -> {
-                pg.received(arrived.from(), arrived.message());
-                if (pg.isDismissed()) {
+            pg.writes().inOrder(() -> {
+                pg.driver().received(arrived.from(), arrived.message());
+                if (pg.driver().isDismissed()) {
                     remove(pg);
                 }
             });

@@ -6,7 +6,6 @@ import io.spirula.common.types.ObjectId;
 import io.spirula.common.types.ShardPgId;
 import io.spirula.osd.op.GroupRange;
 import io.spirula.osd.op.StatDelta;
-import io.spirula.osd.pgcore.GroupStatistics;
 import io.spirula.osd.pgcore.PgContext;
 import io.spirula.osd.recovery.Reserver;
 import io.spirula.osd.store.StoreException;
@@ -23,7 +22,6 @@ final class StatsRecount {
 
     private final PgContext pg;
     private final Reserver<ShardPgId> turns;
-    private final GroupStatistics statistics;
     /** The next object to count, or null while no count is running. */
     private @Nullable ObjectId next;
 
@@ -35,10 +33,9 @@ final class StatsRecount {
     private boolean uncertain;
 
     /** @param turns lets the OSD's groups count one after the other */
-    StatsRecount(PgContext pg, Reserver<ShardPgId> turns, GroupStatistics statistics) {
+    StatsRecount(PgContext pg, Reserver<ShardPgId> turns) {
         this.pg = pg;
         this.turns = turns;
-        this.statistics = statistics;
     }
 
     /** Counts the objects of a group that has become clean, if their number is an estimate. */
@@ -89,7 +86,7 @@ final class StatsRecount {
         if (then == null) {
             stop();
             if (!uncertain) {
-                statistics.counted(counted);
+                pg.statistics().counted(counted);
             }
         } else {
             pg.soon(() -> step(then));

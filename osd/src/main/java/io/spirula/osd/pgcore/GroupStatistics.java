@@ -53,18 +53,18 @@ public final class GroupStatistics {
         pg.stateChanged();
     }
 
-    PgStats now() {
+    public PgStats now() {
         return counters.into(pg.members().info().stats());
     }
 
     /** Returns the part of the group's info that a write changes. */
-    FastInfo fastInfo(long lastUserVersion) {
+    public FastInfo fastInfo(long lastUserVersion) {
         return new FastInfo(
                 lastUserVersion, counters, LastReport.of(pg.members().info().stats()));
     }
 
     /** Takes a primary's statistics with a write, and returns them. Throws MalformedInput if it has none. */
-    PgStats take(LogRecord write) {
+    public PgStats take(LogRecord write) {
         FastInfo info = write.info();
         if (info == null) {
             throw new MalformedInput("a write of " + pg.id() + " has no statistics");

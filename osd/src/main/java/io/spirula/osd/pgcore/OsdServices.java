@@ -6,7 +6,7 @@ import io.spirula.common.env.Reactor;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.message.Message;
 import io.spirula.common.monclient.ClusterLog;
-import io.spirula.osd.backend.Hedging;
+import io.spirula.osd.queue.Hedging;
 import io.spirula.osd.queue.OpQueue;
 import io.spirula.osd.store.ObjectStore;
 import org.jspecify.annotations.Nullable;

@@ -11,12 +11,16 @@ import io.spirula.common.types.EVersion;
 import io.spirula.common.types.ObjectId;
 import io.spirula.common.types.PgId;
 import io.spirula.common.types.ShardPgId;
+import io.spirula.osd.hook.PoolHooks;
 import io.spirula.osd.op.ObjectContext;
+import io.spirula.osd.op.ObjectContexts;
+import io.spirula.osd.op.OpEnvironment;
 import io.spirula.osd.peering.PeeringEvent;
 import io.spirula.osd.peering.PeeringMap;
 import io.spirula.osd.peering.PeeringState;
 import io.spirula.osd.peering.PgMembers;
 import io.spirula.osd.peering.PgPeering;
+import io.spirula.osd.pglog.PgLog;
 import io.spirula.osd.store.CollectionId;
 import io.spirula.osd.store.ObjectChange;
 import io.spirula.osd.store.ObjectStore;
@@ -29,38 +33,50 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The facts about a placement group that all its parts need: its identity, its members, its peering state, and the
- * current interval. The parts reach the store and the peers through it. They do not access the group itself.
+ * current interval. The parts reach the store and the peers through it. They do not see the subclass that connects
+ * them.
  */
-public final class PgContext {
-    /** Handles the events that concern the group as a whole. */
-    public interface Owner {
-        /** Handles a peering event. */
-        void handle(PeeringEvent event);
+public abstract class PgContext {
 
-        /** Notes that the group's state or statistics should be reported soon. */
-        void stateChanged();
-
-        /** Sends the group's info to the other members. */
-        void shareInfo();
-    }
+    private static final int IDLE_CONTEXTS = 512;
 
     private final ShardPgId id;
     private final CollectionId collection;
     private final PgPeering peering;
     private final PgMembers members;
     private final OsdServices osd;
-    private final Owner owner;
+    private final ObjectContexts contexts;
     private boolean serving;
     private boolean ended;
 
-    public PgContext(ShardPgId id, PgPeering peering, OsdServices osd, Owner owner) {
+    protected PgContext(ShardPgId id, PgPeering peering, OsdServices osd) {
         this.id = id;
         this.peering = peering;
         this.osd = osd;
-        this.owner = owner;
         collection = CollectionId.of(id);
         members = peering.members();
+        contexts = new ObjectContexts(osd.store(), collection, IDLE_CONTEXTS, peering.members()::oldestValid);
     }
+
+    public OsdServices osd() {
+        return osd;
+    }
+
+    /** Returns the contexts of objects that are, or were lately, in use. */
+    public ObjectContexts contexts() {
+        return contexts;
+    }
+
+    public PgLog log() {
+        return members.log();
+    }
+
+    public abstract GroupStatistics statistics();
+
+    /** Returns the environment of operations by the newest map. */
+    public abstract OpEnvironment environment();
+
+    public abstract PoolHooks hooks();
 
     public ShardPgId id() {
         return id;
@@ -106,7 +122,7 @@ public final class PgContext {
         return serving;
     }
 
-    public void serving(boolean now) {
+    protected void serving(boolean now) {
         serving = now;
     }
 
@@ -160,7 +176,7 @@ public final class PgContext {
     }
 
     /** Ends the group on this OSD, with everything that is under way. */
-    public void end() {
+    protected void end() {
         ended = true;
     }
 
@@ -250,17 +266,16 @@ public final class PgContext {
 
     // Events for the group as a whole
 
-    public void handle(PeeringEvent event) {
-        owner.handle(event);
-    }
+    public abstract void handle(PeeringEvent event);
 
-    public void stateChanged() {
-        owner.stateChanged();
-    }
+    /** Notes that the group's state or statistics should be reported soon. */
+    public abstract void stateChanged();
 
-    public void shareInfo() {
-        owner.shareInfo();
-    }
+    /** Sends the group's info to the other members. */
+    public abstract void shareInfo();
+
+    /** On the primary: has recovery replace a member's damaged copy of an object. */
+    public abstract void isDamagedAt(PgShard member, ObjectId object);
 
     @Override
     public String toString() {

@@ -2,7 +2,6 @@ package io.spirula.osd.recovery;
 
 import io.spirula.common.types.ObjectId;
 import io.spirula.osd.op.ObjectContext;
-import io.spirula.osd.op.ObjectContexts;
 import io.spirula.osd.pgcore.PgContext;
 import java.util.List;
 import java.util.TreeMap;
@@ -17,15 +16,13 @@ import java.util.function.Predicate;
  */
 final class BackfillLocks {
     private final PgContext pg;
-    private final ObjectContexts contexts;
     private final Runnable granted;
     private final TreeSet<ObjectId> awaited = new TreeSet<>();
     private final TreeMap<ObjectId, ObjectContext> held = new TreeMap<>();
 
     /** @param granted runs when a lock is granted that {@link #take} could not grant at once */
-    BackfillLocks(PgContext pg, ObjectContexts contexts, Runnable granted) {
+    BackfillLocks(PgContext pg, Runnable granted) {
         this.pg = pg;
-        this.contexts = contexts;
         this.granted = granted;
     }
 
@@ -37,7 +34,7 @@ final class BackfillLocks {
         if (awaited.contains(object)) {
             return false;
         }
-        ObjectContext context = contexts.load(object);
+        ObjectContext context = pg.contexts().load(object);
         Runnable later = pg.inThisInterval(() -> {
             awaited.remove(object);
             held.put(object, context);

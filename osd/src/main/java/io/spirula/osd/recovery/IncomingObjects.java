@@ -9,12 +9,10 @@ import io.spirula.common.pg.PushOp;
 import io.spirula.common.types.EVersion;
 import io.spirula.common.types.ObjectId;
 import io.spirula.common.types.ShardPgId;
-import io.spirula.osd.op.ObjectContexts;
 import io.spirula.osd.peering.PgMembers;
 import io.spirula.osd.peering.RecoveryEvent;
 import io.spirula.osd.peering.ReplicaState;
 import io.spirula.osd.pgcore.Fullness;
-import io.spirula.osd.pgcore.OsdServices;
 import io.spirula.osd.pgcore.PgContext;
 import io.spirula.osd.store.ObjectChange;
 import io.spirula.osd.store.ObjectStore;
@@ -33,24 +31,14 @@ final class IncomingObjects {
     private static final Logger LOG = LoggerFactory.getLogger(IncomingObjects.class);
 
     private final PgContext pg;
-    private final OsdServices osd;
     private final RecoveryDriver driver;
     private final AwaitedObjects awaited;
-    private final ObjectContexts contexts;
     private final Repairs repairs;
     private final RecoveringObjects recovering;
     private final CloneSharing sharing;
 
-    IncomingObjects(
-            PgContext pg,
-            OsdServices osd,
-            RecoveryDriver driver,
-            AwaitedObjects awaited,
-            ObjectContexts contexts,
-            Repairs repairs) {
+    IncomingObjects(PgContext pg, RecoveryDriver driver, AwaitedObjects awaited, Repairs repairs) {
         this.pg = pg;
-        this.osd = osd;
-        this.contexts = contexts;
         this.repairs = repairs;
         this.driver = driver;
         this.awaited = awaited;
@@ -100,7 +88,7 @@ final class IncomingObjects {
         }
         if (pg.state() instanceof ReplicaState.RepRecovering s
                 && s.backfill()
-                && osd.fullness().compareTo(Fullness.BACKFILLFULL) >= 0) {
+                && pg.osd().fullness().compareTo(Fullness.BACKFILLFULL) >= 0) {
             pg.handle(new RecoveryEvent.BackfillTooFull());
         }
     }
@@ -225,6 +213,6 @@ final class IncomingObjects {
     /** Handles a complete object once reads see it. */
     private void nowReadable(ObjectId object) {
         awaited.foundGood(object);
-        contexts.changed(object);
+        pg.contexts().changed(object);
     }
 }

@@ -10,13 +10,11 @@ import io.spirula.common.pg.ReqId;
 import io.spirula.common.types.EVersion;
 import io.spirula.common.types.Errno;
 import io.spirula.common.types.ObjectId;
-import io.spirula.osd.op.ObjectContexts;
+import io.spirula.osd.backend.GroupWrites;
+import io.spirula.osd.op.LoggedChange;
 import io.spirula.osd.op.StatDelta;
 import io.spirula.osd.peering.PgMembers;
 import io.spirula.osd.peering.RecoveryEvent;
-import io.spirula.osd.pgcore.GroupStatistics;
-import io.spirula.osd.pgcore.GroupWrites;
-import io.spirula.osd.pgcore.OsdServices;
 import io.spirula.osd.pgcore.PgContext;
 import io.spirula.osd.store.ObjectChange;
 import java.util.ArrayDeque;
@@ -33,28 +31,24 @@ public final class LostObjects {
     private static final int AT_ONCE = 64;
 
     private final PgContext pg;
-    private final OsdServices osd;
-    private final Parts parts;
+    private final GroupWrites writes;
+    private final RecoveryDriver recovery;
     private final boolean revert;
     private final ArrayDeque<ObjectId> left;
     private final int all;
     private final Consumer<Outcome> done;
     private int underWay;
 
-    /** The parts of the group that are affected when an object is marked as lost. */
-    public record Parts(
-            GroupWrites writes, GroupStatistics statistics, ObjectContexts contexts, RecoveryDriver recovery) {}
-
     private LostObjects(
             PgContext pg,
-            OsdServices osd,
-            Parts parts,
+            GroupWrites writes,
+            RecoveryDriver recovery,
             boolean revert,
             List<ObjectId> unfound,
             Consumer<Outcome> done) {
         this.pg = pg;
-        this.osd = osd;
-        this.parts = parts;
+        this.writes = writes;
+        this.recovery = recovery;
         this.revert = revert;
         this.done = done;
         left = new ArrayDeque<>(unfound);
@@ -67,7 +61,8 @@ public final class LostObjects {
      *
      * @param revert whether objects are reverted to an older version if there is one; otherwise all are deleted
      */
-    public static void mark(PgContext pg, OsdServices osd, Parts parts, boolean revert, Consumer<Outcome> done) {
+    public static void mark(
+            PgContext pg, GroupWrites writes, RecoveryDriver recovery, boolean revert, Consumer<Outcome> done) {
         List<ObjectId> unfound = pg.isServing() ? pg.members().unfound().objects() : List.of();
         if (unfound.isEmpty()) {
             done.accept(Outcome.text("pg has no unfound objects")); // succeeds, so that the command may be repeated
@@ -82,7 +77,7 @@ public final class LostObjects {
                     "pg has " + unfound.size()
                             + " unfound objects but we haven't probed all sources, not marking lost");
         }
-        new LostObjects(pg, osd, parts, revert, unfound, done).goOn();
+        new LostObjects(pg, writes, recovery, revert, unfound, done).goOn();
     }
 
     private void goOn() {
@@ -104,21 +99,22 @@ public final class LostObjects {
         EVersion to = revert ? members.unfound().newestAvailable(object) : EVersion.ZERO;
         boolean goesBack = !to.equals(EVersion.ZERO);
         underWay++;
-        parts.statistics.miscount();
-        parts.writes.write(goesBack ? List.of() : deleted(object), entry(object, item, pg.nextVersion(), to), () -> {
+        pg.statistics().miscount();
+        PgLogEntry entry = entry(object, item, pg.nextVersion(), to);
+        writes.write(List.of(new LoggedChange(entry, goesBack ? List.of() : deleted(object))), () -> {
             underWay--;
             goOn();
         });
         if (!goesBack) {
-            parts.contexts.changed(object);
-            parts.recovery.settled(object);
+            pg.contexts().changed(object);
+            recovery.settled(object);
         }
     }
 
     private List<ObjectChange> deleted(ObjectId object) {
         StatDelta delta = new StatDelta();
         delta.objects = -1;
-        parts.statistics.count(object, delta);
+        pg.statistics().count(object, delta);
         return List.of(new ObjectChange.Remove(object));
     }
 
@@ -130,7 +126,7 @@ public final class LostObjects {
                 item.need(),
                 to,
                 ReqId.NONE,
-                osd.clock().now(),
+                pg.osd().clock().now(),
                 Bytes.EMPTY,
                 0,
                 PgLogEntry.NO_ROLLBACK,

@@ -9,6 +9,7 @@ import io.spirula.common.pg.SnapSet;
 import io.spirula.common.types.EVersion;
 import io.spirula.common.types.IntervalSet;
 import io.spirula.common.types.ObjectId;
+import io.spirula.osd.backend.JoinedReads;
 import io.spirula.osd.store.CollectionId;
 import io.spirula.osd.store.ObjectStore;
 import io.spirula.osd.store.StoreException;
@@ -65,7 +66,6 @@ public final class ObjectPush {
         private RecoveryProgress after;
         private List<ObjectStore.Extent> extents = List.of();
         private Bytes[] data = {};
-        private int left;
         private boolean isMissing;
         private @Nullable StoreException failure;
 
@@ -99,27 +99,17 @@ public final class ObjectPush {
                 done.accept(nothing(object));
                 return;
             }
-            if (failure != null || extents.isEmpty()) {
-                end();
+            if (failure != null) {
+                failed.accept(failure);
                 return;
             }
+            JoinedReads reads = new JoinedReads();
             for (int i = 0; i < extents.size(); i++) {
                 int index = i;
                 ObjectStore.Extent extent = extents.get(i);
-                store.read(collection, object, extent.offset(), extent.length(), new ObjectStore.ReadDone() {
-                    @Override
-                    public void done(Bytes read) {
-                        data[index] = read;
-                        end();
-                    }
-
-                    @Override
-                    public void failed(StoreException why) {
-                        failure = why;
-                        end();
-                    }
-                });
+                store.read(collection, object, extent.offset(), extent.length(), reads.add(read -> data[index] = read));
             }
+            reads.then(this::end, failed);
         }
 
         private void readProperties(
@@ -203,19 +193,10 @@ public final class ObjectPush {
             after = new RecoveryProgress(
                     false, complete, complete ? size : reached, after.omapRecoveredTo(), after.omapComplete());
             data = new Bytes[some.size()];
-            left = some.size();
             extents = some;
         }
 
-        /** Counts a completed read. */
-        void end() {
-            if (--left > 0) {
-                return;
-            }
-            if (failure != null) {
-                failed.accept(failure);
-                return;
-            }
+        private void end() {
             if (isNotWhatWasWritten()) {
                 failed.accept(damaged("has data that does not match the digest in its info"));
                 return;

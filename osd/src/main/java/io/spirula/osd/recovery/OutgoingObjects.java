@@ -9,7 +9,6 @@ import io.spirula.common.pg.RecoveryProgress;
 import io.spirula.common.types.EVersion;
 import io.spirula.common.types.ObjectId;
 import io.spirula.osd.backend.ShardReads;
-import io.spirula.osd.pgcore.OsdServices;
 import io.spirula.osd.pgcore.PgContext;
 import io.spirula.osd.queue.Work;
 import io.spirula.osd.queue.WorkClass;
@@ -54,7 +53,6 @@ final class OutgoingObjects {
     }
 
     private final PgContext pg;
-    private final OsdServices osd;
     private final RecoveryDriver driver;
     private final AwaitedObjects awaited;
     private final RecoveryMessages messages;
@@ -71,7 +69,6 @@ final class OutgoingObjects {
      */
     OutgoingObjects(
             PgContext pg,
-            OsdServices osd,
             RecoveryDriver driver,
             AwaitedObjects awaited,
             RecoveryMessages messages,
@@ -82,7 +79,6 @@ final class OutgoingObjects {
         this.shards = shards;
         this.restored = restored;
         this.pg = pg;
-        this.osd = osd;
         this.driver = driver;
         this.awaited = awaited;
         this.messages = messages;
@@ -131,7 +127,7 @@ final class OutgoingObjects {
     private void enqueue(ObjectId object, Runnable push, long size) {
         long bytes = Math.min(size, resources.settings().maxChunk());
         WorkClass kind = awaited.contains(object) ? WorkClass.CLIENT : WorkClass.BACKGROUND_RECOVERY;
-        osd.queue().add(new Work.Task(kind, osd.whoami(), bytes, pg.inThisInterval(() -> {
+        pg.osd().queue().add(new Work.Task(kind, pg.osd().whoami(), bytes, pg.inThisInterval(() -> {
             if (removeQueued(object, push)) {
                 push.run();
             }
@@ -175,7 +171,7 @@ final class OutgoingObjects {
 
     private void send(PgShard member, ObjectId object, PushOp piece, Outgoing reached) {
         underWay.computeIfAbsent(object, o -> new TreeMap<>())
-                .put(member, reached.plus(piece, osd.clock().nanoTime()));
+                .put(member, reached.plus(piece, pg.osd().clock().nanoTime()));
         if (member.equals(pg.self())) {
             restored.accept(piece, () -> {
                 arrived(member, object);

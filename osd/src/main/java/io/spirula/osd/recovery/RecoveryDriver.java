@@ -24,13 +24,11 @@ import io.spirula.common.pg.stats.PgDump;
 import io.spirula.common.types.EVersion;
 import io.spirula.common.types.IntervalSet;
 import io.spirula.common.types.ObjectId;
-import io.spirula.osd.op.ObjectContexts;
+import io.spirula.osd.backend.GroupWrites;
 import io.spirula.osd.peering.PeeringState;
 import io.spirula.osd.peering.PgMembers;
 import io.spirula.osd.peering.RecoveryEvent;
 import io.spirula.osd.peering.RecoveryState;
-import io.spirula.osd.pgcore.GroupWrites;
-import io.spirula.osd.pgcore.OsdServices;
 import io.spirula.osd.pgcore.PgContext;
 import java.util.List;
 import java.util.Map;
@@ -46,7 +44,6 @@ public final class RecoveryDriver implements RecoveryThrottle.Work {
     private static final Bytes NO_OBJECTS = new StoredVersions(new TreeMap<>(), ObjectId.MIN).encoded();
 
     private final PgContext pg;
-    private final OsdServices osd;
     private final RecoveryResources resources;
     private final GroupWrites writes;
     private final Repairs repairs;
@@ -63,25 +60,22 @@ public final class RecoveryDriver implements RecoveryThrottle.Work {
     /** @param available receives each object whose waiting operations may continue */
     public RecoveryDriver(
             PgContext pg,
-            OsdServices osd,
             RecoveryResources resources,
-            ObjectContexts contexts,
             GroupWrites writes,
             Repairs repairs,
             Consumer<ObjectId> available) {
         this.pg = pg;
-        this.osd = osd;
         this.resources = resources;
         this.writes = writes;
         this.repairs = repairs;
         awaited = new AwaitedObjects(pg, available);
         messages = new RecoveryMessages(pg, resources.settings(), repairs);
-        locks = new BackfillLocks(pg, contexts, this::proceed);
-        incoming = new IncomingObjects(pg, osd, this, awaited, contexts, repairs);
+        locks = new BackfillLocks(pg, this::proceed);
+        incoming = new IncomingObjects(pg, this, awaited, repairs);
         outgoing = new OutgoingObjects(
-                pg, osd, this, awaited, messages, resources, writes.backend().shards(), incoming::restored);
+                pg, this, awaited, messages, resources, writes.backend().shards(), incoming::restored);
         target = new BackfillTarget(pg, resources.settings());
-        reversion = new Reversion(pg, contexts, writes, awaited, this::proceed);
+        reversion = new Reversion(pg, writes, awaited, this::proceed);
     }
 
     /** Stops recovery, because the interval has ended. */
@@ -93,6 +87,10 @@ public final class RecoveryDriver implements RecoveryThrottle.Work {
         messages.reset();
         resources.throttle().leave(this);
         incoming.reset();
+    }
+
+    public Repairs repairs() {
+        return repairs;
     }
 
     private PgMembers members() {
@@ -183,7 +181,7 @@ public final class RecoveryDriver implements RecoveryThrottle.Work {
             pg.handle(new RecoveryEvent.AllReplicasRecovered());
         } else if (pg.state() instanceof RecoveryState.Backfilling && now.isRecovered() && now.isBackfilled()) {
             pg.handle(new RecoveryEvent.Backfilled());
-        } else if (!osd.map().has(OsdMapFlag.NORECOVER)) {
+        } else if (!pg.osd().map().has(OsdMapFlag.NORECOVER)) {
             resources.throttle().wants(this);
         } else {
             locks.releaseAllBut(now::isUnderWay);
@@ -193,7 +191,7 @@ public final class RecoveryDriver implements RecoveryThrottle.Work {
     @Override
     public long start(int most) {
         RecoveryPlan now = plan;
-        if (now == null || !isRecovering() || osd.map().has(OsdMapFlag.NORECOVER)) {
+        if (now == null || !isRecovering() || pg.osd().map().has(OsdMapFlag.NORECOVER)) {
             return 0;
         }
         boolean backfill = pg.state() instanceof RecoveryState.Backfilling && mayBackfill();
@@ -253,7 +251,7 @@ public final class RecoveryDriver implements RecoveryThrottle.Work {
 
     /** Returns whether the map's flags permit backfill. Source: PrimaryLogPG::start_recovery_ops. */
     private boolean mayBackfill() {
-        OsdMap map = osd.map();
+        OsdMap map = pg.osd().map();
         return !map.has(OsdMapFlag.NOBACKFILL)
                 && (!map.has(OsdMapFlag.NOREBALANCE) || (pg.stateBits() & PgState.DEGRADED) != 0);
     }
@@ -261,7 +259,7 @@ public final class RecoveryDriver implements RecoveryThrottle.Work {
     /** Handles a new map: repeats pulls from OSDs that are down at other sources. */
     public void mapAdvanced() {
         if (plan != null) {
-            plan.sourcesGone(osd.map()::isUp);
+            plan.sourcesGone(pg.osd().map()::isUp);
         }
     }
 

@@ -5,8 +5,7 @@ import io.spirula.common.pg.ObjectInfo;
 import io.spirula.common.pg.PgMissing;
 import io.spirula.common.types.EVersion;
 import io.spirula.common.types.ObjectId;
-import io.spirula.osd.op.ObjectContexts;
-import io.spirula.osd.pgcore.GroupWrites;
+import io.spirula.osd.backend.GroupWrites;
 import io.spirula.osd.pgcore.PgContext;
 import io.spirula.osd.store.CollectionId;
 import io.spirula.osd.store.ObjectChange;
@@ -23,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param proceed continues recovery after a change
  */
-record Reversion(PgContext pg, ObjectContexts contexts, GroupWrites writes, AwaitedObjects awaited, Runnable proceed) {
+record Reversion(PgContext pg, GroupWrites writes, AwaitedObjects awaited, Runnable proceed) {
     /** Returns the change that gives a stored object a later version. */
     static Transaction.Op restamp(CollectionId collection, ObjectInfo info, EVersion later) {
         TreeMap<Bytes, Bytes> attributes = new TreeMap<>();
@@ -63,7 +62,7 @@ record Reversion(PgContext pg, ObjectContexts contexts, GroupWrites writes, Awai
         }));
         if (isHere) {
             awaited.foundGood(object);
-            contexts.changed(object);
+            pg.contexts().changed(object);
         }
     }
 

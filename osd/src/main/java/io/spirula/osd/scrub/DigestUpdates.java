@@ -1,9 +1,8 @@
 package io.spirula.osd.scrub;
 
+import io.spirula.osd.backend.GroupWrites;
 import io.spirula.osd.op.ObjectContext;
-import io.spirula.osd.op.ObjectContexts;
 import io.spirula.osd.op.OpExecution;
-import io.spirula.osd.pgcore.OwnWrites;
 import io.spirula.osd.pgcore.PgContext;
 import java.util.List;
 
@@ -11,7 +10,7 @@ import java.util.List;
  * Stores the digests that a scrub has computed in the infos of the objects, so that later scrubs can check the data
  * against them. The group writes them without a client. Source: the last part of PrimaryLogPG::scrub_snapshot_metadata.
  */
-record DigestUpdates(PgContext pg, ObjectContexts contexts, OwnWrites writes) {
+record DigestUpdates(PgContext pg, GroupWrites writes) {
     /**
      * Starts to store digests. Clients' later writes to the objects wait. {@code done} runs when all digests are
      * durable, but not if the interval ends before.
@@ -28,7 +27,7 @@ record DigestUpdates(PgContext pg, ObjectContexts contexts, OwnWrites writes) {
             }
         };
         for (Findings.Digests one : all) {
-            ObjectContext context = contexts.load(one.object());
+            ObjectContext context = pg.contexts().load(one.object());
             pg.whenLocked(context, () -> write(context, one, written));
         }
     }

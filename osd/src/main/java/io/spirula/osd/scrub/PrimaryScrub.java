@@ -1,7 +1,6 @@
 package io.spirula.osd.scrub;
 
 import io.spirula.common.encoding.MalformedInput;
-import io.spirula.common.env.Reactor;
 import io.spirula.common.message.Message;
 import io.spirula.common.message.pg.OsdRepScrub;
 import io.spirula.common.message.pg.OsdRepScrubMap;
@@ -10,8 +9,8 @@ import io.spirula.common.pg.PgShard;
 import io.spirula.common.pg.scrub.ScrubMap;
 import io.spirula.common.types.EVersion;
 import io.spirula.common.types.ObjectId;
+import io.spirula.osd.backend.GroupWrites;
 import io.spirula.osd.peering.PeeringState;
-import io.spirula.osd.pgcore.GroupWrites;
 import io.spirula.osd.pgcore.PgContext;
 import java.time.Duration;
 import java.util.List;
@@ -43,7 +42,6 @@ final class PrimaryScrub {
     private final Executor turns;
     private final ScrubPlan plan;
     private final ScrubSettings settings;
-    private final Reactor reactor;
     private final TreeMap<Long, Runnable> waiting = new TreeMap<>();
     private final TreeSet<PgShard> reserved = new TreeSet<>();
     private ScrubState state = new ScrubState.Finished();
@@ -54,20 +52,13 @@ final class PrimaryScrub {
 
     /** @param turns runs steps of reading when scrubs may use the disks, and never before it returns */
     PrimaryScrub(
-            PgContext pg,
-            GroupWrites writes,
-            ScrubRun run,
-            Executor turns,
-            ScrubPlan plan,
-            ScrubSettings settings,
-            Reactor reactor) {
+            PgContext pg, GroupWrites writes, ScrubRun run, Executor turns, ScrubPlan plan, ScrubSettings settings) {
         this.pg = pg;
         this.writes = writes;
         this.run = run;
         this.turns = turns;
         this.plan = plan;
         this.settings = settings;
-        this.reactor = reactor;
         preemptionsLeft = settings.maxPreemptions();
     }
 
@@ -123,7 +114,7 @@ final class PrimaryScrub {
             return;
         }
         reserved.addAll(others);
-        reactor.schedule(RESERVATION_TIMEOUT, inThisState(() -> end(false)));
+        pg.osd().reactor().schedule(RESERVATION_TIMEOUT, inThisState(() -> end(false)));
         others.forEach(other -> reserve(other, OsdScrubReserve.REQUEST));
     }
 
@@ -164,9 +155,9 @@ final class PrimaryScrub {
         transition(new ScrubState.PendingTimer(from));
         Runnable next = inThisState(() -> newChunk(from));
         if (time.isZero()) {
-            reactor.execute(next);
+            pg.osd().reactor().execute(next);
         } else {
-            reactor.schedule(time, next);
+            pg.osd().reactor().schedule(time, next);
         }
     }
 
@@ -276,8 +267,9 @@ final class PrimaryScrub {
                 pg.map().redundancy(),
                 settings.maxObjectSize(),
                 settings.digestAge(),
-                pg.members().log()::latest);
-        Findings findings = comparison.compare(s.maps(), reactor.clock().now());
+                pg.log()::latest);
+        Findings findings =
+                comparison.compare(s.maps(), pg.osd().reactor().clock().now());
         ObjectId next = s.range().end();
         transition(new ScrubState.WaitDigestUpdate(next));
         divisor = 1;

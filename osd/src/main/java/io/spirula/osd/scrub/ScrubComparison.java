@@ -6,7 +6,7 @@ import io.spirula.common.pg.scrub.ScrubMap;
 import io.spirula.common.pg.scrub.ScrubObject;
 import io.spirula.common.types.ObjectId;
 import io.spirula.common.types.ShardPgId;
-import io.spirula.osd.backend.Redundancy;
+import io.spirula.osd.layout.Redundancy;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;

@@ -16,14 +16,10 @@ import io.spirula.common.pg.ScrubHistory;
 import io.spirula.common.pg.scrub.ScrubListing;
 import io.spirula.common.types.Errno;
 import io.spirula.common.types.ObjectId;
-import io.spirula.osd.op.ObjectContexts;
+import io.spirula.osd.backend.GroupWrites;
 import io.spirula.osd.op.OpExecution;
 import io.spirula.osd.op.StatDelta;
 import io.spirula.osd.peering.PeeringState;
-import io.spirula.osd.pgcore.GroupStatistics;
-import io.spirula.osd.pgcore.GroupWrites;
-import io.spirula.osd.pgcore.OsdServices;
-import io.spirula.osd.pgcore.OwnWrites;
 import io.spirula.osd.pgcore.PgContext;
 import io.spirula.osd.pglog.PgMeta;
 import io.spirula.osd.queue.Work;
@@ -48,20 +44,12 @@ public final class ScrubDriver {
     private static final Duration PAUSE = Duration.ofSeconds(2);
 
     private final PgContext pg;
-    /** The parts of the group that scrubs use. */
-    public record Parts(
-            ObjectContexts contexts,
-            GroupWrites writes,
-            OwnWrites ownWrites,
-            GroupStatistics statistics,
-            RecoveryDriver recovery,
-            Repairs repairs) {}
 
-    private final OsdServices osd;
-    private final OsdScrubs scrubs;
-    private final Parts parts;
+    final OsdScrubs scrubs;
+    final GroupWrites writes;
+    private final Repairs repairs;
     private final ReplicaScrub replica;
-    private final ScrubResults results;
+    final ScrubResults results;
     private final ScrubRepair repair;
     private @Nullable ScrubPlan wanted;
     private @Nullable ScrubRun run;
@@ -69,21 +57,21 @@ public final class ScrubDriver {
     private boolean failedRepair;
     private boolean checkAfterRecovery;
 
-    public ScrubDriver(PgContext pg, OsdServices osd, OsdScrubs scrubs, Parts parts) {
+    public ScrubDriver(PgContext pg, OsdScrubs scrubs, GroupWrites writes, RecoveryDriver recovery) {
         this.pg = pg;
-        this.osd = osd;
         this.scrubs = scrubs;
-        this.parts = parts;
+        this.writes = writes;
+        repairs = recovery.repairs();
         replica = new ReplicaScrub(pg, scrubs, this::inTurn);
         results = new ScrubResults(pg.store(), pg.collection(), PgMeta.objectOf(pg.id()));
-        repair = new ScrubRepair(pg, osd, parts.contexts, parts.recovery, parts.repairs);
+        repair = new ScrubRepair(pg, recovery);
     }
 
     /** Runs a step of a scrub when the OSD's queue gives scrubs a turn. Returns before the step runs. */
-    private void inTurn(Runnable step) {
+    void inTurn(Runnable step) {
         long bytes = scrubs.settings().reading().strideBytes();
-        Work turn = new Work.Task(WorkClass.BACKGROUND_BEST_EFFORT, osd.whoami(), bytes, step);
-        osd.reactor().execute(() -> osd.queue().add(turn));
+        Work turn = new Work.Task(WorkClass.BACKGROUND_BEST_EFFORT, pg.osd().whoami(), bytes, step);
+        pg.osd().reactor().execute(() -> pg.osd().queue().add(turn));
     }
 
     // Scheduling
@@ -133,7 +121,7 @@ public final class ScrubDriver {
     /** Starts a scrub. The caller must have made a reservation for it at this OSD. */
     public void start(ScrubPlan plan) {
         wanted = null;
-        ScrubRun fresh = new ScrubRun(pg, osd, scrubs, parts, plan, this::inTurn, results, repair, this::ended);
+        ScrubRun fresh = new ScrubRun(pg, this, plan);
         run = fresh;
         fresh.scrub().start();
     }
@@ -179,19 +167,19 @@ public final class ScrubDriver {
         if (current != null
                 && pool != null
                 && !current.plan().required()
-                && !ScrubTimes.mayScrub(osd.map(), pool, current.plan().deep())) {
+                && !ScrubTimes.mayScrub(pg.osd().map(), pool, current.plan().deep())) {
             current.abort();
         }
     }
 
-    private void ended(ScrubRun ended, boolean complete) {
+    void ended(ScrubRun ended, boolean complete) {
         run = null;
         scrubs.release(OsdScrubs.Role.PRIMARY);
         ScrubPlan plan = ended.scrub().plan();
         if (complete) {
             conclude(plan, ended.finish());
         } else {
-            notBefore = osd.clock().now().plus(PAUSE);
+            notBefore = pg.osd().clock().now().plus(PAUSE);
             if (plan.required()) {
                 wanted = wanted == null ? plan : wanted.with(plan);
             }
@@ -319,7 +307,7 @@ public final class ScrubDriver {
 
     /** Returns the group's statistics with the PG_STATE_* bits of scrubs and repairs. */
     public PgStats decorate(PgStats stats) {
-        long bits = (parts.repairs.isUnderWay() ? PgState.REPAIR : 0) | (run == null ? 0 : run.stateBits());
+        long bits = (repairs.isUnderWay() ? PgState.REPAIR : 0) | (run == null ? 0 : run.stateBits());
         if (stats.stats().get(Counter.SCRUB_ERRORS) > 0) {
             bits |= PgState.INCONSISTENT | (failedRepair ? PgState.FAILED_REPAIR : 0);
         }

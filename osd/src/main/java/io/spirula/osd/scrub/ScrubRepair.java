@@ -9,13 +9,10 @@ import io.spirula.common.pg.PgShard;
 import io.spirula.common.pg.SnapSet;
 import io.spirula.common.types.EVersion;
 import io.spirula.common.types.ObjectId;
-import io.spirula.osd.op.ObjectContexts;
 import io.spirula.osd.peering.RecoveryEvent;
-import io.spirula.osd.pgcore.OsdServices;
 import io.spirula.osd.pgcore.PgContext;
 import io.spirula.osd.pglog.MissingSet;
 import io.spirula.osd.recovery.RecoveryDriver;
-import io.spirula.osd.recovery.Repairs;
 import io.spirula.osd.recovery.StoredVersions;
 import io.spirula.osd.store.ObjectChange;
 import io.spirula.osd.store.StoreException;
@@ -39,22 +36,16 @@ public final class ScrubRepair {
 
     private final TreeMap<ObjectId, Mended> recent = new TreeMap<>();
     private final PgContext pg;
-    private final OsdServices osd;
-    private final ObjectContexts contexts;
     private final RecoveryDriver recovery;
-    private final Repairs repairs;
     private boolean wanted;
 
-    ScrubRepair(PgContext pg, OsdServices osd, ObjectContexts contexts, RecoveryDriver recovery, Repairs repairs) {
+    ScrubRepair(PgContext pg, RecoveryDriver recovery) {
         this.pg = pg;
-        this.osd = osd;
-        this.contexts = contexts;
         this.recovery = recovery;
-        this.repairs = repairs;
     }
 
     void reset() {
-        repairs.underWay(false);
+        recovery.repairs().underWay(false);
         wanted = false;
         recent.clear();
     }
@@ -62,7 +53,7 @@ public final class ScrubRepair {
     /** Ends the repair, because recovery has replaced all bad copies. */
     void recovered() {
         if (!wanted) {
-            repairs.underWay(false);
+            recovery.repairs().underWay(false);
         }
     }
 
@@ -79,7 +70,7 @@ public final class ScrubRepair {
     private void remove(PgShard shard, ObjectId object) {
         if (shard.equals(pg.self())) {
             pg.submit(transaction -> transaction.add(pg.collection(), new ObjectChange.Remove(object)));
-            contexts.changed(object);
+            pg.contexts().changed(object);
             return;
         }
         pg.send(
@@ -99,8 +90,7 @@ public final class ScrubRepair {
         if (!pg.members().areCopies() && hasValidMetadata(object)) {
             return pg.members().isDegraded(object); // the bad shards were reported when they were read
         }
-        EVersion version =
-                StoredVersions.needed(pg.members().log().latest(object), pg.store(), pg.collection(), object);
+        EVersion version = StoredVersions.needed(pg.log().latest(object), pg.store(), pg.collection(), object);
         if (hasJustMended(object, version)) {
             return false; // the copies on the other OSDs are bad, too
         }
@@ -127,7 +117,7 @@ public final class ScrubRepair {
                 SnapSet.CODEC.fromBytes(clones);
             }
             ObjectInfo info = ObjectInfo.read(attributes.get(ObjectInfo.ATTRIBUTE));
-            return info != null && info.version().compareTo(pg.members().log().versionOf(object)) >= 0;
+            return info != null && info.version().compareTo(pg.log().versionOf(object)) >= 0;
         } catch (StoreException | MalformedInput e) {
             return false;
         }
@@ -139,7 +129,7 @@ public final class ScrubRepair {
      */
     public void mendThere(PgShard member, ObjectId object) {
         MissingSet theirs = pg.members().peerMissing(member);
-        PgLogEntry latest = pg.members().log().latest(object);
+        PgLogEntry latest = pg.log().latest(object);
         boolean isMissing =
                 member.equals(pg.self()) ? pg.members().isMissing(object) : theirs != null && theirs.contains(object);
         if (latest != null && latest.isDelete() || isMissing) {
@@ -163,7 +153,7 @@ public final class ScrubRepair {
      * bad as well. Must be called once for each time that the copy is found to be bad.
      */
     private boolean hasJustMended(ObjectId object, EVersion version) {
-        Mended now = new Mended(version, osd.clock().now());
+        Mended now = new Mended(version, pg.osd().clock().now());
         Mended before = recent.put(object, now);
         if (recent.size() > RECENT) {
             recent.clear();
@@ -177,7 +167,7 @@ public final class ScrubRepair {
     private void lost(PgShard shard, ObjectId object, EVersion version) {
         pg.submit(transaction -> pg.members().forceMissing(shard, object, version, transaction));
         recovery.prioritize(object);
-        repairs.underWay(true);
+        recovery.repairs().underWay(true);
         wanted = true;
     }
 

@@ -11,14 +11,11 @@ import io.spirula.common.pg.ScrubHistory;
 import io.spirula.common.types.ObjectId;
 import io.spirula.osd.backend.ShardReads;
 import io.spirula.osd.op.StatDelta;
-import io.spirula.osd.pgcore.OsdServices;
 import io.spirula.osd.pgcore.PgContext;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.util.List;
-import java.util.concurrent.Executor;
-import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,12 +33,7 @@ final class ScrubRun {
     record Outcome(int errors, int fixed, int repairs) {}
 
     private final PgContext pg;
-    private final OsdServices osd;
-    private final OsdScrubs scrubs;
-    private final ScrubDriver.Parts parts;
-    private final ScrubResults results;
-    private final ScrubRepair repair;
-    private final BiConsumer<ScrubRun, Boolean> ended;
+    private final ScrubDriver driver;
     private final DigestUpdates digests;
     /** Null if the pool is replicated. */
     private final @Nullable ShardRepairs shardRepairs;
@@ -58,31 +50,15 @@ final class ScrubRun {
     /**
      * Creates a scrub, which begins with {@link PrimaryScrub#start}. The caller must have made a reservation at this
      * OSD.
-     *
-     * @param ended gets this scrub at its end, and whether all objects were compared
      */
-    ScrubRun(
-            PgContext pg,
-            OsdServices osd,
-            OsdScrubs scrubs,
-            ScrubDriver.Parts parts,
-            ScrubPlan plan,
-            Executor turns,
-            ScrubResults results,
-            ScrubRepair repair,
-            BiConsumer<ScrubRun, Boolean> ended) {
+    ScrubRun(PgContext pg, ScrubDriver driver, ScrubPlan plan) {
         this.pg = pg;
-        this.osd = osd;
-        this.scrubs = scrubs;
-        this.parts = parts;
-        this.results = results;
-        this.repair = repair;
-        this.ended = ended;
-        digests = new DigestUpdates(pg, parts.contexts(), parts.ownWrites());
-        ShardReads shards = parts.writes().backend().shards();
-        long strideBytes = scrubs.settings().reading().strideBytes();
-        shardRepairs = shards == null ? null : new ShardRepairs(pg, parts.contexts(), shards, repair, strideBytes);
-        scrub = new PrimaryScrub(pg, parts.writes(), this, turns, plan, scrubs.settings(), osd.reactor());
+        this.driver = driver;
+        digests = new DigestUpdates(pg, driver.writes);
+        ShardReads shards = driver.writes.backend().shards();
+        long strideBytes = driver.scrubs.settings().reading().strideBytes();
+        shardRepairs = shards == null ? null : new ShardRepairs(pg, shards, driver.repair(), strideBytes);
+        scrub = new PrimaryScrub(pg, driver.writes, this, driver::inTurn, plan, driver.scrubs.settings());
     }
 
     PrimaryScrub scrub() {
@@ -132,17 +108,17 @@ final class ScrubRun {
 
     /** Returns the pause between two ranges. */
     Duration pause() {
-        return scrubs.settings().pause(scrub.plan(), osd.clock().now(), ZoneId.systemDefault());
+        return driver.scrubs.settings().pause(scrub.plan(), pg.osd().clock().now(), ZoneId.systemDefault());
     }
 
     private void log(LogEntry.Level level, String text) {
-        osd.clusterLog().log(level, pg.id() + " " + text);
+        pg.osd().clusterLog().log(level, pg.id() + " " + text);
     }
 
     /** Called when the replicas are reserved and the comparison begins. */
     void begun() {
         log(LogEntry.Level.DEBUG, scrub.plan().modeText() + " starts");
-        pg.submit(results::begin);
+        pg.submit(driver.results::begin);
         pg.stateChanged();
     }
 
@@ -154,19 +130,19 @@ final class ScrubRun {
         repairs += findings.repairs.size() + findings.mismatched.size();
         bad += findings.mismatched.size();
         findings.repairs.forEach(this::count);
-        findings.lines.forEach(line -> osd.clusterLog().log(LogEntry.Level.ERROR, line));
-        findings.notices.forEach(line -> osd.clusterLog().log(LogEntry.Level.INFO, line));
+        findings.lines.forEach(line -> pg.osd().clusterLog().log(LogEntry.Level.ERROR, line));
+        findings.notices.forEach(line -> pg.osd().clusterLog().log(LogEntry.Level.INFO, line));
         if (scrub.plan().repair()) {
             for (Findings.Repair one : findings.repairs) {
                 mended += one.copies();
-                repair.mend(one);
+                driver.repair().mend(one);
             }
-            repair.go();
+            driver.repair().go();
             if (shardRepairs != null) {
                 findings.mismatched.forEach(shardRepairs::add);
             }
         } else if (!findings.inconsistent.isEmpty() || !findings.snapSets.isEmpty()) {
-            pg.submit(transaction -> results.add(findings, transaction));
+            pg.submit(transaction -> driver.results.add(findings, transaction));
         }
     }
 
@@ -185,7 +161,7 @@ final class ScrubRun {
     }
 
     void ended(boolean complete) {
-        ended.accept(this, complete);
+        driver.ended(this, complete);
     }
 
     /** Logs and stores the results of a complete scrub, and returns them. Source: PgScrubber::scrub_finish. */
@@ -204,7 +180,7 @@ final class ScrubRun {
                         + (lost > 0 ? " ( " + lost + " remaining deep scrub error details lost)" : "")
                         + (plan.repair() ? ", " + fixed + " fixed" : ""));
         if (plan.repair()) {
-            parts.contexts().forgetIdle();
+            pg.contexts().forgetIdle();
             if (fixed == errors) {
                 shallow = 0;
                 deep = 0;
@@ -230,13 +206,13 @@ final class ScrubRun {
         if (!plan.repair()) {
             return 0;
         }
-        parts.statistics().counted(count.counted());
+        pg.statistics().counted(count.counted());
         return 1;
     }
 
     private ScrubHistory finished(boolean wasDeep) {
         ScrubHistory old = pg.members().info().history().scrub();
-        Instant now = osd.clock().now();
+        Instant now = pg.osd().clock().now();
         boolean clean = shallow == 0 && (!wasDeep || deep == 0);
         return new ScrubHistory(
                 pg.lastUpdate(),

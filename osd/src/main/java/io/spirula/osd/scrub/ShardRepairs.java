@@ -5,9 +5,8 @@ import io.spirula.common.pg.ObjectInfo;
 import io.spirula.common.pg.PgShard;
 import io.spirula.common.types.ObjectId;
 import io.spirula.osd.backend.ShardReads;
-import io.spirula.osd.backend.WrongShards;
+import io.spirula.osd.layout.WrongShards;
 import io.spirula.osd.op.ObjectContext;
-import io.spirula.osd.op.ObjectContexts;
 import io.spirula.osd.pgcore.PgContext;
 import io.spirula.osd.store.StoreException;
 import java.util.ArrayDeque;
@@ -22,7 +21,6 @@ import java.util.TreeSet;
  */
 final class ShardRepairs {
     private final PgContext pg;
-    private final ObjectContexts contexts;
     private final ShardReads shards;
     private final ScrubRepair repair;
     private final long strideBytes;
@@ -30,10 +28,9 @@ final class ShardRepairs {
     private int mended;
 
     /** @param strideBytes how many bytes of each shard are read at once, osd_deep_scrub_stride */
-    ShardRepairs(PgContext pg, ObjectContexts contexts, ShardReads shards, ScrubRepair repair, long strideBytes) {
+    ShardRepairs(PgContext pg, ShardReads shards, ScrubRepair repair, long strideBytes) {
         this.strideBytes = strideBytes;
         this.pg = pg;
-        this.contexts = contexts;
         this.shards = shards;
         this.repair = repair;
     }
@@ -59,7 +56,7 @@ final class ShardRepairs {
             done.run();
             return;
         }
-        ObjectContext context = contexts.load(object);
+        ObjectContext context = pg.contexts().load(object);
         Runnable next = () -> {
             context.release();
             run(done);

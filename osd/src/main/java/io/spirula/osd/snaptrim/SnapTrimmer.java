@@ -5,22 +5,17 @@ import io.spirula.common.pg.PgState;
 import io.spirula.common.pg.PgStats;
 import io.spirula.common.types.IntervalSet;
 import io.spirula.common.types.ObjectId;
+import io.spirula.osd.backend.GroupWrites;
 import io.spirula.osd.op.LoggedChange;
 import io.spirula.osd.op.ObjectContext;
-import io.spirula.osd.op.ObjectContexts;
-import io.spirula.osd.op.OpEnvironment;
 import io.spirula.osd.op.SnapshotRemoval;
-import io.spirula.osd.pgcore.GroupStatistics;
-import io.spirula.osd.pgcore.GroupWrites;
-import io.spirula.osd.pgcore.OsdServices;
 import io.spirula.osd.pgcore.PgContext;
 import io.spirula.osd.queue.Work;
 import io.spirula.osd.queue.WorkClass;
+import io.spirula.osd.scrub.ScrubDriver;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Predicate;
-import java.util.function.Supplier;
 
 /**
  * Deletes the data of a placement group's removed snapshots, one snapshot after the other, a few objects at a time. It
@@ -32,15 +27,6 @@ public final class SnapTrimmer {
     /** The number of snapshots without data that are passed in one turn of the reactor. */
     private static final int SNAPSHOTS_AT_ONCE = 64;
 
-    /** The parts of the group that the removal uses. */
-    public record Parts(
-            Supplier<OpEnvironment> environment,
-            ObjectContexts contexts,
-            GroupWrites writes,
-            GroupStatistics statistics,
-            Predicate<ObjectId> isHeldByScrub,
-            Predicate<ObjectId> mend) {}
-
     private enum Phase {
         IDLE,
         /** Waits for the OSD's permission. */
@@ -51,9 +37,9 @@ public final class SnapTrimmer {
     }
 
     private final PgContext pg;
-    private final OsdServices osd;
     private final OsdSnapTrims trims;
-    private final Parts parts;
+    private final GroupWrites writes;
+    private final ScrubDriver scrubs;
     /** The removed snapshots of which the group has no data any more. */
     private IntervalSet purged = IntervalSet.EMPTY;
 
@@ -66,11 +52,11 @@ public final class SnapTrimmer {
     /** Whether the present pass has found an object whose snap set is damaged everywhere. */
     private boolean foundDamage;
 
-    public SnapTrimmer(PgContext pg, OsdServices osd, OsdSnapTrims trims, Parts parts) {
+    public SnapTrimmer(PgContext pg, OsdSnapTrims trims, GroupWrites writes, ScrubDriver scrubs) {
         this.pg = pg;
-        this.osd = osd;
         this.trims = trims;
-        this.parts = parts;
+        this.writes = writes;
+        this.scrubs = scrubs;
     }
 
     /** Ends the interval. The next one starts again with all removed snapshots; those without data take little time. */
@@ -88,7 +74,7 @@ public final class SnapTrimmer {
     }
 
     private IntervalSet removed() {
-        return osd.map().removedSnapsQueue().getOrDefault(pg.id().pg().pool(), IntervalSet.EMPTY);
+        return pg.osd().map().removedSnapsQueue().getOrDefault(pg.id().pg().pool(), IntervalSet.EMPTY);
     }
 
     /** Handles a new map: tries the snapshots again that have failed. */
@@ -112,7 +98,7 @@ public final class SnapTrimmer {
         return pg.isActive()
                 && pg.isPrimary()
                 && (pg.stateBits() & PgState.CLEAN) != 0
-                && !osd.map().has(OsdMapFlag.NOSNAPTRIM);
+                && !pg.osd().map().has(OsdMapFlag.NOSNAPTRIM);
     }
 
     private void begin() {
@@ -204,20 +190,22 @@ public final class SnapTrimmer {
             }
         });
         if (pause.isZero()) {
-            osd.reactor().execute(now);
+            pg.osd().reactor().execute(now);
         } else {
-            osd.reactor().schedule(pause, now);
+            pg.osd().reactor().schedule(pause, now);
         }
     }
 
     private void enqueue(Runnable task) {
         long cost = trims.settings().cost();
-        osd.queue().add(new Work.Task(WorkClass.BACKGROUND_BEST_EFFORT, osd.whoami(), cost, pg.inThisInterval(task)));
+        pg.osd()
+                .queue()
+                .add(new Work.Task(WorkClass.BACKGROUND_BEST_EFFORT, pg.osd().whoami(), cost, pg.inThisInterval(task)));
     }
 
     /** Removes a snapshot from one object, and calls {@code done} when that is durable or has to wait. */
     private void trim(ObjectId id, long snapshot, Runnable done) {
-        ObjectContext head = parts.contexts.load(id);
+        ObjectContext head = pg.contexts().load(id);
         pg.whenLocked(head, () -> {
             SnapshotRemoval removal = new SnapshotRemoval(head);
             ObjectId clone = removal.clone(snapshot);
@@ -226,17 +214,17 @@ public final class SnapTrimmer {
                 done.run();
                 return;
             }
-            ObjectContext itsClone = parts.contexts.load(clone);
+            ObjectContext itsClone = pg.contexts().load(clone);
             pg.whenLocked(itsClone, () -> trim(removal, head, itsClone, snapshot, done));
         });
     }
 
     /** Returns whether an object cannot be changed now. It is tried again later. */
     private boolean mustWait(ObjectContext object) {
-        boolean wait = !mayTrim() || pg.members().isDegraded(object.id()) || parts.isHeldByScrub.test(object.id());
+        boolean wait = !mayTrim() || pg.members().isDegraded(object.id()) || scrubs.holds(object.id());
         if (!wait && (object.isDamaged() || !pg.isChangeable(object.id()))) {
-            if (!parts.mend.test(object.id())) {
-                osd.clusterLog().error(pg.id().pg() + " can't trim " + object.id() + ": its snap set is damaged");
+            if (!scrubs.repair().mendHere(object.id())) {
+                pg.osd().clusterLog().error(pg.id().pg() + " can't trim " + object.id() + ": its snap set is damaged");
                 foundDamage = true;
                 return true;
             }
@@ -259,11 +247,11 @@ public final class SnapTrimmer {
         List<LoggedChange> steps = removal.seal(
                 clone,
                 snapshot,
-                parts.environment.get().snapshots(),
+                pg.environment().snapshots(),
                 pg.nextVersion(),
-                osd.clock().now());
-        parts.statistics.count(head.id(), removal.stats());
-        parts.writes.write(steps, finished);
+                pg.osd().clock().now());
+        pg.statistics().count(head.id(), removal.stats());
+        writes.write(steps, finished);
     }
 
     /** Returns a group's statistics with what monitors and operators see of the removal. */

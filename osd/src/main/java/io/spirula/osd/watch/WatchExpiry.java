@@ -1,11 +1,9 @@
 package io.spirula.osd.watch;
 
 import io.spirula.common.types.ObjectId;
+import io.spirula.osd.backend.GroupWrites;
 import io.spirula.osd.op.ObjectContext;
-import io.spirula.osd.op.ObjectContexts;
 import io.spirula.osd.op.OpExecution;
-import io.spirula.osd.pgcore.OsdServices;
-import io.spirula.osd.pgcore.OwnWrites;
 import io.spirula.osd.pgcore.PgContext;
 import java.time.Duration;
 import java.util.function.Predicate;
@@ -13,25 +11,11 @@ import java.util.function.Predicate;
 /**
  * Removes watches of clients that are blocklisted or were silent for too long. Each removal is a write by the group
  * itself. Source: PrimaryLogPG::handle_watch_timeout.
+ *
+ * @param isHeld returns whether a scrub is comparing an object, which must not change meanwhile
  */
-public final class WatchExpiry {
+public record WatchExpiry(PgContext pg, GroupWrites writes, Predicate<ObjectId> isHeld) {
     private static final Duration AGAIN = Duration.ofSeconds(1);
-
-    private final PgContext pg;
-    private final OsdServices osd;
-    private final ObjectContexts contexts;
-    private final OwnWrites writes;
-    private final Predicate<ObjectId> isHeld;
-
-    /** @param isHeld returns whether a scrub is comparing an object, which must not change meanwhile */
-    public WatchExpiry(
-            PgContext pg, OsdServices osd, ObjectContexts contexts, OwnWrites writes, Predicate<ObjectId> isHeld) {
-        this.pg = pg;
-        this.osd = osd;
-        this.contexts = contexts;
-        this.writes = writes;
-        this.isHeld = isHeld;
-    }
 
     /**
      * Removes an overdue watch from its object. {@code done} runs once the removal is durable, and does not run if the
@@ -45,11 +29,8 @@ public final class WatchExpiry {
             again(watch, done);
             return;
         }
-        ObjectContext context = contexts.load(watch.object());
-        Runnable write = pg.inThisInterval(() -> write(context, watch, done));
-        if (context.acquire(true, true, write)) {
-            write.run();
-        }
+        ObjectContext context = pg.contexts().load(watch.object());
+        pg.whenLocked(context, () -> write(context, watch, done));
     }
 
     private boolean mustWait(Watch watch) {
@@ -57,7 +38,7 @@ public final class WatchExpiry {
     }
 
     private void again(Watch watch, Runnable done) {
-        osd.reactor().schedule(AGAIN, pg.inThisInterval(() -> expire(watch, done)));
+        pg.later(AGAIN, () -> expire(watch, done));
     }
 
     private void write(ObjectContext context, Watch watch, Runnable done) {

@@ -6,6 +6,8 @@ import io.spirula.common.encoding.Bytes;
 import io.spirula.common.pg.PgShard;
 import io.spirula.common.types.ObjectId;
 import io.spirula.erasure.ErasureCode;
+import io.spirula.osd.layout.CodingShares;
+import io.spirula.osd.layout.StripeLayout;
 import io.spirula.osd.store.ObjectChange;
 import java.util.Map;
 import java.util.Objects;

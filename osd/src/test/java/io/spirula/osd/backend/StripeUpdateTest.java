@@ -8,6 +8,7 @@ import io.spirula.common.pg.PgShard;
 import io.spirula.common.types.EVersion;
 import io.spirula.common.types.ObjectId;
 import io.spirula.erasure.ErasureCode;
+import io.spirula.osd.layout.StripeLayout;
 import io.spirula.osd.store.ObjectChange;
 import io.spirula.osd.store.ObjectStore.Extent;
 import java.util.ArrayList;

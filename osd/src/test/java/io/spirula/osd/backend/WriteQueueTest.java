@@ -11,7 +11,6 @@ import io.spirula.common.types.ObjectId;
 import io.spirula.common.types.PgId;
 import io.spirula.common.types.ShardPgId;
 import io.spirula.osd.pglog.LogRecord;
-import java.lang.reflect.Proxy;
 import java.time.Instant;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -20,13 +19,10 @@ import org.junit.jupiter.api.Test;
 class WriteQueueTest {
     @Test
     void aWriteWaitsForEachOfAHundredMembers() {
-        PgBackend.Group unused = (PgBackend.Group) Proxy.newProxyInstance(
-                getClass().getClassLoader(), new Class<?>[] {PgBackend.Group.class}, (proxy, method, arguments) -> {
-                    throw new UnsupportedOperationException(method.getName());
-                });
         List<PgShard> others =
                 IntStream.rangeClosed(1, 100).mapToObj(i -> new PgShard(i, i)).toList();
-        WriteQueue queue = new WriteQueue(unused);
+        @SuppressWarnings("NullAway") // successful replies do not use the group
+        WriteQueue queue = new WriteQueue(null);
         queue.start(5, others, EVersion.ZERO);
         EVersion version = new EVersion(5, 1);
         PgLogEntry entry =

@@ -8,6 +8,8 @@ import io.spirula.common.pg.ReqId;
 import io.spirula.common.types.EVersion;
 import io.spirula.common.types.ObjectId;
 import io.spirula.erasure.ErasureCode;
+import io.spirula.osd.layout.StripeLayout;
+import io.spirula.osd.layout.WrongShards;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;

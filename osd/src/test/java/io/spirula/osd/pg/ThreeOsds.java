@@ -34,7 +34,6 @@ import io.spirula.common.types.ObjectId;
 import io.spirula.common.types.PgId;
 import io.spirula.common.types.ShardPgId;
 import io.spirula.common.types.Uuid;
-import io.spirula.osd.backend.Hedging;
 import io.spirula.osd.client.BackoffPolicy;
 import io.spirula.osd.client.ClientOp;
 import io.spirula.osd.cls.ObjectClasses;
@@ -42,6 +41,7 @@ import io.spirula.osd.hook.ObjectHooks;
 import io.spirula.osd.op.OpLimits;
 import io.spirula.osd.pgcore.Fullness;
 import io.spirula.osd.pglog.PgLog;
+import io.spirula.osd.queue.Hedging;
 import io.spirula.osd.queue.MeteredStore;
 import io.spirula.osd.queue.OpQueue;
 import io.spirula.osd.queue.QueueSettings;
@@ -422,11 +422,6 @@ final class ThreeOsds {
         @Override
         public void shareMap(Connection client) {
             ((Client) client).mapsShared++;
-        }
-
-        @Override
-        public void sendToClient(Connection client, Message message) {
-            ((Client) client).answers.add(message);
         }
 
         @Override

@@ -15,7 +15,7 @@ import io.spirula.common.types.EVersion;
 import io.spirula.common.types.ObjectId;
 import io.spirula.common.types.PgId;
 import io.spirula.common.types.ShardPgId;
-import io.spirula.osd.backend.Redundancy;
+import io.spirula.osd.layout.Redundancy;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;

@@ -7,7 +7,7 @@ import io.spirula.common.types.PgId;
 import io.spirula.common.types.ShardPgId;
 import io.spirula.it.sim.SimCluster;
 import io.spirula.it.sim.SimulationFailure;
-import io.spirula.osd.backend.StripeLayout;
+import io.spirula.osd.layout.StripeLayout;
 import io.spirula.osd.peering.OsdMapView;
 import io.spirula.osd.peering.PeeringMap;
 import io.spirula.osd.pglog.PgMeta;

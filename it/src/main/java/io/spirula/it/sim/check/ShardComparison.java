@@ -9,7 +9,7 @@ import io.spirula.common.types.ShardPgId;
 import io.spirula.it.sim.SimCluster;
 import io.spirula.it.sim.SimulationFailure;
 import io.spirula.osd.backend.ShardPosition;
-import io.spirula.osd.backend.StripeLayout;
+import io.spirula.osd.layout.StripeLayout;
 import io.spirula.osd.store.CollectionId;
 import io.spirula.osd.store.memory.MemoryStore;
 import java.util.ArrayList;

@@ -1,4 +1,4 @@
-package io.spirula.osd.backend;
+package io.spirula.osd.layout;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Crc32c;

@@ -1,4 +1,4 @@
-package io.spirula.osd.backend;
+package io.spirula.osd.queue;
 
 import io.spirula.common.env.Reactor;
 import java.time.Duration;
@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Hedging {
     /** A read that waits for shards. */
-    interface Waiting {
+    public interface Waiting {
         long startedNanos();
 
         boolean isOver();
@@ -53,7 +53,7 @@ public final class Hedging {
     }
 
     /** Watches a read that has just begun. */
-    void watch(Waiting read) {
+    public void watch(Waiting read) {
         while (!waiting.isEmpty() && waiting.peek().isOver()) {
             waiting.remove();
         }
@@ -89,7 +89,7 @@ public final class Hedging {
     }
 
     /** Notes how long a read of another OSD's shard has taken. */
-    void took(long tookNanos) {
+    public void took(long tookNanos) {
         nanos[(int) (count++ % REMEMBERED)] = tookNanos;
         saved = Math.min(saved + 1, MOST_SAVED);
         if (count % BETWEEN_LOOKS == 0) {
@@ -100,12 +100,12 @@ public final class Hedging {
     }
 
     /** Returns the time within which 95 % of the latest reads were answered. */
-    Duration usual() {
+    public Duration usual() {
         return Duration.ofNanos(usual);
     }
 
     /** Takes some more reads from the budget for a late one. Returns false, without any effect, if that is too many. */
-    boolean spend(int reads, long waitedNanos) {
+    public boolean spend(int reads, long waitedNanos) {
         if (saved < reads * READS_FOR_ONE && waitedNanos < OVERDUE * usual) {
             return false;
         }
@@ -113,21 +113,21 @@ public final class Hedging {
         return true;
     }
 
-    boolean isAnySlow() {
+    public boolean isAnySlow() {
         return !slow.isEmpty();
     }
 
-    boolean isSlow(int osd) {
+    public boolean isSlow(int osd) {
         return slow.get(osd);
     }
 
     /** Marks an OSD as slow. The caller waits for its reply, and calls {@link #trust} when that wait ends. */
-    void avoid(int osd) {
+    public void avoid(int osd) {
         slow.set(osd);
     }
 
     /** Clears an OSD's mark as slow, because it has answered or its answer is not awaited any more. */
-    void trust(int osd) {
+    public void trust(int osd) {
         slow.clear(osd);
     }
 }

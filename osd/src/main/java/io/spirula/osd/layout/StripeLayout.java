@@ -1,4 +1,4 @@
-package io.spirula.osd.backend;
+package io.spirula.osd.layout;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Crc32c;
@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class StripeLayout implements Redundancy {
     /** Receives the part of a range of an object that is in one unit. */
-    interface PieceVisitor {
+    public interface PieceVisitor {
         /**
          * @param index the number of the data chunk, in the order of the data
          * @param shardOffset the position of the piece in its shard
@@ -80,32 +80,32 @@ public final class StripeLayout implements Redundancy {
         });
     }
 
-    ErasureCode code() {
+    public ErasureCode code() {
         return code;
     }
 
-    int unit() {
+    public int unit() {
         return unit;
     }
 
-    int piece() {
+    public int piece() {
         return piece;
     }
 
-    long width() {
+    public long width() {
         return (long) unit * code.dataChunks();
     }
 
-    int shards() {
+    public int shards() {
         return code.chunks();
     }
 
     /** Returns the positions of the data shards. */
-    Set<Integer> dataShards() {
+    public Set<Integer> dataShards() {
         return data;
     }
 
-    boolean isData(int shard) {
+    public boolean isData(int shard) {
         return indexes[shard] >= 0;
     }
 
@@ -162,7 +162,7 @@ public final class StripeLayout implements Redundancy {
     }
 
     /** Returns the size of a shard of an object of that size. */
-    long shardSize(int shard, long objectSize) {
+    public long shardSize(int shard, long objectSize) {
         long rest = objectSize % width();
         long whole = objectSize / width() * unit;
         return isData(shard)
@@ -171,12 +171,12 @@ public final class StripeLayout implements Redundancy {
     }
 
     /** Rounds a number of bytes up to whole pieces. */
-    long pieces(long bytes) {
+    public long pieces(long bytes) {
         return (bytes + piece - 1) / piece * piece;
     }
 
     /** Visits the pieces of a range of an object in their order. */
-    void visit(long offset, int length, PieceVisitor visitor) {
+    public void visit(long offset, int length, PieceVisitor visitor) {
         int done = 0;
         while (done < length) {
             long at = offset + done;
@@ -189,7 +189,7 @@ public final class StripeLayout implements Redundancy {
     }
 
     /** Returns the part of a data shard in some bytes of an object, which begin at {@code offset}. Copies nothing. */
-    Bytes partOf(int shard, long offset, Bytes bytes) {
+    public Bytes partOf(int shard, long offset, Bytes bytes) {
         int size = (int) (shardSize(shard, offset + bytes.size()) - shardSize(shard, offset));
         long at = shardSize(shard, offset);
         long firstUnit = at / unit * width() + (long) indexes[shard] * unit - offset;
@@ -210,7 +210,7 @@ public final class StripeLayout implements Redundancy {
      *
      * @param shards the data shards that have bytes of the range, by position, from {@code start} on
      */
-    Bytes join(Map<Integer, Bytes> shards, long start, long offset, int length) {
+    public Bytes join(Map<Integer, Bytes> shards, long start, long offset, int length) {
         Bytes[] chunks = new Bytes[code.dataChunks()];
         Arrays.setAll(chunks, index -> shards.getOrDefault(code.position(index), Bytes.EMPTY));
         if (offset % unit + length <= unit) {
@@ -228,7 +228,7 @@ public final class StripeLayout implements Redundancy {
      * @param chunks all chunks by position
      * @param length the number of bytes of each chunk, a multiple of the piece size
      */
-    void encode(byte[][] chunks, int length) {
+    public void encode(byte[][] chunks, int length) {
         eachStripe(chunks, length, code::encode);
     }
 
@@ -256,8 +256,7 @@ public final class StripeLayout implements Redundancy {
     }
 
     /** Returns the fewest of the available shards that restore the wanted ones, or null if they do not suffice. */
-    @Nullable
-    Set<Integer> sources(Set<Integer> wanted, Set<Integer> available) {
+    public @Nullable Set<Integer> sources(Set<Integer> wanted, Set<Integer> available) {
         Set<Integer> fewest = code.minimumToDecode(wanted, available);
         return fewest == null ? code.minimumToDecode(data, available) : fewest;
     }
@@ -286,7 +285,7 @@ public final class StripeLayout implements Redundancy {
      * Returns the parts of each unit that restore chunks from those that {@link ErasureCode#minimumToDecode} chooses.
      * Returns none if whole units are needed.
      */
-    List<SubChunks> subChunksToDecode(Set<Integer> wanted, Set<Integer> available) {
+    public List<SubChunks> subChunksToDecode(Set<Integer> wanted, Set<Integer> available) {
         SortedMap<Integer, List<ErasureCode.SubChunks>> reads =
                 code.subChunks() == 1 ? null : code.readsToDecode(wanted, available);
         if (reads == null) {
@@ -299,7 +298,7 @@ public final class StripeLayout implements Redundancy {
     }
 
     /** Returns whether these are sub-chunks of a unit, in ascending order. */
-    boolean areSubChunks(List<SubChunks> parts) {
+    public boolean areSubChunks(List<SubChunks> parts) {
         int end = 0;
         for (SubChunks part : parts) {
             if (part.first() < end || part.count() <= 0 || part.count() > code.subChunks() - part.first()) {
@@ -311,7 +310,7 @@ public final class StripeLayout implements Redundancy {
     }
 
     /** Returns the size of the parts of the units that have {@code length} bytes, or that length if none are given. */
-    int selectedSize(int length, List<SubChunks> parts) {
+    public int selectedSize(int length, List<SubChunks> parts) {
         int count = 0;
         for (SubChunks part : parts) {
             count += part.count();
@@ -320,7 +319,7 @@ public final class StripeLayout implements Redundancy {
     }
 
     /** Returns some parts of each of consecutive units. The last unit is filled with zeros. */
-    Bytes select(Bytes units, List<SubChunks> parts) {
+    public Bytes select(Bytes units, List<SubChunks> parts) {
         byte[] selected = new byte[selectedSize(units.size(), parts)];
         int size = unit / code.subChunks();
         int to = 0;
@@ -341,7 +340,7 @@ public final class StripeLayout implements Redundancy {
      * @param selected the parts by position; those of a shard that ends early count as zeros
      * @param length the number of bytes to restore, a multiple of the unit
      */
-    Bytes decodeParts(Map<Integer, Bytes> selected, List<SubChunks> parts, int wanted, int length) {
+    public Bytes decodeParts(Map<Integer, Bytes> selected, List<SubChunks> parts, int wanted, int length) {
         int size = selectedSize(unit, parts);
         byte[] restored = new byte[length];
         for (int stripe = 0; stripe < length / unit; stripe++) {

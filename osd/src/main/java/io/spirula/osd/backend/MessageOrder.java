@@ -1,6 +1,7 @@
-package io.spirula.osd.pgcore;
+package io.spirula.osd.backend;
 
 import io.spirula.common.encoding.MalformedInput;
+import io.spirula.osd.pgcore.PgContext;
 import java.util.ArrayDeque;
 import java.util.function.Consumer;
 import java.util.function.Supplier;

@@ -1,8 +1,9 @@
-package io.spirula.osd.pgcore;
+package io.spirula.osd.backend;
 
 import io.spirula.common.pg.PgMissing;
 import io.spirula.common.types.EVersion;
 import io.spirula.common.types.ObjectId;
+import io.spirula.osd.pgcore.PgContext;
 import io.spirula.osd.store.ObjectChange;
 import io.spirula.osd.store.Transaction;
 import java.util.List;

@@ -1,0 +1,171 @@
+package io.spirula.osd.backend;
+
+import io.spirula.common.maps.pool.SnapContext;
+import io.spirula.common.message.pg.OsdPgTrim;
+import io.spirula.common.message.pg.OsdRepOp;
+import io.spirula.common.message.pg.OsdRepOpReply;
+import io.spirula.common.pg.PgShard;
+import io.spirula.common.pg.ReqId;
+import io.spirula.common.types.EVersion;
+import io.spirula.common.types.EntityAddr;
+import io.spirula.osd.layout.StripeLayout;
+import io.spirula.osd.op.LoggedChange;
+import io.spirula.osd.op.ObjectContext;
+import io.spirula.osd.op.OpExecution;
+import io.spirula.osd.op.OpSource;
+import io.spirula.osd.peering.PgMembers;
+import io.spirula.osd.pgcore.PgContext;
+import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.stream.Collectors;
+
+/**
+ * Replicates a group's writes on the primary, and applies them on the replicas. Tasks can wait until a write is durable
+ * on all members.
+ */
+public final class GroupWrites {
+    private record Waiter(EVersion version, Runnable task) {}
+
+    private final PgContext pg;
+    private final Runnable deleted;
+    private final WriteQueue queue;
+    private final PgBackend backend;
+    private final DamagedCopies damaged;
+    private final MessageOrder order;
+    private final ArrayDeque<Waiter> durableWaiters = new ArrayDeque<>(0);
+    private String waitingForSubops = "";
+
+    /** @param deleted runs after a delete by which a member may have stopped missing an object */
+    public GroupWrites(PgContext pg, Runnable deleted) {
+        this.pg = pg;
+        this.deleted = deleted;
+        damaged = new DamagedCopies(pg);
+        order = new MessageOrder(pg);
+        queue = new WriteQueue(pg);
+        AppliedWrites applied = new AppliedWrites(pg, order, damaged);
+        backend = pg.map().redundancy() instanceof StripeLayout layout
+                ? new ErasureBackend(pg, queue, applied, layout)
+                : new ReplicatedBackend(pg, queue, applied);
+    }
+
+    /** Starts replication in an interval in which this OSD is the primary of an active group. */
+    public void activated() {
+        List<PgShard> replicas = pg.members().others();
+        queue.start(pg.interval(), replicas, pg.lastUpdate());
+        backend.start();
+        waitingForSubops = "waiting for subops from "
+                + replicas.stream().map(r -> Integer.toString(r.osd())).collect(Collectors.joining(","));
+    }
+
+    /** Ends the interval: no write is completed any more. */
+    public void reset() {
+        queue.stop();
+        backend.stop();
+        durableWaiters.clear();
+        damaged.reset();
+        order.reset();
+    }
+
+    public boolean isDurable(EVersion version) {
+        return version.compareTo(queue.lastDurable()) <= 0;
+    }
+
+    /**
+     * Runs {@code task} once a submitted version is durable on all members, which may be at once. The task does not run
+     * if the interval ends before.
+     */
+    public void whenDurable(EVersion version, Runnable task) {
+        if (isDurable(version)) {
+            task.run();
+        } else {
+            durableWaiters.add(new Waiter(version, task));
+        }
+    }
+
+    private void wakeDurable() {
+        while (!durableWaiters.isEmpty() && isDurable(durableWaiters.peek().version)) {
+            durableWaiters.remove().task.run();
+        }
+    }
+
+    /** Returns Ceph's description of a write that waits for the replicas. */
+    public String waitingForSubops() {
+        return waitingForSubops;
+    }
+
+    /** Handles the primary's message that all members have its writes up to a version on disk. */
+    public void settled(OsdPgTrim message) {
+        order.add(() -> {
+            if (pg.isOfThisInterval(message.epoch()) && !pg.isPrimary()) {
+                backend.settled(message.trimTo());
+            }
+        });
+    }
+
+    /** Returns the objects' data, and what depends on how the members store it. */
+    public PgBackend backend() {
+        return backend;
+    }
+
+    /** Makes changes with one or several log entries durable on this OSD and all replicas, all or none. */
+    public void write(List<LoggedChange> steps, Runnable durable) {
+        write(steps, PgBackend.Prepared.NONE, durable);
+    }
+
+    /** Makes a write that may change objects' data durable on this OSD and all replicas, all or none. */
+    public void write(List<LoggedChange> steps, PgBackend.Prepared prepared, Runnable durable) {
+        PgMembers members = pg.members();
+        EVersion trimTo = members.trimTarget(queue.minLastCompleteOndisk());
+        long userVersion = members.info().lastUserVersion();
+        boolean deletes = false;
+        for (LoggedChange step : steps) {
+            userVersion = Math.max(userVersion, step.entry().userVersion());
+            deletes |= step.entry().isDelete();
+        }
+        backend.submit(steps, prepared, pg.statistics().fastInfo(userVersion), trimTo, () -> {
+            durable.run();
+            wakeDurable();
+        });
+        if (deletes && members.isAnyRecoveredLater()) {
+            pg.soon(deleted);
+        }
+    }
+
+    /** Begins a write that the group makes without a client. The caller holds the object's lock, and adds changes. */
+    public OpExecution begin(ObjectContext context) {
+        OpSource source = new OpSource(ReqId.NONE, EntityAddr.NONE, Instant.EPOCH);
+        return new OpExecution(pg.environment(), context, source, List.of());
+    }
+
+    /**
+     * Submits a write from {@link #begin}, which must be {@linkplain OpExecution#isApplicable applicable}. {@code done}
+     * runs after it is durable and the object's lock is released; it does not run if the interval ends before.
+     */
+    public void submit(OpExecution execution, Runnable done) {
+        write(execution.seal(pg.nextVersion(), pg.lastUserVersion(), SnapContext.EMPTY), () -> {
+            execution.context().release();
+            done.run();
+        });
+    }
+
+    /** Applies a primary's write, and replies once it is durable. */
+    public void replicate(OsdRepOp message) {
+        if (!pg.isOfThisInterval(message.epoch()) || pg.isPrimary()) {
+            return; // from an earlier interval, whose primary learns of the new one from the map
+        }
+        backend.replicate(message, pg.epoch());
+    }
+
+    /** Handles a peer's message after the primary's writes that came before it. */
+    public void inOrder(Runnable message) {
+        order.add(message);
+    }
+
+    /** Handles a replica's reply to a write. */
+    public void acknowledged(OsdRepOpReply reply) {
+        if (pg.isOfThisInterval(reply.minEpoch())) {
+            queue.acknowledged(reply);
+        }
+    }
+}

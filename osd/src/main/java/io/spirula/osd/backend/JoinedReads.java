@@ -1,0 +1,53 @@
+package io.spirula.osd.backend;
+
+import io.spirula.common.encoding.Bytes;
+import io.spirula.osd.store.ObjectStore;
+import io.spirula.osd.store.StoreException;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** Several reads that run at the same time and end together. */
+public final class JoinedReads {
+    /** The number of running reads, and one until {@link #then} is called. */
+    private int left = 1;
+
+    private @Nullable StoreException failure;
+    private Runnable done = () -> {};
+    private Consumer<StoreException> failed = _ -> {};
+
+    /** Returns the receiver for one more read, which passes the data to {@code arrived}. */
+    public ObjectStore.ReadDone add(Consumer<Bytes> arrived) {
+        left++;
+        return new ObjectStore.ReadDone() {
+            @Override
+            public void done(Bytes data) {
+                arrived.accept(data);
+                countDown();
+            }
+
+            @Override
+            public void failed(StoreException why) {
+                failure = why;
+                countDown();
+            }
+        };
+    }
+
+    /** Calls one of its arguments when all added reads have ended, which may be at once. */
+    public void then(Runnable allDone, Consumer<StoreException> anyFailed) {
+        done = allDone;
+        failed = anyFailed;
+        countDown();
+    }
+
+    private void countDown() {
+        if (--left > 0) {
+            return;
+        }
+        if (failure == null) {
+            done.run();
+        } else {
+            failed.accept(failure);
+        }
+    }
+}
