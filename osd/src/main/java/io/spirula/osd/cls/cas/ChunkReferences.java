@@ -10,14 +10,16 @@ import io.spirula.common.types.ObjectId;
  * know only the number of references, by hash, by pool or in total. Ceph: chunk_refs_t.
  */
 sealed interface ChunkReferences permits ObjectReferences, CountedReferences {
-    Codec<ChunkReferences> CODEC = Codec.of(
-            (references, out) -> out.struct(1, 1, o -> {
+    Codec<ChunkReferences> CODEC = Codec.struct(
+            1,
+            1,
+            (references, out) -> {
                 switch (references) {
-                    case ObjectReferences r -> r.encode(o.u8(ObjectReferences.TYPE));
-                    case CountedReferences r -> r.encode(o.u8(r.grouping().code()));
+                    case ObjectReferences r -> r.encode(out.u8(ObjectReferences.TYPE));
+                    case CountedReferences r -> r.encode(out.u8(r.grouping().code()));
                 }
-            }),
-            in -> in.struct(1, (body, version) -> decode(body)));
+            },
+            in -> decode(in));
 
     private static ChunkReferences decode(Decoder in) {
         int type = in.u8();

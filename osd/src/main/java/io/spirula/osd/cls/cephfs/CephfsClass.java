@@ -38,9 +38,8 @@ public final class CephfsClass implements ObjectClass {
 
     /** The number and size of one object of a file. Ceph: ObjCeiling. */
     private record Part(long number, long size) {
-        static final Codec<Part> CODEC = Codec.of(
-                (p, out) -> out.struct(1, 1, o -> o.u64(p.number).u64(p.size)),
-                in -> in.struct(1, (body, version) -> new Part(body.u64(), body.u64())));
+        static final Codec<Part> CODEC =
+                Codec.struct(1, 1, (p, out) -> out.u64(p.number).u64(p.size), in -> new Part(in.u64(), in.u64()));
     }
 
     /**

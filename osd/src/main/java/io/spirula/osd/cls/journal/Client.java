@@ -13,14 +13,12 @@ record Client(Bytes id, Bytes data, List<Position> committed, int state) {
     static final int CONNECTED = 0;
     static final int DISCONNECTED = 1;
 
-    static final Codec<Client> CODEC = Codec.of(
-            (c, out) -> out.struct(
-                    1,
-                    1,
-                    o -> o.bytes(c.id)
-                            .bytes(c.data)
-                            .put(Position.LIST, c.committed)
-                            .u8(c.state)),
-            in -> in.struct(
-                    1, (body, version) -> new Client(body.name(), body.name(), body.get(Position.LIST), body.u8())));
+    static final Codec<Client> CODEC = Codec.struct(
+            1,
+            1,
+            (c, out) -> out.bytes(c.id)
+                    .bytes(c.data)
+                    .put(Position.LIST, c.committed)
+                    .u8(c.state),
+            in -> new Client(in.name(), in.name(), in.get(Position.LIST), in.u8()));
 }

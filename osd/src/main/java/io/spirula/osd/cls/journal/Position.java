@@ -9,17 +9,18 @@ import java.util.List;
  * Ceph: cls::journal::ObjectPosition.
  */
 record Position(long object, long tag, long entry) {
-    static final Codec<Position> CODEC = Codec.of(
-            (p, out) -> out.struct(1, 1, o -> o.u64(p.object).u64(p.tag).u64(p.entry)),
-            in -> in.struct(1, (body, version) -> new Position(body.u64(), body.u64(), body.u64())));
+    static final Codec<Position> CODEC = Codec.struct(
+            1,
+            1,
+            (p, out) -> out.u64(p.object).u64(p.tag).u64(p.entry),
+            in -> new Position(in.u64(), in.u64(), in.u64()));
 
     /**
      * The last committed entry of each object that a client reads, the newest first. Ceph:
      * cls::journal::ObjectSetPosition.
      */
-    static final Codec<List<Position>> LIST = Codec.of(
-            (list, out) -> out.struct(1, 1, o -> o.list(list, CODEC::encode)),
-            in -> in.struct(1, (body, version) -> body.list(CODEC::decode)));
+    static final Codec<List<Position>> LIST =
+            Codec.struct(1, 1, (list, out) -> out.list(list, CODEC::encode), in -> in.list(CODEC::decode));
 
     /** Compares positions by the time at which their entries were written. */
     static final Comparator<Position> BY_AGE = Comparator.comparing(Position::tag, Long::compareUnsigned)

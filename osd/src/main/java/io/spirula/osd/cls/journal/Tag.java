@@ -13,7 +13,6 @@ record Tag(long id, long kind, Bytes data) {
     /** Requests a new class. */
     static final long NEW_KIND = -1;
 
-    static final Codec<Tag> CODEC = Codec.of(
-            (t, out) -> out.struct(1, 1, o -> o.u64(t.id).u64(t.kind).bytes(t.data)),
-            in -> in.struct(1, (body, version) -> new Tag(body.u64(), body.u64(), body.name())));
+    static final Codec<Tag> CODEC = Codec.struct(
+            1, 1, (t, out) -> out.u64(t.id).u64(t.kind).bytes(t.data), in -> new Tag(in.u64(), in.u64(), in.name()));
 }

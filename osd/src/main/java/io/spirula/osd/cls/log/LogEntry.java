@@ -10,23 +10,16 @@ import java.time.Instant;
  * @param id the entry's key in the omap; if a client leaves it empty, the class chooses it. Ceph: cls_log_entry.
  */
 record LogEntry(Bytes section, Bytes name, Instant time, Bytes data, Bytes id) {
-    static final Codec<LogEntry> CODEC = Codec.of(
-            (e, out) -> out.struct(
-                    2,
-                    1,
-                    o -> o.bytes(e.section)
-                            .bytes(e.name)
-                            .time(e.time)
-                            .bytes(e.data)
-                            .bytes(e.id)),
-            in -> in.struct(
-                    2,
-                    (body, version) -> new LogEntry(
-                            body.name(),
-                            body.name(),
-                            body.time(),
-                            body.name(),
-                            version >= 2 ? body.name() : Bytes.EMPTY)));
+    static final Codec<LogEntry> CODEC = Codec.struct(
+            2,
+            1,
+            (e, out) -> out.bytes(e.section)
+                    .bytes(e.name)
+                    .time(e.time)
+                    .bytes(e.data)
+                    .bytes(e.id),
+            (in, version) ->
+                    new LogEntry(in.name(), in.name(), in.time(), in.name(), version >= 2 ? in.name() : Bytes.EMPTY));
 
     LogEntry withId(Bytes changed) {
         return new LogEntry(section, name, time, data, changed);

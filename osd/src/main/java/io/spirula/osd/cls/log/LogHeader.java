@@ -8,7 +8,6 @@ import java.time.Instant;
 record LogHeader(Bytes maxMarker, Instant maxTime) {
     static final LogHeader NONE = new LogHeader(Bytes.EMPTY, Instant.EPOCH);
 
-    static final Codec<LogHeader> CODEC = Codec.of(
-            (h, out) -> out.struct(1, 1, o -> o.bytes(h.maxMarker).time(h.maxTime)),
-            in -> in.struct(1, (body, version) -> new LogHeader(body.name(), body.time())));
+    static final Codec<LogHeader> CODEC = Codec.struct(
+            1, 1, (h, out) -> out.bytes(h.maxMarker).time(h.maxTime), in -> new LogHeader(in.name(), in.time()));
 }

@@ -6,15 +6,9 @@ import org.luaj.vm2.LuaValue;
 import org.luaj.vm2.Varargs;
 
 /** Lua's basic functions, without those that Ceph removes: {@code dofile}, {@code loadfile} and {@code xpcall}. */
-final class BaseLibrary {
+record BaseLibrary(Sandbox lua) {
     /** The price of an error, for which the JVM records its stack. */
     private static final int ERROR_STEPS = 200;
-
-    private final Sandbox lua;
-
-    BaseLibrary(Sandbox lua) {
-        this.lua = lua;
-    }
 
     void install(LuaValue strings) {
         LuaValue all = lua.globals;

@@ -5,14 +5,8 @@ import org.luaj.vm2.LuaValue;
 import org.luaj.vm2.Varargs;
 
 /** The functions of Lua's library {@code string} that use patterns. */
-final class PatternLibrary {
+record PatternLibrary(Sandbox lua) {
     private static final int ITERATOR_BYTES = 512;
-
-    private final Sandbox lua;
-
-    PatternLibrary(Sandbox lua) {
-        this.lua = lua;
-    }
 
     void install(LuaValue string) {
         lua.define(string, "find", this::find);

@@ -8,12 +8,7 @@ import org.luaj.vm2.LuaValue;
 import org.luaj.vm2.Varargs;
 
 /** The functions of Lua's library {@code string} that use no patterns. */
-final class StringLibrary {
-    private final Sandbox lua;
-
-    StringLibrary(Sandbox lua) {
-        this.lua = lua;
-    }
+record StringLibrary(Sandbox lua) {
 
     void install(LuaValue string) {
         lua.define(string, "len", in -> LuaValue.valueOf(in.string(1).length()));

@@ -6,12 +6,7 @@ import org.luaj.vm2.LuaValue;
 import org.luaj.vm2.Varargs;
 
 /** Lua's library {@code table}. */
-final class TableLibrary {
-    private final Sandbox lua;
-
-    TableLibrary(Sandbox lua) {
-        this.lua = lua;
-    }
+record TableLibrary(Sandbox lua) {
 
     void install() {
         LuaValue table = lua.library("table");

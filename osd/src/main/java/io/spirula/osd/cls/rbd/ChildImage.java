@@ -9,9 +9,8 @@ import java.util.TreeSet;
 
 /** A clone of a snapshot. Ceph: cls::rbd::ChildImageSpec. */
 record ChildImage(long pool, Bytes namespace, Bytes image) implements Comparable<ChildImage> {
-    static final Codec<ChildImage> CODEC = Codec.of(
-            (c, out) -> out.struct(2, 1, o -> o.u64(c.pool).bytes(c.image).bytes(c.namespace)),
-            in -> in.struct(2, ChildImage::decode));
+    static final Codec<ChildImage> CODEC =
+            Codec.struct(2, 1, (c, out) -> out.u64(c.pool).bytes(c.image).bytes(c.namespace), ChildImage::decode);
 
     static final Codec<SortedSet<ChildImage>> SET =
             Codec.of((all, out) -> out.list(all, CODEC::encode), in -> new TreeSet<>(in.list(CODEC::decode)));

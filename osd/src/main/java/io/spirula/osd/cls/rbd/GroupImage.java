@@ -2,14 +2,14 @@ package io.spirula.osd.cls.rbd;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Codec;
-import io.spirula.common.encoding.MalformedInput;
+import io.spirula.common.types.Errno;
+import io.spirula.osd.cls.Methods;
 import io.spirula.osd.cls.Omap;
 
 /** The identity of an image that belongs to a group. Ceph: cls::rbd::GroupImageSpec. */
 record GroupImage(Bytes id, long pool) {
-    static final Codec<GroupImage> CODEC = Codec.of(
-            (image, out) -> out.struct(1, 1, o -> o.bytes(image.id).u64(image.pool)),
-            in -> in.struct(1, (body, version) -> new GroupImage(body.name(), body.u64())));
+    static final Codec<GroupImage> CODEC = Codec.struct(
+            1, 1, (image, out) -> out.bytes(image.id).u64(image.pool), in -> new GroupImage(in.name(), in.u64()));
 
     static final String PREFIX = "image_";
 
@@ -20,12 +20,10 @@ record GroupImage(Bytes id, long pool) {
         return pool == -1 ? Bytes.EMPTY : Omap.key(String.format("%016x_", pool), id);
     }
 
-    /** Throws MalformedInput. */
+    /** Throws ClassException with EIO if this is not the key of an image. */
     static GroupImage ofName(Bytes name) {
         String text = name.utf8();
-        if (!text.matches("[0-9a-f]{16}_.*")) {
-            throw new MalformedInput("not the key of an image in a group: " + text);
-        }
+        Methods.require(text.matches("[0-9a-f]{16}_.*"), Errno.EIO);
         long pool = Long.parseUnsignedLong(text.substring(0, POOL_DIGITS), 16);
         return new GroupImage(name.slice(POOL_DIGITS + 1, name.size() - POOL_DIGITS - 1), pool);
     }

@@ -8,10 +8,8 @@ import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Codec;
 import io.spirula.common.encoding.Decoder;
 import io.spirula.common.encoding.Encoder;
-import io.spirula.common.encoding.MalformedInput;
 import io.spirula.common.types.Errno;
 import io.spirula.osd.cls.ClassContext;
-import io.spirula.osd.cls.ClassException;
 import io.spirula.osd.cls.ClassMethod;
 import io.spirula.osd.cls.Omap;
 import java.util.List;
@@ -32,9 +30,8 @@ final class GroupMethods {
     private record Group(long pool, Bytes id) {
         static final Group NONE = new Group(-1, Bytes.EMPTY);
 
-        static final Codec<Group> CODEC = Codec.of(
-                (group, out) -> out.struct(1, 1, o -> o.u64(group.pool).bytes(group.id)),
-                in -> in.struct(1, (body, version) -> new Group(body.u64(), body.name())));
+        static final Codec<Group> CODEC = Codec.struct(
+                1, 1, (group, out) -> out.u64(group.pool).bytes(group.id), in -> new Group(in.u64(), in.name()));
     }
 
     static List<ClassMethod> methods() {
@@ -67,16 +64,8 @@ final class GroupMethods {
         Omap.Listing listing = new Omap.Listing(in.get(GroupImage.CODEC).name(), in.u64());
         SortedMap<Bytes, Integer> states = listing.read(object, GroupImage.PREFIX, Omap.U8);
         out.u32(states.size());
-        states.forEach((name, state) ->
-                out.struct(1, 1, o -> o.put(GroupImage.CODEC, stored(name)).u8(state)));
-    }
-
-    private static GroupImage stored(Bytes name) {
-        try {
-            return GroupImage.ofName(name);
-        } catch (MalformedInput e) {
-            throw new ClassException(Errno.EIO);
-        }
+        states.forEach((name, state) -> out.struct(
+                1, 1, o -> o.put(GroupImage.CODEC, GroupImage.ofName(name)).u8(state)));
     }
 
     /** Returns an image's group, or null. Throws MalformedInput. */

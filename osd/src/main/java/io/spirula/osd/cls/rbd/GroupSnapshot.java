@@ -9,18 +9,18 @@ record GroupSnapshot(Bytes id, Bytes name, int state, List<Part> parts) {
     /** The state of a group's snapshot while the images' snapshots are made. */
     static final int INCOMPLETE = 0;
 
-    static final Codec<GroupSnapshot> CODEC = Codec.of(
-            (s, out) -> out.struct(
-                    1, 1, o -> o.bytes(s.id).bytes(s.name).u8(s.state).list(s.parts, Part.CODEC::encode)),
-            in -> in.struct(
-                    1,
-                    (body, version) ->
-                            new GroupSnapshot(body.name(), body.name(), body.u8(), body.list(Part.CODEC::decode))));
+    static final Codec<GroupSnapshot> CODEC = Codec.struct(
+            1,
+            1,
+            (s, out) -> out.bytes(s.id).bytes(s.name).u8(s.state).list(s.parts, Part.CODEC::encode),
+            in -> new GroupSnapshot(in.name(), in.name(), in.u8(), in.list(Part.CODEC::decode)));
 
     /** The snapshot of one image. Ceph: cls::rbd::ImageSnapshotSpec. */
     record Part(long pool, Bytes image, long snapshot) {
-        static final Codec<Part> CODEC = Codec.of(
-                (p, out) -> out.struct(1, 1, o -> o.u64(p.pool).bytes(p.image).u64(p.snapshot)),
-                in -> in.struct(1, (body, version) -> new Part(body.u64(), body.name(), body.u64())));
+        static final Codec<Part> CODEC = Codec.struct(
+                1,
+                1,
+                (p, out) -> out.u64(p.pool).bytes(p.image).u64(p.snapshot),
+                in -> new Part(in.u64(), in.name(), in.u64()));
     }
 }

@@ -13,9 +13,9 @@ record MirrorImage(Bytes globalId, int state, int mode) {
     static final int DISABLING = 0;
     static final int ENABLED = 1;
 
-    static final Codec<MirrorImage> CODEC = Codec.of(
-            (image, out) -> out.struct(
-                    2, 1, o -> o.bytes(image.globalId).u8(image.state).u8(image.mode)),
-            in -> in.struct(
-                    2, (body, version) -> new MirrorImage(body.name(), body.u8(), version >= 2 ? body.u8() : 0)));
+    static final Codec<MirrorImage> CODEC = Codec.struct(
+            2,
+            1,
+            (image, out) -> out.bytes(image.globalId).u8(image.state).u8(image.mode),
+            (in, version) -> new MirrorImage(in.name(), in.u8(), version >= 2 ? in.u8() : 0));
 }

@@ -31,10 +31,11 @@ final class MirrorImageMethods {
 
     /** The daemon that copies an image. Ceph: cls::rbd::MirrorImageMap. */
     private record Assignment(Bytes instance, Instant time, Bytes data) {
-        static final Codec<Assignment> CODEC = Codec.of(
-                (a, out) ->
-                        out.struct(1, 1, o -> o.bytes(a.instance).time(a.time).bytes(a.data)),
-                in -> in.struct(1, (body, version) -> new Assignment(body.name(), body.time(), body.name())));
+        static final Codec<Assignment> CODEC = Codec.struct(
+                1,
+                1,
+                (a, out) -> out.bytes(a.instance).time(a.time).bytes(a.data),
+                in -> new Assignment(in.name(), in.time(), in.name()));
     }
 
     static List<ClassMethod> methods() {

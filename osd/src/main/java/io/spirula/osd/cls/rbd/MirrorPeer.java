@@ -20,18 +20,17 @@ record MirrorPeer(Bytes uuid, Bytes site, Bytes client, int direction, Bytes mir
     static final int SEND = 1;
     static final int BOTH = 2;
 
-    static final Codec<MirrorPeer> CODEC = Codec.of(
-            (p, out) -> out.struct(
-                    2,
-                    1,
-                    o -> o.bytes(p.uuid)
-                            .bytes(p.site)
-                            .bytes(p.client)
-                            .u64(-1) // a pool, which nothing uses
-                            .u8(p.direction)
-                            .bytes(p.mirrorUuid)
-                            .time(p.seen)),
-            in -> in.struct(2, MirrorPeer::decode));
+    static final Codec<MirrorPeer> CODEC = Codec.struct(
+            2,
+            1,
+            (p, out) -> out.bytes(p.uuid)
+                    .bytes(p.site)
+                    .bytes(p.client)
+                    .u64(-1) // a pool, which nothing uses
+                    .u8(p.direction)
+                    .bytes(p.mirrorUuid)
+                    .time(p.seen),
+            MirrorPeer::decode);
 
     private static MirrorPeer decode(Decoder in, int version) {
         Bytes uuid = in.name();

@@ -12,10 +12,11 @@ record ParentImage(long pool, Bytes namespace, Bytes image, long snapshot) {
     /** Stands for no parent. */
     static final ParentImage NONE = new ParentImage(-1, Bytes.EMPTY, Bytes.EMPTY, HeaderMethods.HEAD);
 
-    static final Codec<ParentImage> CODEC = Codec.of(
-            (p, out) -> out.struct(
-                    1, 1, o -> o.u64(p.pool).bytes(p.namespace).bytes(p.image).u64(p.snapshot)),
-            in -> in.struct(1, (body, version) -> new ParentImage(body.u64(), body.name(), body.name(), body.u64())));
+    static final Codec<ParentImage> CODEC = Codec.struct(
+            1,
+            1,
+            (p, out) -> out.u64(p.pool).bytes(p.namespace).bytes(p.image).u64(p.snapshot),
+            in -> new ParentImage(in.u64(), in.name(), in.name(), in.u64()));
 
     boolean exists() {
         return pool >= 0 && !image.isEmpty() && snapshot != HeaderMethods.HEAD;

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 record ParentLink(ParentImage image, @Nullable Long overlap) {
     static final ParentLink NONE = new ParentLink(ParentImage.NONE, null);
 
-    static final Codec<ParentLink> CODEC = Codec.of(ParentLink::encode, ParentLink::decode);
+    static final Codec<ParentLink> CODEC = Codec.struct(2, 2, ParentLink::encode, ParentLink::decode);
 
     static final String KEY = "parent";
 
@@ -43,18 +43,15 @@ record ParentLink(ParentImage image, @Nullable Long overlap) {
     }
 
     private void encode(Encoder out) {
-        out.struct(2, 2, o -> {
-            o.u64(image.pool()).bytes(image.namespace()).bytes(image.image()).u64(image.snapshot());
-            encodeOverlap(overlap, o);
-        });
+
+        out.u64(image.pool()).bytes(image.namespace()).bytes(image.image()).u64(image.snapshot());
+        encodeOverlap(overlap, out);
     }
 
-    private static ParentLink decode(Decoder in) {
-        return in.struct(2, (body, version) -> {
-            boolean old = version < 2; // from before Ceph 14
-            ParentImage image = new ParentImage(body.u64(), old ? Bytes.EMPTY : body.name(), body.name(), body.u64());
-            return new ParentLink(image, old ? Long.valueOf(body.u64()) : decodeOverlap(body));
-        });
+    private static ParentLink decode(Decoder in, int version) {
+        boolean old = version < 2; // from before Ceph 14
+        ParentImage image = new ParentImage(in.u64(), old ? Bytes.EMPTY : in.name(), in.name(), in.u64());
+        return new ParentLink(image, old ? Long.valueOf(in.u64()) : decodeOverlap(in));
     }
 
     static void encodeOverlap(@Nullable Long overlap, Encoder out) {

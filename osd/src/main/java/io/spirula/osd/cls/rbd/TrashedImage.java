@@ -13,17 +13,10 @@ import java.time.Instant;
  * @param state whether the image is being removed or restored. Ceph: cls::rbd::TrashImageSpec.
  */
 record TrashedImage(int source, Bytes name, Instant deleted, Instant kept, int state) {
-    static final Codec<TrashedImage> CODEC = Codec.of(
-            (t, out) -> out.struct(
-                    2,
-                    1,
-                    o -> o.u8(t.source)
-                            .bytes(t.name)
-                            .time(t.deleted)
-                            .time(t.kept)
-                            .u8(t.state)),
-            in -> in.struct(
-                    2,
-                    (body, version) -> new TrashedImage(
-                            body.u8(), body.name(), body.time(), body.time(), version >= 2 ? body.u8() : 0)));
+    static final Codec<TrashedImage> CODEC = Codec.struct(
+            2,
+            1,
+            (t, out) ->
+                    out.u8(t.source).bytes(t.name).time(t.deleted).time(t.kept).u8(t.state),
+            (in, version) -> new TrashedImage(in.u8(), in.name(), in.time(), in.time(), version >= 2 ? in.u8() : 0));
 }

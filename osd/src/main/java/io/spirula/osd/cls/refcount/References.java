@@ -14,22 +14,18 @@ import java.util.TreeSet;
  * @param retired the tags that were removed, so that a repeated removal has no effect
  */
 record References(SortedSet<Bytes> tags, SortedSet<Bytes> retired) {
-    static final Codec<References> CODEC = Codec.of(References::encode, References::decode);
+    static final Codec<References> CODEC = Codec.struct(2, 1, References::encode, References::decode);
 
     static References of(List<Bytes> tags) {
         return new References(new TreeSet<>(tags), new TreeSet<>());
     }
 
     private void encode(Encoder out) {
-        out.struct(
-                2, 1, o -> o.list(tags, (tag, e) -> e.bytes(tag).bool(true)).list(retired, (tag, e) -> e.bytes(tag)));
+        out.list(tags, (tag, e) -> e.bytes(tag).bool(true)).list(retired, (tag, e) -> e.bytes(tag));
     }
 
-    private static References decode(Decoder in) {
-        return in.struct(2, (body, version) -> {
-            TreeSet<Bytes> tags =
-                    new TreeSet<>(body.map(Decoder::name, Decoder::bool).keySet());
-            return new References(tags, new TreeSet<>(version >= 2 ? body.list(Decoder::name) : List.of()));
-        });
+    private static References decode(Decoder in, int version) {
+        TreeSet<Bytes> tags = new TreeSet<>(in.map(Decoder::name, Decoder::bool).keySet());
+        return new References(tags, new TreeSet<>(version >= 2 ? in.list(Decoder::name) : List.of()));
     }
 }

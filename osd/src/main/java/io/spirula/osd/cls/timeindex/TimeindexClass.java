@@ -41,10 +41,11 @@ public final class TimeindexClass implements ObjectClass {
 
     /** Ceph: cls_timeindex_entry. */
     private record Entry(Instant time, Bytes extension, Bytes value) {
-        static final Codec<Entry> CODEC = Codec.of(
-                (e, out) ->
-                        out.struct(1, 1, o -> o.time(e.time).bytes(e.extension).bytes(e.value)),
-                in -> in.struct(1, (body, version) -> new Entry(body.time(), body.name(), body.name())));
+        static final Codec<Entry> CODEC = Codec.struct(
+                1,
+                1,
+                (e, out) -> out.time(e.time).bytes(e.extension).bytes(e.value),
+                in -> new Entry(in.time(), in.name(), in.name()));
 
         /** Matches a key as Ceph's sscanf does: the extension ends at a space, and after 255 characters. */
         private static final Pattern KEY =

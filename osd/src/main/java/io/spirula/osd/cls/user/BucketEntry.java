@@ -12,33 +12,28 @@ import java.time.Instant;
  * @param counted whether the user's statistics include the bucket. Ceph: cls_user_bucket_entry, user_stats_sync.
  */
 record BucketEntry(UserBucket bucket, UserStats stats, Instant created, boolean counted) {
-    static final Codec<BucketEntry> CODEC = Codec.of(BucketEntry::encode, BucketEntry::decode);
+    static final Codec<BucketEntry> CODEC = Codec.struct(9, 5, BucketEntry::encode, BucketEntry::decode);
 
     private void encode(Encoder out) {
-        out.struct(
-                9,
-                5,
-                o -> o.bytes(Bytes.EMPTY) // the bucket's name in the first version
-                        .u64(stats.bytes())
-                        .u32(created.getEpochSecond())
-                        .u64(stats.objects())
-                        .put(UserBucket.CODEC, bucket)
-                        .u64(stats.roundedBytes())
-                        .bool(counted)
-                        .time(created));
+        out.bytes(Bytes.EMPTY) // the bucket's name in the first version
+                .u64(stats.bytes())
+                .u32(created.getEpochSecond())
+                .u64(stats.objects())
+                .put(UserBucket.CODEC, bucket)
+                .u64(stats.roundedBytes())
+                .bool(counted)
+                .time(created);
     }
 
-    private static BucketEntry decode(Decoder in) {
-        return in.struct(9, (body, version) -> {
-            body.bytes();
-            long bytes = body.u64();
-            Instant created = Instant.ofEpochSecond(body.u32());
-            long objects = body.u64();
-            UserBucket bucket = body.get(UserBucket.CODEC);
-            long rounded = body.u64();
-            boolean counted = version >= 6 && body.bool();
-            created = version >= 7 ? body.time() : created;
-            return new BucketEntry(bucket, new UserStats(objects, bytes, rounded), created, counted);
-        });
+    private static BucketEntry decode(Decoder in, int version) {
+        in.bytes();
+        long bytes = in.u64();
+        Instant created = Instant.ofEpochSecond(in.u32());
+        long objects = in.u64();
+        UserBucket bucket = in.get(UserBucket.CODEC);
+        long rounded = in.u64();
+        boolean counted = version >= 6 && in.bool();
+        created = version >= 7 ? in.time() : created;
+        return new BucketEntry(bucket, new UserStats(objects, bytes, rounded), created, counted);
     }
 }

@@ -11,8 +11,9 @@ import java.time.Instant;
 record UserHeader(UserStats stats, Instant synced, Instant updated) {
     static final UserHeader NONE = new UserHeader(UserStats.NONE, Instant.EPOCH, Instant.EPOCH);
 
-    static final Codec<UserHeader> CODEC = Codec.of(
-            (h, out) -> out.struct(
-                    1, 1, o -> o.put(UserStats.CODEC, h.stats).time(h.synced).time(h.updated)),
-            in -> in.struct(1, (body, version) -> new UserHeader(body.get(UserStats.CODEC), body.time(), body.time())));
+    static final Codec<UserHeader> CODEC = Codec.struct(
+            1,
+            1,
+            (h, out) -> out.put(UserStats.CODEC, h.stats).time(h.synced).time(h.updated),
+            in -> new UserHeader(in.get(UserStats.CODEC), in.time(), in.time()));
 }

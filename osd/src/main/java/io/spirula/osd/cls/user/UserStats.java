@@ -10,9 +10,11 @@ import io.spirula.common.encoding.Codec;
 record UserStats(long objects, long bytes, long roundedBytes) {
     static final UserStats NONE = new UserStats(0, 0, 0);
 
-    static final Codec<UserStats> CODEC = Codec.of(
-            (s, out) -> out.struct(1, 1, o -> o.u64(s.objects).u64(s.bytes).u64(s.roundedBytes)),
-            in -> in.struct(1, (body, version) -> new UserStats(body.u64(), body.u64(), body.u64())));
+    static final Codec<UserStats> CODEC = Codec.struct(
+            1,
+            1,
+            (s, out) -> out.u64(s.objects).u64(s.bytes).u64(s.roundedBytes),
+            in -> new UserStats(in.u64(), in.u64(), in.u64()));
 
     UserStats plus(UserStats other) {
         return new UserStats(objects + other.objects, bytes + other.bytes, roundedBytes + other.roundedBytes);

@@ -9,7 +9,6 @@ import io.spirula.common.encoding.Codec;
 record ObjectVersion(long number, Bytes tag) {
     static final ObjectVersion NONE = new ObjectVersion(0, Bytes.EMPTY);
 
-    static final Codec<ObjectVersion> CODEC = Codec.of(
-            (v, out) -> out.struct(1, 1, o -> o.u64(v.number).bytes(v.tag)),
-            in -> in.struct(1, (body, version) -> new ObjectVersion(body.u64(), body.name())));
+    static final Codec<ObjectVersion> CODEC = Codec.struct(
+            1, 1, (v, out) -> out.u64(v.number).bytes(v.tag), in -> new ObjectVersion(in.u64(), in.name()));
 }
