@@ -348,21 +348,18 @@ public final class ErasureBackend implements PgBackend {
     }
 
     private void replicate(OsdRepOp message, int epoch, PgWrite sent) {
-        applied.order()
-                .lookUp(
-                        () -> applicable(sent),
-                        found -> found.ifPresentOrElse(
-                                write -> applied.order()
-                                        .<Optional<Map<ObjectId, OldObject>>>await(
-                                                done -> OldObject.read(
-                                                        store,
-                                                        collection,
-                                                        layout,
-                                                        priorVersions(write),
-                                                        write.changes(),
-                                                        done::accept),
-                                                before -> apply(message, epoch, write, before)),
-                                () -> apply(message, epoch, sent, Optional.empty())));
+        applied.order().lookUp(() -> applicable(sent), found -> {
+            if (found.isEmpty()) {
+                apply(message, epoch, sent, Optional.empty());
+                return;
+            }
+            PgWrite write = found.get();
+            applied.order().await(readOld(write), before -> apply(message, epoch, write, before));
+        });
+    }
+
+    private Consumer<Consumer<Optional<Map<ObjectId, OldObject>>>> readOld(PgWrite write) {
+        return done -> OldObject.read(store, collection, layout, priorVersions(write), write.changes(), done::accept);
     }
 
     /**

@@ -19,6 +19,7 @@ import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A write to a placement group: log entries in order, each with the changes of objects that it stands for. The write is
@@ -33,6 +34,7 @@ public final class PgWrite {
 
     private final List<LogRecord> records;
     private final List<ObjectChange> changes;
+    private @Nullable Collection<ObjectId> objects;
 
     private PgWrite(List<LogRecord> records, List<ObjectChange> changes) {
         this.records = records;
@@ -69,7 +71,18 @@ public final class PgWrite {
 
     /** Returns the objects that the write changes or reads. */
     Collection<ObjectId> objects() {
-        if (records.size() == 1 && changes.stream().allMatch(c -> c.object().equals(newest().object()))) {
+        if (objects == null) {
+            objects = findObjects();
+        }
+        return objects;
+    }
+
+    private Collection<ObjectId> findObjects() {
+        boolean isOne = records.size() == 1;
+        for (ObjectChange change : changes) {
+            isOne &= change.object().equals(newest().object());
+        }
+        if (isOne) {
             return List.of(newest().object());
         }
         Set<ObjectId> all = new LinkedHashSet<>();

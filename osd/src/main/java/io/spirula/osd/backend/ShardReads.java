@@ -161,11 +161,7 @@ public final class ShardReads {
 
     /** Reads the same range of all shards as the members have them. Fails if one of them cannot be read. */
     public void readStored(Metadata object, long offset, int length, Done done) {
-        Set<Integer> all = new TreeSet<>();
-        for (int shard = 0; shard < layout.shards(); shard++) {
-            all.add(shard);
-        }
-        new Read(object.target(), offset, length, all, Purpose.COMPARISON, done).start();
+        new Read(object.target(), offset, length, layout.allShards(), Purpose.COMPARISON, done).start();
     }
 
     /**

@@ -90,8 +90,6 @@ public final class SkippedWrites {
     }
 
     private static ObjectChange setInfo(ObjectId object, Bytes info) {
-        SortedMap<Bytes, Bytes> attributes = new TreeMap<>();
-        attributes.put(ObjectInfo.ATTRIBUTE, info);
-        return new ObjectChange.SetAttributes(object, attributes);
+        return new ObjectChange.SetAttributes(object, ObjectInfo.ATTRIBUTE, info);
     }
 }

@@ -196,22 +196,19 @@ final class StripeUpdate {
      */
     List<List<ObjectChange>> encode(Map<Extent, Bytes> old) {
         Shard[] shards = new Shard[layout.shards()];
-        for (int i = 0; i < shards.length; i++) {
-            shards[i] = new Shard(i);
-        }
+        Arrays.setAll(shards, Shard::new);
         List<Long> run = new ArrayList<>();
         int next = 0;
         for (long stripe : stripes()) {
             boolean isNext = !run.isEmpty() && run.getLast() == stripe - 1;
-            if (next < partial.size() && partial.get(next).number() == stripe) {
+            boolean isPartial = next < partial.size() && partial.get(next).number() == stripe;
+            if (isPartial || !isNext) {
                 encodeNew(run, shards);
                 run.clear();
+            }
+            if (isPartial) {
                 encodePartial(partial.get(next++), old, shards);
             } else {
-                if (!isNext) {
-                    encodeNew(run, shards);
-                    run.clear();
-                }
                 run.add(stripe);
             }
         }
@@ -317,7 +314,7 @@ final class StripeUpdate {
         long last = stripes.getLast();
         int length = columns(first, last);
         boolean isZero = patched(first * layout.width(), (last + 1) * layout.width()).stream()
-                .noneMatch(range -> hasData(range.offset()));
+                .noneMatch(range -> isData(range.offset(), range.length()));
         writeData(first, last, shards);
         Bytes[] coding = isZero ? null : codingOfNew(first, last, length);
         for (int i = 0; i < shards.length; i++) {
@@ -333,11 +330,6 @@ final class StripeUpdate {
         return patch != null
                 && patch.getValue().data() != null
                 && offset + length <= patch.getKey() + patch.getValue().length;
-    }
-
-    private boolean hasData(long offset) {
-        Map.Entry<Long, Patch> patch = patches.floorEntry(offset);
-        return patch != null && patch.getValue().data() != null;
     }
 
     /** Encodes the changes of a stripe in which old data remains. */

@@ -10,6 +10,7 @@ import io.spirula.common.optracker.OpTimeline;
 import io.spirula.common.pg.ReqId;
 import io.spirula.common.types.EntityAddr;
 import io.spirula.osd.op.OpTraits;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** A client's request and its progress on this OSD. Ceph: OpRequest. */
@@ -60,7 +61,9 @@ public final class ClientOp {
     boolean allowed;
 
     private int heldBytes;
-    private long place;
+
+    /** The position in the order in which the group began its requests, however often this one has to wait. */
+    long place;
 
     /**
      * Creates the record of a request that is being dispatched. The message counts as held in memory until
@@ -118,18 +121,6 @@ public final class ClientOp {
 
     public Stage stage() {
         return stage;
-    }
-
-    /**
-     * Returns the request's position in the order in which the group began its requests. The position stays the same
-     * however often the request has to wait.
-     */
-    long place() {
-        return place;
-    }
-
-    void began(long newPlace) {
-        place = newPlace;
     }
 
     /** Sets the stage and adds {@code event} to the timeline. */
@@ -203,16 +194,11 @@ public final class ClientOp {
 
     /** Returns the description for lists of operations. */
     public String describe() {
-        return "osd_op(" + reqid + " " + message.pg() + " " + message.object() + " " + message.ops() + " e"
-                + message.epoch() + ")";
+        return "osd_op(" + this + " e" + message.epoch() + ")";
     }
 
     OpTraits traits() {
-        OpTraits known = traits;
-        if (known == null) {
-            throw new IllegalStateException("not classified yet");
-        }
-        return known;
+        return Objects.requireNonNull(traits, "not classified yet");
     }
 
     @Override

@@ -19,6 +19,7 @@ import io.spirula.osd.op.OpExecution;
 import io.spirula.osd.op.OpExecution.Outcome;
 import io.spirula.osd.pgcore.PgContext;
 import io.spirula.osd.pglog.PgLog;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -90,15 +91,13 @@ final class ClientWrites {
         }
         List<LoggedChange> sealed = execution.seal(pg.nextVersion(), pg.lastUserVersion(), snaps);
         ObjectContext context = execution.context();
-        LoggedChange own = sealed.removeLast();
+        LoggedChange own = sealed.getLast();
         PgLogEntry entry = own.entry();
         if (op.message().hasFlag(OsdOp.FLAG_RETURNVEC)) {
             List<OpReturn> returns = outcomes.stream()
                     .map(o -> new OpReturn(o.code(), o.output()))
                     .toList();
-            sealed.add(new LoggedChange(entry.withResults(result, returns), own.changes()));
-        } else {
-            sealed.add(own);
+            sealed.set(sealed.size() - 1, new LoggedChange(entry.withResults(result, returns), own.changes()));
         }
         pg.statistics().count(context.id(), execution.stats());
         PoolHooks hooks = pg.hooks();
@@ -145,22 +144,11 @@ final class ClientWrites {
      * must still get the same reply and change nothing. Ceph: PrimaryLogPG::record_write_error.
      */
     void recordUnchanged(ClientOp op, ObjectContext context, int result, OsdOpReply reply) {
-        PgLogEntry entry = PgLogEntry.of(
-                        PgLogEntry.Op.ERROR,
-                        context.id(),
-                        pg.nextVersion(),
-                        EVersion.ZERO,
-                        op.reqid(),
-                        op.message().mtime(),
-                        0)
-                .withResults(result, List.of());
-        log(
-                op,
-                context,
-                List.of(new LoggedChange(entry, List.of())),
-                PgBackend.Prepared.NONE,
-                () -> {},
-                () -> progress.answer(op, reply));
+        Instant mtime = op.message().mtime();
+        PgLogEntry entry =
+                PgLogEntry.of(PgLogEntry.Op.ERROR, context.id(), pg.nextVersion(), EVersion.ZERO, op.reqid(), mtime, 0);
+        LoggedChange nothing = new LoggedChange(entry.withResults(result, List.of()), List.of());
+        log(op, context, List.of(nothing), PgBackend.Prepared.NONE, () -> {}, () -> progress.answer(op, reply));
     }
 
     /**
@@ -180,10 +168,7 @@ final class ClientWrites {
         op.message().ops().forEach(one -> LentBuffer.retain(one.input()));
         parts.writes().write(steps, prepared, () -> {
             durable.run();
-            finish(op, context, () -> {
-                answered.run();
-                op.message().ops().forEach(one -> LentBuffer.release(one.input()));
-            });
+            finish(op, context, answered);
         });
     }
 
@@ -196,7 +181,7 @@ final class ClientWrites {
         if (op.dropped
                 || pg.members().isDegraded(object)
                         && !parts.recovery().isBadEverywhere(object)
-                        && parts.recovery().mustWait(object, true, op.place(), () -> finish(op, context, answered))) {
+                        && parts.recovery().mustWait(object, true, op.place, () -> finish(op, context, answered))) {
             return;
         }
         if (pg.members().isDegraded(object)) {
@@ -205,6 +190,7 @@ final class ClientWrites {
             progress.restart(op); // an operator has given up this write's version
         } else {
             answered.run();
+            op.message().ops().forEach(one -> LentBuffer.release(one.input()));
         }
         context.release(); // after the reply, so that requests that wait for the object are answered later
         List<ClientOp> repeats = underWay.remove(op.reqid());

@@ -5,6 +5,7 @@ import io.spirula.common.encoding.Bytes;
 import io.spirula.common.event.EventObjects;
 import io.spirula.common.maps.pool.PgPool;
 import io.spirula.common.maps.pool.PoolFlag;
+import io.spirula.common.message.op.ObjectOp;
 import io.spirula.common.message.op.OsdOp;
 import io.spirula.common.message.op.OsdOpCode;
 import io.spirula.common.types.Errno;
@@ -76,16 +77,19 @@ record OpChecks(PgContext pg, ClientHost osd) {
         if (traits.writes() && id.snap() != ObjectId.HEAD) {
             return Errno.EINVAL;
         }
-        boolean removes = m.ops().stream().allMatch(one -> one.op() == OsdOpCode.DELETE);
-        if (traits.writes() && id.namespace().equals(EventObjects.NAMESPACE) && !removes) {
+        if (traits.writes()
+                && id.namespace().equals(EventObjects.NAMESPACE)
+                && !m.ops().stream().allMatch(one -> one.op() == OsdOpCode.DELETE)) {
             return Errno.EPERM; // clients only read events and remove them
         }
         if (traits.writes() && op.inputBytes() > osd.limits().maxWriteBytes()) {
             return Errno.EMSGSIZE;
         }
         boolean ofClones = id.snap() == ObjectId.SNAPDIR;
-        if (m.ops().stream().anyMatch(one -> (one.op() == OsdOpCode.LIST_SNAPS) != ofClones)) {
-            return Errno.EINVAL;
+        for (ObjectOp one : m.ops()) {
+            if ((one.op() == OsdOpCode.LIST_SNAPS) != ofClones) {
+                return Errno.EINVAL;
+            }
         }
         return 0;
     }

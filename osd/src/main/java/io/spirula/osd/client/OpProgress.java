@@ -1,6 +1,5 @@
 package io.spirula.osd.client;
 
-import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.MalformedInput;
 import io.spirula.common.event.EventObjects;
 import io.spirula.common.maps.pool.PgPool;
@@ -12,6 +11,7 @@ import io.spirula.common.message.op.OsdOpReply;
 import io.spirula.common.types.Errno;
 import io.spirula.common.types.ObjectId;
 import io.spirula.osd.backend.PgBackend;
+import io.spirula.osd.cls.ClassException;
 import io.spirula.osd.hook.PoolHooks;
 import io.spirula.osd.op.GroupListing;
 import io.spirula.osd.op.ObjectContext;
@@ -75,17 +75,16 @@ final class OpProgress {
     }
 
     void begin(ClientOp op) {
+        OsdOp m = op.message();
         OpTraits traits;
         try {
-            traits = OpTraits.of(
-                    pg.environment(), op.message().ops(), op.message().hasFlag(OsdOp.FLAG_RWORDERED));
-        } catch (MalformedInput e) {
-            refuse(op, Errno.EINVAL);
+            traits = OpTraits.of(pg.environment(), m.ops(), m.hasFlag(OsdOp.FLAG_RWORDERED));
+        } catch (MalformedInput | ClassException e) {
+            refuse(op, e instanceof ClassException missing ? missing.errno() : Errno.EINVAL);
             return;
         }
-        int errno =
-                traits == null ? OpTraits.missing(pg.environment(), op.message().ops()) : checks.refusal(op, traits);
-        if (errno != 0 || traits == null) {
+        int errno = checks.refusal(op, traits);
+        if (errno != 0) {
             refuse(op, errno);
             return;
         }
@@ -94,7 +93,7 @@ final class OpProgress {
             op.done();
             return;
         }
-        op.began(++lastPlace);
+        op.place = ++lastPlace;
         live.add(op);
         if (traits.onGroup()) {
             list(op);
@@ -162,7 +161,7 @@ final class OpProgress {
             refuse(op, Errno.EIO);
             return true;
         }
-        if (!parts.recovery().mustWait(head, op.traits().writeOrdered(), op.place(), () -> restart(op))) {
+        if (!parts.recovery().mustWait(head, op.traits().writeOrdered(), op.place, () -> restart(op))) {
             return false;
         }
         boolean missing = pg.members().isMissing(head);
@@ -180,7 +179,7 @@ final class OpProgress {
 
     /** Returns whether the request has to wait for a scrub of the object. */
     private boolean waitsForScrub(ClientOp op, ObjectId head) {
-        boolean wait = parts.scrubs().mustWait(head, op.place(), () -> restart(op));
+        boolean wait = parts.scrubs().mustWait(head, op.place, () -> restart(op));
         if (wait) {
             op.reached(ClientOp.Stage.DELAYED, "waiting for scrub");
         }
@@ -320,13 +319,17 @@ final class OpProgress {
 
     /** Returns whether a request has to wait for the recovery of a clone from which it restores the object. */
     private boolean waitsForRestored(ClientOp op, ObjectContext context) {
-        List<ObjectId> restored =
-                Snapshots.restored(pg.environment(), context, op.message().ops());
-        return restored.stream().anyMatch(clone -> waitsForRecovery(op, clone));
+        for (ObjectOp one : op.message().ops()) {
+            ObjectId from = one.op() == OsdOpCode.ROLLBACK ? Snapshots.restored(pg.environment(), context, one) : null;
+            if (from != null && !from.equals(context.id()) && waitsForRecovery(op, from)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     private void isAbsent(ClientOp op) {
-        answer(op, Replies.absent(op, -Errno.ENOENT, pg.epoch(), List.of(), pg.lastUpdate(), pg.lastUserVersion()));
+        answer(op, Replies.absent(op, pg, List.of()));
     }
 
     private void executed(ClientOp op, OpExecution execution) {
@@ -398,9 +401,7 @@ final class OpProgress {
         } else if (changes) {
             // Writes without RETURNVEC return no data, only their operations' codes. Source: PrimaryLogPG::execute_ctx
             result = 0;
-            outcomes = outcomes.stream()
-                    .map(outcome -> new Outcome(outcome.code(), Bytes.EMPTY))
-                    .toList();
+            outcomes = execution.codes();
         }
         if (changes) {
             writes.submit(op, execution, prepared, result, outcomes);
@@ -408,7 +409,7 @@ final class OpProgress {
         }
         boolean hasVersion = result >= 0 || op.traits().writes(); // as in Ceph, the reply to a failed read has none
         OsdOpReply reply = result == -Errno.ENOENT
-                ? Replies.absent(op, result, pg.epoch(), outcomes, pg.lastUpdate(), pg.lastUserVersion())
+                ? Replies.absent(op, pg, outcomes)
                 : Replies.read(op, result, pg.epoch(), outcomes, hasVersion ? execution.userVersion() : 0);
         if (result >= 0) {
             pg.statistics().count(context.id(), execution.stats());

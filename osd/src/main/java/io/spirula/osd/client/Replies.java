@@ -1,12 +1,13 @@
 package io.spirula.osd.client;
 
-import io.spirula.common.encoding.Bytes;
 import io.spirula.common.message.op.ObjectOp;
 import io.spirula.common.message.op.ObjectOpResult;
 import io.spirula.common.message.op.OsdOp;
 import io.spirula.common.message.op.OsdOpReply;
 import io.spirula.common.types.EVersion;
+import io.spirula.common.types.Errno;
 import io.spirula.osd.op.OpExecution.Outcome;
+import io.spirula.osd.pgcore.PgContext;
 import io.spirula.osd.pglog.PgLog;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,9 +28,8 @@ final class Replies {
      * Returns the reply for an object that does not exist. The user version is a lower bound for the next one of the
      * object. Ceph: set_enoent_reply_versions.
      */
-    static OsdOpReply absent(
-            ClientOp op, int result, int epoch, List<Outcome> outcomes, EVersion lastUpdate, long lastUserVersion) {
-        return build(op, result, epoch, outcomes, EVersion.ZERO, lastUpdate, lastUserVersion);
+    static OsdOpReply absent(ClientOp op, PgContext pg, List<Outcome> outcomes) {
+        return build(op, -Errno.ENOENT, pg.epoch(), outcomes, EVersion.ZERO, pg.lastUpdate(), pg.lastUserVersion());
     }
 
     static OsdOpReply read(ClientOp op, int result, int epoch, List<Outcome> outcomes, long userVersion) {
@@ -62,7 +62,7 @@ final class Replies {
         List<ObjectOp> ops = request.ops();
         List<ObjectOpResult> results = new ArrayList<>(ops.size());
         for (int i = 0; i < ops.size(); i++) {
-            Outcome outcome = i < outcomes.size() ? outcomes.get(i) : new Outcome(0, Bytes.EMPTY);
+            Outcome outcome = i < outcomes.size() ? outcomes.get(i) : Outcome.NOT_RUN;
             results.add(ObjectOpResult.of(ops.get(i), outcome.code(), outcome.output()));
         }
         return new OsdOpReply(

@@ -17,6 +17,9 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.ObjIntConsumer;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -98,6 +101,11 @@ public final class StripeLayout implements Redundancy {
 
     public int shards() {
         return code.chunks();
+    }
+
+    /** Returns a new set with the positions of all shards. */
+    public Set<Integer> allShards() {
+        return IntStream.range(0, shards()).boxed().collect(Collectors.toCollection(TreeSet::new));
     }
 
     /** Returns the positions of the data shards. */
@@ -355,14 +363,10 @@ public final class StripeLayout implements Redundancy {
         return Bytes.wrap(restored);
     }
 
-    private interface Coder {
-        void code(byte[][] chunks, int length);
-    }
-
     /** Codes all stripes at once, or one after the other if the code does not cut units into smaller pieces. */
-    private void eachStripe(byte[][] chunks, int length, Coder coder) {
+    private void eachStripe(byte[][] chunks, int length, ObjIntConsumer<byte[][]> coder) {
         if (piece < unit || length <= unit) {
-            coder.code(chunks, length);
+            coder.accept(chunks, length);
             return;
         }
         byte[][] one = new byte[chunks.length][];
@@ -375,7 +379,7 @@ public final class StripeLayout implements Redundancy {
                     System.arraycopy(chunks[i], at, one[i], 0, unit);
                 }
             }
-            coder.code(one, unit);
+            coder.accept(one, unit);
             for (int i = 0; i < chunks.length; i++) {
                 if (chunks[i] != null) {
                     System.arraycopy(one[i], 0, chunks[i], at, unit);

@@ -64,10 +64,7 @@ public final class WrongShards {
         int one = reason.shards.first();
         int other = reason.shards.last();
         if (one == other) {
-            Set<Integer> others = new TreeSet<>();
-            for (int shard = 0; shard < chunks.length; shard++) {
-                others.add(shard);
-            }
+            Set<Integer> others = layout.allShards();
             others.remove(one);
             chunks[one] = new byte[length];
             layout.decode(chunks, Set.of(one), others, length);

@@ -30,7 +30,7 @@ final class Attributes {
 
     static int get(OpExecution x, ObjectOp op) {
         Bytes name = stored(new Decoder(op.input()).raw(args(op).nameLength()));
-        Bytes value = x.store().attribute(x.environment.collection(), x.id(), name);
+        Bytes value = x.store().attribute(x.collection(), x.id(), name);
         if (value == null) {
             x.stats.read(0);
             return x.exists() ? -Errno.ENODATA : -Errno.ENOENT;
@@ -52,7 +52,7 @@ final class Attributes {
     static SortedMap<Bytes, Bytes> clients(OpExecution x) {
         SortedMap<Bytes, Bytes> clients = new TreeMap<>();
         for (Map.Entry<Bytes, Bytes> e :
-                x.store().attributes(x.environment.collection(), x.id()).entrySet()) {
+                x.store().attributes(x.collection(), x.id()).entrySet()) {
             Bytes name = e.getKey();
             if (name.size() > 1 && name.startsWith(PREFIX)) {
                 clients.put(name.slice(1, name.size() - 1), e.getValue());
@@ -62,7 +62,7 @@ final class Attributes {
     }
 
     static int set(OpExecution x, ObjectOp op) {
-        OpLimits limits = x.environment.limits().get();
+        OpLimits limits = x.limits();
         ObjectOpArgs.Xattr args = args(op);
         x.stats.write(0);
         if (limits.maxAttributeBytes() > 0 && Integer.toUnsignedLong(args.valueLength()) > limits.maxAttributeBytes()) {
@@ -75,14 +75,8 @@ final class Attributes {
         Bytes name = stored(in.raw(args.nameLength()));
         Bytes value = in.raw(args.valueLength()).compact();
         x.create();
-        set(x, name, value);
+        x.setAttribute(name, value);
         return 0;
-    }
-
-    static void set(OpExecution x, Bytes storedName, Bytes value) {
-        SortedMap<Bytes, Bytes> one = new TreeMap<>();
-        one.put(storedName, value);
-        x.change(new ObjectChange.SetAttributes(x.id(), one));
     }
 
     static int remove(OpExecution x, ObjectOp op) {

@@ -14,7 +14,6 @@ import io.spirula.osd.cls.ClassException;
 import io.spirula.osd.cls.ClassMethod;
 import io.spirula.osd.cls.Omap;
 import io.spirula.osd.cls.OmapPage;
-import io.spirula.osd.store.CollectionId;
 import io.spirula.osd.store.ObjectStore;
 import io.spirula.osd.store.OmapPairs;
 import java.time.Instant;
@@ -67,14 +66,17 @@ final class CallContext implements ClassContext {
     }
 
     private void reading() {
-        check(method.reads(), "reads, but has no read flag");
-        check(++reads <= budget.reads(), "exceeds " + budget.reads() + " reads");
+        if (!method.reads() || ++reads > budget.reads()) {
+            throw violated(method.reads() ? "exceeds " + budget.reads() + " reads" : "reads, but has no read flag");
+        }
         checkTime();
     }
 
     private void change(OsdOpCode code, ObjectOpArgs args, Bytes input) {
-        check(method.writes(), "writes, but has no write flag");
-        check(++writes <= budget.writes(), "exceeds " + budget.writes() + " writes");
+        if (!method.writes() || ++writes > budget.writes()) {
+            throw violated(
+                    method.writes() ? "exceeds " + budget.writes() + " writes" : "writes, but has no write flag");
+        }
         checkTime();
         int result = OpDispatch.execute(x, new ObjectOp(code, args, input));
         if (result < 0) {
@@ -89,16 +91,14 @@ final class CallContext implements ClassContext {
 
     @Override
     public void checkTime() {
-        boolean inTime =
-                x.environment.clock().nanoTime() - started <= budget.time().toNanos();
-        check(inTime, "runs for more than " + budget.time());
+        if (x.environment.clock().nanoTime() - started > budget.time().toNanos()) {
+            throw violated("runs for more than " + budget.time());
+        }
     }
 
-    private void check(boolean fulfilled, String otherwise) {
-        if (!fulfilled) {
-            violation = otherwise;
-            throw new Ended();
-        }
+    private Ended violated(String rule) {
+        violation = rule;
+        return new Ended();
     }
 
     @Override
@@ -153,7 +153,9 @@ final class CallContext implements ClassContext {
 
     @Override
     public OptionalLong snapSequence() {
-        return x.exists() || x.context.isWhiteout() ? OptionalLong.of(x.context.snapSequence()) : OptionalLong.empty();
+        return x.exists() || x.context.isWhiteout()
+                ? OptionalLong.of(x.context.snapSet().sequence())
+                : OptionalLong.empty();
     }
 
     @Override
@@ -195,7 +197,7 @@ final class CallContext implements ClassContext {
     @Override
     public @Nullable Bytes attribute(Bytes name) {
         reading();
-        Bytes value = x.store().attribute(collection(), x.id(), Attributes.stored(name));
+        Bytes value = x.store().attribute(x.collection(), x.id(), Attributes.stored(name));
         x.stats.read(value == null ? 0 : value.size());
         return value;
     }
@@ -211,25 +213,21 @@ final class CallContext implements ClassContext {
     public Bytes omapHeader() {
         reading();
         x.stats.read(0);
-        return x.state.hasOmap() ? x.store().omapHeader(collection(), x.id()) : Bytes.EMPTY;
+        return x.state.hasOmap() ? x.store().omapHeader(x.collection(), x.id()) : Bytes.EMPTY;
     }
 
     @Override
     public OmapPage omap(Bytes after, Bytes prefix, int max) {
         reading();
         x.stats.read(0);
-        return OmapReads.page(x, after, prefix, max, true);
+        return OmapReads.page(x, after, prefix, max);
     }
 
     @Override
     public SortedMap<Bytes, Bytes> omapValues(Collection<Bytes> keys) {
         reading();
         x.stats.read(0);
-        return x.state.hasOmap() ? x.store().omapValues(collection(), x.id(), keys) : new TreeMap<>();
-    }
-
-    private CollectionId collection() {
-        return x.environment.collection();
+        return x.state.hasOmap() ? x.store().omapValues(x.collection(), x.id(), keys) : new TreeMap<>();
     }
 
     @Override

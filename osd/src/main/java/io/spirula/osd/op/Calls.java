@@ -47,25 +47,17 @@ final class Calls {
     }
 
     /**
-     * Returns the called method with its properties that the check of capabilities needs, or null if the method does
-     * not exist. Throws MalformedInput.
+     * Returns the called method with its properties that the check of capabilities needs. Throws MalformedInput, and
+     * for a missing method ClassException: with EOPNOTSUPP, or with EPERM if stock Ceph does not load the class.
      */
-    static OsdCaps.@Nullable Call judged(OpEnvironment environment, ObjectOp op) {
+    static OsdCaps.Call judged(OpEnvironment environment, ObjectOp op) {
         Request request = Request.of(op);
         ClassMethod method = request.find(environment);
-        return method == null
-                ? null
-                : new OsdCaps.Call(
-                        request.className,
-                        request.method,
-                        method.reads(),
-                        method.writes(),
-                        ObjectClasses.isListed(request.className));
-    }
-
-    /** Returns the error for a call of a missing method: EOPNOTSUPP, or EPERM if stock Ceph does not load the class. */
-    static int missing(OpEnvironment environment, ObjectOp op) {
-        return environment.classes().isKnown(Request.of(op).className) ? Errno.EOPNOTSUPP : Errno.EPERM;
+        if (method == null) {
+            throw new ClassException(environment.classes().isKnown(request.className) ? Errno.EOPNOTSUPP : Errno.EPERM);
+        }
+        boolean isListed = ObjectClasses.isListed(request.className);
+        return new OsdCaps.Call(request.className, request.method, method.reads(), method.writes(), isListed);
     }
 
     static int call(OpExecution x, ObjectOp op) {

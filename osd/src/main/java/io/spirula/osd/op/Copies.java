@@ -60,9 +60,9 @@ final class Copies {
         Bytes reached = from.omapKey();
         boolean hasOmap = from.hasOmap() || !state.hasOmap();
         if (!hasOmap && left > 0 && hasData) {
-            header = reached.isEmpty() ? x.store().omapHeader(x.environment.collection(), x.id()) : Bytes.EMPTY;
+            header = reached.isEmpty() ? x.store().omapHeader(x.collection(), x.id()) : Bytes.EMPTY;
             SortedMap<Bytes, Bytes> next =
-                    x.store().omap(x.environment.collection(), x.id(), reached.isEmpty() ? null : reached, OMAP_BATCH);
+                    x.store().omap(x.collection(), x.id(), reached.isEmpty() ? null : reached, OMAP_BATCH);
             hasOmap = next.size() < OMAP_BATCH;
             for (Map.Entry<Bytes, Bytes> e : next.entrySet()) {
                 if (left <= 0) {
@@ -188,7 +188,7 @@ final class Copies {
             omap.putAll(part.omap());
             omapHeader = part.omapHeader().isEmpty() ? omapHeader : part.omapHeader();
             bytes += output.size();
-            if (bytes > x.environment.limits().get().maxWriteBytes()) {
+            if (bytes > x.limits().maxWriteBytes()) {
                 done.accept(-Errno.EFBIG);
             } else if (cursor.isComplete()) {
                 done.accept(replace(part, Bytes.concat(data)));

@@ -1,6 +1,5 @@
 package io.spirula.osd.op;
 
-import io.spirula.common.encoding.Bytes;
 import io.spirula.common.maps.pool.SnapContext;
 import io.spirula.common.pg.ObjectInfo;
 import io.spirula.common.pg.PgLogEntry;
@@ -11,7 +10,6 @@ import io.spirula.common.types.IntervalSet;
 import io.spirula.common.types.ObjectId;
 import io.spirula.osd.store.ObjectChange;
 import java.util.List;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -49,12 +47,10 @@ final class CopyOnWrite {
         ObjectState state = head.copyForClone();
         state.version = at;
         state.priorVersion = head.version;
-        TreeMap<Bytes, Bytes> attributes = new TreeMap<>();
-        attributes.put(ObjectInfo.ATTRIBUTE, state.encode(id));
         List<ObjectChange> changes = List.of(
                 new ObjectChange.Clone(context.id(), id),
                 new ObjectChange.RemoveAttribute(id, SnapSet.ATTRIBUTE),
-                new ObjectChange.SetAttributes(id, attributes));
+                new ObjectChange.SetAttributes(id, ObjectInfo.ATTRIBUTE, state.encode(id)));
         snapSet = snapSet.withClone(id.snap(), newer, head.size);
         stats.objects++;
         stats.clones++;

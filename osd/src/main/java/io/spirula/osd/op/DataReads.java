@@ -135,7 +135,7 @@ final class DataReads {
             return offset < end ? List.of(new Extent(offset, end - offset)) : List.of();
         }
         List<Extent> within = new ArrayList<>();
-        for (Extent e : x.store().extents(x.environment.collection(), x.id())) {
+        for (Extent e : x.store().extents(x.collection(), x.id())) {
             long from = Math.max(e.offset(), offset);
             long to = Math.min(e.offset() + e.length(), end);
             if (from < to) {

@@ -153,7 +153,7 @@ final class DataWrites {
         if (x.environment.appendAlignment() != 0) {
             return -Errno.EOPNOTSUPP;
         }
-        long max = x.environment.limits().get().maxObjectBytes();
+        long max = x.limits().maxObjectBytes();
         if (x.exists() && offset >= x.state.size && offset < max && length > 0 && length <= max) {
             return x.result(); // nothing to do, and as in Ceph no result of its own
         }
@@ -249,7 +249,7 @@ final class DataWrites {
 
     /** Returns whether a range is within the largest object size. Ceph: check_offset_and_length. */
     private static boolean fits(OpExecution x, long offset, long length) {
-        long max = x.environment.limits().get().maxObjectBytes();
+        long max = x.limits().maxObjectBytes();
         return offset >= 0 && length >= 0 && offset < max && length <= max - offset;
     }
 }

@@ -59,7 +59,7 @@ public final class GroupListing {
         boolean withNamespaces = op.op() == OsdOpCode.PGNLS || op.op() == OsdOpCode.PGNLS_FILTER;
         boolean filters = op.op() == OsdOpCode.PGLS_FILTER || op.op() == OsdOpCode.PGNLS_FILTER;
         if (!withNamespaces && !filters && op.op() != OsdOpCode.PGLS) {
-            return new OpExecution.Outcome(-Errno.EOPNOTSUPP, Bytes.EMPTY);
+            return OpExecution.Outcome.failed(Errno.EOPNOTSUPP);
         }
         ObjectId from;
         ListingFilter filter = null;
@@ -74,9 +74,9 @@ public final class GroupListing {
             from = in.get(ObjectId.CODEC);
             end = neighbours ? behindNeighbours(from) : end;
         } catch (MalformedInput e) {
-            return new OpExecution.Outcome(-Errno.EINVAL, Bytes.EMPTY);
+            return OpExecution.Outcome.failed(Errno.EINVAL);
         } catch (ClassException e) {
-            return new OpExecution.Outcome(-e.errno(), Bytes.EMPTY);
+            return OpExecution.Outcome.failed(e.errno());
         }
         long asked = ((ObjectOpArgs.PgList) op.args()).count();
         int max = environment.limits().get().maxListEntries();
@@ -168,7 +168,7 @@ public final class GroupListing {
     /** Returns the smallest object behind a head. A head sorts behind the object's snapshots. */
     private static ObjectId after(ObjectId id) {
         if (id.snap() != -1) {
-            return new ObjectId(id.pool(), id.namespace(), id.key(), id.name(), id.snap() + 1, id.hash(), false);
+            return id.withSnap(id.snap() + 1);
         }
         return new ObjectId(id.pool(), id.namespace(), id.key(), ObjectStore.keyAfter(id.name()), 0, id.hash(), false);
     }

@@ -51,7 +51,7 @@ final class Guards {
         Decoder in = new Decoder(op.input());
         Bytes name = Attributes.stored(in.raw(args.nameLength()));
         Bytes given = in.raw(args.valueLength());
-        Bytes stored = x.store().attribute(x.environment.collection(), x.id(), name);
+        Bytes stored = x.store().attribute(x.collection(), x.id(), name);
         Bytes value = stored == null ? Bytes.EMPTY : stored;
         x.stats.read(value.size());
         int order;
@@ -62,11 +62,10 @@ final class Guards {
                 return -Errno.EINVAL;
             }
         }
-        return switch (args.comparison()) {
-            case EQUAL, NOT_EQUAL, GREATER, GREATER_OR_EQUAL, LESS, LESS_OR_EQUAL ->
-                holds(args.comparison(), order) ? 1 : -Errno.ECANCELED;
-            default -> -Errno.EINVAL;
-        };
+        if (args.comparison() < EQUAL || args.comparison() > LESS_OR_EQUAL) {
+            return -Errno.EINVAL;
+        }
+        return holds(args.comparison(), order) ? 1 : -Errno.ECANCELED;
     }
 
     /**
@@ -93,7 +92,7 @@ final class Guards {
         record Assertion(Bytes value, int operator) {}
         SortedMap<Bytes, Assertion> assertions =
                 Sorted.map(new Decoder(op.input()), 12, Decoder::bytes, in -> new Assertion(in.bytes(), in.i32()));
-        SortedMap<Bytes, Bytes> values = x.store().omapValues(x.environment.collection(), x.id(), assertions.keySet());
+        SortedMap<Bytes, Bytes> values = x.store().omapValues(x.collection(), x.id(), assertions.keySet());
         x.stats.read(0);
         for (Map.Entry<Bytes, Assertion> e : assertions.entrySet()) {
             Bytes value = values.getOrDefault(e.getKey(), Bytes.EMPTY);

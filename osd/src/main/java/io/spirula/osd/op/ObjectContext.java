@@ -6,18 +6,20 @@ import io.spirula.common.pg.SnapSet;
 import io.spirula.common.types.EntityAddr;
 import io.spirula.common.types.EntityId;
 import io.spirula.common.types.ObjectId;
+import io.spirula.osd.store.ObjectChange;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
 
 /**
  * An object's state at its primary, including changes that are not durable yet, and the operations that use the object
  * or wait for it. Ceph: ObjectContext.
  */
-public final class ObjectContext {
+public final class ObjectContext extends ObjectLock {
     private static final Bytes EMPTY_SNAPSET = SnapSet.CODEC.toBytes(SnapSet.EMPTY);
 
     private final ObjectId id;
-    final ObjectLock lock = new ObjectLock();
     private SnapSet snapSet = SnapSet.EMPTY;
     private Bytes encodedSnapSet = EMPTY_SNAPSET;
     private ObjectState state = ObjectState.absent();
@@ -91,43 +93,6 @@ public final class ObjectContext {
         return state.userVersion;
     }
 
-    /**
-     * Locks the object for an operation. Returns true if the lock was free; otherwise {@code granted} runs later, with
-     * the lock held.
-     *
-     * @param reads whether the operation reads the object
-     * @param writes whether the operation is ordered with changes
-     */
-    public boolean acquire(boolean reads, boolean writes, Runnable granted) {
-        ObjectLock.Mode mode =
-                !writes ? ObjectLock.Mode.READ : reads ? ObjectLock.Mode.EXCLUSIVE : ObjectLock.Mode.WRITE;
-        return lock.acquire(mode, granted);
-    }
-
-    /** Returns whether a write that does not read the object could lock it at once. */
-    public boolean isWritable() {
-        return lock.isWritable();
-    }
-
-    public void release() {
-        lock.release();
-    }
-
-    /**
-     * Prevents other operations on the object from starting until {@link #open}. A write that waits for the disk or for
-     * a hook calls this, because the operations behind it must see its effects.
-     *
-     * @param write the write or its execution, whose call of {@link #open} ends this
-     */
-    public void close(Object write) {
-        lock.close(write);
-    }
-
-    /** Does nothing unless {@code write} was the last to call {@link #close}. */
-    public void open(Object write) {
-        lock.open(write);
-    }
-
     ObjectState state() {
         return state;
     }
@@ -146,12 +111,13 @@ public final class ObjectContext {
         damaged = true;
     }
 
-    Bytes encodedSnapSet() {
-        return encodedSnapSet;
-    }
-
-    /** Returns the newest snapshot of which any write to the object was aware. */
-    long snapSequence() {
-        return snapSet.sequence();
+    /** Returns the change that stores the object's info and, for a head, its snap set. */
+    ObjectChange storeMetadata() {
+        SortedMap<Bytes, Bytes> attributes = new TreeMap<>();
+        attributes.put(ObjectInfo.ATTRIBUTE, state.encode(id));
+        if (id.snap() == ObjectId.HEAD) {
+            attributes.put(SnapSet.ATTRIBUTE, encodedSnapSet);
+        }
+        return new ObjectChange.SetAttributes(id, attributes);
     }
 }

@@ -43,7 +43,7 @@ public final class ObjectContexts {
      */
     public ObjectContext load(ObjectId id) {
         ObjectContext known = contexts.get(id);
-        if (known != null && !(known.isDamaged() && known.lock.isIdle())) {
+        if (known != null && !(known.isDamaged() && known.isIdle())) {
             return known;
         }
         ObjectContext context = new ObjectContext(id);
@@ -98,7 +98,7 @@ public final class ObjectContexts {
      */
     public void changed(ObjectId id) {
         ObjectContext known = contexts.get(id);
-        if (known != null && known.lock.isIdle()) {
+        if (known != null && known.isIdle()) {
             contexts.remove(id);
         } else if (known != null) {
             replace(known, stored(id).orElse(null));
@@ -107,7 +107,7 @@ public final class ObjectContexts {
 
     /** Drops the contexts that are not in use, because any object may have been changed. */
     public void forgetIdle() {
-        contexts.values().removeIf(context -> context.lock.isIdle());
+        contexts.values().removeIf(context -> context.isIdle());
     }
 
     /** Drops all contexts and the unfinished changes in them. */
@@ -126,7 +126,7 @@ public final class ObjectContexts {
         Iterator<ObjectContext> byAge = contexts.values().iterator();
         int looked = 0;
         while (byAge.hasNext() && contexts.size() >= maxIdle && looked++ < 16) {
-            if (byAge.next().lock.isIdle()) {
+            if (byAge.next().isIdle()) {
                 byAge.remove();
             }
         }

@@ -7,9 +7,9 @@ import org.jspecify.annotations.Nullable;
  * A lock on one object with three modes: several readers, several writers whose changes are on their way to the disks,
  * or one exclusive holder. Waiting operations get the lock in the order in which they came. Ceph: RWState.
  */
-final class ObjectLock {
+public abstract sealed class ObjectLock permits ObjectContext {
     /** The mode in which the lock is held. */
-    enum Mode {
+    private enum Mode {
         /** Held by a read: sees only durable changes. */
         READ,
         /** Held by a write that does not read: may follow other changes that are not durable yet. */
@@ -26,8 +26,14 @@ final class ObjectLock {
     private boolean waking;
     private @Nullable Object closedBy;
 
-    /** Takes the lock and returns true if it is free; otherwise runs {@code granted} later, with the lock held. */
-    boolean acquire(Mode mode, Runnable granted) {
+    /**
+     * Takes the lock and returns true if it is free; otherwise runs {@code granted} later, with the lock held.
+     *
+     * @param reads whether the operation reads the object
+     * @param writes whether the operation is ordered with changes
+     */
+    public boolean acquire(boolean reads, boolean writes, Runnable granted) {
+        Mode mode = !writes ? Mode.READ : reads ? Mode.EXCLUSIVE : Mode.WRITE;
         if (waiters.isEmpty() && compatible(mode)) {
             take(mode);
             return true;
@@ -36,7 +42,7 @@ final class ObjectLock {
         return false;
     }
 
-    void release() {
+    public void release() {
         if (holders <= 0) {
             throw new IllegalStateException("the lock is not held");
         }
@@ -47,14 +53,15 @@ final class ObjectLock {
     }
 
     /**
-     * Stops granting the lock until {@code holder} calls {@link #open}, whatever the mode in which the lock is held.
+     * Stops granting the lock until {@code holder} calls {@link #open}, whatever the mode in which the lock is held. A
+     * write that waits for the disk or for a hook calls this, because the operations behind it must see its effects.
      */
-    void close(Object holder) {
+    public void close(Object holder) {
         closedBy = holder;
     }
 
     /** Does nothing if {@code holder} has not closed the lock. */
-    void open(Object holder) {
+    public void open(Object holder) {
         if (closedBy == holder) {
             closedBy = null;
             wake();
@@ -62,7 +69,7 @@ final class ObjectLock {
     }
 
     /** Returns whether a write that does not read would get the lock at once. */
-    boolean isWritable() {
+    public boolean isWritable() {
         return waiters.isEmpty() && compatible(Mode.WRITE);
     }
 

@@ -49,14 +49,10 @@ final class OmapReads {
         return x.answer(out.bool(listing.more).toBytes());
     }
 
-    /**
-     * Returns the next pairs whose keys start with {@code prefix}, up to the limits of one operation.
-     *
-     * @param withValues whether the reply has the values, which then count towards its limit
-     */
-    static OmapPage page(OpExecution x, Bytes after, Bytes prefix, long max, boolean withValues) {
+    /** Returns the next pairs whose keys start with {@code prefix}, up to the limits of one operation. */
+    static OmapPage page(OpExecution x, Bytes after, Bytes prefix, long max) {
         TreeMap<Bytes, Bytes> pairs = new TreeMap<>();
-        Listing listing = new Listing(x, prefix, max, withValues, pairs::put);
+        Listing listing = new Listing(x, prefix, max, true, pairs::put);
         listing.run(after);
         return new OmapPage(pairs, listing.more);
     }
@@ -74,7 +70,7 @@ final class OmapReads {
         private boolean more;
 
         Listing(OpExecution x, Bytes prefix, long max, boolean withValues, BiConsumer<Bytes, Bytes> found) {
-            OpLimits limits = x.environment.limits().get();
+            OpLimits limits = x.limits();
             this.x = x;
             this.prefix = prefix;
             this.withValues = withValues;
@@ -87,7 +83,7 @@ final class OmapReads {
         void run(Bytes after) {
             if (x.state.hasOmap()) {
                 Bytes first = prefix.compareTo(after) > 0 ? prefix : ObjectStore.keyAfter(after);
-                x.store().visitOmap(x.environment.collection(), x.id(), first, this::visit);
+                x.store().visitOmap(x.collection(), x.id(), first, this::visit);
             }
         }
 
@@ -107,11 +103,11 @@ final class OmapReads {
     static int valuesByKeys(OpExecution x, ObjectOp op) {
         List<Bytes> keys = new Decoder(op.input()).list(Decoder::bytes);
         SortedMap<Bytes, Bytes> found =
-                x.state.hasOmap() ? x.store().omapValues(x.environment.collection(), x.id(), keys) : new TreeMap<>();
+                x.state.hasOmap() ? x.store().omapValues(x.collection(), x.id(), keys) : new TreeMap<>();
         return x.answer(OmapPairs.of(found).encoded());
     }
 
     static int header(OpExecution x) {
-        return x.state.hasOmap() ? x.answer(x.store().omapHeader(x.environment.collection(), x.id())) : 0;
+        return x.state.hasOmap() ? x.answer(x.store().omapHeader(x.collection(), x.id())) : 0;
     }
 }

@@ -12,6 +12,7 @@ import io.spirula.common.pg.SnapSet;
 import io.spirula.common.types.EVersion;
 import io.spirula.common.types.Errno;
 import io.spirula.common.types.ObjectId;
+import io.spirula.osd.store.CollectionId;
 import io.spirula.osd.store.ObjectChange;
 import io.spirula.osd.store.ObjectStore;
 import io.spirula.osd.store.OmapPairs;
@@ -26,11 +27,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
 import java.util.function.ToIntFunction;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -111,7 +111,11 @@ public final class OpExecution {
 
     /** The result of one operation: Ceph's rval and outdata. */
     public record Outcome(int code, Bytes output) {
-        static final Outcome NOT_RUN = new Outcome(0, Bytes.EMPTY);
+        public static final Outcome NOT_RUN = new Outcome(0, Bytes.EMPTY);
+
+        public static Outcome failed(int errno) {
+            return new Outcome(-errno, Bytes.EMPTY);
+        }
     }
 
     public OpExecution(OpEnvironment environment, ObjectContext context, OpSource source, List<ObjectOp> operations) {
@@ -147,6 +151,13 @@ public final class OpExecution {
 
     public List<Outcome> outcomes() {
         return List.of(outcomes);
+    }
+
+    /** Returns the operations' results without their data. */
+    public List<Outcome> codes() {
+        return outputBytes == 0
+                ? outcomes()
+                : Stream.of(outcomes).map(o -> new Outcome(o.code, Bytes.EMPTY)).toList();
     }
 
     /** Returns whether the vector has changes to make durable. */
@@ -197,7 +208,7 @@ public final class OpExecution {
 
     /** Sets an attribute of the object, which must exist, under its name in the store. */
     public void setAttribute(Bytes storedName, Bytes value) {
-        Attributes.set(this, storedName, value);
+        change(new ObjectChange.SetAttributes(id(), storedName, value));
     }
 
     /** Removes the object, which must exist. */
@@ -235,8 +246,7 @@ public final class OpExecution {
         List<LoggedChange> sealed = new ArrayList<>(1);
         EVersion at = first;
         SnapSet snapSet = context.snapSet();
-        boolean isHead = id().snap() == ObjectId.HEAD;
-        if (isHead) {
+        if (id().snap() == ObjectId.HEAD) {
             CopyOnWrite snapshots = new CopyOnWrite(context, snaps, stats);
             LoggedChange clone = snapshots.cloneHead(at);
             if (clone != null) {
@@ -265,15 +275,10 @@ public final class OpExecution {
                 state.mtime = source.mtime();
                 state.localMtime = environment.clock().now();
             }
-        }
-        context.replace(remains ? state : ObjectState.absent(), remains ? snapSet : SnapSet.EMPTY);
-        if (remains) {
-            SortedMap<Bytes, Bytes> attributes = new TreeMap<>();
-            attributes.put(ObjectInfo.ATTRIBUTE, state.encode(context.id()));
-            if (isHead) {
-                attributes.put(SnapSet.ATTRIBUTE, context.encodedSnapSet());
-            }
-            changes.add(new ObjectChange.SetAttributes(context.id(), attributes));
+            context.replace(state, snapSet);
+            changes.add(context.storeMetadata());
+        } else {
+            context.replace(ObjectState.absent(), SnapSet.EMPTY);
         }
         PgLogEntry.Op kind = remains ? PgLogEntry.Op.MODIFY : PgLogEntry.Op.DELETE;
         PgLogEntry entry = PgLogEntry.of(kind, id(), at, before.version, source.reqid(), source.mtime(), userVersion);
@@ -318,6 +323,14 @@ public final class OpExecution {
 
     ObjectStore store() {
         return environment.store();
+    }
+
+    CollectionId collection() {
+        return environment.collection();
+    }
+
+    OpLimits limits() {
+        return environment.limits().get();
     }
 
     boolean exists() {
@@ -527,9 +540,7 @@ public final class OpExecution {
         while (next < operations.size()) {
             ObjectOp op = normalized(operations.get(next));
             pendingOutput = Bytes.EMPTY;
-            if (isWrite(op)) {
-                userModified = true;
-            }
+            userModified |= isWrite(op);
             int code;
             try {
                 code = OpDispatch.execute(this, op);
@@ -578,10 +589,10 @@ public final class OpExecution {
     private boolean record(int code) {
         loaded.clear();
         outputBytes += pendingOutput.size();
-        OpLimits limits = environment.limits().get();
+        OpLimits limits = limits();
         if (outputBytes > MOST_OUTPUT_BYTES
                 || writtenBytes > Math.max(limits.maxWriteBytes(), limits.maxObjectBytes())) {
-            outcomes[next] = new Outcome(-Errno.EMSGSIZE, Bytes.EMPTY);
+            outcomes[next] = Outcome.failed(Errno.EMSGSIZE);
             result = -Errno.EMSGSIZE;
             return false;
         }
@@ -603,9 +614,13 @@ public final class OpExecution {
 
     private @Nullable ObjectId unchangeable() {
         // Changes that replace the object need its record, too, because a snapshot may make the write clone it first.
-        List<ObjectChange> all = new ArrayList<>(changes.size() + 1);
+        List<ObjectChange> all = new ArrayList<>(1);
         all.add(new ObjectChange.Touch(id()));
-        all.addAll(changes);
+        for (ObjectChange change : changes) {
+            if (!change.object().equals(id())) {
+                all.add(change);
+            }
+        }
         return environment.store().unchangeable(environment.collection(), all);
     }
 

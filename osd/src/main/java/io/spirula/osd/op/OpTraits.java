@@ -6,7 +6,6 @@ import io.spirula.common.message.op.ObjectOpArgs;
 import io.spirula.common.message.op.OsdOpCode;
 import java.util.ArrayList;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The properties of a vector of operations as a whole. Ceph: OpInfo.
@@ -18,18 +17,9 @@ import org.jspecify.annotations.Nullable;
  */
 public record OpTraits(
         boolean reads, boolean writes, boolean writeOrdered, boolean cache, boolean onGroup, OsdCaps.Needs needs) {
-    /** Returns the error for a vector that calls a missing class or method, or 0 if all methods exist. */
-    public static int missing(OpEnvironment environment, List<ObjectOp> ops) {
-        for (ObjectOp op : ops) {
-            if (op.op() == OsdOpCode.CALL && Calls.judged(environment, op) == null) {
-                return Calls.missing(environment, op);
-            }
-        }
-        return 0;
-    }
 
-    /** Returns the properties of a vector, or null if it calls a missing class or method. Throws MalformedInput. */
-    public static @Nullable OpTraits of(OpEnvironment environment, List<ObjectOp> ops, boolean readWriteOrdered) {
+    /** Returns the properties of a vector. Throws MalformedInput, and ClassException for a missing method. */
+    public static OpTraits of(OpEnvironment environment, List<ObjectOp> ops, boolean readWriteOrdered) {
         boolean reads = false;
         boolean writes = false;
         List<OsdCaps.Call> calls = new ArrayList<>(0);
@@ -45,11 +35,7 @@ public record OpTraits(
                 continue; // its execution returns EOPNOTSUPP
             }
             if (code == OsdOpCode.CALL) {
-                OsdCaps.Call call = Calls.judged(environment, op);
-                if (call == null) {
-                    return null;
-                }
-                calls.add(call);
+                calls.add(Calls.judged(environment, op));
             } else if (code == OsdOpCode.WATCH && ((ObjectOpArgs.Watch) op.args()).op() == ObjectOpArgs.Watch.PING) {
                 ordered = true; // a ping changes nothing, but is ordered. Source: osd_op_util.cc
                 reads = true;

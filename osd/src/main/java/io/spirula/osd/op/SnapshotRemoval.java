@@ -1,7 +1,5 @@
 package io.spirula.osd.op;
 
-import io.spirula.common.encoding.Bytes;
-import io.spirula.common.pg.ObjectInfo;
 import io.spirula.common.pg.PgLogEntry;
 import io.spirula.common.pg.ReqId;
 import io.spirula.common.pg.SnapSet;
@@ -11,7 +9,6 @@ import io.spirula.osd.store.ObjectChange;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -94,10 +91,7 @@ public final class SnapshotRemoval {
         state.priorVersion = state.version;
         state.version = at;
         head.replace(state, snapSet);
-        TreeMap<Bytes, Bytes> attributes = new TreeMap<>();
-        attributes.put(ObjectInfo.ATTRIBUTE, state.encode(head.id()));
-        attributes.put(SnapSet.ATTRIBUTE, head.encodedSnapSet());
-        return new LoggedChange(entry, List.of(new ObjectChange.SetAttributes(head.id(), attributes)));
+        return new LoggedChange(entry, List.of(head.storeMetadata()));
     }
 
     private static PgLogEntry entry(PgLogEntry.Op kind, ObjectContext object, EVersion at, Instant now) {

@@ -2,7 +2,6 @@ package io.spirula.osd.op;
 
 import io.spirula.common.message.op.ObjectOp;
 import io.spirula.common.message.op.ObjectOpArgs;
-import io.spirula.common.message.op.OsdOpCode;
 import io.spirula.common.pg.ListSnapsResponse;
 import io.spirula.common.pg.ObjectInfo;
 import io.spirula.common.pg.SnapSet;
@@ -29,10 +28,7 @@ public final class Snapshots {
      */
     public static @Nullable ObjectId find(OpEnvironment environment, ObjectContext head, long snapshot) {
         long found = environment.snapshots().find(head.snapSet(), snapshot);
-        if (found == SnapSet.NOTHING) {
-            return null;
-        }
-        return found == ObjectId.HEAD ? head.id() : head.id().withSnap(found);
+        return found == SnapSet.NOTHING ? null : head.id().withSnap(found);
     }
 
     /**
@@ -46,18 +42,9 @@ public final class Snapshots {
         return head.snapSet().clones().contains(snapshot) ? head.id().withSnap(snapshot) : null;
     }
 
-    /** Returns the clones from which a vector restores the object. It can run only where these are not missing. */
-    public static List<ObjectId> restored(OpEnvironment environment, ObjectContext head, List<ObjectOp> ops) {
-        List<ObjectId> clones = new ArrayList<>(0);
-        for (ObjectOp op : ops) {
-            if (op.op() == OsdOpCode.ROLLBACK) {
-                ObjectId from = find(environment, head, ((ObjectOpArgs.Snap) op.args()).id());
-                if (from != null && !from.equals(head.id())) {
-                    clones.add(from);
-                }
-            }
-        }
-        return clones;
+    /** Returns the object from which a rollback restores the head, as {@link #find} does. It must not be missing. */
+    public static @Nullable ObjectId restored(OpEnvironment environment, ObjectContext head, ObjectOp rollback) {
+        return find(environment, head, ((ObjectOpArgs.Snap) rollback.args()).id());
     }
 
     /** Lists an object's clones, oldest first, and then its head. */
@@ -83,9 +70,9 @@ public final class Snapshots {
      * PrimaryLogPG::_rollback_to.
      */
     static int rollBack(OpExecution x, ObjectOp op) {
-        ObjectId from = find(x.environment, x.context, ((ObjectOpArgs.Snap) op.args()).id());
+        ObjectId from = restored(x.environment, x.context, op);
         if (from == null || from.equals(x.id()) && !x.context.exists()) {
-            if (!x.context.watches().isEmpty()) {
+            if (x.context.isWatched()) {
                 return -Errno.EBUSY;
             }
             if (x.exists()) {
@@ -113,7 +100,7 @@ public final class Snapshots {
     /** Returns the info of a clone, or null if it is damaged or this OSD lacks the clone. */
     private static @Nullable ObjectInfo info(OpExecution x, ObjectId clone) {
         try {
-            return ObjectInfo.read(x.store().attribute(x.environment.collection(), clone, ObjectInfo.ATTRIBUTE));
+            return ObjectInfo.read(x.store().attribute(x.collection(), clone, ObjectInfo.ATTRIBUTE));
         } catch (StoreException e) {
             return null;
         }

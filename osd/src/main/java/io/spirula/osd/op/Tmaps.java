@@ -73,38 +73,22 @@ final class Tmaps {
                     header = in.bytes();
                     continue;
                 }
-                int refused = apply(tmap.pairs, change, in.bytes(), in);
-                if (refused != 0) {
-                    return refused;
+                Bytes key = in.bytes();
+                boolean exists = tmap.pairs.containsKey(key);
+                if (change == CREATE && exists || change == REMOVE && !exists) {
+                    return exists ? -Errno.EEXIST : -Errno.ENOENT;
+                }
+                switch (change) {
+                    case SET, CREATE -> tmap.pairs.put(key, in.bytes());
+                    case REMOVE, REMOVE_IF_PRESENT -> tmap.pairs.remove(key);
+                    default -> {
+                        return -Errno.EINVAL;
+                    }
                 }
             }
             replace(x, new Tmap(header, tmap.pairs));
             return 0;
         });
-    }
-
-    private static int apply(SortedMap<Bytes, Bytes> pairs, int change, Bytes key, Decoder in) {
-        boolean exists = pairs.containsKey(key);
-        switch (change) {
-            case SET -> pairs.put(key, in.bytes());
-            case CREATE -> {
-                if (exists) {
-                    return -Errno.EEXIST;
-                }
-                pairs.put(key, in.bytes());
-            }
-            case REMOVE -> {
-                if (!exists) {
-                    return -Errno.ENOENT;
-                }
-                pairs.remove(key);
-            }
-            case REMOVE_IF_PRESENT -> pairs.remove(key);
-            default -> {
-                return -Errno.EINVAL;
-            }
-        }
-        return 0;
     }
 
     /** Moves a tmap from the object's data to its omap. */

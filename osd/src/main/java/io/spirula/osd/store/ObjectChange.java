@@ -3,7 +3,9 @@ package io.spirula.osd.store;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.types.ObjectId;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
+import java.util.TreeMap;
 
 /**
  * A change of one object. It does not name the object's collection, so a primary, its replicas and their stores can use
@@ -38,7 +40,11 @@ public sealed interface ObjectChange {
     /** Removes the object with its data, attributes and omap. Does nothing if the object does not exist. */
     record Remove(ObjectId object) implements ObjectChange {}
 
-    record SetAttributes(ObjectId object, SortedMap<Bytes, Bytes> attributes) implements ObjectChange {}
+    record SetAttributes(ObjectId object, SortedMap<Bytes, Bytes> attributes) implements ObjectChange {
+        public SetAttributes(ObjectId object, Bytes name, Bytes value) {
+            this(object, new TreeMap<>(Map.of(name, value)));
+        }
+    }
 
     record RemoveAttribute(ObjectId object, Bytes name) implements ObjectChange {}
 

@@ -3,12 +3,14 @@ package io.spirula.osd.op;
 import static io.spirula.osd.op.OneObject.call;
 import static io.spirula.osd.op.OneObject.writeFull;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Encoder;
 import io.spirula.common.message.op.ObjectOp;
 import io.spirula.common.types.Errno;
 import io.spirula.osd.cls.ClassBudget;
+import io.spirula.osd.cls.ClassException;
 import io.spirula.osd.cls.ObjectClasses;
 import java.time.Duration;
 import java.util.Set;
@@ -51,8 +53,9 @@ class LuaScriptsTest {
     void theClassIsLoadedOnlyIfTheListNamesIt() {
         ObjectClasses byDefault = ObjectClasses.installed();
         assertThat(byDefault.find("lua", "eval_json")).isNull();
-        assertThat(Calls.missing(objectWith(byDefault).environment, handler("")))
-                .isEqualTo(Errno.EPERM);
+        assertThatThrownBy(() -> Calls.judged(objectWith(byDefault).environment, handler("")))
+                .isInstanceOfSatisfying(
+                        ClassException.class, e -> assertThat(e.errno()).isEqualTo(Errno.EPERM));
         assertThat(byDefault.withLoadList(() -> Set.of("*")).find("lua", "eval_json"))
                 .isNotNull();
         assertThat(CLASSES.find("lua", "eval_json")).isNotNull();
