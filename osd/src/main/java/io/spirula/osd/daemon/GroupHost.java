@@ -107,8 +107,7 @@ final class GroupHost implements PgHost {
      * dropped while the store was full.
      */
     void checkCapacity() {
-        OsdFull news =
-                capacity.look(map(), reports.usedRatio(), core.tuning.get().failsafeFullRatio());
+        OsdFull news = capacity.look(map(), store.usage(), core.tuning.get().failsafeFullRatio());
         capacity.resetDroppedClients(client -> {
             client.close();
             groups.closed(client);

@@ -43,11 +43,6 @@ record LostSessions(OsdCore core, Boot boot) {
         }
     }
 
-    /** Returns whether a connection belongs to a session of which messages were lost. */
-    boolean isLost(Connection connection) {
-        return core.peers.hasLostSession(connection.peerAddrs());
-    }
-
     /**
      * Asks the monitors to mark this OSD down, until it has a new address or the peer is gone. The monitors may ignore
      * that for hours, for example because of the flag nodown.

@@ -218,12 +218,6 @@ final class ManagerReports {
                 heartbeats.pingTimes());
     }
 
-    /** Returns the used share of the store, from 0 to 1. */
-    double usedRatio() {
-        StoreStatfs statfs = statfs();
-        return statfs.total() == 0 ? 0 : (double) (statfs.total() - statfs.available()) / statfs.total();
-    }
-
     private StoreStatfs statfs() {
         ObjectStore.Usage usage = core.store.usage();
         return new StoreStatfs(

@@ -26,9 +26,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * An OSD's data outside of placement groups: its identity, and the OSD maps, as full maps and increments, with a cache
- * of decoded ones. Ceph: the meta collection with osd_superblock, osdmap.N, inc_osdmap.N.
+ * of decoded ones. Ceph: the meta collection with osd_superblock, osdmap.N, inc_osdmap.N. Used on the store's reactor
+ * only.
  */
-final class MetaStore {
+public final class MetaStore {
     private static final CompatSet FEATURES =
             new CompatSet(Map.of(), Map.of(), new TreeMap<>(Map.of(1L, "initial feature set (spirula 1)")));
     private static final int CACHED_MAPS = 50;
@@ -76,7 +77,7 @@ final class MetaStore {
     }
 
     /** Opens an OSD's store. Throws OsdException if it is not one. */
-    static MetaStore open(ObjectStore store) {
+    public static MetaStore open(ObjectStore store) {
         Bytes encoded = store.exists(CollectionId.META)
                 ? store.omapValues(CollectionId.META, SUPERBLOCK, List.of(SUPERBLOCK_KEY))
                         .get(SUPERBLOCK_KEY)
@@ -101,7 +102,7 @@ final class MetaStore {
         }
     }
 
-    OsdSuperblock superblock() {
+    public OsdSuperblock superblock() {
         return superblock;
     }
 
@@ -149,7 +150,7 @@ final class MetaStore {
     }
 
     /** Returns the newest map's epoch; 0 before the first one. */
-    int newest() {
+    public int newest() {
         return superblock.newestMap();
     }
 
@@ -158,7 +159,7 @@ final class MetaStore {
         return found;
     }
 
-    int oldest() {
+    public int oldest() {
         return superblock.oldestMap();
     }
 
@@ -247,8 +248,7 @@ final class MetaStore {
         return map;
     }
 
-    @Nullable
-    Bytes full(int epoch) {
+    public @Nullable Bytes full(int epoch) {
         return value(FULL, epoch);
     }
 
@@ -259,8 +259,7 @@ final class MetaStore {
     }
 
     /** Returns the increment that led to an epoch's map; null if it is not kept, or cannot be read. */
-    @Nullable
-    Bytes incremental(int epoch) {
+    public @Nullable Bytes incremental(int epoch) {
         try {
             return value(INCREMENTAL, epoch);
         } catch (StoreException e) {

@@ -1,9 +1,7 @@
 package io.spirula.osd.daemon;
 
 import io.spirula.common.command.CommandCall;
-import io.spirula.common.command.CommandTable;
 import io.spirula.common.command.Json;
-import io.spirula.common.command.Outcome;
 import io.spirula.common.format.Times;
 import io.spirula.common.types.EntityId;
 import io.spirula.common.types.ShardPgId;
@@ -26,34 +24,25 @@ import java.util.TreeMap;
  * history of their states. Source of the output: osd/OSD.cc, OSD::asok_command; common/AsyncReserver.h.
  */
 record OsdActivity(PgHost host, PlacementGroups groups, ScrubScheduler scrubs, StoreBench bench) {
-    void register(CommandTable table) {
+    void register(OsdTable table) {
         table.addLater(
                 "bench name=count,type=CephInt,req=false name=size,type=CephInt,req=false"
                         + " name=object_size,type=CephInt,req=false name=object_num,type=CephInt,req=false",
                 "OSD benchmark: write <count> <size>-byte objects(with <obj_size> <obj_num>), (default count=1G"
                         + " default size=4MB). Results in log.",
-                "osd",
-                "rw",
                 bench::run);
-        table.add("dump_recovery_reservations", "show recovery reservations", "osd", "r", this::recovery);
-        table.add("dump_scrub_reservations", "show scrub reservations", "osd", "r", this::scrubPlaces);
-        table.add("dump_scrubs", "print scheduled scrubs", "osd", "r", this::scheduled);
-        table.add(
-                "dump_watchers",
-                "show clients which have active watches, and on which objects",
-                "osd",
-                "r",
-                this::watchers);
-        table.add("dump_pgstate_history", "show recent state history", "osd", "r", this::states);
+        table.show("dump_recovery_reservations", "show recovery reservations", this::recovery);
+        table.show("dump_scrub_reservations", "show scrub reservations", this::scrubPlaces);
+        table.show("dump_scrubs", "print scheduled scrubs", this::scheduled);
+        table.show("dump_watchers", "show clients which have active watches, and on which objects", this::watchers);
+        table.show("dump_pgstate_history", "show recent state history", this::states);
     }
 
-    private Outcome recovery(CommandCall call) {
+    private Object recovery(CommandCall call) {
         RecoveryResources places = host.recovery();
-        return Json.answer(
-                call,
-                Json.object()
-                        .put("local_reservations", places(places.local()))
-                        .put("remote_reservations", places(places.remote())));
+        return Json.object()
+                .put("local_reservations", places(places.local()))
+                .put("remote_reservations", places(places.remote()));
     }
 
     private static Json places(Reserver<ShardPgId> reserver) {
@@ -78,37 +67,33 @@ record OsdActivity(PgHost host, PlacementGroups groups, ScrubScheduler scrubs, S
         return Json.object()
                 .put("item", p.item().toString())
                 .put("prio", p.priority())
-                .put("can_preempt", p.preemptible());
+                .put("can_preempt", p.preempted() != null);
     }
 
-    private Outcome scrubPlaces(CommandCall call) {
+    private Object scrubPlaces(CommandCall call) {
         OsdScrubs places = host.scrubs();
-        return Json.answer(
-                call,
-                Json.object()
-                        .put("scrubs_local", places.taken(OsdScrubs.Role.PRIMARY))
-                        .put("scrubs_remote", places.taken(OsdScrubs.Role.REPLICA))
-                        .put("osd_max_scrubs", places.settings().maxScrubs()));
+        return Json.object()
+                .put("scrubs_local", places.taken(OsdScrubs.Role.PRIMARY))
+                .put("scrubs_remote", places.taken(OsdScrubs.Role.REPLICA))
+                .put("osd_max_scrubs", places.settings().maxScrubs());
     }
 
-    private Outcome scheduled(CommandCall call) {
-        return Json.answer(
-                call,
-                Json.list(
-                        scrubs.scheduled(),
-                        s -> Json.object()
-                                .put("pgid", s.pg().toString())
-                                .put("sched_time", Times.local(s.due()))
-                                .put("deadline", Times.local(s.deadline()))
-                                .put("forced", s.forced())));
+    private Object scheduled(CommandCall call) {
+        return Json.list(
+                scrubs.scheduled(),
+                s -> Json.object()
+                        .put("pgid", s.pg().toString())
+                        .put("sched_time", Times.local(s.due()))
+                        .put("deadline", Times.local(s.deadline()))
+                        .put("forced", s.forced()));
     }
 
-    private Outcome watchers(CommandCall call) {
+    private Object watchers(CommandCall call) {
         List<Object> all = new ArrayList<>();
         for (PlacementGroup pg : groups.byId().values()) {
             pg.watches().list().forEach(w -> all.add(watcher(w)));
         }
-        return Json.answer(call, all);
+        return all;
     }
 
     private static Json watcher(Watch watched) {
@@ -126,9 +111,8 @@ record OsdActivity(PgHost host, PlacementGroups groups, ScrubScheduler scrubs, S
         return Json.object().put("type", client.type().toString()).put("num", client.number());
     }
 
-    private Outcome states(CommandCall call) {
-        return Json.answer(
-                call, Json.object().put("pgs", Json.list(groups.byId().values(), OsdActivity::states)));
+    private Object states(CommandCall call) {
+        return Json.object().put("pgs", Json.list(groups.byId().values(), OsdActivity::states));
     }
 
     private static Json states(PlacementGroup pg) {

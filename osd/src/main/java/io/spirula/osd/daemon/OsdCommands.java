@@ -25,6 +25,7 @@ import java.util.function.Function;
  */
 final class OsdCommands {
     private final CommandTable table = new CommandTable();
+    private final OsdTable own = new OsdTable(table);
     private final OsdCore core;
     private final GroupHost host;
     private final Boot boot;
@@ -41,28 +42,24 @@ final class OsdCommands {
         this.host = host;
         this.boot = boot;
         new AdminCommands(host.config(), counters).register(table);
-        inspection.register(table);
-        new StoreCommands(core.store, host.groups, host.clock()).register(table);
-        new OsdActivity(host, host.groups, scrubs, new StoreBench(host)).register(table);
+        inspection.register(own);
+        new StoreCommands(core.store, host.groups, host.clock()).register(own);
+        new OsdActivity(host, host.groups, scrubs, new StoreBench(host)).register(own);
         pgs = new PgCommands(table, host::map, host.groups);
         register(host.history);
     }
 
     private void register(OpHistory history) {
-        table.add("status", "high-level status of OSD", "osd", "r", this::status);
-        table.add(
+        own.show("status", "high-level status of OSD", this::status);
+        own.show(
                 "dump_op_pq_state",
                 "dump op priority queue state",
-                "osd",
-                "r",
-                c -> Json.answer(
-                        c, Json.object().put("OSD:ShardedOpWQ:0", host.queue().dump())));
-        table.add(
+                c -> Json.object().put("OSD:ShardedOpWQ:0", host.queue().dump()));
+        own.act(
                 "clear_shards_repaired name=count,type=CephInt,req=false",
                 "clear num_shards_repaired to clear health warning",
-                "osd",
                 "rw",
-                this::forgetRepairs);
+                c -> host.scrubs().forgetRepairs(c.integer("count", 0)));
         operations("dump_ops_in_flight", "show the ops currently in flight", f -> history.inFlight(live(), f));
         operations("ops", "show the ops currently in flight", f -> history.inFlight(live(), f));
         operations("dump_blocked_ops", "show the blocked ops currently in flight", f -> history.blocked(live(), f));
@@ -79,12 +76,7 @@ final class OsdCommands {
     }
 
     private void operations(String name, String help, Function<List<String>, Json> view) {
-        table.add(
-                name + " name=filterstr,type=CephString,n=N,req=false",
-                help,
-                "osd",
-                "r",
-                c -> Json.answer(c, view.apply(c.strings("filterstr"))));
+        own.show(name + " name=filterstr,type=CephString,n=N,req=false", help, c -> view.apply(c.strings("filterstr")));
     }
 
     private List<ListedOp> live() {
@@ -93,24 +85,17 @@ final class OsdCommands {
         return all;
     }
 
-    private Outcome forgetRepairs(CommandCall call) {
-        host.scrubs().forgetRepairs(call.integer("count", 0));
-        return Outcome.text("");
-    }
-
-    private Outcome status(CommandCall call) {
+    private Object status(CommandCall call) {
         OsdSuperblock b = core.meta.superblock();
-        return Json.answer(
-                call,
-                Json.object()
-                        .put("cluster_fsid", b.clusterFsid().toString())
-                        .put("osd_fsid", b.osdFsid().toString())
-                        .put("whoami", b.whoami())
-                        .put("state", boot.phase().toString().toLowerCase(Locale.ROOT))
-                        .put("oldest_map", b.oldestMap())
-                        .put("cluster_osdmap_trim_lower_bound", b.clusterOsdmapTrimLowerBound())
-                        .put("newest_map", b.newestMap())
-                        .put("num_pgs", host.groups.all().size()));
+        return Json.object()
+                .put("cluster_fsid", b.clusterFsid().toString())
+                .put("osd_fsid", b.osdFsid().toString())
+                .put("whoami", b.whoami())
+                .put("state", boot.phase().toString().toLowerCase(Locale.ROOT))
+                .put("oldest_map", b.oldestMap())
+                .put("cluster_osdmap_trim_lower_bound", b.clusterOsdmapTrimLowerBound())
+                .put("newest_map", b.newestMap())
+                .put("num_pgs", host.groups.all().size());
     }
 
     CommandTable table() {

@@ -26,6 +26,7 @@ import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.DoubleSupplier;
 import java.util.random.RandomGenerator;
@@ -124,19 +125,11 @@ public final class OsdDaemon {
             host.groups.load();
         }
         core.monitors.start();
-        core.monitors.authenticated(START_TIMEOUT).whenComplete((done, failure) -> {
-            if (failure != null) {
-                fail("can't authenticate with the monitors: " + failure.getMessage(), failure);
-            } else {
-                core.monitors.rotatingKeys(START_TIMEOUT).whenComplete((keys, trouble) -> {
-                    if (trouble != null) {
-                        fail("can't get the rotating keys from the monitors: " + trouble.getMessage(), trouble);
-                    } else {
-                        join();
-                    }
-                });
-            }
-        });
+        whenDone(core.monitors.authenticated(START_TIMEOUT), "authenticate with", this::getKeys);
+    }
+
+    private void getKeys() {
+        whenDone(core.monitors.rotatingKeys(START_TIMEOUT), "get the rotating keys from", this::join);
     }
 
     private void join() {
@@ -151,10 +144,15 @@ public final class OsdDaemon {
         core.tuning.whenChanged(now -> beacons.start());
     }
 
-    private void fail(String line, Throwable cause) {
-        if (!stopping) { // an OSD that stops before the monitors have answered closes its client itself
-            core.failed.accept(new OsdException(line, cause));
-        }
+    private void whenDone(CompletionStage<?> step, String what, Runnable next) {
+        step.whenComplete((_, failure) -> {
+            if (failure == null) {
+                next.run();
+            } else if (!stopping) { // an OSD that stops before the monitors have answered closes its client itself
+                core.failed.accept(
+                        new OsdException("can't " + what + " the monitors: " + failure.getMessage(), failure));
+            }
+        });
     }
 
     /** Runs the checks that are due every second. */

@@ -154,7 +154,7 @@ record OsdDispatcher(
         return new Dispatcher() {
             @Override
             public void dispatch(Connection connection, Message message) {
-                if (sessions.isLost(connection) && !(message instanceof OsdMapMessage)) {
+                if (core.peers.hasLostSession(connection.peerAddrs()) && !(message instanceof OsdMapMessage)) {
                     return;
                 }
                 guarded(connection, () -> fromOsd(connection, message));

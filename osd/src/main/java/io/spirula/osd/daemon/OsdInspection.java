@@ -1,7 +1,6 @@
 package io.spirula.osd.daemon;
 
 import io.spirula.common.command.CommandCall;
-import io.spirula.common.command.CommandTable;
 import io.spirula.common.command.Json;
 import io.spirula.common.command.Outcome;
 import io.spirula.common.maps.OsdMap;
@@ -30,36 +29,29 @@ record OsdInspection(OsdCore core, GroupHost host, HeartbeatPeers heartbeats, Be
     /** @param microseconds the slowest average of the last minutes */
     private record Ping(int peer, String network, long microseconds, int lastUpdate, OsdStat.Network times) {}
 
-    void register(CommandTable table) {
-        table.add(
+    void register(OsdTable table) {
+        table.show(
                 "dump_osd_network name=value,type=CephInt,req=false",
                 "Dump osd heartbeat network ping times",
-                "osd",
-                "r",
                 this::network);
-        table.add("dump_blocklist", "dump blocklisted clients and times", "osd", "r", this::blocklist);
-        table.add("get_mapped_pools", "dump pools whose PG(s) are mapped to this OSD.", "osd", "r", this::pools);
-        table.add("flush_pg_stats", "flush pg stats", "osd", "r", c -> Outcome.output(host.reports.reportNow() + "\n"));
-        table.add("send_beacon", "send OSD beacon to mon immediately", "osd", "r", c -> done(beacons::send));
-        table.add(
-                "get_latest_osdmap",
-                "force osd to update the latest map from the mon",
-                "osd",
-                "r",
-                c -> done(this::askForNewestMap));
+        table.show("dump_blocklist", "dump blocklisted clients and times", this::blocklist);
+        table.show("get_mapped_pools", "dump pools whose PG(s) are mapped to this OSD.", this::pools);
+        table.commands()
+                .add(
+                        "flush_pg_stats",
+                        "flush pg stats",
+                        "osd",
+                        "r",
+                        c -> Outcome.output(host.reports.reportNow() + "\n"));
+        table.act("send_beacon", "send OSD beacon to mon immediately", "r", _ -> beacons.send());
+        table.act("get_latest_osdmap", "force osd to update the latest map from the mon", "r", _ -> askForNewestMap());
         // An acknowledged write is durable: there is no journal to flush.
-        table.add("flush_journal", "flush the journal to permanent store", "osd", "rw", c -> done(() -> {}));
-        table.add(
+        table.act("flush_journal", "flush the journal to permanent store", "rw", _ -> {});
+        table.act(
                 "cluster_log name=level,type=CephChoices,strings=error name=message,type=CephString,n=N",
                 "log a message to the cluster log",
-                "osd",
                 "rw",
-                c -> done(() -> host.clusterLog().error(String.join(" ", c.strings("message")))));
-    }
-
-    private static Outcome done(Runnable task) {
-        task.run();
-        return Outcome.text("");
+                c -> host.clusterLog().error(String.join(" ", c.strings("message"))));
     }
 
     private void askForNewestMap() {
@@ -71,7 +63,7 @@ record OsdInspection(OsdCore core, GroupHost host, HeartbeatPeers heartbeats, Be
     }
 
     /** Lists the pings above a threshold, by default the one at which the monitors warn. */
-    private Outcome network(CommandCall call) {
+    private Object network(CommandCall call) {
         Duration grace = host.config().span("osd_heartbeat_grace", Duration.ofSeconds(20));
         long threshold;
         if (call.has("value")) {
@@ -88,11 +80,9 @@ record OsdInspection(OsdCore core, GroupHost host, HeartbeatPeers heartbeats, Be
         });
         pings.sort(Comparator.comparingLong(Ping::microseconds).reversed());
         long now = host.clock().now().getEpochSecond();
-        return Json.answer(
-                call,
-                Json.object()
-                        .put("threshold", threshold)
-                        .put("entries", Json.list(pings, p -> entry(p, now - p.lastUpdate > grace.toSeconds() * 60))));
+        return Json.object()
+                .put("threshold", threshold)
+                .put("entries", Json.list(pings, p -> entry(p, now - p.lastUpdate > grace.toSeconds() * 60)));
     }
 
     private static void add(
@@ -113,21 +103,21 @@ record OsdInspection(OsdCore core, GroupHost host, HeartbeatPeers heartbeats, Be
                 .putAll(PingDump.network(p.times));
     }
 
-    private Outcome blocklist(CommandCall call) {
+    private Object blocklist(CommandCall call) {
         OsdMap map = host.map();
         List<Object> entries = new ArrayList<>();
         map.blocklist().forEach((addr, until) -> entries.add(blocked(addr, until)));
         map.rangeBlocklist().forEach((addr, until) -> entries.add(blocked(addr, until)));
-        return Json.answer(call, entries);
+        return entries;
     }
 
     private static Json blocked(EntityAddr addr, Instant until) {
         return Json.object().put("entity_addr_t", Json.address(addr)).put("expire_time", STAMP.format(until));
     }
 
-    private Outcome pools(CommandCall call) {
+    private Object pools(CommandCall call) {
         TreeSet<Long> pools = new TreeSet<>();
         host.groups.byId().keySet().forEach(id -> pools.add(id.pg().pool()));
-        return Json.answer(call, pools);
+        return pools;
     }
 }

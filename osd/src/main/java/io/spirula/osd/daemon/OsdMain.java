@@ -2,8 +2,6 @@ package io.spirula.osd.daemon;
 
 import io.spirula.common.admin.AdminDesk;
 import io.spirula.common.admin.DaemonLog;
-import io.spirula.common.auth.AuthClient;
-import io.spirula.common.auth.AuthServer;
 import io.spirula.common.auth.AuthSettings;
 import io.spirula.common.auth.Keyring;
 import io.spirula.common.config.Config;
@@ -21,7 +19,6 @@ import io.spirula.common.metrics.text.Labels;
 import io.spirula.common.metrics.text.MetricsText;
 import io.spirula.common.monclient.InitialMonitors;
 import io.spirula.common.monclient.MonClientSettings;
-import io.spirula.common.msgr.Messenger;
 import io.spirula.common.msgr.MessengerOptions;
 import io.spirula.common.msgr.PortRange;
 import io.spirula.common.msgr.netty.NettyMessenger;
@@ -277,13 +274,7 @@ public final class OsdMain {
                     reactor,
                     random,
                     store,
-                    new NettyMessengers(
-                            reactor,
-                            settings.whoami(),
-                            clients(),
-                            HostAddresses.ports(placed),
-                            DataBuffers.create(),
-                            random),
+                    messengers(reactor, HostAddresses.ports(placed), random),
                     monitors,
                     MonClientSettings.of(placed),
                     AuthSettings.configured(EntityType.OSD, placed),
@@ -419,16 +410,11 @@ public final class OsdMain {
         return options.withHeldMax(bytes, (int) Math.min(Integer.MAX_VALUE, messages));
     }
 
-    private record NettyMessengers(
-            NettyReactor reactor,
-            int whoami,
-            MessengerOptions clients,
-            PortRange ports,
-            DataBuffers buffers,
-            RandomGenerator random)
-            implements OsdMessengers {
-        @Override
-        public Messenger make(Role role, AuthClient client, @Nullable AuthServer server) {
+    private OsdMessengers messengers(NettyReactor reactor, PortRange ports, RandomGenerator random) {
+        MessengerOptions clients = clients();
+        DataBuffers buffers = DataBuffers.create();
+        EntityId self = new EntityId(EntityType.OSD, settings.whoami());
+        return (role, client, server) -> {
             MessengerOptions options = switch (role) {
                 case CLIENTS -> clients;
                 case CLUSTER -> MessengerOptions.osd();
@@ -436,12 +422,7 @@ public final class OsdMain {
                 case HEARTBEAT_CLIENT -> MessengerOptions.osdHeartbeat(false);
             };
             return new NettyMessenger(
-                    reactor,
-                    new EntityId(EntityType.OSD, whoami),
-                    options.withPorts(ports).withLentData(buffers),
-                    client,
-                    server,
-                    random);
-        }
+                    reactor, self, options.withPorts(ports).withLentData(buffers), client, server, random);
+        };
     }
 }

@@ -51,18 +51,8 @@ final class PgCommands {
                 "r",
                 (pg, call, done) -> done.accept(Json.answer(call, pg.listUnfound(call.find("offset")))));
         String age = " name=time,type=CephInt,req=false";
-        command(
-                "scrub",
-                age,
-                "Trigger a scheduled scrub ",
-                "rw",
-                (pg, call, done) -> done.accept(scrub(pg, call, false)));
-        command(
-                "deep_scrub",
-                age,
-                "Trigger a scheduled deep scrub ",
-                "rw",
-                (pg, call, done) -> done.accept(scrub(pg, call, true)));
+        command("scrub", age, "Trigger a scheduled scrub ", "rw", scrub(false));
+        command("deep_scrub", age, "Trigger a scheduled deep scrub ", "rw", scrub(true));
     }
 
     /** The implementation of a command, which may answer later. */
@@ -129,10 +119,12 @@ final class PgCommands {
         return pg.isPrimary() ? pg : null;
     }
 
-    private static Outcome scrub(PlacementGroup pg, CommandCall call, boolean deep) {
-        Duration age = Duration.ofSeconds(Math.clamp(call.integer("time", 0), 0, Integer.MAX_VALUE));
-        return Json.answer(
-                call, Json.object().put("deep", deep).put("stamp", Times.local(pg.backdateScrub(deep, age))));
+    private static Action scrub(boolean deep) {
+        return (pg, call, done) -> {
+            Duration age = Duration.ofSeconds(Math.clamp(call.integer("time", 0), 0, Integer.MAX_VALUE));
+            String stamp = Times.local(pg.backdateScrub(deep, age));
+            done.accept(Json.answer(call, Json.object().put("deep", deep).put("stamp", stamp)));
+        };
     }
 
     private static Outcome query(PlacementGroup pg, CommandCall call) {

@@ -5,6 +5,7 @@ import io.spirula.common.message.osd.OsdFull;
 import io.spirula.common.monclient.ClusterLog;
 import io.spirula.common.msgr.Connection;
 import io.spirula.osd.pgcore.Fullness;
+import io.spirula.osd.store.ObjectStore;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.function.Consumer;
@@ -38,7 +39,9 @@ final class StoreCapacity {
 
     /** Checks the store's usage. Returns a message for the monitors if the map has another state, otherwise null. */
     @Nullable
-    OsdFull look(OsdMap map, double used, double failsafeRatio) {
+    OsdFull look(OsdMap map, ObjectStore.Usage usage, double failsafeRatio) {
+        long total = usage.totalBytes();
+        double used = total == 0 ? 0 : (double) (total - usage.availableBytes()) / total;
         Fullness before = fullness;
         fullness = Fullness.of(map, used, failsafeRatio);
         if (before != fullness && (before == Fullness.FAILSAFE || fullness == Fullness.FAILSAFE)) {

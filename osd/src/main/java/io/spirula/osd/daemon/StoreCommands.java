@@ -1,7 +1,6 @@
 package io.spirula.osd.daemon;
 
 import io.spirula.common.command.CommandCall;
-import io.spirula.common.command.CommandTable;
 import io.spirula.common.command.Json;
 import io.spirula.common.command.Outcome;
 import io.spirula.common.env.Clock;
@@ -12,19 +11,14 @@ import java.util.function.Consumer;
 
 /** Commands for an OSD's store and caches. Source of the answers: osd/OSD.cc, OSD::asok_command. */
 record StoreCommands(ObjectStore store, PlacementGroups groups, Clock clock) {
-    void register(CommandTable table) {
+    void register(OsdTable table) {
         table.addLater(
                 "compact",
                 "Commpact object store's omap. WARNING: Compaction probably slows your requests",
-                "osd",
-                "rw",
                 this::compact);
-        table.add("cache drop", "Drop all OSD caches", "osd", "rw", c -> drop());
-        table.add("cache status", "Get OSD caches statistics", "osd", "r", this::status);
-        table.add("flush_store_cache", "Flush bluestore internal cache", "osd", "rw", c -> {
-            store.forgetCached();
-            return Outcome.text("");
-        });
+        table.act("cache drop", "Drop all OSD caches", "rw", _ -> drop());
+        table.show("cache status", "Get OSD caches statistics", this::status);
+        table.act("flush_store_cache", "Flush bluestore internal cache", "rw", _ -> store.forgetCached());
     }
 
     private void compact(CommandCall call, Consumer<Outcome> done) {
@@ -38,22 +32,19 @@ record StoreCommands(ObjectStore store, PlacementGroups groups, Clock clock) {
         }
     }
 
-    private Outcome drop() {
+    private void drop() {
         groups.byId().values().forEach(pg -> pg.contexts().forgetIdle());
         store.forgetCached();
-        return Outcome.text("");
     }
 
     /** Reports the cache status. Object data is not cached by the OSD, but by RocksDB and the kernel. */
-    private Outcome status(CommandCall call) {
+    private Object status(CommandCall call) {
         int contexts = groups.byId().values().stream()
                 .mapToInt(pg -> pg.contexts().size())
                 .sum();
-        return Json.answer(
-                call,
-                Json.object()
-                        .put("object_ctx", contexts)
-                        .put("bluestore_onode", store.cacheUse().objects())
-                        .put("bluestore_buffers", 0));
+        return Json.object()
+                .put("object_ctx", contexts)
+                .put("bluestore_onode", store.cacheUse().objects())
+                .put("bluestore_buffers", 0);
     }
 }

@@ -117,7 +117,7 @@ record ActingChoice(
 
     private static ActingChoice choose(
             PgShard authority, PeeringMap map, SortedMap<PgShard, PgInfo> infos, ActingCosts costs) {
-        PgInfo best = infoOf(authority, infos);
+        PgInfo best = Objects.requireNonNull(infos.get(authority), "the authority has no info");
         EVersion oldest = best.logTail();
         PgShard upPrimary = PgShard.replica(map.upPrimary());
         PgInfo ofUpPrimary = infos.get(upPrimary);
@@ -165,7 +165,8 @@ record ActingChoice(
      */
     private static @Nullable ActingChoice chooseShards(
             PgShard authority, PeeringMap map, SortedMap<PgShard, PgInfo> infos) {
-        EVersion oldest = infoOf(authority, infos).logTail();
+        EVersion oldest = Objects.requireNonNull(infos.get(authority), "the authority has no info")
+                .logTail();
         SortedSet<PgShard> up = map.shards(map.up());
         SortedSet<PgShard> acting = map.shards(map.acting());
         TreeSet<PgShard> backfill = new TreeSet<>();
@@ -195,14 +196,6 @@ record ActingChoice(
 
     private static @Nullable PgShard at(int shard, SortedSet<PgShard> members) {
         return members.stream().filter(m -> m.shard() == shard).findFirst().orElse(null);
-    }
-
-    private static PgInfo infoOf(PgShard authority, SortedMap<PgShard, PgInfo> infos) {
-        PgInfo best = infos.get(authority);
-        if (best == null) {
-            throw new IllegalStateException("the authority " + authority + " has no info");
-        }
-        return best;
     }
 
     /**

@@ -51,10 +51,10 @@ final class Activation {
                 core.otherParticipants().stream().map(PgShard::osd).toList());
         core.otherParticipants().forEach(this::bringUpToDate);
         core.unfound.reset();
-        if (recovery.needsRecovery()) {
+        if (core.needsRecovery()) {
             core.unfound.begin();
         }
-        core.out.whenDurable(new PeeringEvent.ActivateCommitted(core.map.epoch()));
+        core.out.whenDurable().add(new PeeringEvent.ActivateCommitted(core.map.epoch()));
         core.out.notice(Effects.Notice.STATS);
         return new PeeringState.Activating(Set.of());
     }
@@ -107,7 +107,7 @@ final class Activation {
             core.past(message.pastIntervals());
         }
         if (theirs.lastBackfill().equals(ObjectId.MIN)) {
-            core.log.rollbacks().clear(core.out.transaction);
+            core.log.rollbacks().clear(core.out.transaction());
             core.merge().replace(message.log());
             PgInfo fresh =
                     theirs.toBuilder().pg(core.pg).history(core.info.history()).build();
@@ -135,7 +135,7 @@ final class Activation {
         if (acting && core.info.lastEpochStarted() < epochStarted) {
             core.info(PgInfos.withStarted(core.info, epochStarted, core.interval()));
         }
-        core.out.whenDurable(new PeeringEvent.ActivateCommitted(core.map.epoch()));
+        core.out.whenDurable().add(new PeeringEvent.ActivateCommitted(core.map.epoch()));
         return new ReplicaState.RepNotRecovering();
     }
 

@@ -1,7 +1,6 @@
 package io.spirula.osd.peering;
 
 import io.spirula.common.pg.PgShard;
-import io.spirula.osd.pglog.MissingSet;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -52,27 +51,15 @@ record CopyCounts(long degraded, long misplaced) {
     static CopyCounts of(PgCore core, long objects) {
         SortedSet<PgShard> up = core.map.shards(core.map.up());
         SortedSet<PgShard> acting = core.map.shards(core.map.acting());
-        List<Long> targets = new ArrayList<>();
-        List<Long> sources = new ArrayList<>();
-        for (PgShard member : up) {
-            targets.add(lacking(core, member, objects));
-        }
-        for (PgShard member : acting) {
-            if (!up.contains(member)) {
-                sources.add(lacking(core, member, objects));
-            }
-        }
-        return of(objects, core.map.size(), targets, sources);
+        acting.removeAll(up);
+        return of(objects, core.map.size(), lacking(core, up, objects), lacking(core, acting, objects));
     }
 
-    private static long lacking(PgCore core, PgShard peer, long objects) {
-        if (peer.equals(core.self)) {
-            return core.missing.size();
-        }
-        if (core.needsBackfill(peer)) {
-            return Math.max(0, objects - core.backfilledObjects(peer, objects));
-        }
-        MissingSet theirs = core.peerMissing.get(peer);
-        return theirs == null ? 0 : theirs.size();
+    private static List<Long> lacking(PgCore core, SortedSet<PgShard> members, long objects) {
+        return members.stream()
+                .map(member -> !member.equals(core.self) && core.needsBackfill(member)
+                        ? Math.max(0, objects - core.backfilledObjects(member, objects))
+                        : core.missingAt(member).size())
+                .toList();
     }
 }

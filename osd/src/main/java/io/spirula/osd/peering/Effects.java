@@ -85,45 +85,31 @@ public record Effects(
         STATS
     }
 
-    /** Collects effects. */
-    static final class Builder {
-        final Transaction transaction = new Transaction();
-        final List<PgLogEntry> skipped = new ArrayList<>(0);
-        private final List<Send> now = new ArrayList<>();
-        private final List<PeeringEvent> whenDurable = new ArrayList<>();
-        private final List<MonitorRequest> monitor = new ArrayList<>();
-        private final List<Reservation> reservations = new ArrayList<>();
-        private final EnumSet<Notice> notices = EnumSet.noneOf(Notice.class);
+    /** Creates the effects of an event that is about to be handled. */
+    Effects() {
+        this(
+                new Transaction(),
+                new ArrayList<>(),
+                new ArrayList<>(),
+                new ArrayList<>(),
+                new ArrayList<>(),
+                new ArrayList<>(),
+                EnumSet.noneOf(Notice.class));
+    }
 
-        void send(PgShard to, PeerMessage message) {
-            now.add(new Send(to, message));
-        }
+    void send(PgShard to, PeerMessage message) {
+        now.add(new Send(to, message));
+    }
 
-        void whenDurable(PeeringEvent event) {
-            whenDurable.add(event);
-        }
+    void ask(MonitorRequest request) {
+        monitor.add(request);
+    }
 
-        void ask(MonitorRequest request) {
-            monitor.add(request);
-        }
+    void reserve(Reservation reservation) {
+        reservations.add(reservation);
+    }
 
-        void reserve(Reservation reservation) {
-            reservations.add(reservation);
-        }
-
-        void notice(Notice notice) {
-            notices.add(notice);
-        }
-
-        Effects build() {
-            return new Effects(
-                    transaction,
-                    List.copyOf(skipped),
-                    List.copyOf(now),
-                    List.copyOf(whenDurable),
-                    List.copyOf(monitor),
-                    List.copyOf(reservations),
-                    notices);
-        }
+    void notice(Notice notice) {
+        notices.add(notice);
     }
 }

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * The state of a placement group's peering, with the data of that state. The states are Ceph's.
+ * The state of a placement group's peering, with the data of that state. The states and their names are Ceph's.
  *
  * <p>Initial → Reset → GetInfo → GetLog → GetMissing → (WaitUpThru →) Activating → ({@link RecoveryState} →) Recovered
  * → Clean on the primary, with the additional states Down, Incomplete and WaitActingChange; {@code Reset → Stray →
@@ -14,33 +14,15 @@ import java.util.Set;
 public sealed interface PeeringState {
     /** Returns Ceph's name of the state, including the states that contain it. */
     default String cephName() {
-        return switch (this) {
-            case Initial _ -> "Initial";
-            case Reset _ -> "Reset";
-            case GetInfo _ -> "Started/Primary/Peering/GetInfo";
-            case GetLog _ -> "Started/Primary/Peering/GetLog";
-            case WaitActingChange _ -> "Started/Primary/WaitActingChange";
-            case GetMissing _ -> "Started/Primary/Peering/GetMissing";
-            case WaitUpThru _ -> "Started/Primary/Peering/WaitUpThru";
-            case Down _ -> "Started/Primary/Peering/Down";
-            case Incomplete _ -> "Started/Primary/Peering/Incomplete";
-            case Activating _ -> "Started/Primary/Active/Activating";
-            case Recovered _ -> "Started/Primary/Active/Recovered";
-            case Clean _ -> "Started/Primary/Active/Clean";
-            case Stray _ -> "Started/Stray";
-            case RecoveryState.WaitLocalRecoveryReserved _ -> "Started/Primary/Active/WaitLocalRecoveryReserved";
-            case RecoveryState.WaitRemoteRecoveryReserved _ -> "Started/Primary/Active/WaitRemoteRecoveryReserved";
-            case RecoveryState.Recovering _ -> "Started/Primary/Active/Recovering";
-            case RecoveryState.NotRecovering _ -> "Started/Primary/Active/NotRecovering";
-            case RecoveryState.WaitLocalBackfillReserved _ -> "Started/Primary/Active/WaitLocalBackfillReserved";
-            case RecoveryState.WaitRemoteBackfillReserved _ -> "Started/Primary/Active/WaitRemoteBackfillReserved";
-            case RecoveryState.Backfilling _ -> "Started/Primary/Active/Backfilling";
-            case RecoveryState.NotBackfilling _ -> "Started/Primary/Active/NotBackfilling";
-            case ReplicaState.RepNotRecovering _ -> "Started/ReplicaActive/RepNotRecovering";
-            case ReplicaState.RepWaitRecoveryReserved _ -> "Started/ReplicaActive/RepWaitRecoveryReserved";
-            case ReplicaState.RepWaitBackfillReserved _ -> "Started/ReplicaActive/RepWaitBackfillReserved";
-            case ReplicaState.RepRecovering _ -> "Started/ReplicaActive/RepRecovering";
+        String around = switch (this) {
+            case Initial _, Reset _ -> "";
+            case Stray _ -> "Started/";
+            case WaitActingChange _ -> "Started/Primary/";
+            case Peering _ -> "Started/Primary/Peering/";
+            case Active _ -> "Started/Primary/Active/";
+            case ReplicaActive _ -> "Started/ReplicaActive/";
         };
+        return around + getClass().getSimpleName();
     }
 
     /** States of a primary that is still peering; {@code prior} contains the OSDs whose infos it needs. */

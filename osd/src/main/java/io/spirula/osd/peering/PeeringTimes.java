@@ -2,7 +2,6 @@ package io.spirula.osd.peering;
 
 import java.time.Instant;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -28,20 +27,12 @@ final class PeeringTimes {
         }
         Map<String, Instant> before = new LinkedHashMap<>(entered);
         entered.clear();
-        for (String name : around(to.cephName())) {
-            entered.put(name, before.getOrDefault(name, now));
+        String path = to.cephName();
+        for (int slash = path.indexOf('/'); slash >= 0; slash = path.indexOf('/', slash + 1)) {
+            String around = path.substring(0, slash);
+            entered.put(around, before.getOrDefault(around, now));
         }
-        entered.put(to.cephName(), now);
-    }
-
-    /** Returns the names of a state and of the states that contain it, outermost first. */
-    private static List<String> around(String name) {
-        List<String> names = new ArrayList<>();
-        for (int slash = name.indexOf('/'); slash >= 0; slash = name.indexOf('/', slash + 1)) {
-            names.add(name.substring(0, slash));
-        }
-        names.add(name);
-        return names;
+        entered.put(path, now);
     }
 
     /** Returns the time at which a state was entered, or the epoch's beginning if the group is not in it. */

@@ -30,6 +30,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -103,7 +104,8 @@ final class PgCore {
      */
     boolean historyBinds;
 
-    Effects.Builder out = new Effects.Builder();
+    Effects out = new Effects();
+    private final MissingSet nothingKnown = new MissingSet(null);
     private boolean infoDirty;
     private int notedEpoch;
 
@@ -297,18 +299,18 @@ final class PgCore {
         return new LogMerge(log, missing, info.lastBackfill(), new LogMerge.Objects() {
             @Override
             public void remove(ObjectId object) {
-                out.transaction.add(meta.collection(), new ObjectChange.Remove(object));
-                out.skipped.removeIf(entry -> entry.object().equals(object));
+                out.transaction().add(meta.collection(), new ObjectChange.Remove(object));
+                out.skipped().removeIf(entry -> entry.object().equals(object));
             }
 
             @Override
             public void skipped(PgLogEntry entry) {
-                out.skipped.add(entry);
+                out.skipped().add(entry);
             }
 
             @Override
             public Predicate<ObjectId> rollBack(EVersion to) {
-                return log.rollbacks().rollBack(to, out.transaction)::contains;
+                return log.rollbacks().rollBack(to, out.transaction())::contains;
             }
         });
     }
@@ -493,7 +495,22 @@ final class PgCore {
      * entry, and the object later.
      */
     boolean isRecoveredLater(PgShard peer, ObjectId object) {
-        MissingSet theirs = asyncRecoveryTargets.contains(peer) ? peerMissing.get(peer) : null;
-        return theirs != null && theirs.contains(object);
+        return asyncRecoveryTargets.contains(peer) && missingAt(peer).contains(object);
+    }
+
+    /** Returns what this OSD or a peer misses, for reading. The set is empty for a peer that has not told it. */
+    MissingSet missingAt(PgShard shard) {
+        return shard.equals(self) ? missing : peerMissing.getOrDefault(shard, nothingKnown);
+    }
+
+    /** Returns the missing sets of this OSD and of the other participants. */
+    List<MissingSet> missingSets() {
+        return Stream.concat(Stream.of(self), otherParticipants().stream())
+                .map(this::missingAt)
+                .toList();
+    }
+
+    boolean needsRecovery() {
+        return !missing.isEmpty() || !participants.stream().map(this::missingAt).allMatch(MissingSet::isEmpty);
     }
 }

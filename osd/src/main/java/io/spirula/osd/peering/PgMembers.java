@@ -95,8 +95,14 @@ public final class PgMembers {
         return core.peerInfo.get(peer);
     }
 
-    public @Nullable MissingSet peerMissing(PgShard peer) {
-        return core.peerMissing.get(peer);
+    /** Returns what a member is known to miss. The caller must not change the set. */
+    public MissingSet missingAt(PgShard member) {
+        return core.missingAt(member);
+    }
+
+    /** Returns whether some participant misses an object of the log. */
+    public boolean needsRecovery() {
+        return core.needsRecovery();
     }
 
     /** Returns the version of the next write. */
@@ -153,8 +159,7 @@ public final class PgMembers {
                 return false;
             }
         }
-        MissingSet theirs = core.peerMissing.get(member);
-        return theirs == null || !theirs.contains(object);
+        return !core.missingAt(member).contains(object);
     }
 
     /** Returns whether some member is recovered asynchronously. Ceph: async_recovery_targets. */
@@ -172,8 +177,7 @@ public final class PgMembers {
             if (!core.participants.contains(peer)) {
                 return theirs;
             }
-            MissingSet theirMissing = core.peerMissing.get(peer);
-            boolean complete = theirMissing == null || theirMissing.isEmpty();
+            boolean complete = core.missingAt(peer).isEmpty();
             return PgInfos.withUpdate(
                     theirs,
                     core.info.lastUpdate(),
@@ -312,8 +316,7 @@ public final class PgMembers {
     public PgMissing.@Nullable Item missingAnywhere(ObjectId object) {
         PgMissing.Item newest = null;
         for (PgShard member : core.participants) {
-            MissingSet theirs = member.equals(core.self) ? core.missing : core.peerMissing.get(member);
-            PgMissing.Item item = theirs == null ? null : theirs.find(object);
+            PgMissing.Item item = core.missingAt(member).find(object);
             newest = item != null && (newest == null || item.need().compareTo(newest.need()) > 0) ? item : newest;
         }
         return newest;

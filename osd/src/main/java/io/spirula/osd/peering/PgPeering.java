@@ -68,7 +68,6 @@ public final class PgPeering {
     private final Activation activation;
     private final PrimaryPeering primary;
     private final PgMembers members;
-    private final PgReport report;
     private final PeeringTimes times = new PeeringTimes();
     private PeeringState state = new PeeringState.Initial();
 
@@ -77,7 +76,6 @@ public final class PgPeering {
         activation = new Activation(core);
         primary = new PrimaryPeering(core, activation);
         members = new PgMembers(core);
-        report = new PgReport(core);
     }
 
     /**
@@ -219,7 +217,7 @@ public final class PgPeering {
     }
 
     public PgReport report() {
-        return report;
+        return new PgReport(core, state);
     }
 
     public PeeringMap map() {
@@ -250,16 +248,15 @@ public final class PgPeering {
      * Handles one event and returns its effects. Throws IllegalStateException if the event is impossible in this state.
      */
     public Effects handle(PeeringEvent event) {
-        core.out = new Effects.Builder();
+        core.out = new Effects();
         PeeringState next = next(event);
         activation.recovery().left(state, next);
         if (!next.equals(state)) {
             times.changed(core.map.epoch(), state, next, core.env.clock().now());
             state = next;
-            report.state(state);
         }
-        core.persist(core.out.transaction);
-        return core.out.build();
+        core.persist(core.out.transaction());
+        return core.out;
     }
 
     private PeeringState next(PeeringEvent event) {

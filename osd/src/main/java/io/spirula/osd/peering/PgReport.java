@@ -12,11 +12,9 @@ import io.spirula.common.types.EVersion;
 import io.spirula.common.types.ObjectId;
 import io.spirula.osd.pglog.MissingSet;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -39,19 +37,16 @@ public final class PgReport {
     private static final int MOST_LOCATED = 1000;
 
     private final PgCore core;
-    private PeeringState state = new PeeringState.Initial();
+    private final PeeringState state;
 
-    PgReport(PgCore core) {
+    PgReport(PgCore core, PeeringState state) {
+        this.state = state;
         this.core = core;
-    }
-
-    void state(PeeringState now) {
-        state = now;
     }
 
     /** Returns the group's PG_STATE_* bits. */
     public long stateBits() {
-        long bits = remapped();
+        long bits = core.map.up().equals(core.map.acting()) ? 0 : PgState.REMAPPED;
         if (state instanceof PeeringState.Active && !(state instanceof PeeringState.Activating)) {
             bits |= core.lease.isWaiting() ? PgState.WAIT : 0;
             // Laggy means that a replica does not renew the lease. Too few members for writes are another problem.
@@ -84,18 +79,12 @@ public final class PgReport {
             case RecoveryState.WaitRemoteRecoveryReserved s -> PgState.RECOVERY_WAIT;
             case RecoveryState.Recovering s -> PgState.RECOVERING;
             case RecoveryState.NotRecovering s ->
-                switch (s.why()) {
-                    case TOOFULL -> PgState.RECOVERY_TOOFULL;
-                    case UNFOUND -> PgState.RECOVERY_UNFOUND;
-                };
+                s.why() == RecoveryState.Pause.TOOFULL ? PgState.RECOVERY_TOOFULL : PgState.RECOVERY_UNFOUND;
             case RecoveryState.WaitLocalBackfillReserved s -> PgState.BACKFILL_WAIT;
             case RecoveryState.WaitRemoteBackfillReserved s -> PgState.BACKFILL_WAIT;
             case RecoveryState.Backfilling s -> PgState.BACKFILLING;
             case RecoveryState.NotBackfilling s ->
-                switch (s.why()) {
-                    case TOOFULL -> PgState.BACKFILL_TOOFULL;
-                    case UNFOUND -> PgState.BACKFILL_UNFOUND;
-                };
+                s.why() == RecoveryState.Pause.TOOFULL ? PgState.BACKFILL_TOOFULL : PgState.BACKFILL_UNFOUND;
         };
     }
 
@@ -106,10 +95,6 @@ public final class PgReport {
 
     private long creatingOr(long otherwise) {
         return core.info.history().lastEpochStarted() == 0 ? PgState.CREATING | otherwise : otherwise;
-    }
-
-    private long remapped() {
-        return core.map.up().equals(core.map.acting()) ? 0 : PgState.REMAPPED;
     }
 
     private CopyCounts copies() {
@@ -204,13 +189,8 @@ public final class PgReport {
 
     /** Returns the objects that some member lacks, with their needed versions: at most {@link #MOST_LOCATED} + 1. */
     private TreeMap<ObjectId, EVersion> lacked() {
-        List<MissingSet> sets = new ArrayList<>(List.of(core.missing));
-        core.otherParticipants().stream()
-                .map(p -> core.peerMissing.get(p))
-                .filter(Objects::nonNull)
-                .forEach(sets::add);
         TreeMap<ObjectId, EVersion> lacked = new TreeMap<>();
-        for (MissingSet set : sets) {
+        for (MissingSet set : core.missingSets()) {
             for (Map.Entry<ObjectId, PgMissing.Item> e : set.items().entrySet()) {
                 if (lacked.size() > MOST_LOCATED) {
                     return lacked;

@@ -21,14 +21,7 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /** The steps of a primary's peering: GetInfo, GetLog, GetMissing, WaitUpThru. Each method returns the next state. */
-final class PrimaryPeering {
-    private final PgCore core;
-    private final Activation activation;
-
-    PrimaryPeering(PgCore core, Activation activation) {
-        this.core = core;
-        this.activation = activation;
-    }
+record PrimaryPeering(PgCore core, Activation activation) {
 
     PeeringState start() {
         PriorSet prior = PriorSet.of(core.map, core.past, core.info.history().lastEpochStarted());

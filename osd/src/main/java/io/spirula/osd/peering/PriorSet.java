@@ -5,7 +5,6 @@ import io.spirula.common.pg.PgShard;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.Map;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -74,21 +73,8 @@ public record PriorSet(
 
     /** Returns whether a map changes the set of OSDs that are needed. */
     boolean isAffectedBy(PeeringMap map) {
-        for (PgShard shard : probe) {
-            if (!map.isUp(shard.osd())) {
-                return true;
-            }
-        }
-        for (int osd : down) {
-            if (map.isUp(osd) || !map.exists(osd) && blockedBy.containsKey(osd)) {
-                return true;
-            }
-        }
-        for (Map.Entry<Integer, Integer> e : blockedBy.entrySet()) {
-            if (map.lostAt(e.getKey()) != e.getValue()) {
-                return true;
-            }
-        }
-        return false;
+        return probe.stream().anyMatch(shard -> !map.isUp(shard.osd()))
+                || down.stream().anyMatch(osd -> map.isUp(osd) || !map.exists(osd) && blockedBy.containsKey(osd))
+                || blockedBy.entrySet().stream().anyMatch(e -> map.lostAt(e.getKey()) != e.getValue());
     }
 }

@@ -4,7 +4,6 @@ import io.spirula.common.pg.ObjectStats.Counter;
 import io.spirula.common.pg.PgShard;
 import io.spirula.osd.peering.PeerMessage.Reserve.Kind;
 import io.spirula.osd.peering.RecoveryState.Pause;
-import io.spirula.osd.pglog.MissingSet;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -15,21 +14,15 @@ import java.util.function.Supplier;
  * The reservations of an active group for recovery and backfill. An OSD takes part in a limited number of them, so a
  * group needs a reservation at its own OSD first, and then at each participating peer, one after the other in the
  * peers' order. It releases them together. Ceph: the states within Active and ReplicaActive in PeeringState.
+ *
+ * @param recovered returns the next state when no member misses an object
  */
-final class RecoveryReservations {
-    private final PgCore core;
-    private final Supplier<PeeringState> recovered;
-
-    /** @param recovered returns the next state when no member misses an object */
-    RecoveryReservations(PgCore core, Supplier<PeeringState> recovered) {
-        this.core = core;
-        this.recovered = recovered;
-    }
+record RecoveryReservations(PgCore core, Supplier<PeeringState> recovered) {
 
     /** Returns the first state for a group that has become active, or has paused. */
     PeeringState begin() {
         core.out.notice(Effects.Notice.STATS);
-        if (needsRecovery()) {
+        if (core.needsRecovery()) {
             return beginRecovery();
         }
         core.forcedRecovery = false;
@@ -79,8 +72,7 @@ final class RecoveryReservations {
 
     private PeeringState onPrimary(RecoveryState state, RecoveryEvent event) {
         return switch (event) {
-            case RecoveryEvent.DoRecovery e -> state.isPaused() ? begin() : state;
-            case RecoveryEvent.RequestBackfill e -> state.isPaused() ? begin() : state;
+            case RecoveryEvent.DoRecovery _, RecoveryEvent.RequestBackfill _ -> state.isPaused() ? begin() : state;
             case RecoveryEvent.AllReplicasRecovered e ->
                 state instanceof RecoveryState.Recovering ? goOn(state) : state;
             case RecoveryEvent.Backfilled e -> state instanceof RecoveryState.Backfilling ? goOn(state) : state;
@@ -185,7 +177,7 @@ final class RecoveryReservations {
 
     /** Ends recovery or backfill, and continues with the other one if needed, with new reservations. */
     private PeeringState goOn(RecoveryState state) {
-        if (needsRecovery() || needsBackfill()) {
+        if (core.needsRecovery() || needsBackfill()) {
             return beginAgain(state);
         }
         release(state);
@@ -308,15 +300,6 @@ final class RecoveryReservations {
 
     // The remaining work
 
-    boolean needsRecovery() {
-        return !core.missing.isEmpty() || core.otherParticipants().stream().anyMatch(this::misses);
-    }
-
-    private boolean misses(PgShard peer) {
-        MissingSet theirs = core.peerMissing.get(peer);
-        return theirs != null && !theirs.isEmpty();
-    }
-
     boolean needsBackfill() {
         return core.backfillTargets.stream().anyMatch(core::needsBackfill);
     }
@@ -324,14 +307,14 @@ final class RecoveryReservations {
     private int recoveryPriority() {
         int whole = core.missing.isEmpty() ? 1 : 0;
         for (PgShard peer : core.otherParticipants()) {
-            whole += misses(peer) || core.needsBackfill(peer) ? 0 : 1;
+            whole += !core.missingAt(peer).isEmpty() || core.needsBackfill(peer) ? 0 : 1;
         }
-        return RecoveryPriority.recovery(core.map, whole, needsRecovery() || !core.isWhole(), core.forcedRecovery);
+        return RecoveryPriority.recovery(core.map, whole, core.needsRecovery() || !core.isWhole(), core.forcedRecovery);
     }
 
     private int backfillPriority() {
-        boolean degraded =
-                needsRecovery() || core.backfillTargets.stream().anyMatch(core.map.shards(core.map.acting())::contains);
+        boolean degraded = core.needsRecovery()
+                || core.backfillTargets.stream().anyMatch(core.map.shards(core.map.acting())::contains);
         return RecoveryPriority.backfill(core.map, core.acting(), degraded, core.forcedBackfill);
     }
 }

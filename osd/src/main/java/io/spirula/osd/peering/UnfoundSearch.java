@@ -98,15 +98,7 @@ public final class UnfoundSearch {
     /** Returns up to {@code most} unfound objects. */
     private Set<ObjectId> unfound(int most) {
         Set<ObjectId> unfound = new LinkedHashSet<>(0);
-        List<MissingSet> sets = new ArrayList<>(List.of(core.missing));
-        if (!core.map.redundancy().areCopies()) {
-            for (PgShard peer : core.otherParticipants()) {
-                MissingSet theirs = core.peerMissing.get(peer);
-                if (theirs != null) {
-                    sets.add(theirs);
-                }
-            }
-        }
+        List<MissingSet> sets = core.map.redundancy().areCopies() ? List.of(core.missing) : core.missingSets();
         if (sets.stream().allMatch(MissingSet::isEmpty) || somebodyHasAll()) {
             return unfound;
         }

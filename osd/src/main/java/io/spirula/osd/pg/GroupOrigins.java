@@ -18,12 +18,7 @@ import io.spirula.osd.store.Transaction;
 import java.util.List;
 
 /** Creates new placement groups and loads stored ones. {@link PoolResizing} creates those that split off others. */
-final class GroupOrigins {
-    private final PgHost host;
-
-    GroupOrigins(PgHost host) {
-        this.host = host;
-    }
+record GroupOrigins(PgHost host) {
 
     private PgShard shard(ShardPgId id) {
         return new PgShard(host.whoami(), id.shard());

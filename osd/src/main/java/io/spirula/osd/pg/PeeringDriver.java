@@ -96,13 +96,9 @@ final class PeeringDriver {
     private void handle(PeeringEvent event, Consumer<Transaction> more) {
         String before = peering.state().cephName();
         Effects effects = peering.handle(event);
-        if (!before.equals(peering.state().cephName())) {
-            LOG.debug(
-                    "{} epoch {} {} -> {}",
-                    pg,
-                    host.map().epoch(),
-                    before,
-                    peering.state().cephName());
+        String after = peering.state().cephName();
+        if (!before.equals(after)) {
+            LOG.debug("{} epoch {} {} -> {}", pg, pg.epoch(), before, after);
         }
         dismissed |= effects.notices().contains(Effects.Notice.REMOVE);
         if (effects.notices().contains(Effects.Notice.INTERVAL_CHANGED)) {

@@ -2,7 +2,6 @@ package io.spirula.osd.pg;
 
 import io.spirula.common.encoding.MalformedInput;
 import io.spirula.common.maps.OsdMap;
-import io.spirula.common.maps.UpActing;
 import io.spirula.common.maps.pool.PgPool;
 import io.spirula.common.message.Message;
 import io.spirula.common.message.op.OsdBackoff;
@@ -125,20 +124,13 @@ public final class PlacementGroups {
 
     /** Creates new groups at the monitors' request, if this OSD is their primary. */
     public void create(OsdPgCreate2 message) {
-        whenMapIs(
-                message.epoch(),
-                () -> message.pgs().forEach((id, created) -> {
-                    UpActing members = host.map().pool(id.pg().pool()) == null
-                            ? UpActing.NOWHERE
-                            : host.map().pgToUpActing(id.pg());
-                    if (members.actingPrimary() == host.whoami()) {
-                        create(id, created.epoch(), created.stamp());
-                    }
-                }));
+        whenMapIs(message.epoch(), () -> message.pgs().forEach((id, made) -> create(id, made.epoch(), made.stamp())));
     }
 
     private void create(ShardPgId id, int epoch, Instant stamp) {
-        if (groups.containsKey(id) || host.map().pool(id.pg().pool()) == null) {
+        if (groups.containsKey(id)
+                || host.map().pool(id.pg().pool()) == null
+                || host.map().pgToUpActing(id.pg()).actingPrimary() != host.whoami()) {
             return;
         }
         ScrubHistory scrub = new ScrubHistory(EVersion.ZERO, stamp, EVersion.ZERO, stamp, stamp);

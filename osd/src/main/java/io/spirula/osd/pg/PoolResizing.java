@@ -7,7 +7,6 @@ import io.spirula.common.types.PgId;
 import io.spirula.common.types.ShardPgId;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -68,9 +67,8 @@ final class PoolResizing {
     /** Carries out the merges, after all groups have been led. Returns the groups that have ended. */
     List<ShardPgId> merge() {
         List<ShardPgId> ended = new ArrayList<>();
-        for (Map.Entry<ShardPgId, Merge> e : merges.entrySet()) {
-            ShardPgId id = e.getKey();
-            Merge merge = e.getValue();
+        for (Merge merge : merges.values()) {
+            ShardPgId id = merge.target;
             PlacementGroup target = groups.get(id);
             if (target == null) {
                 target = origins.placeholder(id, merge.sources.getFirst());

@@ -85,14 +85,12 @@ public final class ScrubScheduler {
     public List<Scheduled> scheduled() {
         List<Scheduled> all = new ArrayList<>();
         for (PlacementGroup pg : groups.values()) {
-            PgPool pool = host.map().pool(pg.id().pg().pool());
+            PgPool pool = pg.pool();
             if (!pg.isPrimary() || pool == null) {
                 continue;
             }
-            ScrubTimes.Due due = host.scrubs()
-                    .settings()
-                    .times()
-                    .due(pg.id().pg(), pool, pg.scrubs().history());
+            ScrubTimes times = host.scrubs().settings().times();
+            ScrubTimes.Due due = times.due(pg.id().pg(), pool, pg.scrubs().history());
             boolean forced = pg.scrubs().wanted() != null;
             all.add(new Scheduled(
                     pg.id(), forced ? Instant.EPOCH : due.at(), forced ? Instant.EPOCH : due.deadline(), forced));
@@ -112,7 +110,7 @@ public final class ScrubScheduler {
         if (wanted != null) {
             return new Candidate(pg, Instant.EPOCH, wanted);
         }
-        PgPool pool = host.map().pool(pg.id().pg().pool());
+        PgPool pool = pg.pool();
         if (pool == null) {
             return null;
         }

@@ -80,14 +80,8 @@ public record LogMerge(PgLog log, MissingSet missing, ObjectId lastBackfill, Obj
     /** Returns the last entry of a peer's log that is also in ours, which is authoritative. */
     public static EVersion divergesAfter(PgLog ours, PgLogRecord theirs) {
         EVersion limit = theirs.tail().compareTo(ours.tail()) > 0 ? theirs.tail() : ours.tail();
-        List<PgLogEntry> all = ours.entries();
-        for (int i = all.size() - 1; i >= 0; i--) {
-            EVersion version = all.get(i).version();
-            if (version.compareTo(theirs.head()) <= 0) {
-                return version.compareTo(limit) < 0 ? limit : version;
-            }
-        }
-        return limit;
+        EVersion common = ours.newestUpTo(theirs.head());
+        return common.compareTo(limit) < 0 ? limit : common;
     }
 
     /**

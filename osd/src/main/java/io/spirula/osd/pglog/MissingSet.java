@@ -8,6 +8,7 @@ import io.spirula.common.pg.PgLogEntry;
 import io.spirula.common.pg.PgMissing;
 import io.spirula.common.types.EVersion;
 import io.spirula.common.types.ObjectId;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
@@ -61,12 +62,12 @@ public final class MissingSet {
     }
 
     public SortedMap<ObjectId, PgMissing.Item> items() {
-        return java.util.Collections.unmodifiableSortedMap(items);
+        return Collections.unmodifiableSortedMap(items);
     }
 
     /** Returns the objects by the needed version, oldest first, which is the order of recovery. */
     public SortedMap<EVersion, ObjectId> byNeed() {
-        return java.util.Collections.unmodifiableSortedMap(byNeed);
+        return Collections.unmodifiableSortedMap(byNeed);
     }
 
     /**

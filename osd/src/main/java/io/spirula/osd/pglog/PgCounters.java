@@ -102,10 +102,6 @@ public final class PgCounters {
         estimated = true;
     }
 
-    public long objects() {
-        return objects;
-    }
-
     /** Returns the counters in a group's statistics. */
     public static PgCounters of(PgStats group) {
         PgCounters c = new PgCounters();

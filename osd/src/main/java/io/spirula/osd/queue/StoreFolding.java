@@ -8,7 +8,7 @@ import java.time.Duration;
  * Schedules the store's background rewrites of fragmented objects, one at a time. Each rewrite runs in the lowest work
  * class and is followed by a pause, so that clients have the disk most of the time.
  */
-public final class StoreFolding {
+public record StoreFolding(ObjectStore store, OpQueue queue, Reactor reactor, int whoami) {
     /** The time for which an object must be unchanged before it is folded. */
     private static final Duration QUIET = Duration.ofMinutes(1);
 
@@ -17,18 +17,6 @@ public final class StoreFolding {
 
     /** The cost of a rewrite in the queue: the bytes to read and write an object of the usual size. */
     private static final long BYTES = 8L << 20;
-
-    private final ObjectStore store;
-    private final OpQueue queue;
-    private final Reactor reactor;
-    private final int whoami;
-
-    public StoreFolding(ObjectStore store, OpQueue queue, Reactor reactor, int whoami) {
-        this.store = store;
-        this.queue = queue;
-        this.reactor = reactor;
-        this.whoami = whoami;
-    }
 
     public void start() {
         reactor.schedule(QUIET, this::enqueue);

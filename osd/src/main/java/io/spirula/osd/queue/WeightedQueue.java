@@ -7,6 +7,7 @@ import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -46,7 +47,7 @@ final class WeightedQueue implements WorkScheduler {
 
         Work take() {
             long owner = turns.removeFirst();
-            ArrayDeque<Work> theirs = java.util.Objects.requireNonNull(byOwner.get(owner));
+            ArrayDeque<Work> theirs = Objects.requireNonNull(byOwner.get(owner));
             Work work = theirs.removeFirst();
             if (theirs.isEmpty()) {
                 byOwner.remove(owner);
@@ -70,7 +71,7 @@ final class WeightedQueue implements WorkScheduler {
     }
 
     private Level level(WorkClass kind) {
-        return java.util.Objects.requireNonNull(levels.get(kind));
+        return Objects.requireNonNull(levels.get(kind));
     }
 
     @Override

@@ -29,7 +29,7 @@ final class Backfill {
     private final PgShard target;
     private final PgMembers members;
     private final ObjectStore store;
-    private final RecoverySettings settings;
+    private final Supplier<RecoverySettings> settings;
     /**
      * Whether an object may be copied now: no write to it is in progress, and none will begin before it has been
      * copied.
@@ -58,7 +58,7 @@ final class Backfill {
             PgInfo theirs,
             PgMembers members,
             ObjectStore store,
-            RecoverySettings settings,
+            Supplier<RecoverySettings> settings,
             Predicate<ObjectId> mayCopy,
             Runnable again) {
         this.mayCopy = mayCopy;
@@ -182,13 +182,17 @@ final class Backfill {
             return true;
         }
         List<ObjectId> some = position.compareTo(scannedTo) < 0
-                ? lookUp(() -> store.list(members.collection(), position, scannedTo, settings.scanMin() + 1))
+                ? lookUp(() -> store.list(
+                        members.collection(),
+                        position,
+                        scannedTo,
+                        settings.get().scanMin() + 1))
                 : List.of();
         if (some == null) {
             return false;
         }
         listedAt = now;
-        mineGoOn = some.size() > settings.scanMin();
+        mineGoOn = some.size() > settings.get().scanMin();
         mine = some.stream()
                 .filter(o -> o.compareTo(position) > 0 && !o.name().isEmpty())
                 .toList();

@@ -5,34 +5,23 @@ import io.spirula.common.message.pg.OsdPgBackfillRemove;
 import io.spirula.common.message.pg.OsdPgScan;
 import io.spirula.common.pg.PgShard;
 import io.spirula.common.types.ObjectId;
-import io.spirula.common.types.ShardPgId;
 import io.spirula.osd.pgcore.PgContext;
 import io.spirula.osd.store.ObjectChange;
 import io.spirula.osd.store.Transaction;
+import java.util.function.Supplier;
 
 /**
  * The target's side of a backfill: lists the objects of this OSD for the primary, removes objects that the primary does
  * not have, and persists the progress. Source: PrimaryLogPG::do_scan, do_backfill and do_backfill_remove.
  */
-record BackfillTarget(PgContext pg, RecoverySettings settings) {
+record BackfillTarget(PgContext pg, Supplier<RecoverySettings> settings, RecoveryMessages messages) {
     /** Replies to the primary's scan with the objects that this OSD has in the requested range. */
     void scan(OsdPgScan message) {
-        int most = settings.scanMax() + 1;
+        int most = settings.get().scanMax() + 1;
         ObjectId begin = message.begin();
-        pg.lookUp(() -> StoredVersions.scan(pg.store(), pg.collection(), begin, most), found -> {
-            ShardPgId to = pg.id().at(message.from().shard());
-            pg.send(
-                    message.from(),
-                    new OsdPgScan(
-                            OsdPgScan.DIGEST,
-                            pg.epoch(),
-                            pg.interval(),
-                            to,
-                            begin,
-                            found.end(),
-                            pg.self(),
-                            found.encoded()));
-        });
+        pg.lookUp(
+                () -> StoredVersions.scan(pg.store(), pg.collection(), begin, most),
+                found -> messages.scan(message.from(), OsdPgScan.DIGEST, begin, found));
     }
 
     /** Removes objects that the primary does not have. */
@@ -51,15 +40,7 @@ record BackfillTarget(PgContext pg, RecoverySettings settings) {
         pg.members().backfilledHere(message.lastBackfill(), message.stats(), transaction);
         pg.store().submit(transaction, pg.inThisInterval(() -> {
             if (message.op() == OsdPgBackfill.FINISH) {
-                pg.send(
-                        primary,
-                        new OsdPgBackfill(
-                                OsdPgBackfill.FINISH_ACK,
-                                pg.epoch(),
-                                pg.interval(),
-                                pg.id().at(primary.shard()),
-                                message.lastBackfill(),
-                                pg.members().info().stats()));
+                messages.position(primary, OsdPgBackfill.FINISH_ACK, message.lastBackfill());
             }
         }));
     }

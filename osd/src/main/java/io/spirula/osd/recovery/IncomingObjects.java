@@ -181,8 +181,9 @@ final class IncomingObjects {
         return switch (recovering.take(push, transaction)) {
             case WHOLE -> {
                 if (goesBack) {
-                    transaction.add(Reversion.restamp(
-                            pg.collection(), push.recoveryInfo().info(), missing.need()));
+                    transaction.add(
+                            pg.collection(),
+                            Reversion.restamp(push.recoveryInfo().info(), missing.need()));
                 }
                 if (repairs.isUnderWay()) {
                     repairs.replaced();

@@ -62,11 +62,13 @@ public final class ObjectPush {
         private SortedMap<Bytes, Bytes> attributes = Collections.emptySortedMap();
         private SortedMap<Bytes, Bytes> omap = Collections.emptySortedMap();
         private Bytes omapHeader = Bytes.EMPTY;
-        private RecoveryInfo whole;
+        private ObjectInfo info;
+        private EVersion version = EVersion.ZERO;
+        private long size;
+        private SnapSet snapSet = SnapSet.EMPTY;
         private RecoveryProgress after;
         private List<ObjectStore.Extent> extents = List.of();
         private Bytes[] data = {};
-        private boolean isMissing;
         private @Nullable StoreException failure;
 
         Piece(ObjectId object, RecoveryProgress from, Consumer<PushOp> done, Consumer<StoreException> failed) {
@@ -74,18 +76,17 @@ public final class ObjectPush {
             this.from = from;
             this.done = done;
             this.failed = failed;
-            whole = noInfo(object);
+            info = ObjectInfo.of(object);
             after = from;
         }
 
         /** Finds out what the piece consists of. */
-        Piece lookUp(ObjectStore store, CollectionId collection, EVersion version, Limits limits) {
+        Piece lookUp(ObjectStore store, CollectionId collection, EVersion oldest, Limits limits) {
             try {
-                long size = store.size(collection, object);
-                isMissing = size < 0;
-                if (!isMissing) {
-                    readProperties(store, collection, version, size, limits);
-                    findExtents(store.extents(collection, object), size, limits);
+                size = store.size(collection, object);
+                if (size >= 0) {
+                    readProperties(store, collection, oldest, limits);
+                    findExtents(store.extents(collection, object), limits);
                 }
             } catch (StoreException e) {
                 failure = e;
@@ -95,7 +96,7 @@ public final class ObjectPush {
 
         /** All reads start at once, so that they see the object in one state even if it changes before they end. */
         void readData(ObjectStore store, CollectionId collection) {
-            if (isMissing) {
+            if (size < 0) {
                 done.accept(nothing(object));
                 return;
             }
@@ -112,15 +113,16 @@ public final class ObjectPush {
             reads.then(this::end, failed);
         }
 
-        private void readProperties(
-                ObjectStore store, CollectionId collection, EVersion version, long size, Limits limits) {
+        private void readProperties(ObjectStore store, CollectionId collection, EVersion oldest, Limits limits) {
             SortedMap<Bytes, Bytes> all = store.attributes(collection, object);
-            ObjectInfo info = ObjectInfo.read(all.get(ObjectInfo.ATTRIBUTE));
-            if (info != null && !version.equals(EVersion.MAX) && info.version().compareTo(version) < 0) {
-                throw damaged("is at " + info.version() + " and not at " + version);
+            ObjectInfo stored = ObjectInfo.read(all.get(ObjectInfo.ATTRIBUTE));
+            info = stored == null ? info : stored;
+            version = stored == null ? oldest : stored.version();
+            if (!oldest.equals(EVersion.MAX) && version.compareTo(oldest) < 0) {
+                throw damaged("is at " + version + " and not at " + oldest);
             }
-            if (info != null && info.size() != size) {
-                throw damaged("is " + size + " bytes long and not " + info.size());
+            if (stored != null && stored.size() != size) {
+                throw damaged("is " + size + " bytes long and not " + stored.size());
             }
             if (from.first()) {
                 attributes = all;
@@ -133,15 +135,7 @@ public final class ObjectPush {
                 omapComplete = omap.size() < limits.omapEntries();
                 reached = omapComplete ? Bytes.EMPTY : omap.lastKey();
             }
-            whole = new RecoveryInfo(
-                    object,
-                    info == null ? version : info.version(),
-                    size,
-                    info == null ? ObjectInfo.of(object) : info,
-                    SnapSet.read(all.get(SnapSet.ATTRIBUTE)),
-                    IntervalSet.EMPTY,
-                    Map.of(),
-                    false);
+            snapSet = SnapSet.read(all.get(SnapSet.ATTRIBUTE));
             after = new RecoveryProgress(false, from.dataComplete(), from.dataRecoveredTo(), reached, omapComplete);
         }
 
@@ -153,13 +147,13 @@ public final class ObjectPush {
         private boolean isNotWhatWasWritten() {
             return from.first()
                     && data.length == 1
-                    && data[0].size() == whole.size()
-                    && whole.info().hasFlag(ObjectInfo.FLAG_DATA_DIGEST)
-                    && data[0].crc32c(-1) != whole.info().dataDigest();
+                    && data[0].size() == size
+                    && info.hasFlag(ObjectInfo.FLAG_DATA_DIGEST)
+                    && data[0].crc32c(-1) != info.dataDigest();
         }
 
         /** Finds the next extents to read: as much as the omap entries leave room for, but at least something. */
-        private void findExtents(List<ObjectStore.Extent> all, long size, Limits limits) {
+        private void findExtents(List<ObjectStore.Extent> all, Limits limits) {
             if (from.dataComplete()) {
                 return;
             }
@@ -205,26 +199,10 @@ public final class ObjectPush {
             for (int i = 0; i < data.length; i++) {
                 included = included.plus(extents.get(i).offset(), data[i].size());
             }
-            RecoveryInfo copied = new RecoveryInfo(
-                    object,
-                    whole.version(),
-                    whole.size(),
-                    whole.info(),
-                    whole.snapSet(),
-                    included,
-                    whole.cloneSubset(),
-                    false);
-            done.accept(new PushOp(
-                    object,
-                    whole.version(),
-                    data.length == 1 ? data[0] : Bytes.concat(List.of(data)),
-                    included,
-                    omapHeader,
-                    omap,
-                    attributes,
-                    copied,
-                    after,
-                    from));
+            RecoveryInfo copied = new RecoveryInfo(object, version, size, info, snapSet, included, Map.of(), false);
+            Bytes joined = data.length == 1 ? data[0] : Bytes.concat(List.of(data));
+            done.accept(
+                    new PushOp(object, version, joined, included, omapHeader, omap, attributes, copied, after, from));
         }
     }
 

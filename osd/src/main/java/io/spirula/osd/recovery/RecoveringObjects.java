@@ -133,13 +133,6 @@ public final class RecoveringObjects {
      */
     private static ObjectId temporary(ObjectId object) {
         Bytes key = ObjectId.CODEC.toBytes(object);
-        return new ObjectId(
-                ObjectId.temporaryPool(object.pool()),
-                Bytes.EMPTY,
-                key,
-                Bytes.EMPTY,
-                ObjectId.HEAD,
-                object.hash(),
-                false);
+        return ObjectId.head(ObjectId.temporaryPool(object.pool()), Bytes.EMPTY, key, Bytes.EMPTY, object.hash());
     }
 }

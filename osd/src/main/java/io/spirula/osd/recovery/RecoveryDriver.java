@@ -1,7 +1,6 @@
 package io.spirula.osd.recovery;
 
 import io.spirula.common.command.Json;
-import io.spirula.common.encoding.Bytes;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.maps.OsdMapFlag;
 import io.spirula.common.message.Message;
@@ -41,7 +40,7 @@ import org.jspecify.annotations.Nullable;
  * results to the plan, handles recovery messages from peers, and lets operations wait for missing objects.
  */
 public final class RecoveryDriver implements RecoveryThrottle.Work {
-    private static final Bytes NO_OBJECTS = new StoredVersions(new TreeMap<>(), ObjectId.MIN).encoded();
+    private static final StoredVersions NO_OBJECTS = new StoredVersions(new TreeMap<>(), ObjectId.MIN);
 
     private final PgContext pg;
     private final RecoveryResources resources;
@@ -69,12 +68,12 @@ public final class RecoveryDriver implements RecoveryThrottle.Work {
         this.writes = writes;
         this.repairs = repairs;
         awaited = new AwaitedObjects(pg, available);
-        messages = new RecoveryMessages(pg, resources.settings(), repairs);
+        messages = new RecoveryMessages(pg, resources::settings, repairs);
         locks = new BackfillLocks(pg, this::proceed);
         incoming = new IncomingObjects(pg, this, awaited, repairs);
         outgoing = new OutgoingObjects(
                 pg, this, awaited, messages, resources, writes.backend().shards(), incoming::restored);
-        target = new BackfillTarget(pg, resources.settings());
+        target = new BackfillTarget(pg, resources::settings, messages);
         reversion = new Reversion(pg, writes, awaited, this::proceed);
     }
 
@@ -100,7 +99,7 @@ public final class RecoveryDriver implements RecoveryThrottle.Work {
     private @Nullable RecoveryPlan plan() {
         if (plan == null && pg.state() instanceof PeeringState.Active) {
             plan = new RecoveryPlan(
-                    members(), pg.store(), resources.settings(), locks::take, pg.inThisInterval(this::proceed));
+                    members(), pg.store(), resources::settings, locks::take, pg.inThisInterval(this::proceed));
         }
         return plan;
     }
@@ -282,32 +281,15 @@ public final class RecoveryDriver implements RecoveryThrottle.Work {
             }
             case RecoveryStep.Pull s -> pull(s.from(), s.object(), s.need(), RecoveryProgress.START);
             case RecoveryStep.Push s -> whenSettled(s.version(), () -> outgoing.push(s.to(), s.object(), s.version()));
-            case RecoveryStep.Scan s ->
-                pg.send(
-                        s.target(),
-                        new OsdPgScan(
-                                OsdPgScan.GET_DIGEST,
-                                pg.epoch(),
-                                pg.interval(),
-                                pg.id().at(s.target().shard()),
-                                s.from(),
-                                ObjectId.MIN,
-                                pg.self(),
-                                NO_OBJECTS));
+            case RecoveryStep.Scan s -> messages.scan(s.target(), OsdPgScan.GET_DIGEST, s.from(), NO_OBJECTS);
             case RecoveryStep.Remove s ->
                 pg.send(
                         s.target(),
                         new OsdPgBackfillRemove(pg.id().at(s.target().shard()), pg.epoch(), s.objects()));
-            case RecoveryStep.Progress s ->
-                pg.send(
-                        s.to(),
-                        new OsdPgBackfill(
-                                s.lastBackfill().max() ? OsdPgBackfill.FINISH : OsdPgBackfill.PROGRESS,
-                                pg.epoch(),
-                                pg.interval(),
-                                pg.id().at(s.to().shard()),
-                                s.lastBackfill(),
-                                members().info().stats()));
+            case RecoveryStep.Progress s -> {
+                int op = s.lastBackfill().max() ? OsdPgBackfill.FINISH : OsdPgBackfill.PROGRESS;
+                messages.position(s.to(), op, s.lastBackfill());
+            }
         }
     }
 

@@ -1,15 +1,21 @@
 package io.spirula.osd.recovery;
 
+import io.spirula.common.message.pg.OsdPgBackfill;
 import io.spirula.common.message.pg.OsdPgPull;
 import io.spirula.common.message.pg.OsdPgPush;
+import io.spirula.common.message.pg.OsdPgScan;
 import io.spirula.common.pg.PgShard;
+import io.spirula.common.pg.PgStats;
 import io.spirula.common.pg.PullOp;
 import io.spirula.common.pg.PushOp;
+import io.spirula.common.types.ObjectId;
+import io.spirula.common.types.ShardPgId;
 import io.spirula.osd.pgcore.PgContext;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 
 /**
  * Combines a group's pulls and pushes into messages. Those that one turn of the reactor produces for the same peer
@@ -19,13 +25,13 @@ import java.util.TreeMap;
  */
 final class RecoveryMessages {
     private final PgContext pg;
-    private final RecoverySettings settings;
+    private final Supplier<RecoverySettings> settings;
     private final Repairs repairs;
     private final TreeMap<PgShard, List<PullOp>> pulls = new TreeMap<>();
     private final TreeMap<PgShard, List<PushOp>> pushes = new TreeMap<>();
     private boolean scheduled;
 
-    RecoveryMessages(PgContext pg, RecoverySettings settings, Repairs repairs) {
+    RecoveryMessages(PgContext pg, Supplier<RecoverySettings> settings, Repairs repairs) {
         this.pg = pg;
         this.settings = settings;
         this.repairs = repairs;
@@ -45,7 +51,7 @@ final class RecoveryMessages {
      */
     void pull(PgShard from, PullOp pull, boolean awaited) {
         if (awaited) {
-            send(from, List.of(pull), settings.clientPriority());
+            send(from, List.of(pull), settings.get().clientPriority());
             return;
         }
         pulls.computeIfAbsent(from, f -> new ArrayList<>()).add(pull);
@@ -59,7 +65,7 @@ final class RecoveryMessages {
      */
     void push(PgShard to, PushOp push, boolean awaited) {
         if (awaited) {
-            sendPushes(to, List.of(push), settings.clientPriority());
+            sendPushes(to, List.of(push), settings.get().clientPriority());
             return;
         }
         pushes.computeIfAbsent(to, t -> new ArrayList<>()).add(push);
@@ -75,10 +81,10 @@ final class RecoveryMessages {
 
     private void flush() {
         scheduled = false;
-        int priority = settings.priority();
+        int priority = settings.get().priority();
         for (Map.Entry<PgShard, List<PullOp>> e : pulls.entrySet()) {
             List<PullOp> all = e.getValue();
-            int most = settings.maxPushObjects();
+            int most = settings.get().maxPushObjects();
             for (int i = 0; i < all.size(); i += most) {
                 send(e.getKey(), all.subList(i, Math.min(all.size(), i + most)), priority);
             }
@@ -89,7 +95,8 @@ final class RecoveryMessages {
             long cost = 0;
             for (int i = 0; i < e.getValue().size(); i++) {
                 long more = cost(e.getValue().get(i));
-                boolean full = i - begin >= settings.maxPushObjects() || cost + more > settings.maxPushCost();
+                boolean full = i - begin >= settings.get().maxPushObjects()
+                        || cost + more > settings.get().maxPushCost();
                 if (full && i > begin) {
                     sendPushes(e.getKey(), e.getValue().subList(begin, i), priority);
                     begin = i;
@@ -108,7 +115,7 @@ final class RecoveryMessages {
         for (var e : push.omapEntries().entrySet()) {
             entries += e.getKey().size() + e.getValue().size();
         }
-        return push.data().size() + entries + settings.perObjectCost();
+        return push.data().size() + entries + settings.get().perObjectCost();
     }
 
     private void send(PgShard from, List<PullOp> some, int priority) {
@@ -120,5 +127,17 @@ final class RecoveryMessages {
         pg.send(
                 to,
                 new OsdPgPush(pg.id().at(to.shard()), pg.epoch(), some, 0, pg.self(), pg.interval(), repair, priority));
+    }
+
+    /** Sends the request for a backfill target's objects from {@code begin} on, or the reply to it. */
+    void scan(PgShard to, int op, ObjectId begin, StoredVersions found) {
+        ShardPgId id = pg.id().at(to.shard());
+        pg.send(to, new OsdPgScan(op, pg.epoch(), pg.interval(), id, begin, found.end(), pg.self(), found.encoded()));
+    }
+
+    /** Sends the position that a backfill has reached, or its confirmation. */
+    void position(PgShard to, int op, ObjectId lastBackfill) {
+        PgStats stats = pg.members().info().stats();
+        pg.send(to, new OsdPgBackfill(op, pg.epoch(), pg.interval(), pg.id().at(to.shard()), lastBackfill, stats));
     }
 }

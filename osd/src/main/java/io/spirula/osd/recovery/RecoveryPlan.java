@@ -22,6 +22,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.IntPredicate;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,7 +36,7 @@ import org.jspecify.annotations.Nullable;
 public final class RecoveryPlan {
     private final PgMembers members;
     private final ObjectStore store;
-    private final RecoverySettings settings;
+    private final Supplier<RecoverySettings> settings;
     private final Predicate<ObjectId> mayCopy;
     private final Runnable proceed;
     private final Map<ObjectId, PgShard> pulling = new HashMap<>();
@@ -55,7 +56,7 @@ public final class RecoveryPlan {
     public RecoveryPlan(
             PgMembers members,
             ObjectStore store,
-            RecoverySettings settings,
+            Supplier<RecoverySettings> settings,
             Predicate<ObjectId> mayCopy,
             Runnable proceed) {
         this.mayCopy = mayCopy;
@@ -117,12 +118,9 @@ public final class RecoveryPlan {
         for (int i = again.size(); i > 0 && active() < most; i--) {
             recover(again.remove(), steps);
         }
-        goThrough(members.self(), members.missing(), most, steps);
+        goThrough(members.self(), most, steps);
         for (PgShard peer : members.others()) {
-            MissingSet theirs = members.peerMissing(peer);
-            if (theirs != null) {
-                goThrough(peer, theirs, most, steps);
-            }
+            goThrough(peer, most, steps);
         }
         if (backfill && isRecovered()) {
             backfill(most, steps);
@@ -130,7 +128,8 @@ public final class RecoveryPlan {
         return steps;
     }
 
-    private void goThrough(PgShard whose, MissingSet missing, int most, List<RecoveryStep> steps) {
+    private void goThrough(PgShard whose, int most, List<RecoveryStep> steps) {
+        MissingSet missing = members.missingAt(whose);
         EVersion from = passed.getOrDefault(whose, EVersion.ZERO);
         if (missing.isEmpty() || active() >= most) {
             return;
@@ -148,11 +147,7 @@ public final class RecoveryPlan {
 
     /** Returns whether no object of the logs is missing. Backfill may remain. */
     public boolean isRecovered() {
-        return members.missing().isEmpty()
-                && members.others().stream().allMatch(p -> {
-                    MissingSet theirs = members.peerMissing(p);
-                    return theirs == null || theirs.isEmpty();
-                });
+        return !members.needsRecovery();
     }
 
     public boolean isBackfilled() {
@@ -196,8 +191,7 @@ public final class RecoveryPlan {
             newest = mine.need();
         }
         for (PgShard peer : members.others()) {
-            MissingSet theirs = members.peerMissing(peer);
-            PgMissing.Item item = theirs == null ? null : theirs.find(object);
+            PgMissing.Item item = members.missingAt(peer).find(object);
             if (item != null) {
                 targets.put(peer, item.need());
                 newest = item.need().compareTo(newest) > 0 ? item.need() : newest;

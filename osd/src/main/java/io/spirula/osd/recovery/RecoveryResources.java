@@ -1,6 +1,7 @@
 package io.spirula.osd.recovery;
 
 import io.spirula.common.config.Config;
+import io.spirula.common.config.Live;
 import io.spirula.common.env.Reactor;
 import io.spirula.common.types.ShardPgId;
 import java.util.TreeMap;
@@ -10,7 +11,7 @@ import java.util.TreeMap;
  * that are copied at a time. Changed options take effect at once.
  */
 public final class RecoveryResources {
-    private final RecoverySettings settings;
+    private final Live<RecoverySettings> settings;
     private final Reserver<ShardPgId> local;
     private final Reserver<ShardPgId> remote;
     private final Reserver<ShardPgId> counts;
@@ -19,23 +20,22 @@ public final class RecoveryResources {
 
     /** @param rotating whether the store is on a rotating disk */
     public RecoveryResources(Config config, Reactor reactor, boolean rotating) {
-        settings = new RecoverySettings(config, rotating);
-        local = new Reserver<>(reactor, settings.maxBackfills());
-        remote = new Reserver<>(reactor, settings.maxBackfills());
+        settings = Live.of(config, c -> RecoverySettings.of(c, rotating));
+        local = new Reserver<>(reactor, settings().maxBackfills());
+        remote = new Reserver<>(reactor, settings().maxBackfills());
         counts = new Reserver<>(reactor, 1);
         throttle = new RecoveryThrottle(reactor, settings);
-        config.observe(RecoverySettings.OPTIONS, this::settingsChanged);
+        settings.whenChanged(_ -> settingsChanged());
     }
 
     private void settingsChanged() {
-        settings.read();
-        local.maxAllowed(settings.maxBackfills());
-        remote.maxAllowed(settings.maxBackfills());
+        local.maxAllowed(settings().maxBackfills());
+        remote.maxAllowed(settings().maxBackfills());
         throttle.settingsChanged();
     }
 
     public RecoverySettings settings() {
-        return settings;
+        return settings.get();
     }
 
     /** Returns the reservations for groups whose primary is this OSD. Ceph: local_reserver. */

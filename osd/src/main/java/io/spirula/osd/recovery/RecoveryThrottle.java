@@ -4,6 +4,7 @@ import io.spirula.common.env.Reactor;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.IdentityHashMap;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,7 +42,7 @@ public final class RecoveryThrottle {
     private static final int PIECE_BYTES = 512 << 10;
 
     private final Reactor reactor;
-    private final RecoverySettings settings;
+    private final Supplier<RecoverySettings> settings;
     private final ArrayDeque<Work> line = new ArrayDeque<>();
     private final IdentityHashMap<Work, Integer> counted = new IdentityHashMap<>();
     private int active;
@@ -73,7 +74,7 @@ public final class RecoveryThrottle {
         }
     }
 
-    RecoveryThrottle(Reactor reactor, RecoverySettings settings) {
+    RecoveryThrottle(Reactor reactor, Supplier<RecoverySettings> settings) {
         this.reactor = reactor;
         this.settings = settings;
     }
@@ -127,14 +128,16 @@ public final class RecoveryThrottle {
         if (sleep != null) {
             sleep.cancel();
             sleep = null;
-            sleepSince(asleepNanos, settings.sleep());
+            sleepSince(asleepNanos, settings.get().sleep());
         }
         schedule();
     }
 
     /** Returns the length of the pieces in which objects are copied, in bytes. */
     public int chunk() {
-        return yields() ? Math.min(PIECE_BYTES, settings.maxChunk()) : settings.maxChunk();
+        return yields()
+                ? Math.min(PIECE_BYTES, settings.get().maxChunk())
+                : settings.get().maxChunk();
     }
 
     /**
@@ -143,7 +146,7 @@ public final class RecoveryThrottle {
      */
     public void goOn(long sinceNanos, Runnable task) {
         long took = reactor.clock().nanoTime() - sinceNanos;
-        long rest = yields() ? (long) (took * settings.pauseRatio()) : 0;
+        long rest = yields() ? (long) (took * settings.get().pauseRatio()) : 0;
         if (rest <= 0) {
             task.run();
             return;
@@ -158,14 +161,14 @@ public final class RecoveryThrottle {
     /** Returns whether recovery pauses for clients. */
     private boolean yields() {
         return clientsKnown
-                && settings.pauseRatio() > 0
-                && !settings.sleep().isPositive()
+                && settings.get().pauseRatio() > 0
+                && !settings.get().sleep().isPositive()
                 && reactor.clock().nanoTime() - lastClientNanos < RECENTLY.toNanos();
     }
 
     /** Returns how many more objects may be started. */
     private int room() {
-        int room = settings.maxActive() - active;
+        int room = settings.get().maxActive() - active;
         Round now = round;
         if (now == null) {
             return room;
@@ -186,14 +189,14 @@ public final class RecoveryThrottle {
             Round now = yields() && round == null ? beginRound() : round;
             int before = active;
             Work next = line.removeFirst();
-            long bytes = next.start(Math.min(room(), settings.maxSingleStart()));
+            long bytes = next.start(Math.min(room(), settings.get().maxSingleStart()));
             count(next);
             started += Math.max(0, active - before);
             if (now != null) {
                 now.objectsLeft -= active - before;
                 now.bytesLeft -= bytes;
             }
-            sleep(settings.sleep());
+            sleep(settings.get().sleep());
         }
     }
 
@@ -203,7 +206,7 @@ public final class RecoveryThrottle {
             endRound();
             schedule();
         });
-        Round now = new Round(reactor.clock().nanoTime(), settings.maxPushObjects(), patience);
+        Round now = new Round(reactor.clock().nanoTime(), settings.get().maxPushObjects(), patience);
         round = now;
         return now;
     }
@@ -215,7 +218,7 @@ public final class RecoveryThrottle {
             round = null;
             if (yields()) {
                 long took = reactor.clock().nanoTime() - over.beganNanos - over.settledNanos;
-                sleep(Duration.ofNanos((long) (took * settings.pauseRatio())));
+                sleep(Duration.ofNanos((long) (took * settings.get().pauseRatio())));
             }
         }
     }

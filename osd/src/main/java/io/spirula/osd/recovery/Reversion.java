@@ -7,12 +7,10 @@ import io.spirula.common.types.EVersion;
 import io.spirula.common.types.ObjectId;
 import io.spirula.osd.backend.GroupWrites;
 import io.spirula.osd.pgcore.PgContext;
-import io.spirula.osd.store.CollectionId;
 import io.spirula.osd.store.ObjectChange;
 import io.spirula.osd.store.StoreException;
 import io.spirula.osd.store.Transaction;
 import java.util.Optional;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,10 +22,9 @@ import org.jspecify.annotations.Nullable;
  */
 record Reversion(PgContext pg, GroupWrites writes, AwaitedObjects awaited, Runnable proceed) {
     /** Returns the change that gives a stored object a later version. */
-    static Transaction.Op restamp(CollectionId collection, ObjectInfo info, EVersion later) {
-        TreeMap<Bytes, Bytes> attributes = new TreeMap<>();
-        attributes.put(ObjectInfo.ATTRIBUTE, ObjectInfo.CODEC.toBytes(info.restamped(later)));
-        return new Transaction.Change(collection, new ObjectChange.SetAttributes(info.object(), attributes));
+    static ObjectChange restamp(ObjectInfo info, EVersion later) {
+        Bytes encoded = ObjectInfo.CODEC.toBytes(info.restamped(later));
+        return new ObjectChange.SetAttributes(info.object(), ObjectInfo.ATTRIBUTE, encoded);
     }
 
     /**
@@ -48,7 +45,7 @@ record Reversion(PgContext pg, GroupWrites writes, AwaitedObjects awaited, Runna
         Transaction transaction = new Transaction();
         boolean isHere = info != null && info.version().equals(to);
         if (info != null && isHere) {
-            transaction.add(restamp(pg.collection(), info, need));
+            transaction.add(pg.collection(), restamp(info, need));
             plan.pulled(object, need, transaction);
         } else {
             pg.members().lostHere(object, need, transaction);

@@ -214,10 +214,8 @@ final class CopyComparison {
             complaint.add("candidate had a missing info key");
             return;
         }
-        ObjectInfo decoded;
-        try {
-            decoded = ObjectInfo.CODEC.fromBytes(info);
-        } catch (MalformedInput e) {
+        ObjectInfo decoded = ObjectInfo.read(info);
+        if (decoded == null) {
             copy.errors |= Shard.INFO_CORRUPTED;
             complaint.add("candidate had a corrupt info");
             return;

@@ -70,17 +70,6 @@ final class PrimaryScrub {
         return state;
     }
 
-    /** Returns the replicas whose replies are awaited. */
-    SortedSet<PgShard> awaited() {
-        return switch (state) {
-            case ScrubState.ReservingReplicas s -> s.awaited();
-            case ScrubState.BuildMap s -> s.awaited();
-            case ScrubState.WaitReplicas s -> s.awaited();
-            case ScrubState.DrainReplMaps s -> s.awaited();
-            default -> new TreeSet<>();
-        };
-    }
-
     /** Returns whether the replicas are reserved and objects are being compared. */
     boolean isScrubbing() {
         return scrubbing;
@@ -337,7 +326,7 @@ final class PrimaryScrub {
             case ScrubState.ReservingReplicas s -> ObjectId.MIN;
             case ScrubState.Finished s -> throw new IllegalStateException("the scrub has ended");
         };
-        SortedSet<PgShard> maps = state instanceof ScrubState.ReservingReplicas ? new TreeSet<>() : awaited();
+        SortedSet<PgShard> maps = state instanceof ScrubState.ReservingReplicas ? new TreeSet<>() : state.awaited();
         ScrubState.DrainReplMaps next = new ScrubState.DrainReplMaps(from, maps, last);
         transition(next);
         letGo();

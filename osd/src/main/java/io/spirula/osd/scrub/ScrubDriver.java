@@ -1,7 +1,6 @@
 package io.spirula.osd.scrub;
 
 import io.spirula.common.command.Json;
-import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.MalformedInput;
 import io.spirula.common.maps.pool.PgPool;
 import io.spirula.common.message.Message;
@@ -281,18 +280,18 @@ public final class ScrubDriver {
         try {
             request = ScrubListing.Request.CODEC.fromBytes(op.input());
         } catch (MalformedInput e) {
-            return new OpExecution.Outcome(-Errno.EINVAL, Bytes.EMPTY);
+            return OpExecution.Outcome.failed(Errno.EINVAL);
         }
         if (request.interval() != 0 && request.interval() != pg.interval()) {
-            return new OpExecution.Outcome(-Errno.EAGAIN, Bytes.EMPTY);
+            return OpExecution.Outcome.failed(Errno.EAGAIN);
         }
         if (!results.isKnown()) {
-            return new OpExecution.Outcome(-Errno.ENOENT, Bytes.EMPTY);
+            return OpExecution.Outcome.failed(Errno.ENOENT);
         }
         try {
             return new OpExecution.Outcome(0, ScrubListing.CODEC.toBytes(results.list(request, pg.interval())));
         } catch (StoreException e) {
-            return new OpExecution.Outcome(-Errno.EIO, Bytes.EMPTY);
+            return OpExecution.Outcome.failed(Errno.EIO);
         }
     }
 

@@ -11,7 +11,6 @@ import io.spirula.common.types.EVersion;
 import io.spirula.common.types.ObjectId;
 import io.spirula.osd.peering.RecoveryEvent;
 import io.spirula.osd.pgcore.PgContext;
-import io.spirula.osd.pglog.MissingSet;
 import io.spirula.osd.recovery.RecoveryDriver;
 import io.spirula.osd.recovery.StoredVersions;
 import io.spirula.osd.store.ObjectChange;
@@ -128,11 +127,9 @@ public final class ScrubRepair {
      * the log entry of the write, and gets the current object unless it has been deleted since.
      */
     public void mendThere(PgShard member, ObjectId object) {
-        MissingSet theirs = pg.members().peerMissing(member);
         PgLogEntry latest = pg.log().latest(object);
-        boolean isMissing =
-                member.equals(pg.self()) ? pg.members().isMissing(object) : theirs != null && theirs.contains(object);
-        if (latest != null && latest.isDelete() || isMissing) {
+        if (latest != null && latest.isDelete()
+                || pg.members().missingAt(member).contains(object)) {
             return;
         }
         EVersion version = StoredVersions.needed(latest, pg.store(), pg.collection(), object);

@@ -103,7 +103,7 @@ final class ScrubRun {
                 .put("shallow_errors", shallow)
                 .put("deep_errors", deep)
                 .put("fixed", mended)
-                .put("waiting_on_whom", Json.list(scrub.awaited(), PgShard::toString));
+                .put("waiting_on_whom", Json.list(scrub.state().awaited(), PgShard::toString));
     }
 
     /** Returns the pause between two ranges. */

@@ -6,12 +6,18 @@ import io.spirula.common.types.EVersion;
 import io.spirula.common.types.ObjectId;
 import java.util.SortedMap;
 import java.util.SortedSet;
+import java.util.TreeSet;
 
 /** The state of a scrub on its primary. Ceph's names: osd/scrub_machine.h. */
 public sealed interface ScrubState {
     /** Returns Ceph's name of the state. */
     default String cephName() {
         return getClass().getSimpleName();
+    }
+
+    /** Returns the replicas whose replies are awaited. */
+    default SortedSet<PgShard> awaited() {
+        return new TreeSet<>();
     }
 
     /** A state with a chosen range. A client's write to the range waits, or makes the scrub choose another range. */

@@ -7,7 +7,6 @@ import io.spirula.common.maps.pool.PgPool;
 import io.spirula.common.maps.pool.PoolFlag;
 import io.spirula.common.pg.ScrubHistory;
 import io.spirula.common.types.PgId;
-import java.time.DayOfWeek;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
@@ -62,9 +61,7 @@ public record ScrubTimes(
     /** Returns whether scrubs may begin at this hour and on this day. */
     public boolean permits(Instant now, ZoneId zone) {
         ZonedDateTime local = now.atZone(zone);
-        int day = local.getDayOfWeek() == DayOfWeek.SUNDAY
-                ? 0
-                : local.getDayOfWeek().getValue();
+        int day = local.getDayOfWeek().getValue() % 7;
         return isWithin(local.getHour(), beginHour, endHour) && isWithin(day, beginDay, endDay);
     }
 

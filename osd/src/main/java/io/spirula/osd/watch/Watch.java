@@ -195,10 +195,8 @@ public final class Watch {
             connection.send(
                     new WatchNotify(stored.cookie(), 0, 0, WatchNotify.Op.DISCONNECT, Bytes.EMPTY, 0, 0, Bytes.EMPTY));
         }
-        expectNothing();
-        connection = null;
         new ArrayList<>(underWay.values()).forEach(n -> n.left(this));
-        underWay.clear();
+        stop();
     }
 
     /** Stops the watch's timer and forgets its notifications, at the end of the interval. */

@@ -57,7 +57,7 @@ final class SimulatedOsd {
     /** The number of objects that are copied at a time. */
     private static final int MOST = 3;
 
-    private static final RecoverySettings SETTINGS = new RecoverySettings(
+    private static final RecoverySettings SETTINGS = RecoverySettings.of(
             Config.of(new EntityName(EntityType.OSD, "0"), CephConf.EMPTY).with(Map.of("osd_backfill_scan_min", "2")),
             false);
     private static final PgLog.Limits LIMITS = new PgLog.Limits(12, 2, 1000, 20);
@@ -539,7 +539,7 @@ final class SimulatedOsd {
         }
         RecoveryPlan now = plan;
         if (now == null) {
-            now = new RecoveryPlan(pg.members(), store(), SETTINGS, object -> true, () -> {});
+            now = new RecoveryPlan(pg.members(), store(), () -> SETTINGS, object -> true, () -> {});
             plan = now;
         }
         if (!world.recovers) {

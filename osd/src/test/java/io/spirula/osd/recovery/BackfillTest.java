@@ -160,9 +160,9 @@ class BackfillTest {
 
     private Backfill from(ObjectId lastBackfill) {
         CephConf conf = CephConf.parse("[global]\nosd backfill scan min = " + SCAN_MIN + "\n", "test");
-        RecoverySettings settings = new RecoverySettings(Config.of(new EntityName(EntityType.OSD, "0"), conf), false);
+        RecoverySettings settings = RecoverySettings.of(Config.of(new EntityName(EntityType.OSD, "0"), conf), false);
         PgInfo theirs = PgInfo.empty(pg).toBuilder().lastBackfill(lastBackfill).build();
-        return new Backfill(TARGET, theirs, members, store, settings, object -> !busy.contains(object), () -> {});
+        return new Backfill(TARGET, theirs, members, store, () -> settings, object -> !busy.contains(object), () -> {});
     }
 
     /** Returns the next steps as text: the numbers of the pushed objects, then the other steps. */

@@ -6,7 +6,7 @@ import io.spirula.common.encoding.Bytes;
 import io.spirula.common.types.EntityName;
 import io.spirula.common.types.EntityType;
 import io.spirula.mon.daemon.RebuiltStore;
-import io.spirula.osd.daemon.StoredMaps;
+import io.spirula.osd.daemon.MetaStore;
 import io.spirula.tools.CommandFailed;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -26,10 +26,13 @@ record MonStoreUpdate(OfflineStore osd, Path data, PrintStream out) {
     private record Maps(@Nullable Bytes full, @Nullable Bytes incremental) {}
 
     void run(Path monStore) throws IOException {
-        StoredMaps maps = osd.ask(StoredMaps::new);
+        MetaStore maps = osd.ask(MetaStore::open);
         try (RebuiltStore rebuilt = RebuiltStore.open(monStore)) {
-            rebuilt.cluster(maps.cluster());
-            addKey(rebuilt, new EntityName(EntityType.OSD, Integer.toString(maps.whoami())));
+            rebuilt.cluster(maps.superblock().clusterFsid());
+            addKey(
+                    rebuilt,
+                    new EntityName(
+                            EntityType.OSD, Integer.toString(maps.superblock().whoami())));
             int added = 0;
             for (int epoch = Math.max(1, maps.oldest()); epoch <= maps.newest(); epoch++) {
                 int wanted = epoch;
@@ -38,9 +41,11 @@ record MonStoreUpdate(OfflineStore osd, Path data, PrintStream out) {
                     added++;
                 }
             }
-            rebuilt.addOsd(maps.uuid());
+            rebuilt.addOsd(maps.superblock().osdFsid());
             rebuilt.flush();
-            out.printf("%-8s: %d osdmaps trimmed, %d osdmaps added.%n", "osd." + maps.whoami(), 0, added);
+            out.printf(
+                    "%-8s: %d osdmaps trimmed, %d osdmaps added.%n",
+                    "osd." + maps.superblock().whoami(), 0, added);
         }
     }
 

@@ -9,7 +9,7 @@ import io.spirula.common.types.ObjectId;
 import io.spirula.common.types.ShardPgId;
 import io.spirula.mon.store.StoreFailure;
 import io.spirula.osd.OsdException;
-import io.spirula.osd.daemon.StoredMaps;
+import io.spirula.osd.daemon.MetaStore;
 import io.spirula.osd.peering.PgCompleteness;
 import io.spirula.osd.peering.PgPeering;
 import io.spirula.osd.store.CollectionId;
@@ -192,7 +192,8 @@ public final class ObjectstoreTool {
             case "mark-complete" -> {
                 ShardPgId pg = Objects.requireNonNull(required(store).pg());
                 out.println("Marking complete ");
-                store.submit(store.ask(s -> PgCompleteness.markComplete(s, pg, new StoredMaps(s).newest())));
+                store.submit(store.ask(s ->
+                        PgCompleteness.markComplete(s, pg, MetaStore.open(s).newest())));
                 out.println("Marking complete succeeded");
             }
             case "update-mon-db" -> {

@@ -1,0 +1,29 @@
+package io.spirula.osd.daemon;
+
+import io.spirula.common.command.CommandCall;
+import io.spirula.common.command.CommandTable;
+import io.spirula.common.command.Json;
+import io.spirula.common.command.LaterHandler;
+import io.spirula.common.command.Outcome;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/** Adds the usual kinds of an OSD's commands to its table. */
+record OsdTable(CommandTable commands) {
+    /** Adds a command that changes nothing and replies with a JSON value. */
+    void show(String signature, String help, Function<CommandCall, Object> view) {
+        commands.add(signature, help, "osd", "r", call -> Json.answer(call, view.apply(call)));
+    }
+
+    /** Adds a command without output. */
+    void act(String signature, String help, String permission, Consumer<CommandCall> action) {
+        commands.add(signature, help, "osd", permission, call -> {
+            action.accept(call);
+            return Outcome.text("");
+        });
+    }
+    /** Adds a command that changes something and replies later. */
+    void addLater(String signature, String help, LaterHandler handler) {
+        commands.addLater(signature, help, "osd", "rw", handler);
+    }
+}
