@@ -2,8 +2,6 @@ package io.spirula.rgw.admin;
 
 /** The refusal of an administrative function, with Ceph's text. */
 public final class AdminException extends RuntimeException {
-    private static final long serialVersionUID = 1;
-
     private final AdminError error;
 
     public AdminException(AdminError error, String message) {

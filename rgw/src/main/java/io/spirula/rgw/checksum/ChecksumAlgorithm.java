@@ -12,9 +12,9 @@ import org.jspecify.annotations.Nullable;
 
 /** The checksum algorithms of S3. The constants have S3's names. */
 public enum ChecksumAlgorithm {
-    CRC32(4, CrcPolynomial.CRC32, () -> RunningChecksum.crc(new CRC32(), 4)),
-    CRC32C(4, CrcPolynomial.CRC32C, () -> RunningChecksum.crc(new CRC32C(), 4)),
-    CRC64NVME(8, CrcPolynomial.CRC64NVME, () -> RunningChecksum.crc(new Crc64Nvme(), 8)),
+    CRC32(4, CrcPolynomial.CRC32, () -> RunningChecksum.crc32(new CRC32())),
+    CRC32C(4, CrcPolynomial.CRC32C, () -> RunningChecksum.crc32(new CRC32C())),
+    CRC64NVME(8, CrcPolynomial.CRC64NVME, () -> RunningChecksum.crc64(new Crc64Nvme())),
     SHA1(20, null, () -> RunningChecksum.digest("SHA-1")),
     SHA256(32, null, () -> RunningChecksum.digest("SHA-256")),
     SHA512(64, null, () -> RunningChecksum.digest("SHA-512")),

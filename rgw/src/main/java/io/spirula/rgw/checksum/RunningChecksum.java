@@ -4,9 +4,10 @@ import com.dynatrace.hash4j.hashing.HashStream128;
 import com.dynatrace.hash4j.hashing.HashStream64;
 import com.dynatrace.hash4j.hashing.HashValue128;
 import io.spirula.common.encoding.Bytes;
-import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.util.List;
+import java.util.function.Function;
 import java.util.zip.Checksum;
 
 /** A checksum of bytes that arrive in pieces. */
@@ -17,72 +18,52 @@ public interface RunningChecksum {
     /** Returns the checksum with its highest byte first. It is called once, after the last piece. */
     Bytes value();
 
+    /** Adds a range of an array to the state of a library's hash function. */
+    interface Input<S> {
+        void update(S state, byte[] array, int offset, int length);
+    }
+
+    private static <S> RunningChecksum of(S state, Input<S> input, Function<S, Bytes> result) {
+        return new RunningChecksum() {
+            @Override
+            public void update(Bytes piece) {
+                input.update(state, piece.backingArray(), piece.backingOffset(), piece.size());
+            }
+
+            @Override
+            public Bytes value() {
+                return result.apply(state);
+            }
+        };
+    }
+
     /** Returns a new computation of one of the JDK's message digests. */
     static RunningChecksum digest(String algorithm) {
-        MessageDigest digest;
         try {
-            digest = MessageDigest.getInstance(algorithm);
+            return of(MessageDigest.getInstance(algorithm), MessageDigest::update, sum -> Bytes.wrap(sum.digest()));
         } catch (NoSuchAlgorithmException e) {
             throw new IllegalStateException(e);
         }
-        return new RunningChecksum() {
-            @Override
-            public void update(Bytes piece) {
-                digest.update(piece.backingArray(), piece.backingOffset(), piece.size());
-            }
-
-            @Override
-            public Bytes value() {
-                return Bytes.wrap(digest.digest());
-            }
-        };
     }
 
-    /** Returns a computation with a CRC function, whose value has {@code size} bytes. */
-    static RunningChecksum crc(Checksum crc, int size) {
-        return new RunningChecksum() {
-            @Override
-            public void update(Bytes piece) {
-                crc.update(piece.backingArray(), piece.backingOffset(), piece.size());
-            }
+    static RunningChecksum crc32(Checksum crc) {
+        return of(crc, Checksum::update, sum -> bigEndian(sum.getValue(), 4));
+    }
 
-            @Override
-            public Bytes value() {
-                return bigEndian(crc.getValue(), size);
-            }
-        };
+    static RunningChecksum crc64(Checksum crc) {
+        return of(crc, Checksum::update, sum -> bigEndian(sum.getValue(), 8));
     }
 
     static RunningChecksum xx64(HashStream64 stream) {
-        return new RunningChecksum() {
-            @Override
-            public void update(Bytes piece) {
-                stream.putBytes(piece.backingArray(), piece.backingOffset(), piece.size());
-            }
-
-            @Override
-            public Bytes value() {
-                return bigEndian(stream.getAsLong(), 8);
-            }
-        };
+        return of(stream, HashStream64::putBytes, sum -> bigEndian(sum.getAsLong(), 8));
     }
 
     static RunningChecksum xx128(HashStream128 stream) {
-        return new RunningChecksum() {
-            @Override
-            public void update(Bytes piece) {
-                stream.putBytes(piece.backingArray(), piece.backingOffset(), piece.size());
-            }
-
-            @Override
-            public Bytes value() {
-                HashValue128 value = stream.get();
-                return Bytes.wrap(ByteBuffer.allocate(16)
-                        .putLong(value.getMostSignificantBits())
-                        .putLong(value.getLeastSignificantBits())
-                        .array());
-            }
-        };
+        return of(stream, HashStream128::putBytes, sum -> {
+            HashValue128 value = sum.get();
+            Bytes high = bigEndian(value.getMostSignificantBits(), 8);
+            return Bytes.concat(List.of(high, bigEndian(value.getLeastSignificantBits(), 8)));
+        });
     }
 
     /** Returns the lowest {@code size} bytes of a number, the highest first. */

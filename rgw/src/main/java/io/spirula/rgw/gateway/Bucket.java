@@ -28,7 +28,7 @@ public record Bucket(
         boolean objectLock,
         Bytes acl,
         Map<String, String> documents) {
-    public static final Codec<Bucket> CODEC = Codec.of(Bucket::encode, Bucket::decode);
+    public static final Codec<Bucket> CODEC = Codec.struct(1, 1, Bucket::encode, Bucket::decode);
 
     /** Returns the name of the table that has the bucket's objects. */
     public String table() {
@@ -74,25 +74,21 @@ public record Bucket(
     }
 
     private void encode(Encoder out) {
-        out.struct(1, 1, o -> {
-            o.string(tenant).string(name).string(id).string(owner).time(created);
-            o.string(versioning.name()).bool(objectLock).bytes(acl);
-            o.map(documents, (k, x) -> x.string(k), (v, x) -> x.string(v));
-        });
+        out.string(tenant).string(name).string(id).string(owner).time(created);
+        out.string(versioning.name()).bool(objectLock).bytes(acl);
+        out.map(documents, (k, x) -> x.string(k), (v, x) -> x.string(v));
     }
 
     private static Bucket decode(Decoder in) {
-        return in.struct(
-                1,
-                (i, version) -> new Bucket(
-                        i.string(),
-                        i.string(),
-                        i.string(),
-                        i.string(),
-                        i.time(),
-                        Versioning.valueOf(i.string()),
-                        i.bool(),
-                        i.bytes(),
-                        i.map(Decoder::string, Decoder::string)));
+        return new Bucket(
+                in.string(),
+                in.string(),
+                in.string(),
+                in.string(),
+                in.time(),
+                Versioning.valueOf(in.string()),
+                in.bool(),
+                in.bytes(),
+                in.map(Decoder::string, Decoder::string));
     }
 }

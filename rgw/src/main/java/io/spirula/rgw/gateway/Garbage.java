@@ -17,7 +17,7 @@ import java.util.List;
  * @param received the number of pieces that another zone has sent, if it is writing these blobs; otherwise -1
  */
 public record Garbage(Instant due, List<BlobRef> blobs, long received) {
-    public static final Codec<Garbage> CODEC = Codec.of(Garbage::encode, Garbage::decode);
+    public static final Codec<Garbage> CODEC = Codec.struct(2, 1, Garbage::encode, Garbage::decode);
 
     public Garbage(Instant due, List<BlobRef> blobs) {
         this(due, blobs, -1);
@@ -63,15 +63,10 @@ public record Garbage(Instant due, List<BlobRef> blobs, long received) {
     }
 
     private void encode(Encoder out) {
-        out.struct(
-                2,
-                1,
-                o -> o.time(due).list(blobs, (b, x) -> x.put(BlobRef.CODEC, b)).u64(received));
+        out.time(due).list(blobs, BlobRef.CODEC::encode).u64(received);
     }
 
-    private static Garbage decode(Decoder in) {
-        return in.struct(
-                2,
-                (i, version) -> new Garbage(i.time(), i.list(x -> x.get(BlobRef.CODEC)), version < 2 ? -1 : i.u64()));
+    private static Garbage decode(Decoder in, int version) {
+        return new Garbage(in.time(), in.list(BlobRef.CODEC::decode), version < 2 ? -1 : in.u64());
     }
 }

@@ -38,7 +38,7 @@ public record ObjectVersion(
         Map<String, String> headers,
         Map<String, String> attributes,
         Content content) {
-    public static final Codec<ObjectVersion> CODEC = Codec.of(ObjectVersion::encode, ObjectVersion::decode);
+    public static final Codec<ObjectVersion> CODEC = Codec.struct(1, 1, ObjectVersion::encode, ObjectVersion::decode);
 
     /** The places where a version's data can be. */
     public enum Place {
@@ -189,34 +189,30 @@ public record ObjectVersion(
     }
 
     private void encode(Encoder out) {
-        out.struct(1, 1, o -> {
-            o.string(order).bool(isNull).bool(deleteMarker).time(modified).u64(size);
-            o.string(etag).string(owner).string(storageClass).bytes(acl);
-            o.map(headers, (k, x) -> x.string(k), (v, x) -> x.string(v));
-            o.map(attributes, (k, x) -> x.string(k), (v, x) -> x.string(v));
-            o.string(content.place.name());
-            if (content.blob != null) {
-                o.put(BlobRef.CODEC, content.blob);
-            }
-        });
+        out.string(order).bool(isNull).bool(deleteMarker).time(modified).u64(size);
+        out.string(etag).string(owner).string(storageClass).bytes(acl);
+        out.map(headers, (k, x) -> x.string(k), (v, x) -> x.string(v));
+        out.map(attributes, (k, x) -> x.string(k), (v, x) -> x.string(v));
+        out.string(content.place.name());
+        if (content.blob != null) {
+            out.put(BlobRef.CODEC, content.blob);
+        }
     }
 
     private static ObjectVersion decode(Decoder in) {
-        return in.struct(
-                1,
-                (i, version) -> new ObjectVersion(
-                        i.string(),
-                        i.bool(),
-                        i.bool(),
-                        i.time(),
-                        i.u64(),
-                        i.string(),
-                        i.string(),
-                        i.string(),
-                        i.bytes(),
-                        i.map(Decoder::string, Decoder::string),
-                        i.map(Decoder::string, Decoder::string),
-                        decodeContent(i)));
+        return new ObjectVersion(
+                in.string(),
+                in.bool(),
+                in.bool(),
+                in.time(),
+                in.u64(),
+                in.string(),
+                in.string(),
+                in.string(),
+                in.bytes(),
+                in.map(Decoder::string, Decoder::string),
+                in.map(Decoder::string, Decoder::string),
+                decodeContent(in));
     }
 
     private static Content decodeContent(Decoder in) {

@@ -24,7 +24,7 @@ public record Part(
         String etag,
         Instant modified,
         Map<String, String> checksums) {
-    static final Codec<Part> CODEC = Codec.of(Part::encode, Part::decode);
+    static final Codec<Part> CODEC = Codec.struct(1, 1, Part::encode, Part::decode);
 
     /** Returns the stored form of an object's parts. */
     public static Bytes toBytes(List<Part> parts) {
@@ -42,27 +42,19 @@ public record Part(
     }
 
     private void encode(Encoder out) {
-        out.struct(1, 1, o -> {
-            o.u32(number)
-                    .put(BlobRef.CODEC, blob)
-                    .u64(size)
-                    .string(salt)
-                    .string(etag)
-                    .time(modified);
-            o.map(checksums, (k, x) -> x.string(k), (v, x) -> x.string(v));
-        });
+        out.u32(number).put(BlobRef.CODEC, blob).u64(size);
+        out.string(salt).string(etag).time(modified);
+        out.map(checksums, (k, x) -> x.string(k), (v, x) -> x.string(v));
     }
 
     private static Part decode(Decoder in) {
-        return in.struct(
-                1,
-                (i, version) -> new Part(
-                        i.i32(),
-                        i.get(BlobRef.CODEC),
-                        i.u64(),
-                        i.string(),
-                        i.string(),
-                        i.time(),
-                        i.map(Decoder::string, Decoder::string)));
+        return new Part(
+                in.i32(),
+                in.get(BlobRef.CODEC),
+                in.u64(),
+                in.string(),
+                in.string(),
+                in.time(),
+                in.map(Decoder::string, Decoder::string));
     }
 }

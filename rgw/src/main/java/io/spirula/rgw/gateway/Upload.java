@@ -22,32 +22,24 @@ public record Upload(
         Bytes acl,
         Map<String, String> headers,
         Map<String, String> attributes) {
-    static final Codec<Upload> CODEC = Codec.of(Upload::encode, Upload::decode);
+    static final Codec<Upload> CODEC = Codec.struct(1, 1, Upload::encode, Upload::decode);
 
     private void encode(Encoder out) {
-        out.struct(1, 1, o -> {
-            o.string(id)
-                    .string(initiator)
-                    .time(started)
-                    .string(owner)
-                    .string(storageClass)
-                    .bytes(acl);
-            o.map(headers, (k, x) -> x.string(k), (v, x) -> x.string(v));
-            o.map(attributes, (k, x) -> x.string(k), (v, x) -> x.string(v));
-        });
+        out.string(id).string(initiator).time(started);
+        out.string(owner).string(storageClass).bytes(acl);
+        out.map(headers, (k, x) -> x.string(k), (v, x) -> x.string(v));
+        out.map(attributes, (k, x) -> x.string(k), (v, x) -> x.string(v));
     }
 
     private static Upload decode(Decoder in) {
-        return in.struct(
-                1,
-                (i, version) -> new Upload(
-                        i.string(),
-                        i.string(),
-                        i.time(),
-                        i.string(),
-                        i.string(),
-                        i.bytes(),
-                        i.map(Decoder::string, Decoder::string),
-                        i.map(Decoder::string, Decoder::string)));
+        return new Upload(
+                in.string(),
+                in.string(),
+                in.time(),
+                in.string(),
+                in.string(),
+                in.bytes(),
+                in.map(Decoder::string, Decoder::string),
+                in.map(Decoder::string, Decoder::string));
     }
 }

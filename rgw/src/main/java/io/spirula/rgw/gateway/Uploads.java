@@ -280,9 +280,7 @@ public final class Uploads {
     }
 
     /** The row of a key has changed since the parts of its upload were read. */
-    private static final class Outdated extends RuntimeException {
-        private static final long serialVersionUID = 1;
-    }
+    private static final class Outdated extends RuntimeException {}
 
     /**
      * Makes one attempt to complete an upload. Fails with {@link Outdated} if it must be tried again, because parts may

@@ -23,7 +23,7 @@ public record User(
         int maxBuckets,
         List<AccessKey> keys,
         Map<String, String> settings) {
-    public static final Codec<User> CODEC = Codec.of(User::encode, User::decode);
+    public static final Codec<User> CODEC = Codec.struct(1, 1, User::encode, User::decode);
 
     /** The setting that names the IAM account that a user belongs to. */
     public static final String ACCOUNT = "account";
@@ -112,28 +112,24 @@ public record User(
     }
 
     private void encode(Encoder out) {
-        out.struct(1, 1, o -> {
-            o.string(id).string(displayName).string(email).bool(suspended).u32(maxBuckets);
-            o.list(
-                    keys,
-                    (k, x) -> x.string(k.accessKey)
-                            .string(k.secretKey)
-                            .string(k.subuser)
-                            .bool(k.active));
-            o.map(settings, (k, x) -> x.string(k), (v, x) -> x.string(v));
-        });
+        out.string(id).string(displayName).string(email).bool(suspended).u32(maxBuckets);
+        out.list(
+                keys,
+                (k, x) -> x.string(k.accessKey)
+                        .string(k.secretKey)
+                        .string(k.subuser)
+                        .bool(k.active));
+        out.map(settings, (k, x) -> x.string(k), (v, x) -> x.string(v));
     }
 
     private static User decode(Decoder in) {
-        return in.struct(
-                1,
-                (i, version) -> new User(
-                        i.string(),
-                        i.string(),
-                        i.string(),
-                        i.bool(),
-                        i.i32(),
-                        i.list(k -> new AccessKey(k.string(), k.string(), k.string(), k.bool())),
-                        i.map(Decoder::string, Decoder::string)));
+        return new User(
+                in.string(),
+                in.string(),
+                in.string(),
+                in.bool(),
+                in.i32(),
+                in.list(k -> new AccessKey(k.string(), k.string(), k.string(), k.bool())),
+                in.map(Decoder::string, Decoder::string));
     }
 }

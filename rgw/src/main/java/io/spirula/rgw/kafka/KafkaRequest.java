@@ -39,7 +39,6 @@ record KafkaRequest<T>(int apiKey, int version, Consumer<ByteBuf> body, Function
 
     /** An error code of a broker. */
     static final class Refused extends RuntimeException {
-        private static final long serialVersionUID = 1;
         private static final Map<Integer, String> NAMES = Map.of(
                 3, "UNKNOWN_TOPIC_OR_PARTITION",
                 5, "LEADER_NOT_AVAILABLE",

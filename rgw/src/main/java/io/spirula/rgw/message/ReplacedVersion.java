@@ -5,8 +5,6 @@ package io.spirula.rgw.message;
  * has to find again.
  */
 public final class ReplacedVersion extends S3Exception {
-    private static final long serialVersionUID = 1;
-
     public ReplacedVersion() {
         super(S3Error.NO_SUCH_KEY);
     }

@@ -5,8 +5,6 @@ import java.util.Map;
 
 /** An error that the client gets as S3's XML document. Its message is meant for the client's user. */
 public class S3Exception extends RuntimeException {
-    private static final long serialVersionUID = 1;
-
     private final S3Error error;
     private final transient Map<String, String> details = new LinkedHashMap<>();
     private final transient Headers headers = new Headers();

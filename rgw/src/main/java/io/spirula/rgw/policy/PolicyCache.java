@@ -11,8 +11,6 @@ public final class PolicyCache {
     private record Key(PolicyParser.Kind kind, String text) {}
 
     private final Map<Key, PolicyDocument> parsed = new LinkedHashMap<>(16, 0.75f, true) {
-        private static final long serialVersionUID = 1;
-
         @Override
         protected boolean removeEldestEntry(Map.Entry<Key, PolicyDocument> eldest) {
             return size() > MAX_POLICIES;

@@ -2,8 +2,6 @@ package io.spirula.rgw.store;
 
 /** A storage driver's failure, such as a cluster that does not answer or a full disk. */
 public class StoreException extends RuntimeException {
-    private static final long serialVersionUID = 1;
-
     public StoreException(String message) {
         super(message);
     }
@@ -14,8 +12,6 @@ public class StoreException extends RuntimeException {
 
     /** A table or a blob does not exist. */
     public static final class Missing extends StoreException {
-        private static final long serialVersionUID = 1;
-
         public Missing(String message) {
             super(message);
         }
@@ -23,8 +19,6 @@ public class StoreException extends RuntimeException {
 
     /** A table is sealed, because it is about to be removed. */
     public static final class Sealed extends StoreException {
-        private static final long serialVersionUID = 1;
-
         public Sealed(String message) {
             super(message);
         }
@@ -32,8 +26,6 @@ public class StoreException extends RuntimeException {
 
     /** Another process uses the store. */
     public static final class InUse extends StoreException {
-        private static final long serialVersionUID = 1;
-
         public InUse(String message, Throwable cause) {
             super(message, cause);
         }
@@ -41,8 +33,6 @@ public class StoreException extends RuntimeException {
 
     /** The store has no space left, or the user's or the pool's quota is used up. */
     public static final class Full extends StoreException {
-        private static final long serialVersionUID = 1;
-
         public Full(String message) {
             super(message);
         }

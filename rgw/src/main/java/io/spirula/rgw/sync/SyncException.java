@@ -8,8 +8,6 @@ import java.io.IOException;
 
 /** The failure of a call of another zone, or its refusal. The message is one line for the operator. */
 public final class SyncException extends StoreException {
-    private static final long serialVersionUID = 1;
-
     private static final int MAX_CHARS = 400;
 
     public SyncException(String message) {

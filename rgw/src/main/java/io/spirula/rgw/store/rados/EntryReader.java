@@ -16,8 +16,6 @@ final class EntryReader {
 
     /** Another gateway has changed the shard's state. */
     static final class ShardChanged extends StoreException {
-        private static final long serialVersionUID = 1;
-
         ShardChanged(Bytes object) {
             super("another gateway has changed the state of shard " + object);
         }

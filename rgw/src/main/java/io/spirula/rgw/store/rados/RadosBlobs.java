@@ -21,8 +21,6 @@ record RadosBlobs(StoreContext context, Supplier<CompletableFuture<AsyncIoCtx>> 
 
     /** The pool of a storage class does not exist. */
     static final class MissingPool extends StoreException {
-        private static final long serialVersionUID = 1;
-
         MissingPool(String name) {
             super("the pool '" + name + "' does not exist");
         }

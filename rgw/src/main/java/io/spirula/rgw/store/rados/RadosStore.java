@@ -35,8 +35,6 @@ public final class RadosStore implements GatewayStore {
 
     private final RadosNotices notices;
     private final Map<String, ShardMap> tables = new LinkedHashMap<>(16, 0.75f, true) {
-        private static final long serialVersionUID = 1;
-
         @Override
         protected boolean removeEldestEntry(Map.Entry<String, ShardMap> eldest) {
             return size() > KNOWN_TABLES;
