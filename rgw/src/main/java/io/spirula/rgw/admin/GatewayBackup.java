@@ -129,9 +129,7 @@ public record GatewayBackup(List<Entry> entries) {
         return gateway.buckets()
                 .usage(bucket)
                 .thenApply(usage -> true)
-                .exceptionallyCompose(error -> Failures.cause(error) instanceof StoreException.Missing
-                        ? completedFuture(false)
-                        : CompletableFuture.failedFuture(error));
+                .exceptionallyCompose(Failures.on(StoreException.Missing.class, () -> completedFuture(false)));
     }
 
     /** Removes a key for SSE-S3 that is not the backup's. Fails if objects may be encrypted with it. */
@@ -167,8 +165,7 @@ public record GatewayBackup(List<Entry> entries) {
         if (entities != null) {
             return entities.restore(entry.cell.column().utf8(), entry.value.utf8());
         }
-        return gateway.root()
-                .commit(new RowChange(entry.row).expect(entry.cell, null).put(entry.cell, entry.value));
+        return gateway.root().commit(new RowChange(entry.row).replace(entry.cell, null, entry.value));
     }
 
     /** Stores the period and the identity of the zone in one step, unless the zone has a realm. */

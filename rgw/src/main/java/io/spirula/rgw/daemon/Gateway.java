@@ -116,21 +116,15 @@ public final class Gateway implements AutoCloseable {
 
     /** Repeats a task, with a pause after its end, until this gateway is closed. */
     private void repeat(String name, Duration pause, Supplier<CompletableFuture<?>> task) {
-        timers.put(
-                name,
-                reactor.schedule(
-                        pause,
-                        () -> task.get().whenComplete((x, error) -> {
-                            if (error != null) {
-                                LOG.warn(
-                                        "cannot {}: {}",
-                                        name,
-                                        Failures.cause(error).toString());
-                            }
-                            if (!closed) {
-                                repeat(name, pause, task);
-                            }
-                        })));
+        Runnable run = () -> task.get().whenComplete((x, error) -> {
+            if (error != null) {
+                LOG.warn("cannot {}: {}", name, Failures.text(error));
+            }
+            if (!closed) {
+                repeat(name, pause, task);
+            }
+        });
+        timers.put(name, reactor.schedule(pause, run));
     }
 
     /** Returns the performance counters, which are read on the reactor. */

@@ -50,11 +50,7 @@ public final class Buckets {
 
     /** Returns a bucket, or null if there is none. */
     public CompletableFuture<@Nullable Bucket> find(String tenant, String name) {
-        Cell cell = cell(tenant, name);
-        return table.read(ROW, List.of(cell)).thenApply(cells -> {
-            Bytes value = cells.get(cell);
-            return value == null ? null : Bucket.CODEC.fromBytes(value);
-        });
+        return table.find(ROW, cell(tenant, name), value -> Bucket.CODEC.fromBytes(value));
     }
 
     /** Returns the present state of a bucket, or null if it was removed, even if another bucket has its name now. */
@@ -81,11 +77,9 @@ public final class Buckets {
             return table.commit(new RowChange(ROW).put(listed(NEW, bucket), value))
                     .thenCompose(x -> store.createTable(bucket.table()))
                     .thenCompose(x -> table.commit(new RowChange(ROW)
-                            .expect(cell, null)
-                            .put(cell, value)
+                            .replace(cell, null, value)
                             .put(owned(bucket), Bytes.EMPTY)
-                            .expect(listed(NEW, bucket), value)
-                            .remove(listed(NEW, bucket))))
+                            .remove(listed(NEW, bucket), value)))
                     .thenCompose(held -> held
                             ? CompletableFuture.completedFuture(bucket)
                             : abandon(bucket).thenApply(x -> null));
@@ -98,8 +92,7 @@ public final class Buckets {
     public CompletableFuture<Boolean> restore(Bucket bucket) {
         Cell cell = cell(bucket.tenant(), bucket.name());
         RowChange change = new RowChange(ROW)
-                .expect(cell, null)
-                .put(cell, Bucket.CODEC.toBytes(bucket))
+                .replace(cell, null, Bucket.CODEC.toBytes(bucket))
                 .put(owned(bucket), Bytes.EMPTY);
         return find(bucket.tenant(), bucket.name())
                 .thenCompose(other -> other != null
@@ -110,10 +103,8 @@ public final class Buckets {
     /** Lists the table of a new bucket as dropped, unless the bucket exists by now. */
     private CompletableFuture<Boolean> abandon(Bucket bucket) {
         Bytes value = Bucket.CODEC.toBytes(bucket);
-        return table.commit(new RowChange(ROW)
-                .expect(listed(NEW, bucket), value)
-                .remove(listed(NEW, bucket))
-                .put(listed(DROPPED, bucket), value));
+        return table.commit(
+                new RowChange(ROW).remove(listed(NEW, bucket), value).put(listed(DROPPED, bucket), value));
     }
 
     /** Changes a bucket. Fails with NoSuchBucket if it was removed, even if another bucket has its name now. */
@@ -126,7 +117,7 @@ public final class Buckets {
                 throw S3Error.NO_SUCH_BUCKET.ofBucket(bucket.name());
             }
             Bucket after = edit.apply(before);
-            RowChange change = new RowChange(ROW).expect(cell, stored).put(cell, Bucket.CODEC.toBytes(after));
+            RowChange change = new RowChange(ROW).replace(cell, stored, Bucket.CODEC.toBytes(after));
             if (!after.owner().equals(before.owner())) {
                 change.remove(owned(before)).put(owned(after), Bytes.EMPTY);
             }
@@ -185,8 +176,7 @@ public final class Buckets {
             Cell cell = cell(current.tenant(), current.name());
             Bytes value = Bucket.CODEC.toBytes(current);
             return table.commit(new RowChange(ROW)
-                            .expect(cell, value)
-                            .remove(cell)
+                            .remove(cell, value)
                             .remove(owned(current))
                             .put(listed(DROPPED, current), value))
                     .thenApply(held -> !held);
@@ -305,10 +295,7 @@ public final class Buckets {
     /** Returns up to {@code max} buckets after the one with this tenant and name, in order. */
     public CompletableFuture<List<Bucket>> list(String tenant, String after, int max) {
         Bytes from = after.isEmpty() ? Bytes.EMPTY : Bytes.of(tenant + "/" + after + "\0");
-        return table.scan(Section.BUCKET, ROW, from, max)
-                .thenApply(page -> page.entries().stream()
-                        .map(e -> Bucket.CODEC.fromBytes(e.value()))
-                        .toList());
+        return table.scan(Section.BUCKET, ROW, from, max).thenApply(page -> page.values(Bucket.CODEC));
     }
 
     /**
@@ -328,10 +315,9 @@ public final class Buckets {
 
     private CompletableFuture<List<Bucket>> listed(String list, String fromId) {
         return table.scan(Section.SETTING, ROW, Bytes.of(list + fromId), PAGE)
-                .thenApply(page -> page.entries().stream()
-                        .filter(e -> e.row().equals(ROW) && e.column().startsWith(Bytes.of(list)))
-                        .map(e -> Bucket.CODEC.fromBytes(e.value()))
-                        .toList());
+                .thenApply(page -> page.takeWhile(
+                                e -> e.row().equals(ROW) && e.column().startsWith(Bytes.of(list)))
+                        .values(Bucket.CODEC));
     }
 
     /** Forgets a removed bucket whose table is gone. */
@@ -375,8 +361,7 @@ public final class Buckets {
     /** Takes a bucket from the orphans, and leaves its sealed table to the garbage collector if {@code drop} is set. */
     public CompletableFuture<Boolean> release(Bucket orphan, boolean drop) {
         Bytes value = Bucket.CODEC.toBytes(orphan);
-        RowChange change =
-                new RowChange(ROW).expect(listed(ORPHAN, orphan), value).remove(listed(ORPHAN, orphan));
+        RowChange change = new RowChange(ROW).remove(listed(ORPHAN, orphan), value);
         return table.commit(drop ? change.put(listed(DROPPED, orphan), value) : change);
     }
 

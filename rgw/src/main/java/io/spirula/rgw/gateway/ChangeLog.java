@@ -48,7 +48,7 @@ public final class ChangeLog {
     /** Replaces records of one key by another one. Returns false if one of them is not there any more. */
     public CompletableFuture<Boolean> replace(Bytes key, List<Entry> old, String name, Bytes value) {
         RowChange change = new RowChange(key);
-        old.forEach(e -> change.expect(cell(e.name()), e.value()).remove(cell(e.name())));
+        old.forEach(e -> change.remove(cell(e.name()), e.value()));
         return table.commit(change.put(cell(name), value));
     }
 

@@ -52,13 +52,13 @@ public record Garbage(Instant due, List<BlobRef> blobs, long received) {
 
         /** Adds the removal of this note to the change that uses the blob. It fails if the blob has been collected. */
         void adopt(RowChange change) {
-            change.expect(cell, listed).remove(cell);
+            change.remove(cell, listed);
         }
 
         /** Returns the change after which no other one can use the blob. It fails if one has used it. */
         RowChange withdraw(Bytes key) {
             Garbage due = new Garbage(Instant.EPOCH, CODEC.fromBytes(listed).blobs());
-            return new RowChange(key).expect(cell, listed).put(cell, CODEC.toBytes(due));
+            return new RowChange(key).replace(cell, listed, CODEC.toBytes(due));
         }
     }
 

@@ -6,7 +6,6 @@ import io.spirula.rgw.store.Cell;
 import io.spirula.rgw.store.GatewayStore;
 import io.spirula.rgw.store.Position;
 import io.spirula.rgw.store.RowChange;
-import io.spirula.rgw.store.Scan;
 import io.spirula.rgw.store.Section;
 import io.spirula.rgw.store.Table;
 import io.spirula.rgw.stream.Failures;
@@ -84,22 +83,18 @@ public final class GarbageCollector {
     /** Passes all garbage to {@code reader}, with that which is not due yet if {@code evenIfNotDue}. */
     public CompletableFuture<Void> list(boolean evenIfNotDue, Consumer<Waiting> reader) {
         Instant due = evenIfNotDue ? Instant.MAX : clock.now();
-        Function<Bucket, CompletableFuture<Void>> lister = bucket -> {
-            Scan scan = new Scan(store.table(bucket.table()), Section.GARBAGE, Bytes.EMPTY, PAGE);
-            return Loop.whileTrue(() -> scan.peek().thenApply(entry -> {
-                if (entry == null) {
-                    return false;
-                }
-                scan.advance();
-                Garbage garbage = Garbage.CODEC.fromBytes(entry.value());
-                if (!garbage.due().isAfter(due)) {
-                    Map<String, String> places = new LinkedHashMap<>();
-                    garbage.blobs().forEach(blob -> places.put(blob.id(), blob.place()));
-                    reader.accept(new Waiting(entry.column().utf8(), garbage.due(), places));
-                }
-                return true;
-            }));
-        };
+        Function<Bucket, CompletableFuture<Void>> lister =
+                bucket -> Position.start(Section.GARBAGE).eachPage(store.table(bucket.table()), PAGE, page -> {
+                    for (Table.Entry entry : page) {
+                        Garbage garbage = Garbage.CODEC.fromBytes(entry.value());
+                        if (!garbage.due().isAfter(due)) {
+                            Map<String, String> places = new LinkedHashMap<>();
+                            garbage.blobs().forEach(blob -> places.put(blob.id(), blob.place()));
+                            reader.accept(new Waiting(entry.column().utf8(), garbage.due(), places));
+                        }
+                    }
+                    return CompletableFuture.allOf();
+                });
         return buckets.each(lister).thenCompose(x -> buckets.eachDropped(due, lister));
     }
 
@@ -141,8 +136,7 @@ public final class GarbageCollector {
         Part part = Part.CODEC.fromBytes(entry.value());
         Garbage garbage = new Garbage(Instant.EPOCH, List.of(part.blob()));
         return table.commit(new RowChange(entry.row())
-                        .expect(cell, entry.value())
-                        .remove(cell)
+                        .remove(cell, entry.value())
                         .add(ObjectIndex.PARTS, -Quota.rounded(part.size()))
                         .put(Garbage.cell(entry.column().utf8()), Garbage.CODEC.toBytes(garbage)))
                 .thenAccept(x -> {});
@@ -185,8 +179,7 @@ public final class GarbageCollector {
         boolean isUpload = garbage.due().isAfter(clock.now());
         Instant due = isUpload ? garbage.due().plusSeconds(1) : Instant.EPOCH;
         Bytes doomed = Garbage.CODEC.toBytes(new Garbage(due, garbage.blobs()));
-        return table.commit(
-                        new RowChange(entry.row()).expect(cell, entry.value()).put(cell, doomed))
+        return table.commit(new RowChange(entry.row()).replace(cell, entry.value(), doomed))
                 .thenCompose(held -> {
                     if (!held) {
                         return CompletableFuture.completedFuture(null);

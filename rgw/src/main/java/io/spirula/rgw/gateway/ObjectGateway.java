@@ -172,9 +172,8 @@ public final class ObjectGateway {
     public CompletableFuture<Void> checkPool(String pool) {
         return store.blobs(Placement.placeOfPool(pool))
                 .read(names.unique(), 0, 0, 1)
-                .exceptionallyCompose(error -> Failures.cause(error) instanceof StoreException.Missing
-                        ? CompletableFuture.completedFuture(Bytes.EMPTY)
-                        : CompletableFuture.failedFuture(error))
+                .exceptionallyCompose(
+                        Failures.on(StoreException.Missing.class, () -> CompletableFuture.completedFuture(Bytes.EMPTY)))
                 .thenAccept(x -> {});
     }
 

@@ -156,7 +156,7 @@ record ObjectIndex(
                         if (old == null || oldNull == null) { // The commit fails, because the row has changed.
                             return CompletableFuture.completedFuture(null);
                         }
-                        change.expect(old.cell(), old.stored()).remove(old.cell());
+                        change.remove(old.cell(), old.stored());
                         return replace(key, oldNull, change);
                     });
                 }
@@ -204,7 +204,7 @@ record ObjectIndex(
                 if (version == null) {
                     return CompletableFuture.completedFuture(new Deleted(null, null));
                 }
-                change.expect(found.cell(), found.stored()).remove(found.cell());
+                change.remove(found.cell(), found.stored());
                 if (version.isNull()) {
                     change.put(ObjectRow.CELL, new ObjectRow(row.current(), "").toBytes());
                 }
@@ -255,7 +255,7 @@ record ObjectIndex(
                     throw S3Error.NO_SUCH_VERSION.exception();
                 }
                 ObjectVersion edited = edit(version, edit, change);
-                change.expect(found.cell(), found.stored()).put(found.cell(), ObjectVersion.CODEC.toBytes(edited));
+                change.replace(found.cell(), found.stored(), ObjectVersion.CODEC.toBytes(edited));
                 return commit(change, edited, observe(Kind.UPDATED, key, edited, change));
             });
         });

@@ -48,7 +48,7 @@ public record ObjectRow(ObjectVersion current, String olderNull) {
         Bytes value = older.entries().getFirst().value();
         ObjectVersion next = ObjectVersion.CODEC.fromBytes(value);
         Cell cell = older(next.order());
-        change.expect(cell, value).remove(cell); // It may be deleted or changed at the same time.
+        change.remove(cell, value); // It may be deleted or changed at the same time.
         return new ObjectRow(next, next.isNull() ? "" : olderNull);
     }
 

@@ -25,11 +25,7 @@ public final class Settings {
 
     /** Returns a document, or null if it does not exist. */
     public CompletableFuture<@Nullable String> find(String kind, String name) {
-        Cell cell = cell(name);
-        return table.read(row(kind), List.of(cell)).thenApply(cells -> {
-            Bytes value = cells.get(cell);
-            return value == null ? null : value.utf8();
-        });
+        return table.find(row(kind), cell(name), Bytes::utf8);
     }
 
     /** Returns the named documents in the order of the names, and skips missing documents. */

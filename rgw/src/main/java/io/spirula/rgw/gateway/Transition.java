@@ -59,7 +59,7 @@ final class Transition {
                         intents.forEach(intent -> intent.adopt(change));
                         index.discard(blobs, change);
                         if (!all.isEmpty()) {
-                            change.expect(ObjectRow.body(version), listed).put(ObjectRow.body(version), moved(all));
+                            change.replace(ObjectRow.body(version), listed, moved(all));
                         }
                         return current.moved(
                                 storageClass,

@@ -138,8 +138,7 @@ public final class Uploads {
             Bytes replaced = cells.get(cell);
             RowChange change = new RowChange(key)
                     .expect(cell(upload.id()), Upload.CODEC.toBytes(upload))
-                    .expect(cell, replaced)
-                    .put(cell, Part.CODEC.toBytes(part));
+                    .replace(cell, replaced, Part.CODEC.toBytes(part));
             data.adopt(change);
             change.add(ObjectIndex.PARTS, Quota.rounded(part.size()));
             if (replaced != null) {
@@ -192,31 +191,26 @@ public final class Uploads {
                 range.max() + 1);
         Bytes[] last = {Bytes.EMPTY};
         String[] lastId = {""};
-        boolean[] more = {false};
-        return Loop.whileTrue(() -> scan.peek().thenApply(entry -> {
-                    if (range.max() == 0 || entry == null || !entry.row().startsWith(range.prefix())) {
-                        return false;
-                    }
-                    if (uploads.size() + prefixes.size() == range.max()) {
-                        more[0] = true;
-                        return false;
-                    }
-                    Bytes common = range.commonPrefix(entry.row());
-                    if (common == null) {
-                        Upload upload = Upload.CODEC.fromBytes(entry.value());
-                        uploads.add(new UploadPage.Entry(entry.row(), upload));
-                        last[0] = entry.row();
-                        lastId[0] = upload.id();
-                        scan.advance();
-                    } else {
-                        prefixes.add(common);
-                        last[0] = common;
-                        lastId[0] = "";
-                        scan.seek(Listing.successor(common));
-                    }
-                    return true;
-                }))
-                .thenApply(x -> new UploadPage(uploads, prefixes, more[0], last[0], lastId[0]));
+        return Loop.untilResult(number -> scan.peek().thenApply(entry -> {
+            boolean more = range.max() > 0 && entry != null && entry.row().startsWith(range.prefix());
+            if (entry == null || !more || uploads.size() + prefixes.size() == range.max()) {
+                return new UploadPage(uploads, prefixes, more, last[0], lastId[0]);
+            }
+            Bytes common = range.commonPrefix(entry.row());
+            if (common == null) {
+                Upload upload = Upload.CODEC.fromBytes(entry.value());
+                uploads.add(new UploadPage.Entry(entry.row(), upload));
+                last[0] = entry.row();
+                lastId[0] = upload.id();
+                scan.advance();
+            } else {
+                prefixes.add(common);
+                last[0] = common;
+                lastId[0] = "";
+                scan.seek(Listing.successor(common));
+            }
+            return null;
+        }));
     }
 
     /** Ends an upload and discards its parts. */
@@ -272,9 +266,8 @@ public final class Uploads {
             Function<List<Part>, Map<String, String>> attributes,
             Consumer<@Nullable ObjectVersion> condition) {
         return ObjectIndex.repeat(() -> attempt(key, upload, choose, etag, attributes, condition)
-                        .exceptionallyCompose(error -> Failures.cause(error) instanceof Outdated
-                                ? find(key, upload.id()).thenApply(x -> null)
-                                : CompletableFuture.failedFuture(error)))
+                        .exceptionallyCompose(Failures.on(
+                                Outdated.class, () -> find(key, upload.id()).thenApply(x -> null))))
                 // The object exists, so the request succeeds even if late parts are left to the garbage collector.
                 .thenCompose(version -> removeLateParts(key, upload).handle((x, error) -> version));
     }

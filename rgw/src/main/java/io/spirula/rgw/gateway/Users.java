@@ -7,7 +7,6 @@ import io.spirula.rgw.store.Position;
 import io.spirula.rgw.store.RowChange;
 import io.spirula.rgw.store.Section;
 import io.spirula.rgw.store.Table;
-import io.spirula.rgw.stream.Loop;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -31,11 +30,7 @@ public final class Users {
 
     /** Returns a user, or null if there is none with this id. */
     public CompletableFuture<@Nullable User> find(String id) {
-        Cell cell = cell(id);
-        return table.read(ROW, List.of(cell)).thenApply(cells -> {
-            Bytes value = cells.get(cell);
-            return value == null ? null : User.CODEC.fromBytes(value);
-        });
+        return table.find(ROW, cell(id), value -> User.CODEC.fromBytes(value));
     }
 
     public CompletableFuture<@Nullable User> findByKey(String accessKey) {
@@ -60,21 +55,15 @@ public final class Users {
     public CompletableFuture<List<User>> members(String account) {
         Bytes prefix = Bytes.of(memberAlias(account, ""));
         List<User> members = new ArrayList<>();
-        Position start = new Position(Section.USER_ALIAS, ROW, prefix);
-        CompletableFuture<Void> read = Loop.iterate(
-                start,
-                from -> from.scan(table, PAGE).thenCompose(page -> {
-                    List<Cell> ids = page.entries().stream()
-                            .filter(e -> e.column().startsWith(prefix))
-                            .map(e -> cell(e.value().utf8()))
-                            .toList();
+        return new Position(Section.USER_ALIAS, ROW, prefix)
+                .eachPageWhile(table, PAGE, e -> e.column().startsWith(prefix), page -> {
+                    List<Cell> ids =
+                            page.stream().map(e -> cell(e.value().utf8())).toList();
                     return ids.isEmpty()
-                            ? CompletableFuture.completedFuture(null)
-                            : table.readAll(ROW, ids, User.CODEC::fromBytes)
-                                    .thenAccept(members::addAll)
-                                    .thenApply(x -> from.behind(page));
-                }));
-        return read.thenApply(x -> members);
+                            ? CompletableFuture.allOf()
+                            : table.readAll(ROW, ids, User.CODEC::fromBytes).thenAccept(members::addAll);
+                })
+                .thenApply(x -> members);
     }
 
     /**
@@ -124,7 +113,7 @@ public final class Users {
         Set<Cell> old = new HashSet<>(aliases(before));
         for (Cell alias : aliases(after)) {
             if (!old.remove(alias)) {
-                change.expect(alias, null).put(alias, Bytes.of(any.id()));
+                change.replace(alias, null, Bytes.of(any.id()));
             }
         }
         old.forEach(change::remove);
@@ -134,10 +123,7 @@ public final class Users {
     /** Returns up to {@code max} users whose ids are above {@code after}, in the order of their ids. */
     public CompletableFuture<List<User>> list(String after, int max) {
         Bytes from = after.isEmpty() ? Bytes.EMPTY : Bytes.of(after + "\0");
-        return table.scan(Section.USER, ROW, from, max)
-                .thenApply(page -> page.entries().stream()
-                        .map(e -> User.CODEC.fromBytes(e.value()))
-                        .toList());
+        return table.scan(Section.USER, ROW, from, max).thenApply(page -> page.values(User.CODEC));
     }
 
     private static Cell cell(String id) {

@@ -5,6 +5,7 @@ import io.spirula.common.env.Clock;
 import io.spirula.rgw.http.Connector;
 import io.spirula.rgw.notification.KafkaEndpoint;
 import io.spirula.rgw.stream.Failures;
+import io.spirula.rgw.stream.Loop;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -73,9 +74,8 @@ public final class KafkaProducer {
                             || !refused.needsMetadata()) {
                         return CompletableFuture.failedFuture(error);
                     }
-                    CompletableFuture<Boolean> paused = new CompletableFuture<>();
-                    connector.reactor().schedule(PAUSE.multipliedBy(1L << (attempt - 1)), () -> paused.complete(true));
-                    return paused.thenCompose(x -> send(to, value, attempt + 1));
+                    return Loop.pause(connector.reactor(), PAUSE.multipliedBy(1L << (attempt - 1)))
+                            .thenCompose(x -> send(to, value, attempt + 1));
                 });
     }
 

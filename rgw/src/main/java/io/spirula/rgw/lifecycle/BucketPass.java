@@ -22,7 +22,6 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -226,11 +225,8 @@ final class BucketPass {
 
     /** Runs a change. Succeeds if the object is locked or has changed: the next day's pass looks at it again. */
     private static CompletableFuture<Void> unlessRefused(Supplier<CompletableFuture<?>> change) {
-        return change.get().handle((x, error) -> {
-            if (error != null && !(Failures.cause(error) instanceof S3Exception)) {
-                throw new CompletionException(Failures.cause(error));
-            }
-            return null;
-        });
+        return change.get()
+                .thenAccept(x -> {})
+                .exceptionallyCompose(Failures.on(S3Exception.class, CompletableFuture::allOf));
     }
 }

@@ -45,10 +45,7 @@ public record LifecycleWorker(ObjectGateway gateway, Duration day) {
     /** Processes a bucket. A failure does not keep the worker from the next one. */
     private CompletableFuture<Void> attempt(Bucket bucket, boolean now) {
         return process(bucket, now).exceptionally(error -> {
-            LOG.warn(
-                    "cannot apply the lifecycle of bucket {}: {}",
-                    bucket.name(),
-                    Failures.cause(error).toString());
+            LOG.warn("cannot apply the lifecycle of bucket {}: {}", bucket.name(), Failures.text(error));
             return null;
         });
     }
@@ -80,13 +77,10 @@ public record LifecycleWorker(ObjectGateway gateway, Duration day) {
     }
 
     private CompletableFuture<Void> process(Bucket bucket, Lease lease) {
-        return new BucketPass(gateway, bucket, day, lease)
-                .run()
-                .handle((x, error) -> lease.end(error == null ? Status.COMPLETE : Status.FAILED)
-                        .thenCompose(y -> error == null
-                                ? CompletableFuture.<Void>completedFuture(null)
-                                : CompletableFuture.failedFuture(Failures.cause(error))))
-                .thenCompose(ended -> ended);
+        CompletableFuture<Void> pass = new BucketPass(gateway, bucket, day, lease).run();
+        return pass.handle((x, error) -> error == null ? Status.COMPLETE : Status.FAILED)
+                .thenCompose(lease::end)
+                .thenCompose(x -> pass);
     }
 
     /** Returns the progress with which to process a bucket now, or null if it is not due or another gateway does it. */

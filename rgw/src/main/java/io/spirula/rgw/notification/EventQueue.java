@@ -160,9 +160,7 @@ public final class EventQueue implements ChangeObserver {
                             heldBytes -= next.bytes();
                             lane.bytes -= next.bytes();
                             if (error != null) {
-                                LOG.warn(
-                                        "cannot read the topic of an event: {}",
-                                        Failures.cause(error).toString());
+                                LOG.warn("cannot read the topic of an event: {}", Failures.text(error));
                             }
                             return true;
                         });
@@ -196,10 +194,7 @@ public final class EventQueue implements ChangeObserver {
                             refused.removeFirst();
                         }
                         if (paused.put(arn, gateway.clock().now().plus(PAUSE)) == null) {
-                            LOG.warn(
-                                    "{} does not accept events: {}",
-                                    arn,
-                                    Failures.cause(error).toString());
+                            LOG.warn("{} does not accept events: {}", arn, Failures.text(error));
                         }
                         return CompletableFuture.<Void>completedFuture(null);
                     })

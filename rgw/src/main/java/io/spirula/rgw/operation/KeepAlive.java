@@ -5,6 +5,7 @@ import io.spirula.common.env.Reactor;
 import io.spirula.rgw.message.Headers;
 import io.spirula.rgw.message.Response;
 import io.spirula.rgw.stream.ByteSource;
+import io.spirula.rgw.stream.Failures;
 import io.spirula.rgw.stream.Gatherer;
 import io.spirula.rgw.xml.XmlWriter;
 import java.time.Duration;
@@ -60,11 +61,7 @@ public final class KeepAlive {
         result.whenComplete((response, error) -> {
             if (!due.isDone()) {
                 stop();
-                if (error == null) {
-                    answer.complete(response);
-                } else {
-                    answer.completeExceptionally(error);
-                }
+                Failures.settle(answer, response, error);
             }
         });
         due.thenAccept(headers -> {
@@ -110,13 +107,7 @@ public final class KeepAlive {
             stop();
             if (!wanted.isDone()) {
                 ended = true;
-                document.whenComplete((text, error) -> {
-                    if (error == null) {
-                        wanted.complete(text);
-                    } else {
-                        wanted.completeExceptionally(error);
-                    }
-                });
+                document.whenComplete((text, error) -> Failures.settle(wanted, text, error));
             }
         }
     }

@@ -117,7 +117,7 @@ final class Merge {
                 .toList();
         Garbage fresh = new Garbage(gateway.clock().now().plus(LONGEST_PAUSE), blobs, 0);
         Bytes value = Garbage.CODEC.toBytes(fresh);
-        RowChange change = new RowChange(offered.key()).expect(transfer, listed).put(transfer, value);
+        RowChange change = new RowChange(offered.key()).replace(transfer, listed, value);
         if (begun != null) { // The collector has ended an earlier transfer, and may not have removed its blobs yet.
             discard(begun.blobs(), change);
         }
@@ -146,19 +146,13 @@ final class Merge {
         }
         return CompletableFuture.allOf(writes.toArray(CompletableFuture[]::new)).thenCompose(x -> {
             if (!missing.hasNext() && !lacksParts) {
-                return adopt(
-                        stored,
-                        version,
-                        begun.blobs(),
-                        stored.change().expect(transfer, listed).remove(transfer));
+                return adopt(stored, version, begun.blobs(), stored.change().remove(transfer, listed));
             }
             if (writes.isEmpty()) {
                 return completedFuture(received);
             }
             Garbage progress = new Garbage(gateway.clock().now().plus(LONGEST_PAUSE), begun.blobs(), received);
-            return table.commit(new RowChange(offered.key())
-                            .expect(transfer, listed)
-                            .put(transfer, Garbage.CODEC.toBytes(progress)))
+            return table.commit(new RowChange(offered.key()).replace(transfer, listed, Garbage.CODEC.toBytes(progress)))
                     .thenApply(held -> held ? received : AGAIN);
         });
     }

@@ -216,8 +216,7 @@ public final class Replica implements Replication.Journal {
 
     private CompletableFuture<Boolean> forget(Table.Entry removal) {
         Cell cell = new Cell(Section.REMOVED, removal.column());
-        RowChange change =
-                new RowChange(removal.row()).expect(cell, removal.value()).remove(cell);
+        RowChange change = new RowChange(removal.row()).remove(cell, removal.value());
         return table.scanUpTo(Section.PENDING, removal.row(), Bytes.EMPTY, removal.row(), 1)
                 .thenCompose(log -> log.entries().isEmpty() ? table.commit(change) : completedFuture(false));
     }

@@ -18,9 +18,8 @@ public final class LocalNotices implements Notices {
     }
 
     @Override
-    @SuppressWarnings("NullAway") // the only value of Void
     public CompletableFuture<Void> send(Bytes notice) {
         receivers.forEach(receiver -> receiver.accept(notice));
-        return CompletableFuture.completedFuture(null);
+        return CompletableFuture.allOf();
     }
 }

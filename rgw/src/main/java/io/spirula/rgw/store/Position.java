@@ -5,6 +5,7 @@ import io.spirula.rgw.stream.Loop;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** A place in a section of a table, at which a scan begins. */
@@ -29,9 +30,19 @@ public record Position(Section section, Bytes row, Bytes column) {
     /** Passes the pages from here to the section's end to a visitor, one after the other. */
     public CompletableFuture<Void> eachPage(
             Table table, int max, Function<List<Table.Entry>, CompletableFuture<?>> visitor) {
+        return eachPageWhile(table, max, entry -> true, visitor);
+    }
+
+    /** Passes pages like {@link #eachPage}, up to the first entry that is not wanted. */
+    public CompletableFuture<Void> eachPageWhile(
+            Table table,
+            int max,
+            Predicate<Table.Entry> wanted,
+            Function<List<Table.Entry>, CompletableFuture<?>> visitor) {
         return Loop.iterate(
                 this,
                 from -> from.scan(table, max)
+                        .thenApply(page -> page.takeWhile(wanted))
                         .thenCompose(page -> visitor.apply(page.entries()).thenApply(x -> from.behind(page))));
     }
 

@@ -40,6 +40,16 @@ public final class RowChange {
         return this;
     }
 
+    /** Expects one value in a cell and sets another one. Null stands for a cell without a value. */
+    public RowChange replace(Cell cell, @Nullable Bytes before, @Nullable Bytes after) {
+        return expect(cell, before).set(cell, after);
+    }
+
+    /** Removes a cell that is expected to have this value. */
+    public RowChange remove(Cell cell, @Nullable Bytes value) {
+        return replace(cell, value, null);
+    }
+
     /** Adds all that another change of the same row expects and does. */
     public void addAll(RowChange other) {
         expected.putAll(other.expected);

@@ -21,16 +21,10 @@ public final class RowQueues {
     private record Turn<T>(Supplier<CompletableFuture<T>> change, CompletableFuture<T> result) {
         /** Returns the failure of the store, if there is one. */
         CompletableFuture<@Nullable StoreException> take() {
-            return CompletableFuture.completedFuture(change)
-                    .thenCompose(Supplier::get)
-                    .handle((value, error) -> {
-                        if (error == null) {
-                            result.complete(value);
-                            return null;
-                        }
-                        result.completeExceptionally(error);
-                        return Failures.cause(error) instanceof StoreException failure ? failure : null;
-                    });
+            return Failures.attempt(change).handle((value, error) -> {
+                Failures.settle(result, value, error);
+                return error != null && Failures.cause(error) instanceof StoreException failure ? failure : null;
+            });
         }
     }
 

@@ -1,12 +1,15 @@
 package io.spirula.rgw.store;
 
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.encoding.Codec;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * An ordered map from (section, row, column) to values, with atomic changes of one row. Rows and columns are ordered by
@@ -46,10 +49,18 @@ public interface Table {
 
         /** Returns this page without the rows behind {@code lastRow}. */
         public Page upTo(Bytes lastRow) {
-            List<Entry> kept = entries.stream()
-                    .takeWhile(entry -> entry.row().compareTo(lastRow) <= 0)
-                    .toList();
+            return takeWhile(entry -> entry.row().compareTo(lastRow) <= 0);
+        }
+
+        /** Returns this page as if the section ended before the first entry that is not wanted. */
+        public Page takeWhile(Predicate<Entry> wanted) {
+            List<Entry> kept = entries.stream().takeWhile(wanted).toList();
             return kept.size() == entries.size() ? this : new Page(kept, false, revisions);
+        }
+
+        /** Returns the decoded values of the entries. */
+        public <T> List<T> values(Codec<T> codec) {
+            return entries.stream().map(entry -> codec.fromBytes(entry.value())).toList();
         }
     }
 
@@ -58,6 +69,14 @@ public interface Table {
      * result.
      */
     CompletableFuture<Map<Cell, Bytes>> read(Bytes row, Collection<Cell> cells);
+
+    /** Returns the decoded value of a cell, or null if it has none. */
+    default <T> CompletableFuture<@Nullable T> find(Bytes row, Cell cell, Function<Bytes, T> decode) {
+        return read(row, List.of(cell)).thenApply(cells -> {
+            Bytes value = cells.get(cell);
+            return value == null ? null : decode.apply(value);
+        });
+    }
 
     /** Returns the decoded values of cells of one row in the order of the cells, and skips those without a value. */
     default <T> CompletableFuture<List<T>> readAll(Bytes row, List<Cell> cells, Function<Bytes, T> decode) {

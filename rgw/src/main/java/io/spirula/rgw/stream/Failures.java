@@ -1,9 +1,13 @@
 package io.spirula.rgw.stream;
 
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
-/** Finds the cause of a failed future. */
+/** Handles the failures of futures. */
 public final class Failures {
     private Failures() {}
 
@@ -15,5 +19,34 @@ public final class Failures {
             cause = cause.getCause();
         }
         return cause;
+    }
+
+    /** Returns the class and the message of the {@link #cause}, for a line of the log. */
+    public static String text(Throwable error) {
+        return cause(error).toString();
+    }
+
+    /** Starts an asynchronous step. If the step throws, the returned future fails instead. */
+    public static <T> CompletableFuture<T> attempt(Supplier<CompletableFuture<T>> step) {
+        try {
+            return step.get();
+        } catch (RuntimeException e) {
+            return CompletableFuture.failedFuture(e);
+        }
+    }
+
+    /** Returns a handler for {@code exceptionallyCompose} that goes on after one kind of failure, and no other. */
+    public static <T> Function<Throwable, CompletableFuture<T>> on(
+            Class<? extends Throwable> kind, Supplier<CompletableFuture<T>> next) {
+        return error -> kind.isInstance(cause(error)) ? next.get() : CompletableFuture.failedFuture(error);
+    }
+
+    /** Ends a future with the error, or with the value if there is no error. */
+    public static <T> void settle(CompletableFuture<T> future, @Nullable T value, @Nullable Throwable error) {
+        if (error == null) {
+            future.complete(value);
+        } else {
+            future.completeExceptionally(error);
+        }
     }
 }

@@ -2,8 +2,12 @@ package io.spirula.rgw.stream;
 
 import static java.util.Objects.requireNonNull;
 
+import io.spirula.common.env.Reactor;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Iterator;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
@@ -48,6 +52,21 @@ public final class Loop {
                     return result == null;
                 }))
                 .thenApply(x -> requireNonNull(last.get()));
+    }
+
+    /** Completes with true after a time. A step returns this to be repeated later. */
+    public static CompletableFuture<Boolean> pause(Reactor reactor, Duration delay) {
+        CompletableFuture<Boolean> over = new CompletableFuture<>();
+        reactor.schedule(delay, () -> over.complete(true));
+        return over;
+    }
+
+    /** Returns the results of an action for each element. The actions run one after the other. */
+    public static <T, R> CompletableFuture<List<R>> map(
+            Iterable<T> elements, Function<T, CompletableFuture<R>> action) {
+        List<R> results = new ArrayList<>();
+        return each(elements, element -> action.apply(element).thenAccept(results::add))
+                .thenApply(x -> results);
     }
 
     /** Runs an action for each element, one after the other. Fails with the first action that fails. */

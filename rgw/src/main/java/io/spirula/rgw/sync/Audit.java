@@ -103,22 +103,18 @@ public final class Audit {
                 zones.prefixes(bucket, zone, zones.membership().self().id());
         Comparison comparison = new Comparison(zones, bucket, zone, prefixes);
         long start = zones.nanoTime();
-        @Nullable Position[] from = {prefixes.isEmpty() ? null : Comparison.START};
-        return Loop.whileTrue(() -> {
-                    Position at = from[0];
-                    return at == null
-                            ? completedFuture(false)
-                            : comparison.lackingHere(at).thenCompose(step -> {
-                                if (step.lacking().isEmpty()) {
-                                    from[0] = step.next();
-                                    return completedFuture(true);
-                                }
-                                return zones.nanoTime() - start < timeout.toNanos()
-                                        ? zones.after(pause)
-                                        : completedFuture(false);
-                            });
-                })
-                .thenApply(x -> from[0] == null);
+        if (prefixes.isEmpty()) {
+            return completedFuture(true);
+        }
+        Position[] from = {Comparison.START};
+        return Loop.untilResult(number -> comparison.lackingHere(from[0]).thenCompose(step -> {
+            if (step.lacking().isEmpty()) {
+                from[0] = step.next();
+                return completedFuture(step.next() == null ? true : null);
+            }
+            boolean isLate = zones.nanoTime() - start >= timeout.toNanos();
+            return isLate ? completedFuture(false) : zones.after(pause).thenApply(x -> null);
+        }));
     }
 
     /** Returns the listed changes of another zone's backlog, without those that have surely arrived here since. */

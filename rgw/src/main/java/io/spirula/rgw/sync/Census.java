@@ -1,7 +1,5 @@
 package io.spirula.rgw.sync;
 
-import static java.util.concurrent.CompletableFuture.failedFuture;
-
 import io.spirula.rgw.gateway.Bucket;
 import io.spirula.rgw.replica.Mark;
 import io.spirula.rgw.replica.Replica;
@@ -101,9 +99,7 @@ final class Census {
                                 .thenCompose(
                                         page -> count(bucket, page.entries()).thenApply(x -> page.next())))
                 .whenComplete((x, error) -> counts.values().forEach(count -> count.end(bucket)))
-                .exceptionallyCompose(error -> Failures.cause(error) instanceof StoreException.Missing
-                        ? restoreTable(bucket)
-                        : failedFuture(error));
+                .exceptionallyCompose(Failures.on(StoreException.Missing.class, () -> restoreTable(bucket)));
     }
 
     /** Judges each page by the present policy. A full sync may have begun meanwhile, and relies on the marks. */

@@ -130,8 +130,11 @@ final class Repair {
         return isDue ? new Progress(last.scope, Comparison.START, now, last.completeMs, last.intervalMs) : last;
     }
 
-    private CompletableFuture<@Nullable Progress> read(Bucket bucket, String ofZone) {
-        return zones.gateway().settings(bucket).find(KIND, ofZone).thenApply(Repair::parse);
+    private CompletableFuture<Long> completeMs(Bucket bucket, String ofZone) {
+        Settings settings = zones.gateway().settings(bucket);
+        return settings.find(KIND, ofZone)
+                .thenApply(Repair::parse)
+                .thenApply(read -> read == null ? 0 : read.completeMs);
     }
 
     private static @Nullable Progress parse(@Nullable String stored) {
@@ -210,14 +213,9 @@ final class Repair {
 
     /** Forgets the old removals that all zones have been compared with. */
     private CompletableFuture<Void> forgetRemovals(Bucket bucket) {
-        long[] comparedMs = {zones.nowMs()};
-        Replica replica = zones.replica(bucket);
-        return Loop.each(
-                        zones.neighbours(),
-                        peer -> read(bucket, peer)
-                                .thenAccept(progress -> comparedMs[0] =
-                                        Math.min(comparedMs[0], progress == null ? 0 : progress.completeMs)))
-                .thenCompose(x -> replica.forgetRemovals(
-                        Instant.ofEpochMilli(comparedMs[0]).minus(REMOVAL_MEMORY)));
+        long nowMs = zones.nowMs();
+        return Loop.map(zones.neighbours(), peer -> completeMs(bucket, peer))
+                .thenApply(times -> Instant.ofEpochMilli(times.stream().reduce(nowMs, Math::min)))
+                .thenCompose(compared -> zones.replica(bucket).forgetRemovals(compared.minus(REMOVAL_MEMORY)));
     }
 }

@@ -1,7 +1,6 @@
 package io.spirula.rgw.sync;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
-import static java.util.concurrent.CompletableFuture.failedFuture;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.rgw.gateway.Bucket;
@@ -75,9 +74,7 @@ final class Rescue {
         return gateway.store()
                 .table(orphan.table())
                 .seal(Section.CURRENT)
-                .exceptionallyCompose(error -> Failures.cause(error) instanceof StoreException.Missing
-                        ? completedFuture(true)
-                        : failedFuture(error))
+                .exceptionallyCompose(Failures.on(StoreException.Missing.class, () -> completedFuture(true)))
                 .thenCompose(empty -> empty
                         ? gateway.buckets().release(orphan, true)
                         : successor(orphan, orphan.name(), 0)

@@ -120,7 +120,7 @@ final class SharedMetadata {
                 .thenCompose(before -> zones.master().call(Call.COMMIT, change).thenCompose(outcome -> {
                     RowChange copy = new RowChange(change.row());
                     for (Call.Value value : outcome.values()) {
-                        copy.expect(value.cell(), before.get(value.cell())).set(value.cell(), value.value());
+                        copy.replace(value.cell(), before.get(value.cell()), value.value());
                     }
                     Call.Change readAgain = new Call.Change(change.row(), List.of(), List.of(), change.wanted());
                     return install(copy)
@@ -224,7 +224,7 @@ final class SharedMetadata {
                 .filter(at -> !Optional.ofNullable(before.get(at)).equals(Optional.ofNullable(after.get(at))))
                 .map(at -> {
                     Cell cell = new Cell(section, at.column());
-                    return new RowChange(at.row()).expect(cell, before.get(at)).set(cell, after.get(at));
+                    return new RowChange(at.row()).replace(cell, before.get(at), after.get(at));
                 })
                 .toList();
     }

@@ -203,14 +203,10 @@ public final class Site implements Replication, AutoCloseable {
 
     @Override
     public CompletableFuture<Instant> arrivedUntil() {
-        long[] untilMs = {Long.MAX_VALUE};
-        return Loop.each(
-                        zones.neighbours(),
-                        zone -> zones.store()
-                                .find(ZoneStore.BACKLOG + zone, Backlog.class)
-                                .thenAccept(backlog -> untilMs[0] =
-                                        Math.min(untilMs[0], backlog == null ? 0 : backlog.arrivedUntilMs())))
-                .thenApply(x -> Instant.ofEpochMilli(untilMs[0]));
+        return Loop.map(zones.neighbours(), zone -> store().find(ZoneStore.BACKLOG + zone, Backlog.class))
+                .thenApply(backlogs -> Instant.ofEpochMilli(backlogs.stream()
+                        .mapToLong(backlog -> backlog == null ? 0 : backlog.arrivedUntilMs())
+                        .reduce(Long.MAX_VALUE, Math::min)));
     }
 
     @Override

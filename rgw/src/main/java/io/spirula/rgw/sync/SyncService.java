@@ -280,10 +280,10 @@ final class SyncService {
     private CompletableFuture<Long> merge(Bucket bucket, Shipment shipment, Sender sender) {
         return zones.replica(bucket)
                 .merge(shipment, sender.zone)
-                .exceptionallyCompose(error -> Failures.cause(error) instanceof StoreException.Sealed
-                        ? zones.buckets()
+                .exceptionallyCompose(Failures.on(
+                        StoreException.Sealed.class,
+                        () -> zones.buckets()
                                 .removeSealed(bucket)
-                                .thenCompose(x -> failedFuture(new SyncException("the bucket has been deleted")))
-                        : failedFuture(error));
+                                .thenCompose(x -> failedFuture(new SyncException("the bucket has been deleted")))));
     }
 }

@@ -1,8 +1,7 @@
 package io.spirula.rgw.sync;
 
-import static java.util.concurrent.CompletableFuture.completedFuture;
-
 import io.spirula.common.env.Reactor;
+import io.spirula.rgw.stream.Failures;
 import java.time.Duration;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -35,7 +34,7 @@ final class Tasks {
     void repeat(String name, Duration delay, Supplier<CompletableFuture<Duration>> task) {
         reactor.schedule(delay, () -> {
             if (!closed) {
-                completedFuture(task).thenCompose(Supplier::get).whenComplete((pause, error) -> {
+                Failures.attempt(task).whenComplete((pause, error) -> {
                     report(name, error == null ? "" : SyncException.reason(error));
                     repeat(name, error == null ? pause : PAUSE, task);
                 });

@@ -10,6 +10,7 @@ import io.spirula.rgw.gateway.ObjectGateway;
 import io.spirula.rgw.replica.Audience;
 import io.spirula.rgw.replica.Mark;
 import io.spirula.rgw.replica.Replica;
+import io.spirula.rgw.stream.Loop;
 import io.spirula.rgw.zone.Membership;
 import io.spirula.rgw.zone.Period;
 import io.spirula.rgw.zone.SyncPolicy;
@@ -90,9 +91,7 @@ final class Zones implements Audience {
 
     /** Returns a future that completes after a time. */
     CompletableFuture<Boolean> after(Duration delay) {
-        CompletableFuture<Boolean> over = new CompletableFuture<>();
-        reactor.schedule(delay, () -> over.complete(true));
-        return over;
+        return Loop.pause(reactor, delay);
     }
 
     /** Reads the period again. */

@@ -22,6 +22,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 
 /**
  * The usage log. Each user has a row with a cell for each hour and bucket. A gateway counts in memory and adds its
@@ -95,7 +96,7 @@ public final class UsageLog {
                         SortedMap<String, Traffic> sum = stored == null ? new TreeMap<>() : decode(stored);
                         counted.getOrDefault(cell.column(), new TreeMap<>())
                                 .forEach((category, traffic) -> sum.merge(category, traffic, Traffic::plus));
-                        change.expect(cell, stored).put(cell, encode(sum));
+                        change.replace(cell, stored, encode(sum));
                     }
                     return table.commit(change);
                 })
@@ -125,16 +126,9 @@ public final class UsageLog {
             UsageEntry entry = entry(place);
             return filter.selects(entry) ? visitor.apply(place, entry) : CompletableFuture.allOf();
         };
-        Position start = new Position(Section.LOG, prefix, Bytes.EMPTY);
-        return Loop.iterate(
-                start,
-                from -> from.scan(table, PAGE).thenCompose(page -> {
-                    List<Table.Entry> places = page.entries().stream()
-                            .takeWhile(place -> place.row().startsWith(prefix))
-                            .toList();
-                    boolean isLast = places.size() < page.entries().size();
-                    return Loop.each(places, ifSelected).thenApply(x -> isLast ? null : from.behind(page));
-                }));
+        Predicate<Table.Entry> hasPrefix = place -> place.row().startsWith(prefix);
+        return new Position(Section.LOG, prefix, Bytes.EMPTY)
+                .eachPageWhile(table, PAGE, hasPrefix, places -> Loop.each(places, ifSelected));
     }
 
     private static UsageEntry entry(Table.Entry place) {

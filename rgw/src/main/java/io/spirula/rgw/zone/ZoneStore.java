@@ -59,7 +59,7 @@ public record ZoneStore(Table table) {
 
     /** Replaces a document. Returns false if it is not {@code before} any more. */
     public CompletableFuture<Boolean> replace(String name, @Nullable Bytes before, Object document) {
-        return table.commit(new RowChange(ROW).expect(cell(name), before).put(cell(name), Documents.write(document)));
+        return table.commit(new RowChange(ROW).replace(cell(name), before, Documents.write(document)));
     }
 
     public CompletableFuture<Membership> membership() {
@@ -89,8 +89,7 @@ public record ZoneStore(Table table) {
                     .forEach(zone -> change.put(cell(REMOVED + zone.id()), Documents.write(zone.name())));
             return after.equals(before)
                     ? completedFuture(before)
-                    : table.commit(change.expect(cell(PERIOD), stored)
-                                    .put(cell(PERIOD), Documents.write(after))
+                    : table.commit(change.replace(cell(PERIOD), stored, Documents.write(after))
                                     .put(cell(past(after.id(), 0)), Documents.write(after))
                                     .put(cell(past(after.id(), after.epoch())), Documents.write(after)))
                             .thenCompose(held -> held ? completedFuture(after) : change(edit));

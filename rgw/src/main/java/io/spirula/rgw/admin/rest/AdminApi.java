@@ -50,12 +50,8 @@ public record AdminApi(ObjectGateway gateway, UserAdmin users, String entry) {
         String path = request.path().substring(1 + entry.length());
         List<String> parts = new ArrayList<>(Arrays.asList(path.split("/")));
         parts.removeIf(String::isEmpty);
-        CompletableFuture<Response> answer;
-        try {
-            answer = run(AdminCall.of(gateway, users, user, request), parts);
-        } catch (RuntimeException e) {
-            answer = CompletableFuture.failedFuture(e);
-        }
+        CompletableFuture<Response> answer =
+                Failures.attempt(() -> run(AdminCall.of(gateway, users, user, request), parts));
         return answer.exceptionally(error -> {
             Throwable cause = Failures.cause(error);
             throw cause instanceof AdminException refused

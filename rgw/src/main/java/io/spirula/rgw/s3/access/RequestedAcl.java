@@ -11,7 +11,6 @@ import io.spirula.rgw.policy.BucketAccess;
 import io.spirula.rgw.policy.Grant;
 import io.spirula.rgw.policy.Grantee;
 import io.spirula.rgw.stream.Loop;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
@@ -63,12 +62,9 @@ public final class RequestedAcl {
 
     /** Replaces e-mail addresses by users. Fails if a user does not exist. */
     private static CompletableFuture<List<Grant>> resolve(Users users, List<Grant> grants) {
-        List<Grant> resolved = new ArrayList<>();
-        return Loop.each(
-                        grants,
-                        grant -> resolve(users, grant.grantee())
-                                .thenAccept(grantee -> resolved.add(new Grant(grantee, grant.permission()))))
-                .thenApply(x -> resolved);
+        return Loop.map(
+                grants,
+                grant -> resolve(users, grant.grantee()).thenApply(found -> new Grant(found, grant.permission())));
     }
 
     private static CompletableFuture<Grantee> resolve(Users users, Grantee grantee) {

@@ -1,6 +1,7 @@
 package io.spirula.rgw.store.file;
 
 import io.spirula.rgw.store.StoreException;
+import io.spirula.rgw.stream.Failures;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -39,12 +40,7 @@ final class Committer {
         }
 
         void complete(@Nullable StoreException writeFailure) {
-            StoreException why = failure != null ? failure : writeFailure;
-            if (why != null) {
-                answer.completeExceptionally(why);
-            } else {
-                answer.complete(result);
-            }
+            Failures.settle(answer, result, failure != null ? failure : writeFailure);
         }
     }
 

@@ -3,6 +3,7 @@ package io.spirula.rgw.store.rados;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.env.Reactor;
 import io.spirula.rgw.store.StoreException;
+import io.spirula.rgw.stream.Failures;
 import io.spirula.rgw.stream.Loop;
 import java.time.Duration;
 import java.util.Optional;
@@ -80,13 +81,7 @@ final class RowCall<T> {
             shards.reset();
             done.completeExceptionally(new StoreException.Missing("table '" + shards.table + "' does not exist"));
         } else {
-            care.lost(shards, shard).whenComplete((v, failure) -> {
-                if (failure == null) {
-                    done.complete(true);
-                } else {
-                    done.completeExceptionally(failure);
-                }
-            });
+            care.lost(shards, shard).whenComplete((v, failure) -> Failures.settle(done, true, failure));
         }
     }
 }

@@ -37,16 +37,14 @@ final class ShardCopy {
 
     /** Writes everything that a reader returns. Returns false if the target is in another state. */
     CompletableFuture<Boolean> write(EntryReader source) {
-        boolean[] accepted = {true};
         Deque<CompletableFuture<Map<Bytes, Bytes>>> pages = new ArrayDeque<>(List.of(source.next()));
-        return Loop.whileTrue(() -> pages.remove().thenCompose(entries -> {
-                    if (entries.isEmpty()) {
-                        return Steps.done(false);
-                    }
-                    pages.add(source.next());
-                    return objects.write(target, page(entries)).thenApply(done -> accepted[0] = done);
-                }))
-                .thenApply(v -> accepted[0]);
+        return Loop.untilResult(number -> pages.remove().thenCompose(entries -> {
+            if (entries.isEmpty()) {
+                return Steps.done(true);
+            }
+            pages.add(source.next());
+            return objects.write(target, page(entries)).thenApply(done -> done ? null : false);
+        }));
     }
 
     private ShardWrite page(Map<Bytes, Bytes> entries) {

@@ -11,13 +11,8 @@ final class Steps {
     /** Takes steps one after the other until one returns false, and returns what the last one has returned. */
     @SafeVarargs
     static CompletableFuture<Boolean> take(Supplier<CompletableFuture<Boolean>>... steps) {
-        int[] taken = {0};
-        boolean[] succeeded = {true};
-        return Loop.whileTrue(() -> steps[taken[0]++].get().thenApply(done -> {
-                    succeeded[0] = done;
-                    return done && taken[0] < steps.length;
-                }))
-                .thenApply(v -> succeeded[0]);
+        return Loop.untilResult(step ->
+                steps[step].get().thenApply(done -> done && step + 1 < steps.length ? null : done));
     }
 
     static CompletableFuture<Boolean> done(boolean value) {

@@ -2,6 +2,7 @@ package io.spirula.rgw.store.rados;
 
 import io.spirula.common.env.Reactor;
 import io.spirula.rgw.store.StoreException;
+import io.spirula.rgw.stream.Failures;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
@@ -14,13 +15,7 @@ record StoreContext(Reactor reactor, RandomGenerator random, StoreSettings setti
             return begin(start);
         }
         CompletableFuture<T> result = new CompletableFuture<>();
-        reactor.execute(() -> begin(start).whenComplete((value, error) -> {
-            if (error == null) {
-                result.complete(value);
-            } else {
-                result.completeExceptionally(error);
-            }
-        }));
+        reactor.execute(() -> begin(start).whenComplete((value, error) -> Failures.settle(result, value, error)));
         return result;
     }
 
@@ -28,10 +23,6 @@ record StoreContext(Reactor reactor, RandomGenerator random, StoreSettings setti
         if (care.isClosed()) {
             return CompletableFuture.failedFuture(new StoreException("the store is closed"));
         }
-        try {
-            return start.get();
-        } catch (RuntimeException e) {
-            return CompletableFuture.failedFuture(e);
-        }
+        return Failures.attempt(start);
     }
 }

@@ -63,12 +63,7 @@ final class TableObjects {
                             .forEach(link -> found.add(link.object()));
                     return !found.isEmpty();
                 }))
-                .thenCompose(v -> Loop.whileTrue(() -> {
-                    Marked last = marked.poll();
-                    return last == null
-                            ? CompletableFuture.completedFuture(false)
-                            : objects.remove(last.object, last.state).thenApply(removed -> true);
-                }));
+                .thenCompose(v -> Loop.each(marked, shard -> objects.remove(shard.object, shard.state)));
     }
 
     /** Returns the shard's state with its links, or one without links if the shard was removed before. */

@@ -85,12 +85,8 @@ final class TableSeal {
     private CompletableFuture<Boolean> isEmpty(Section section) {
         Bytes start = OmapKeys.before(section.code(), Bytes.EMPTY, Bytes.EMPTY);
         Bytes prefix = Bytes.wrap(new byte[] {section.code()});
-        boolean[] found = {false};
-        return Loop.each(
-                        marked,
-                        shard -> objects.list(shard.object, start, prefix, 1)
-                                .thenAccept(page -> found[0] |= !page.pairs().isEmpty()))
-                .thenApply(v -> !found[0]);
+        return Loop.map(marked, shard -> objects.list(shard.object, start, prefix, 1))
+                .thenApply(pages -> pages.stream().allMatch(page -> page.pairs().isEmpty()));
     }
 
     private CompletableFuture<Boolean> decide(boolean isEmpty) {
