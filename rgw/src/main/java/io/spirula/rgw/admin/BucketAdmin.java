@@ -60,7 +60,7 @@ public record BucketAdmin(ObjectGateway gateway) {
     /** Compares a bucket's counters with its objects. */
     public CompletableFuture<Void> check(Bucket bucket, Formatter out) {
         Usage[] sum = {Usage.NONE};
-        return new BucketContents(gateway, bucket)
+        return new BucketContents(gateway.objects(bucket))
                 .each(entry -> {
                     if (!entry.version().deleteMarker()) {
                         sum[0] = sum[0].plus(Usage.ofObject(entry.version().size()));
@@ -105,7 +105,7 @@ public record BucketAdmin(ObjectGateway gateway) {
     public CompletableFuture<Long> changeOwner(Parameters parameters) {
         long[] count = {0};
         return link(parameters)
-                .thenCompose(bucket -> new BucketContents(gateway, bucket).each(entry -> {
+                .thenCompose(bucket -> new BucketContents(gateway.objects(bucket)).each(entry -> {
                     count[0]++;
                     UnaryOperator<ObjectVersion> edit = version -> version.withOwner(bucket.owner());
                     return gateway.objects(bucket)
@@ -132,7 +132,7 @@ public record BucketAdmin(ObjectGateway gateway) {
         AdminException missing = AdminError.NO_SUCH_BUCKET.exception(NOT_FOUND);
         return find(parameters, missing)
                 .thenCompose(bucket -> (parameters.isOn("purge-objects")
-                                ? new BucketContents(gateway, bucket).purge()
+                                ? new BucketContents(gateway.objects(bucket)).purge()
                                 : CompletableFuture.<Void>completedFuture(null))
                         .thenCompose(x -> gateway.buckets().remove(bucket)));
     }

@@ -1,9 +1,7 @@
 package io.spirula.rgw.admin;
 
 import io.spirula.common.encoding.Bytes;
-import io.spirula.rgw.gateway.Bucket;
 import io.spirula.rgw.gateway.Listing;
-import io.spirula.rgw.gateway.ObjectGateway;
 import io.spirula.rgw.gateway.Objects;
 import io.spirula.rgw.gateway.Uploads;
 import io.spirula.rgw.stream.Loop;
@@ -12,14 +10,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /** Works on all objects, versions and uploads of a bucket. */
-final class BucketContents {
+record BucketContents(Objects objects) {
     private static final Listing.Range FIRST = Listing.Range.first(Bytes.EMPTY, 1000);
-
-    private final Objects objects;
-
-    BucketContents(ObjectGateway gateway, Bucket bucket) {
-        this.objects = gateway.objects(bucket);
-    }
 
     /** Passes all versions and delete markers to {@code visitor}, one after the other. */
     CompletableFuture<Void> each(Function<Listing.Entry, CompletableFuture<?>> visitor) {

@@ -242,7 +242,7 @@ public record UserAdmin(ObjectGateway gateway, UserDefaults defaults) {
                         "unable to remove user, must specify purge data to remove user with buckets");
             }
             Bucket bucket = buckets.getFirst();
-            return new BucketContents(gateway, bucket)
+            return new BucketContents(gateway.objects(bucket))
                     .purge()
                     .thenCompose(x -> gateway.buckets().remove(bucket))
                     .thenApply(x -> true);

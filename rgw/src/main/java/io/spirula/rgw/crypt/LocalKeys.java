@@ -5,10 +5,9 @@ import io.spirula.rgw.message.S3Error;
 import java.util.Base64;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
 
 /** Master keys from the gateway's configuration, for tests, like the backend "testing" of rgw_crypt_s3_kms_backend. */
-public record LocalKeys(Map<String, DataKey> keys) implements KeyService {
+public record LocalKeys(Map<String, DataKey> keys) {
     /** Parses rgw_crypt_s3_kms_encryption_keys: names and keys in base64, as {@code name=key}, with blanks between. */
     public static LocalKeys parse(String text) {
         Map<String, DataKey> keys = new TreeMap<>();
@@ -30,23 +29,17 @@ public record LocalKeys(Map<String, DataKey> keys) implements KeyService {
         return key;
     }
 
-    @Override
-    public CompletableFuture<Bytes> wrap(String masterKey, DataKey key) {
-        return CompletableFuture.completedFuture(masterKey)
-                .thenApply(this::find)
-                .thenApply(master -> master.wrap(key));
+    /** Encrypts a key. Fails with InvalidArgument if the master key does not exist. */
+    public Bytes wrap(String masterKey, DataKey key) {
+        return find(masterKey).wrap(key);
     }
 
-    @Override
-    public CompletableFuture<DataKey> unwrap(String masterKey, Bytes wrapped) {
-        return CompletableFuture.completedFuture(masterKey)
-                .thenApply(this::find)
-                .thenApply(master -> {
-                    DataKey key = master.unwrap(wrapped);
-                    if (key == null) {
-                        throw S3Error.INVALID_ARGUMENT.exception("The key " + masterKey + " has changed.");
-                    }
-                    return key;
-                });
+    /** Decrypts a key. Fails with InvalidArgument if the master key does not exist any more. */
+    public DataKey unwrap(String masterKey, Bytes wrapped) {
+        DataKey key = find(masterKey).unwrap(wrapped);
+        if (key == null) {
+            throw S3Error.INVALID_ARGUMENT.exception("The key " + masterKey + " has changed.");
+        }
+        return key;
     }
 }

@@ -9,14 +9,8 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /** Records about changes of a bucket's objects. They are stored with the change, and stay until they are removed. */
-public final class ChangeLog {
+public record ChangeLog(Table table) {
     private static final Bytes AFTER = Bytes.wrap(new byte[1]);
-
-    private final Table table;
-
-    ChangeLog(Table table) {
-        this.table = table;
-    }
 
     /** A record. Its name is unique among those of the key. */
     public record Entry(Bytes key, String name, Bytes value) {}

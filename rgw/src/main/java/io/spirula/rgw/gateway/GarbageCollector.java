@@ -24,27 +24,17 @@ import java.util.function.Supplier;
  * Removes blobs that no object refers to once they are due, and the tables of removed buckets. Several gateways may
  * collect at the same time.
  */
-public final class GarbageCollector {
+public record GarbageCollector(GatewayStore store, Buckets buckets, Clock clock) {
     private static final int PAGE = 1000;
 
     /** The number of entries that are collected at the same time. */
     private static final int CONCURRENT = 8;
-
-    private final GatewayStore store;
-    private final Buckets buckets;
-    private final Clock clock;
 
     /** The number of blobs that were removed, and of those that are not due yet. */
     public record Collected(long removed, long waiting) {
         Collected plus(Collected other) {
             return new Collected(removed + other.removed, waiting + other.waiting);
         }
-    }
-
-    GarbageCollector(GatewayStore store, Buckets buckets, Clock clock) {
-        this.store = store;
-        this.buckets = buckets;
-        this.clock = clock;
     }
 
     /** Collects the garbage of all buckets. If that fails for some of it, the rest is collected nevertheless. */

@@ -8,7 +8,6 @@ import io.spirula.rgw.store.CachedTable;
 import io.spirula.rgw.store.GatewayStore;
 import io.spirula.rgw.store.Placement;
 import io.spirula.rgw.store.RoutedTable;
-import io.spirula.rgw.store.RowChange;
 import io.spirula.rgw.store.RowQueues;
 import io.spirula.rgw.store.StoreException;
 import io.spirula.rgw.store.Table;
@@ -16,7 +15,6 @@ import io.spirula.rgw.stream.Failures;
 import io.spirula.rgw.stream.Workers;
 import io.spirula.rgw.usage.UsageLog;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.random.RandomGenerator;
@@ -29,6 +27,9 @@ import org.jspecify.annotations.Nullable;
 public final class ObjectGateway {
     /** The table of users, buckets and settings. */
     public static final String ROOT = "root";
+
+    /** The name of the gateway's region: the zone group's name on Ceph. */
+    public static final String REGION = "default";
 
     /** The kind of the setting with the key for SSE-S3. */
     public static final String ENCRYPTION = "encryption";
@@ -51,7 +52,7 @@ public final class ObjectGateway {
     private final Users users;
     private final Buckets buckets;
     private final Settings settings;
-    private volatile @Nullable Replication replication;
+    private volatile Replication replication;
     private final EncryptionSettings encryption;
     private volatile ChangeObserver observer = ChangeObserver.NONE;
     private final Quotas quotas;
@@ -76,9 +77,10 @@ public final class ObjectGateway {
         this.names = new Names(clock, random);
         this.garbageDelay = garbageDelay;
         this.root = new CachedTable(store.table(ROOT), store.notices(), clock, Buckets::isOnlyListed);
-        Table routed = new RoutedTable(root, this::commitMetadata);
+        this.replication = root::commit;
+        Table routed = new RoutedTable(root, change -> replication.commit(change));
         this.users = new Users(routed);
-        this.buckets = new Buckets(store, routed, names, this::checkEmpty);
+        this.buckets = new Buckets(store, routed, names, bucket -> replication.checkEmpty(bucket));
         this.settings = new Settings(routed);
         this.encryption = encryption;
         this.global = global;
@@ -205,8 +207,8 @@ public final class ObjectGateway {
                 names,
                 garbageDelay,
                 (kind, key, version, change) -> told.observe(bucket, cause, kind, key, version, change),
-                () -> zones == null ? null : zones.journal(bucket));
-        return new Objects(data, bucket, names, index, quotas, sender);
+                () -> zones.journal(bucket));
+        return new Objects(data, bucket, index, quotas, sender);
     }
 
     /** Registers the observer of all changes that this gateway makes. It replaces an earlier one. */
@@ -219,41 +221,13 @@ public final class ObjectGateway {
         replication = zones;
     }
 
-    private CompletableFuture<Boolean> commitMetadata(RowChange change) {
-        Replication zones = replication;
-        return zones == null ? root.commit(change) : zones.commit(change);
-    }
-
-    private CompletableFuture<Void> checkEmpty(Bucket bucket) {
-        Replication zones = replication;
-        return zones == null ? CompletableFuture.allOf() : zones.checkEmpty(bucket);
-    }
-
-    /** Returns a time before which all changes of other zones are known to have arrived here. */
-    public CompletableFuture<Instant> arrivedUntil() {
-        Replication zones = replication;
-        return zones == null ? CompletableFuture.completedFuture(Instant.MAX) : zones.arrivedUntil();
-    }
-
-    /** Returns whether this zone refuses the changes of clients. */
-    public boolean isReadOnly() {
-        Replication zones = replication;
-        return zones != null && zones.isReadOnly();
+    public Replication replication() {
+        return replication;
     }
 
     /** Returns where a bucket's objects are. */
     public Replication.Location location(Bucket bucket) {
-        Replication zones = replication;
-        return zones == null ? new Replication.Location(region(), null) : zones.location(bucket);
-    }
-
-    /**
-     * Returns a new bucket in the zone group with the name {@code region}, or in that of this zone if the name is
-     * empty. Fails for an unknown name if there are several groups.
-     */
-    public Bucket locate(Bucket draft, String region) {
-        Replication zones = replication;
-        return zones == null ? draft : zones.locate(draft, region);
+        return replication.location(bucket);
     }
 
     public GatewayStore store() {
@@ -277,11 +251,6 @@ public final class ObjectGateway {
 
     public GarbageCollector garbageCollector() {
         return new GarbageCollector(store, buckets, clock);
-    }
-
-    /** Returns the name of the gateway's region: the zone group's name on Ceph. */
-    public String region() {
-        return "default";
     }
 
     public Clock clock() {

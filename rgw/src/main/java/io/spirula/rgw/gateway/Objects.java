@@ -5,7 +5,6 @@ import io.spirula.rgw.crypt.DataKey;
 import io.spirula.rgw.crypt.Sealer;
 import io.spirula.rgw.gateway.ObjectVersion.Content;
 import io.spirula.rgw.gateway.ObjectVersion.Place;
-import io.spirula.rgw.store.Table;
 import io.spirula.rgw.stream.ByteSource;
 import java.util.List;
 import java.util.Map;
@@ -19,8 +18,6 @@ import org.jspecify.annotations.Nullable;
 public final class Objects {
     private final DataStore store;
     private final Bucket bucket;
-    private final Table table;
-    private final Names names;
     private final ObjectIndex index;
     private final DataReader data;
     private final Quotas quotas;
@@ -42,11 +39,9 @@ public final class Objects {
     }
 
     /** @param sender the user whose request it is, if the quotas may rely on this state of the user */
-    Objects(DataStore store, Bucket bucket, Names names, ObjectIndex index, Quotas quotas, @Nullable User sender) {
+    Objects(DataStore store, Bucket bucket, ObjectIndex index, Quotas quotas, @Nullable User sender) {
         this.store = store;
         this.bucket = bucket;
-        this.table = store.driver().table(bucket.table());
-        this.names = names;
         this.index = index;
         this.data = new DataReader(store, index);
         this.quotas = quotas;
@@ -72,30 +67,34 @@ public final class Objects {
             Bytes key, ObjectDraft draft, ByteSource body, Consumer<@Nullable ObjectVersion> condition) {
         DataKey dataKey = draft.key();
         Sealer sealer = dataKey == null ? null : new Sealer(dataKey.cipher(""));
-        return quotas.upload(
-                bucket,
-                sender,
+        return counted(
                 1,
                 draft.expectedLength(),
-                upload -> new BlobWriter(store, table, names, key, draft.storageClass(), upload.limit(body), sealer)
+                upload -> writer(key, draft.storageClass(), upload.limit(body), sealer)
                         .write(
                                 draft.expectedLength(),
                                 BlobWriter.INLINE_BYTES,
                                 data -> insert(key, draft, data, condition)));
     }
 
+    /** Stores something that counts against the quotas: see {@link Quotas#upload}. */
+    <T> CompletableFuture<T> counted(int objects, long size, Quotas.Storing<T> storing) {
+        return quotas.upload(bucket, sender, objects, size, storing);
+    }
+
+    BlobWriter writer(Bytes key, String storageClass, ByteSource body, @Nullable Sealer sealer) {
+        return new BlobWriter(store, index.table(), index.names(), key, storageClass, body, sealer);
+    }
+
     private CompletableFuture<ObjectVersion> insert(
             Bytes key, ObjectDraft draft, BlobWriter.Written data, Consumer<@Nullable ObjectVersion> condition) {
         Map<String, String> attributes = draft.attributes().apply(data.md5());
+        String etag = draft.etag() == null ? data.md5() : draft.etag();
+        Content content =
+                data.blob() != null ? Content.of(data.blob()) : data.size() == 0 ? Content.NONE : Content.INLINE;
         return index.insert(key, condition::accept, (order, change) -> {
             data.adopt(change);
-            ObjectVersion version = version(
-                    order,
-                    draft,
-                    attributes,
-                    data.size(),
-                    draft.etag() == null ? data.md5() : draft.etag(),
-                    data.blob() != null ? Content.of(data.blob()) : data.size() == 0 ? Content.NONE : Content.INLINE);
+            ObjectVersion version = version(order, draft, attributes, data.size(), etag, content);
             if (version.content().place() == Place.INLINE) {
                 change.put(ObjectRow.body(version), data.inline());
             }
@@ -103,13 +102,13 @@ public final class Objects {
         });
     }
 
-    private ObjectVersion version(
+    ObjectVersion version(
             String order, ObjectDraft draft, Map<String, String> attributes, long size, String etag, Content content) {
         return new ObjectVersion(
                 order,
                 bucket.versioning() != Versioning.ENABLED,
                 false,
-                names.now(),
+                index.names().now(),
                 size,
                 etag,
                 draft.owner(),
@@ -190,24 +189,24 @@ public final class Objects {
      * has changed since it was read.
      */
     public CompletableFuture<ObjectVersion> transition(Bytes key, ObjectVersion version, String storageClass) {
-        return new Transition(store, table, names, index).run(key, version, storageClass);
+        return new Transition(store, index).run(key, version, storageClass);
     }
 
     public CompletableFuture<Listing> list(Listing.Range range) {
-        return Listing.objects(table, range);
+        return Listing.objects(index.table(), range);
     }
 
     public CompletableFuture<Listing> listVersions(Listing.Range range) {
-        return Listing.versions(table, range);
+        return Listing.versions(index.table(), range);
     }
 
     /** Returns the multipart uploads of this bucket. */
     public Uploads uploads() {
-        return new Uploads(store, bucket, table, names, index, quotas, sender);
+        return new Uploads(this, index);
     }
 
     /** Returns the bucket's usage. */
     public CompletableFuture<Usage> usage() {
-        return table.counters().thenApply(Usage::of);
+        return index.table().counters().thenApply(Usage::of);
     }
 }

@@ -3,6 +3,7 @@ package io.spirula.rgw.gateway;
 import io.spirula.common.env.Clock;
 import io.spirula.rgw.gateway.Quota.Amount;
 import io.spirula.rgw.stream.ByteSource;
+import io.spirula.rgw.stream.RecentlyUsed;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -25,12 +26,7 @@ public final class Quotas {
     private final Quota defaultOfUsers;
 
     private final Quota defaultOfBuckets;
-    private final Map<String, Consumption> consumptions = new LinkedHashMap<>(16, 0.75f, true) {
-        @Override
-        protected boolean removeEldestEntry(Map.Entry<String, Consumption> eldest) {
-            return size() > MAX_CACHED;
-        }
-    };
+    private final Map<String, Consumption> consumptions = new RecentlyUsed<>(MAX_CACHED);
 
     Quotas(Users users, Buckets buckets, Clock clock, Quota defaultOfUsers, Quota defaultOfBuckets) {
         this.users = users;

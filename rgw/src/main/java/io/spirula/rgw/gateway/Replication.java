@@ -8,35 +8,49 @@ import java.time.Instant;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** The points at which the replication between zones takes part in a gateway's work. A single zone has none. */
+/**
+ * The points at which the replication between zones takes part in a gateway's work. The defaults are those of a single
+ * zone.
+ */
 public interface Replication {
     /** The cell that records the removal of a key's version "null". */
     Cell REMOVED_NULL = new Cell(Section.REMOVED, Bytes.of("null"));
 
     /** Returns the journal for changes of a bucket's objects, or null if there is no other zone. */
-    @Nullable
-    Journal journal(Bucket bucket);
+    default @Nullable Journal journal(Bucket bucket) {
+        return null;
+    }
 
     /** Commits a change of users, buckets or settings, as {@link Table#commit} does. */
     CompletableFuture<Boolean> commit(RowChange change);
 
     /** Fails unless all zones agree that a bucket is empty. */
-    CompletableFuture<Void> checkEmpty(Bucket bucket);
+    default CompletableFuture<Void> checkEmpty(Bucket bucket) {
+        return CompletableFuture.allOf();
+    }
 
     /** Returns a time before which all changes of other zones are known to have arrived here. */
-    CompletableFuture<Instant> arrivedUntil();
+    default CompletableFuture<Instant> arrivedUntil() {
+        return CompletableFuture.completedFuture(Instant.MAX);
+    }
 
     /** Returns whether this zone refuses the changes of clients. */
-    boolean isReadOnly();
+    default boolean isReadOnly() {
+        return false;
+    }
 
     /** Returns where a bucket's objects are. */
-    Location location(Bucket bucket);
+    default Location location(Bucket bucket) {
+        return new Location(ObjectGateway.REGION, null);
+    }
 
     /**
      * Returns a new bucket in the zone group with the name {@code region}, or in that of this zone if the name is
      * empty. Fails for an unknown name if there are several groups.
      */
-    Bucket locate(Bucket draft, String region);
+    default Bucket locate(Bucket draft, String region) {
+        return draft;
+    }
 
     /**
      * The zone group of a bucket.

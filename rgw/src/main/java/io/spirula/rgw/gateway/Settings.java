@@ -12,16 +12,10 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /** Documents of the whole gateway, such as roles and notification topics, or of one bucket, by kind and name. */
-public final class Settings {
+public record Settings(Table table) {
     /** The replacement of one document. A null text stands for a document that does not exist. */
     public record Edit(
             String name, @Nullable String before, @Nullable String after) {}
-
-    private final Table table;
-
-    Settings(Table table) {
-        this.table = table;
-    }
 
     /** Returns a document, or null if it does not exist. */
     public CompletableFuture<@Nullable String> find(String kind, String name) {

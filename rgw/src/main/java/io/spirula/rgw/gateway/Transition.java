@@ -8,7 +8,6 @@ import io.spirula.rgw.gateway.ObjectVersion.Place;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.store.Blobs;
 import io.spirula.rgw.store.StoreException;
-import io.spirula.rgw.store.Table;
 import io.spirula.rgw.stream.Loop;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -23,16 +22,12 @@ import java.util.stream.LongStream;
  */
 final class Transition {
     private final DataStore store;
-    private final Table table;
-    private final Names names;
     private final ObjectIndex index;
     private final Map<BlobRef, BlobRef> copies = new HashMap<>();
     private final List<Garbage.Intent> intents = new ArrayList<>();
 
-    Transition(DataStore store, Table table, Names names, ObjectIndex index) {
+    Transition(DataStore store, ObjectIndex index) {
         this.store = store;
-        this.table = table;
-        this.names = names;
         this.index = index;
     }
 
@@ -75,14 +70,15 @@ final class Transition {
     }
 
     private CompletableFuture<Void> copy(Bytes key, BlobRef from, String place) {
-        BlobRef to = new BlobRef(place, names.unique(), from.length(), from.pieceBytes());
-        Garbage.Intent intent = Garbage.Intent.of(to, names.now());
+        BlobRef to = new BlobRef(place, index.names().unique(), from.length(), from.pieceBytes());
+        Garbage.Intent intent = Garbage.Intent.of(to, index.names().now());
         copies.put(from, to);
         intents.add(intent);
         Blobs source = store.blobs(from.place());
         Blobs target = store.blobs(place);
         Iterable<Long> pieces = () -> LongStream.range(0, from.pieces()).iterator();
-        return table.commit(intent.announce(key))
+        return index.table()
+                .commit(intent.announce(key))
                 .thenCompose(x -> Loop.each(pieces, piece -> {
                     long offset = piece * from.pieceBytes();
                     int length = (int) Math.min(from.pieceBytes(), from.length() - offset);

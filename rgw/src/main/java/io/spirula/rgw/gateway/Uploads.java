@@ -33,29 +33,16 @@ public final class Uploads {
     /** The largest part number. */
     public static final int MAX_PARTS = 10_000;
 
-    private final DataStore store;
-    private final Bucket bucket;
+    private final Objects objects;
+    private final ObjectIndex index;
     private final Table table;
     private final Names names;
-    private final ObjectIndex index;
-    private final Quotas quotas;
-    private final @Nullable User sender;
 
-    Uploads(
-            DataStore store,
-            Bucket bucket,
-            Table table,
-            Names names,
-            ObjectIndex index,
-            Quotas quotas,
-            @Nullable User sender) {
-        this.store = store;
-        this.bucket = bucket;
-        this.table = table;
-        this.names = names;
+    Uploads(Objects objects, ObjectIndex index) {
+        this.objects = objects;
         this.index = index;
-        this.quotas = quotas;
-        this.sender = sender;
+        table = index.table();
+        names = index.names();
     }
 
     /**
@@ -122,12 +109,10 @@ public final class Uploads {
             Part part = new Part(number, blob, data.size(), salt, data.md5(), names.now(), checksums.apply(data.md5()));
             return insert(key, upload, part, data);
         };
-        return quotas.upload(
-                bucket,
-                sender,
+        return objects.counted(
                 0,
                 expectedLength,
-                counted -> new BlobWriter(store, table, names, key, upload.storageClass(), counted.limit(body), sealer)
+                counted -> objects.writer(key, upload.storageClass(), counted.limit(body), sealer)
                         .write(expectedLength, -1, use));
     }
 
@@ -297,6 +282,8 @@ public final class Uploads {
             all.put(Attributes.UPLOAD, upload.id());
             all.put(Attributes.PARTS, Integer.toString(chosen.size()));
             long size = chosen.stream().mapToLong(Part::size).sum();
+            ObjectDraft object = new ObjectDraft(
+                    upload.owner(), upload.storageClass(), size, upload.acl(), upload.headers(), Map::of);
             boolean[] tried = {false};
             ObjectIndex.Draft draft = (order, change) -> {
                 if (tried[0]) {
@@ -305,23 +292,11 @@ public final class Uploads {
                 tried[0] = true;
                 change.expect(cell(upload.id()), Upload.CODEC.toBytes(upload));
                 removeAll(page.parts(), used, upload, change);
-                ObjectVersion version = new ObjectVersion(
-                        order,
-                        bucket.versioning() != Versioning.ENABLED,
-                        false,
-                        names.now(),
-                        size,
-                        etag.apply(chosen),
-                        upload.owner(),
-                        upload.storageClass(),
-                        upload.acl(),
-                        upload.headers(),
-                        all,
-                        Content.PARTS);
+                ObjectVersion version = objects.version(order, object, all, size, etag.apply(chosen), Content.PARTS);
                 change.put(ObjectRow.body(version), Part.toBytes(chosen));
                 return version;
             };
-            return quotas.upload(bucket, sender, 1, 0, counted -> index.insert(key, condition::accept, draft));
+            return objects.counted(1, 0, counted -> index.insert(key, condition::accept, draft));
         });
     }
 

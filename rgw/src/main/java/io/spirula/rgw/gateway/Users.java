@@ -17,16 +17,10 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** The gateway's users, who are found by their id, an access key or their e-mail address. All are in one row. */
-public final class Users {
+public record Users(Table table) {
     private static final Bytes ROW = Bytes.of("users");
 
     private static final int PAGE = 1000;
-
-    private final Table table;
-
-    Users(Table table) {
-        this.table = table;
-    }
 
     /** Returns a user, or null if there is none with this id. */
     public CompletableFuture<@Nullable User> find(String id) {

@@ -9,15 +9,7 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /** Finds the keys of users, and the temporary ones that session tokens contain. */
-public final class Keys implements KeyStore {
-    private final ObjectGateway gateway;
-    private final Sessions sessions;
-
-    public Keys(ObjectGateway gateway) {
-        this.gateway = gateway;
-        this.sessions = new Sessions(gateway);
-    }
-
+public record Keys(ObjectGateway gateway) implements KeyStore {
     @Override
     public CompletableFuture<@Nullable SecretKey> find(String accessKey, @Nullable String sessionToken) {
         if (sessionToken == null) {
@@ -28,7 +20,7 @@ public final class Keys implements KeyStore {
                         : new SecretKey(user.id(), key.secretKey(), null);
             });
         }
-        return sessions.open(sessionToken).thenApply(session -> {
+        return new Sessions(gateway).open(sessionToken).thenApply(session -> {
             if (!session.accessKey().equals(accessKey)) {
                 throw S3Error.INVALID_TOKEN.exception();
             }

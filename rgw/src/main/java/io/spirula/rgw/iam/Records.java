@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The groups, the roles or the identity providers of all accounts, by their ID and by a unique key. */
-public final class Records<T extends Records.Entity> {
+public record Records<T extends Records.Entity>(Settings settings, String kind, Class<T> type) {
     /** A record that is stored under its ID, which never changes. */
     public interface Entity {
         String id();
@@ -25,16 +25,6 @@ public final class Records<T extends Records.Entity> {
     private static final int PAGE = 1000;
     private static final String ID = "id/";
     private static final String KEY = "key/";
-
-    private final Settings settings;
-    private final String kind;
-    private final Class<T> type;
-
-    private Records(Settings settings, String kind, Class<T> type) {
-        this.settings = settings;
-        this.kind = kind;
-        this.type = type;
-    }
 
     public static Records<Group> groups(ObjectGateway gateway) {
         return new Records<>(gateway.settings(), "group", Group.class);

@@ -6,10 +6,12 @@ import io.spirula.rgw.http.Connector;
 import io.spirula.rgw.notification.KafkaEndpoint;
 import io.spirula.rgw.stream.Failures;
 import io.spirula.rgw.stream.Loop;
+import io.spirula.rgw.stream.RecentlyUsed;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /** Appends records to the topics of Kafka clusters, to their partitions in turn. Only the reactor may call it. */
@@ -39,10 +41,10 @@ public final class KafkaProducer {
 
     private final Connector connector;
     private final Clock clock;
-    /** In both maps, the least recently used entry comes first. */
+    /** The least recently used entry comes first. */
     private final LinkedHashMap<KafkaEndpoint, BrokerConnection> connections = new LinkedHashMap<>(16, 0.75f, true);
 
-    private final LinkedHashMap<Destination, Route> routes = new LinkedHashMap<>(16, 0.75f, true);
+    private final Map<Destination, Route> routes = new RecentlyUsed<>(MAX_KNOWN);
     private boolean closed;
 
     public KafkaProducer(Connector connector) {
@@ -85,9 +87,6 @@ public final class KafkaProducer {
             route = new Route(ask(to.cluster, KafkaRequest.metadata(to.cluster, to.topic)), clock.nanoTime());
             route.records = Long.hashCode(route.askedNanos); // Rare events must not all go to the first partition.
             routes.put(to, route);
-            if (routes.size() > MAX_KNOWN) {
-                routes.pollFirstEntry();
-            }
         }
         return route;
     }

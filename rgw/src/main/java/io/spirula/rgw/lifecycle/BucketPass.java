@@ -92,7 +92,8 @@ final class BucketPass {
 
     /** Reads the bucket again. Returns its rules, or null if the bucket or its rules are gone. */
     private CompletableFuture<@Nullable LifecycleConfiguration> refresh() {
-        return gateway.arrivedUntil()
+        return gateway.replication()
+                .arrivedUntil()
                 .thenCompose(time -> {
                     arrivedUntil = time;
                     return gateway.buckets().findAgain(bucket);

@@ -5,6 +5,7 @@ import io.spirula.common.format.Formatter;
 import io.spirula.common.format.JsonFormatter;
 import io.spirula.rgw.gateway.Bucket;
 import io.spirula.rgw.gateway.Cause;
+import io.spirula.rgw.gateway.ObjectGateway;
 import io.spirula.rgw.gateway.ObjectVersion;
 import io.spirula.rgw.gateway.Versioning;
 import io.spirula.rgw.message.Headers;
@@ -26,11 +27,10 @@ final class EventDocument {
             Bytes key,
             ObjectVersion version,
             Instant now,
-            String region,
             String id) {
         Formatter out = JsonFormatter.compact().openObject("");
         out.openArray("Records").openObject("");
-        out.put("eventVersion", "2.2").put("eventSource", "ceph:s3").put("awsRegion", region);
+        out.put("eventVersion", "2.2").put("eventSource", "ceph:s3").put("awsRegion", ObjectGateway.REGION);
         out.put("eventTime", XmlWriter.time(now)).put("eventName", event);
         out.openObject("userIdentity").put("principalId", cause.user()).close();
         out.openObject("requestParameters")

@@ -113,8 +113,7 @@ public final class EventQueue implements ChangeObserver {
             for (NotificationRule rule : NotificationRule.of(bucket)) {
                 if (rule.matches(event, key.utf8(), version)) {
                     String id = gateway.uniqueName();
-                    Bytes document =
-                            EventDocument.of(bucket, cause, event, rule.id(), key, version, now, gateway.region(), id);
+                    Bytes document = EventDocument.of(bucket, cause, event, rule.id(), key, version, now, id);
                     StoredEvent stored = new StoredEvent(rule.topic().toString(), now, document);
                     ChangeLog.add(change, StoredEvent.PREFIX + id, StoredEvent.CODEC.toBytes(stored));
                     events.add(new Held(gateway.changeLog(bucket), key, StoredEvent.PREFIX + id, stored));

@@ -1,7 +1,6 @@
 package io.spirula.rgw.notification;
 
 import io.spirula.rgw.gateway.ObjectGateway;
-import io.spirula.rgw.gateway.Settings;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.policy.Arn;
 import io.spirula.rgw.stream.Loop;
@@ -12,25 +11,19 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** The topics of all tenants. */
-public final class Topics {
+public record Topics(ObjectGateway gateway) {
     private static final String KIND = "topic";
-
-    private final Settings settings;
-    private final String region;
-
-    public Topics(ObjectGateway gateway) {
-        this.settings = gateway.settings();
-        this.region = gateway.region();
-    }
 
     /** Returns the name of a topic as a resource. */
     public Arn arn(String tenant, String name) {
-        return new Arn("aws", "sns", region, tenant, name);
+        return new Arn("aws", "sns", ObjectGateway.REGION, tenant, name);
     }
 
     /** Returns a topic, or null if there is none. */
     public CompletableFuture<@Nullable Topic> find(Arn arn) {
-        return settings.find(KIND, key(arn)).thenApply(stored -> stored == null ? null : Topic.of(arn, stored));
+        return gateway.settings()
+                .find(KIND, key(arn))
+                .thenApply(stored -> stored == null ? null : Topic.of(arn, stored));
     }
 
     /**
@@ -39,9 +32,10 @@ public final class Topics {
      * @param edit gets the present topic or null, and returns the new one or null
      */
     public CompletableFuture<Void> update(Arn arn, UnaryOperator<@Nullable Topic> edit) {
-        return settings.find(KIND, key(arn)).thenCompose(stored -> {
+        return gateway.settings().find(KIND, key(arn)).thenCompose(stored -> {
             Topic after = edit.apply(stored == null ? null : Topic.of(arn, stored));
-            return settings.replace(KIND, key(arn), stored, after == null ? null : after.toDocument())
+            return gateway.settings()
+                    .replace(KIND, key(arn), stored, after == null ? null : after.toDocument())
                     .thenAccept(done -> {
                         if (!done) {
                             throw S3Error.OPERATION_ABORTED.exception();
@@ -55,7 +49,7 @@ public final class Topics {
         List<Topic> found = new ArrayList<>();
         String prefix = tenant + "/";
         String[] last = {prefix + after};
-        return Loop.whileTrue(() -> settings.list(KIND, last[0], max).thenApply(page -> {
+        return Loop.whileTrue(() -> gateway.settings().list(KIND, last[0], max).thenApply(page -> {
                     page.forEach((key, document) -> {
                         last[0] = key;
                         if (key.startsWith(prefix) && found.size() < max) {

@@ -1,6 +1,6 @@
 package io.spirula.rgw.policy;
 
-import java.util.LinkedHashMap;
+import io.spirula.rgw.stream.RecentlyUsed;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -10,12 +10,7 @@ public final class PolicyCache {
 
     private record Key(PolicyParser.Kind kind, String text) {}
 
-    private final Map<Key, PolicyDocument> parsed = new LinkedHashMap<>(16, 0.75f, true) {
-        @Override
-        protected boolean removeEldestEntry(Map.Entry<Key, PolicyDocument> eldest) {
-            return size() > MAX_POLICIES;
-        }
-    };
+    private final Map<Key, PolicyDocument> parsed = new RecentlyUsed<>(MAX_POLICIES);
 
     /** Returns the policy of a bucket, like {@link PolicyDocument#ofBucket}. */
     public PolicyDocument ofBucket(String text, String tenant, String bucket) {

@@ -9,7 +9,7 @@ import java.util.stream.IntStream;
  * may name a default: <code>${aws:username, 'nobody'}</code>. <code>${*}</code>, <code>${?}</code> and <code>${$}
  * </code> stand for the characters themselves. Wildcards in the value of a variable are ordinary characters.
  */
-final class PolicyText {
+record PolicyText(List<Part> parts) {
     private sealed interface Part {
         /** Returns the patterns that stand for this part in a request. */
         List<WildcardPattern> values(Environment environment);
@@ -29,12 +29,6 @@ final class PolicyText {
             return (values.isEmpty() ? otherwise : values)
                     .stream().map(WildcardPattern::literal).toList();
         }
-    }
-
-    private final List<Part> parts;
-
-    private PolicyText(List<Part> parts) {
-        this.parts = parts;
     }
 
     /**

@@ -1,8 +1,8 @@
 package io.spirula.rgw.ratelimit;
 
 import io.spirula.common.env.Clock;
+import io.spirula.rgw.stream.RecentlyUsed;
 import java.time.Duration;
-import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
@@ -13,12 +13,7 @@ public final class RateLimiter {
     private static final int MAX_SUBJECTS = 100_000;
 
     private final Clock clock;
-    private final Map<String, Subject> subjects = new LinkedHashMap<>(16, 0.75f, true) {
-        @Override
-        protected boolean removeEldestEntry(Map.Entry<String, Subject> eldest) {
-            return size() > MAX_SUBJECTS;
-        }
-    };
+    private final Map<String, Subject> subjects = new RecentlyUsed<>(MAX_SUBJECTS);
 
     private record Subject(Allowance requests, Allowance bytes) {}
 

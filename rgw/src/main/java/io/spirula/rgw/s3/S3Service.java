@@ -218,7 +218,7 @@ public final class S3Service {
                     : redirect.withHeader("location", elsewhere + path + request.path() + query);
         }
         User sender = call.caller().ownUser();
-        if (gateway.isReadOnly()
+        if (gateway.replication().isReadOnly()
                 && !call.target().isService()
                 && !KeyPermissions.isRead(request)
                 && (sender == null || !sender.settings().containsKey(UserSettings.SYSTEM))) {

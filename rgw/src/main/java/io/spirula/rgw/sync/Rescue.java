@@ -4,7 +4,6 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.rgw.gateway.Bucket;
-import io.spirula.rgw.gateway.ObjectGateway;
 import io.spirula.rgw.replica.Audience;
 import io.spirula.rgw.replica.Item;
 import io.spirula.rgw.replica.Mark;
@@ -30,7 +29,7 @@ import org.slf4j.LoggerFactory;
  * never heard of it. Those objects were acknowledged, so they move to a new bucket with the same settings, and with the
  * same name if that is free.
  */
-final class Rescue {
+record Rescue(Zones zones) {
     private static final Logger LOG = LoggerFactory.getLogger(Rescue.class);
 
     /** The document of a bucket that names the id of the bucket whose objects it has got. */
@@ -48,35 +47,27 @@ final class Rescue {
         public void marked(Bucket bucket, Mark mark) {}
     };
 
-    private final Zones zones;
-    private final ObjectGateway gateway;
-
-    Rescue(Zones zones) {
-        this.zones = zones;
-        this.gateway = zones.gateway();
-    }
-
     /** Handles orphans. The metadata must have been copied since they were listed: some may have new names. */
     CompletableFuture<Void> run(List<Bucket> orphans) {
         Set<String> renamed = new HashSet<>();
         Set<String> ids = orphans.stream().map(Bucket::id).collect(Collectors.toSet());
-        return gateway.buckets()
+        return zones.buckets()
                 .each(bucket -> completedFuture(ids.contains(bucket.id()) && renamed.add(bucket.id())))
                 .thenCompose(x -> Loop.each(
                         orphans,
                         PARALLEL,
-                        orphan -> renamed.contains(orphan.id())
-                                ? gateway.buckets().release(orphan, false)
-                                : drop(orphan)));
+                        orphan ->
+                                renamed.contains(orphan.id()) ? zones.buckets().release(orphan, false) : drop(orphan)));
     }
 
     private CompletableFuture<Boolean> drop(Bucket orphan) {
-        return gateway.store()
+        return zones.gateway()
+                .store()
                 .table(orphan.table())
                 .seal(Section.CURRENT)
                 .exceptionallyCompose(Failures.on(StoreException.Missing.class, () -> completedFuture(true)))
                 .thenCompose(empty -> empty
-                        ? gateway.buckets().release(orphan, true)
+                        ? zones.buckets().release(orphan, true)
                         : successor(orphan, orphan.name(), 0)
                                 .thenCompose(target -> move(orphan, target))
                                 .thenApply(x -> false));
@@ -84,14 +75,14 @@ final class Rescue {
 
     /** Finds or creates the bucket for an orphan's objects. Several zones may do so at the same time. */
     private CompletableFuture<Bucket> successor(Bucket orphan, String name, int taken) {
-        return gateway.buckets().find(orphan.tenant(), name).thenCompose(found -> {
+        return zones.buckets().find(orphan.tenant(), name).thenCompose(found -> {
             if (found != null) {
                 return orphan.id().equals(found.document(RESCUED))
                         ? completedFuture(found)
                         : successor(orphan, "rescued-" + orphan.id() + (taken == 0 ? "" : "-" + taken), taken + 1);
             }
             Bucket draft = orphan.copy(name, "", orphan.created());
-            return gateway.buckets()
+            return zones.buckets()
                     .create(draft.withDocument(RESCUED, orphan.id()))
                     .thenCompose(created -> {
                         if (created == null) {
@@ -108,7 +99,7 @@ final class Rescue {
 
     /** Moves the current versions. Older ones take their places, and are moved by the next rounds. */
     private CompletableFuture<Void> move(Bucket orphan, Bucket successor) {
-        Replica from = new Replica(gateway, orphan, NOBODY);
+        Replica from = new Replica(zones.gateway(), orphan, NOBODY);
         Replica to = zones.replica(successor);
         return Loop.whileTrue(() -> from.items(Position.start(Section.CURRENT))
                 .thenCompose(page -> Loop.each(page.entries(), PARALLEL, item -> move(from, to, item))

@@ -222,7 +222,7 @@ public final class Site implements Replication, AutoCloseable {
         Period.Group own = membership.group();
         // A zone that has been removed from the period still serves the objects that it has.
         return own.id().isEmpty()
-                ? new Location(gateway().region(), null)
+                ? new Location(ObjectGateway.REGION, null)
                 : new Location(home.apiName(), home.id().equals(own.id()) ? null : home.endpoint());
     }
 

@@ -502,9 +502,9 @@ class StockAnswersTest {
         run("zone set --infile=" + file);
         assertThat(run("zone get")).contains("\"secret_key\":\"T\"");
         run("period update --commit");
-        assertThat(gateway.isReadOnly()).isTrue();
+        assertThat(gateway.replication().isReadOnly()).isTrue();
         run("zone promote");
-        assertThat(gateway.isReadOnly()).isFalse();
+        assertThat(gateway.replication().isReadOnly()).isFalse();
     }
 
     @Test

@@ -78,7 +78,7 @@ class RealmShapesTest {
         realm.await(d.gateway().users().replace(null, new User("anna", "Anna")));
         realm.await(d.gateway()
                 .buckets()
-                .create(d.gateway().locate(plain.moved(new User("anna", "Anna"), "remote"), "")));
+                .create(d.gateway().replication().locate(plain.moved(new User("anna", "Anna"), "remote"), "")));
         realm.untilCaughtUp();
         fill(realm, a, PLAIN, 1);
         fill(realm, c, "remote", 2);

@@ -36,7 +36,7 @@ public final class CreateBucket implements Operation {
             String region = wishes == null ? "" : Objects.requireNonNullElse(wishes.value("LocationConstraint"), "");
             return RequestedAcl.ofNewBucket(call, user).thenCompose(acl -> {
                 Bucket draft = draft(call, acl).withDocument(BucketTagging.DOCUMENT.name(), tags);
-                return create(call, user, call.gateway().locate(draft, region.replaceFirst(":.*", "")));
+                return create(call, user, call.gateway().replication().locate(draft, region.replaceFirst(":.*", "")));
             });
         });
     }

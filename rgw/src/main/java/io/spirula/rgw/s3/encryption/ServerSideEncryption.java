@@ -2,6 +2,7 @@ package io.spirula.rgw.s3.encryption;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.rgw.crypt.DataKey;
+import io.spirula.rgw.crypt.LocalKeys;
 import io.spirula.rgw.gateway.Attributes;
 import io.spirula.rgw.gateway.ObjectVersion;
 import io.spirula.rgw.gateway.Upload;
@@ -49,13 +50,10 @@ public record ServerSideEncryption(@Nullable DataKey key, Map<String, String> at
             return CompletableFuture.completedFuture(new ServerSideEncryption(null, Map.of()));
         }
         String id = wanted.masterKey();
+        LocalKeys keys = call.gateway().encryption().keys();
         return id == null
                 ? call.gateway().masterKey().thenApply(master -> encrypted(key, AES256, "", master.wrap(key)))
-                : call.gateway()
-                        .encryption()
-                        .keys()
-                        .wrap(id, key)
-                        .thenApply(wrapped -> encrypted(key, KMS, id, wrapped));
+                : CompletableFuture.completedFuture(encrypted(key, KMS, id, keys.wrap(id, key)));
     }
 
     private static ServerSideEncryption encrypted(DataKey key, String kind, String keyId, Bytes wrapped) {
@@ -128,11 +126,8 @@ public record ServerSideEncryption(@Nullable DataKey key, Map<String, String> at
         return switch (kind) {
             case CUSTOMER -> CompletableFuture.completedFuture(unwrap(call, customerHeaders, wrapped));
             case KMS ->
-                call.gateway()
-                        .encryption()
-                        .keys()
-                        .unwrap(attributes.getOrDefault(Attributes.ENCRYPTION_KEY_ID, ""), wrapped)
-                        .thenApply(key -> key);
+                CompletableFuture.completedFuture(attributes.getOrDefault(Attributes.ENCRYPTION_KEY_ID, ""))
+                        .thenApply(id -> call.gateway().encryption().keys().unwrap(id, wrapped));
             default ->
                 call.gateway().masterKey().thenApply(master -> {
                     DataKey key = master.unwrap(wrapped);

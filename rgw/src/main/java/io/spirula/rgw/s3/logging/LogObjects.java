@@ -202,8 +202,8 @@ public final class LogObjects {
         String name = TIME.format(now) + unique.toUpperCase(Locale.ROOT);
         return log.partitioned() == null
                 ? log.prefix() + name
-                : log.prefix() + source.owner() + "/" + gateway.region() + "/" + source.name() + "/" + DAY.format(now)
-                        + name;
+                : log.prefix() + source.owner() + "/" + ObjectGateway.REGION + "/" + source.name() + "/"
+                        + DAY.format(now) + name;
     }
 
     /**

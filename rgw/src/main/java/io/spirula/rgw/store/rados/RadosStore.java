@@ -12,8 +12,8 @@ import io.spirula.rgw.store.Notices;
 import io.spirula.rgw.store.Placement;
 import io.spirula.rgw.store.Table;
 import io.spirula.rgw.stream.Loop;
+import io.spirula.rgw.stream.RecentlyUsed;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -34,12 +34,7 @@ public final class RadosStore implements GatewayStore {
     private final Map<String, AsyncIoCtx> dataPools = new HashMap<>();
 
     private final RadosNotices notices;
-    private final Map<String, ShardMap> tables = new LinkedHashMap<>(16, 0.75f, true) {
-        @Override
-        protected boolean removeEldestEntry(Map.Entry<String, ShardMap> eldest) {
-            return size() > KNOWN_TABLES;
-        }
-    };
+    private final Map<String, ShardMap> tables = new RecentlyUsed<>(KNOWN_TABLES);
 
     private RadosStore(StoreContext context, AsyncRados rados, Map<String, AsyncIoCtx> pools) {
         this.rados = rados;
