@@ -81,91 +81,88 @@ public final class MemoryStore implements GatewayStore {
 
         @Override
         public CompletableFuture<Map<Cell, Bytes>> read(Bytes row, Collection<Cell> cells) {
-            Contents table = tables.get(name);
-            if (table == null) {
-                return missing();
-            }
-            Map<Cell, Bytes> found = new HashMap<>();
-            for (Cell cell : cells) {
-                Bytes value = table.entries.get(key(row, cell));
-                if (value != null) {
-                    found.put(cell, value);
+            return contents().thenApply(table -> {
+                Map<Cell, Bytes> found = new HashMap<>();
+                for (Cell cell : cells) {
+                    Bytes value = table.entries.get(key(row, cell));
+                    if (value != null) {
+                        found.put(cell, value);
+                    }
                 }
-            }
-            return CompletableFuture.completedFuture(found);
+                return found;
+            });
         }
 
         @Override
         public CompletableFuture<Page> scan(Section section, Bytes fromRow, Bytes fromColumn, int max) {
-            Contents table = tables.get(name);
-            if (table == null) {
-                return missing();
-            }
-            Set<Revision> revisions = Set.of(new TableRevision(table, table.changes));
-            List<Entry> page = new ArrayList<>();
-            long bytes = 0;
-            for (Map.Entry<Key, Bytes> e :
-                    table.entries.tailMap(new Key(section, fromRow, fromColumn)).entrySet()) {
-                Key key = e.getKey();
-                if (key.section() != section) {
-                    break;
+            return contents().thenApply(table -> {
+                Set<Revision> revisions = Set.of(new TableRevision(table, table.changes));
+                List<Entry> page = new ArrayList<>();
+                long bytes = 0;
+                for (Map.Entry<Key, Bytes> e : table.entries
+                        .tailMap(new Key(section, fromRow, fromColumn))
+                        .entrySet()) {
+                    Key key = e.getKey();
+                    if (key.section() != section) {
+                        break;
+                    }
+                    if (page.size() == max || bytes >= PAGE_BYTES) {
+                        return new Page(page, true, revisions);
+                    }
+                    page.add(new Entry(key.row(), key.column(), e.getValue()));
+                    bytes += key.row().size()
+                            + key.column().size()
+                            + e.getValue().size();
                 }
-                if (page.size() == max || bytes >= PAGE_BYTES) {
-                    return CompletableFuture.completedFuture(new Page(page, true, revisions));
-                }
-                page.add(new Entry(key.row(), key.column(), e.getValue()));
-                bytes += key.row().size() + key.column().size() + e.getValue().size();
-            }
-            return CompletableFuture.completedFuture(new Page(page, false, revisions));
+                return new Page(page, false, revisions);
+            });
         }
 
         @Override
         public CompletableFuture<Boolean> commit(RowChange change) {
-            Contents table = tables.get(name);
-            if (table == null) {
-                return missing();
-            }
-            if (table.sealed && change.putsValues()) {
-                return CompletableFuture.failedFuture(new StoreException.Sealed("table '" + name + "' is sealed"));
-            }
-            for (Map.Entry<Cell, Optional<Bytes>> e : change.expected().entrySet()) {
-                Optional<Bytes> value = Optional.ofNullable(table.entries.get(key(change.row(), e.getKey())));
-                if (!value.equals(e.getValue())) {
-                    return CompletableFuture.completedFuture(false);
+            return contents().thenApply(table -> {
+                if (table.sealed && change.putsValues()) {
+                    throw new StoreException.Sealed("table '" + name + "' is sealed");
                 }
-            }
-            table.changes++;
-            change.values().forEach((cell, value) -> {
-                Key key = key(change.row(), cell);
-                value.ifPresentOrElse(v -> table.entries.put(key, v), () -> table.entries.remove(key));
+                for (Map.Entry<Cell, Optional<Bytes>> e : change.expected().entrySet()) {
+                    Optional<Bytes> value = Optional.ofNullable(table.entries.get(key(change.row(), e.getKey())));
+                    if (!value.equals(e.getValue())) {
+                        return false;
+                    }
+                }
+                table.changes++;
+                change.values().forEach((cell, value) -> {
+                    Key key = key(change.row(), cell);
+                    value.ifPresentOrElse(v -> table.entries.put(key, v), () -> table.entries.remove(key));
+                });
+                change.counters().forEach((counter, amount) -> table.counters.merge(counter, amount, Long::sum));
+                return true;
             });
-            change.counters().forEach((counter, amount) -> table.counters.merge(counter, amount, Long::sum));
-            return CompletableFuture.completedFuture(true);
         }
 
         @Override
         public CompletableFuture<Boolean> seal(Section section) {
-            Contents table = tables.get(name);
-            if (table == null) {
-                return missing();
-            }
-            Key next = table.entries.ceilingKey(new Key(section, Bytes.EMPTY, Bytes.EMPTY));
-            table.sealed |= next == null || next.section() != section;
-            return CompletableFuture.completedFuture(table.sealed);
+            return contents().thenApply(table -> {
+                Key next = table.entries.ceilingKey(new Key(section, Bytes.EMPTY, Bytes.EMPTY));
+                table.sealed |= next == null || next.section() != section;
+                return table.sealed;
+            });
         }
 
         @Override
         public CompletableFuture<Map<String, Long>> counters() {
-            Contents table = tables.get(name);
-            return table == null ? missing() : CompletableFuture.completedFuture(Map.copyOf(table.counters));
+            return contents().thenApply(table -> Map.copyOf(table.counters));
         }
 
         private static Key key(Bytes row, Cell cell) {
             return new Key(cell.section(), row, cell.column());
         }
 
-        private <T> CompletableFuture<T> missing() {
-            return CompletableFuture.failedFuture(new StoreException.Missing("there is no table '" + name + "'"));
+        private CompletableFuture<Contents> contents() {
+            Contents table = tables.get(name);
+            return table == null
+                    ? CompletableFuture.failedFuture(new StoreException.Missing("there is no table '" + name + "'"))
+                    : CompletableFuture.completedFuture(table);
         }
     }
 

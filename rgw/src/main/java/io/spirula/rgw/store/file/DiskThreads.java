@@ -4,6 +4,7 @@ import io.spirula.rgw.store.StoreException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -18,12 +19,9 @@ final class DiskThreads {
 
     DiskThreads(String name, int number, Answers answers) {
         this.answers = answers;
+        ThreadFactory factory = Thread.ofPlatform().name(name).daemon().factory();
         threads =
-                new ThreadPoolExecutor(number, number, 10, TimeUnit.SECONDS, new LinkedBlockingQueue<>(QUEUE), task -> {
-                    Thread thread = new Thread(task, name);
-                    thread.setDaemon(true);
-                    return thread;
-                });
+                new ThreadPoolExecutor(number, number, 10, TimeUnit.SECONDS, new LinkedBlockingQueue<>(QUEUE), factory);
         threads.allowCoreThreadTimeOut(true);
     }
 

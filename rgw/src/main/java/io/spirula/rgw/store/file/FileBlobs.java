@@ -47,26 +47,24 @@ final class FileBlobs implements Blobs {
     @Override
     public CompletableFuture<Void> write(String id, long index, Bytes data) {
         SyncedFolder home = folder(id);
-        return store.writers
-                .run(() -> {
-                    store.space.require(data.size());
-                    Path fresh = store.newFiles().resolve(folder.getFileName() + "." + temporary.incrementAndGet());
-                    try {
-                        try {
-                            PieceFile.write(fresh, data, store.durable);
-                            move(fresh, home, file(home, id, index));
-                        } finally {
-                            Files.deleteIfExists(fresh);
-                        }
-                        if (store.durable) {
-                            home.sync();
-                        }
-                    } catch (IOException e) {
-                        throw failure("write", id, e);
-                    }
-                    return true;
-                })
-                .thenAccept(_ -> {});
+        return store.writers.run(() -> {
+            store.space.require(data.size());
+            Path fresh = store.newFiles().resolve(folder.getFileName() + "." + temporary.incrementAndGet());
+            try {
+                try {
+                    PieceFile.write(fresh, data, store.durable);
+                    move(fresh, home, file(home, id, index));
+                } finally {
+                    Files.deleteIfExists(fresh);
+                }
+                if (store.durable) {
+                    home.sync();
+                }
+            } catch (IOException e) {
+                throw failure("write", id, e);
+            }
+            return null;
+        });
     }
 
     private static void move(Path fresh, SyncedFolder home, Path file) throws IOException {
@@ -95,22 +93,20 @@ final class FileBlobs implements Blobs {
     @Override
     public CompletableFuture<Void> remove(String id, long pieces) {
         SyncedFolder home = folder(id);
-        return store.writers
-                .run(() -> {
-                    try {
-                        boolean removed = false;
-                        for (long index = 0; index < pieces; index++) {
-                            removed |= Files.deleteIfExists(file(home, id, index));
-                        }
-                        if (removed && store.durable) {
-                            home.sync();
-                        }
-                    } catch (IOException e) {
-                        throw failure("remove", id, e);
-                    }
-                    return true;
-                })
-                .thenAccept(_ -> {});
+        return store.writers.run(() -> {
+            try {
+                boolean removed = false;
+                for (long index = 0; index < pieces; index++) {
+                    removed |= Files.deleteIfExists(file(home, id, index));
+                }
+                if (removed && store.durable) {
+                    home.sync();
+                }
+            } catch (IOException e) {
+                throw failure("remove", id, e);
+            }
+            return null;
+        });
     }
 
     private StoreException failure(String what, String id, IOException e) {

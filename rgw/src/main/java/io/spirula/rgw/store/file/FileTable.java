@@ -35,26 +35,22 @@ final class FileTable implements Table {
     }
 
     CompletableFuture<Void> create() {
-        return store.committer
-                .commit(batch -> {
-                    store.space.require(0);
-                    if (batch.find(keys.table()) == null) {
-                        batch.put(keys.table(), Bytes.EMPTY);
-                    }
-                    return true;
-                })
-                .thenAccept(_ -> {});
+        return store.committer.commit(batch -> {
+            store.space.require(0);
+            if (batch.find(keys.table()) == null) {
+                batch.put(keys.table(), Bytes.EMPTY);
+            }
+            return null;
+        });
     }
 
     CompletableFuture<Void> drop() {
-        return store.committer
-                .commit(batch -> {
-                    if (batch.find(keys.table()) != null) {
-                        batch.removeRange(keys.table(), keys.end());
-                    }
-                    return true;
-                })
-                .thenAccept(_ -> {});
+        return store.committer.commit(batch -> {
+            if (batch.find(keys.table()) != null) {
+                batch.removeRange(keys.table(), keys.end());
+            }
+            return null;
+        });
     }
 
     /**

@@ -26,12 +26,9 @@ record RadosShardObjects(AsyncIoCtx io) implements ShardObjects {
         public CompletableFuture<Boolean> isCurrent() {
             ReadOperation op = new ReadOperation();
             op.stat();
-            return io.operate(object, op).handle((result, error) -> {
-                if (error != null && StoreFailure.errno(error) != Errno.ENOENT) {
-                    throw StoreFailure.of(error);
-                }
-                return error == null && result.version() == number;
-            });
+            return io.operate(object, op)
+                    .handle((result, error) ->
+                            StoreFailure.succeeded(error, Errno.ENOENT) && result.version() == number);
         }
     }
 
@@ -43,7 +40,7 @@ record RadosShardObjects(AsyncIoCtx io) implements ShardObjects {
         Step<Map<Bytes, Bytes>> values = op.omapValues(wanted);
         return read(object, op, result -> {
             Map<Bytes, Bytes> found = result.get(values);
-            return new Values(state(found), found);
+            return new Values(stateIn(found), found);
         });
     }
 
@@ -55,7 +52,7 @@ record RadosShardObjects(AsyncIoCtx io) implements ShardObjects {
         return read(object, op, result -> {
             RadosInternals.OmapPairs found = result.get(page);
             return new Page(
-                    state(result.get(state)), found.pairs(), found.more(), new Version(io, object, result.version()));
+                    stateIn(result.get(state)), found.pairs(), found.more(), new Version(io, object, result.version()));
         });
     }
 
@@ -63,7 +60,7 @@ record RadosShardObjects(AsyncIoCtx io) implements ShardObjects {
         return io.operate(object, op).handle((result, error) -> decode.apply(StoreFailure.translate(result, error)));
     }
 
-    private static ShardState state(Map<Bytes, Bytes> values) {
+    private static ShardState stateIn(Map<Bytes, Bytes> values) {
         Bytes state = values.get(OmapKeys.STATE);
         if (state == null) {
             throw new StoreException.Missing("a shard has no state");
@@ -97,11 +94,7 @@ record RadosShardObjects(AsyncIoCtx io) implements ShardObjects {
 
     /** Carries out an operation, and returns false if it fails with {@code refusal}. Fails if the pool is full. */
     private CompletableFuture<Boolean> change(Bytes object, WriteOperation op, int refusal) {
-        return RadosInternals.operate(io, object, op, OsdOp.FLAG_FULL_TRY).handle((result, error) -> {
-            if (error != null && StoreFailure.errno(error) != refusal) {
-                throw StoreFailure.of(error);
-            }
-            return error == null;
-        });
+        return RadosInternals.operate(io, object, op, OsdOp.FLAG_FULL_TRY)
+                .handle((result, error) -> StoreFailure.succeeded(error, refusal));
     }
 }

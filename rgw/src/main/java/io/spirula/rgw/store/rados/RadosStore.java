@@ -29,16 +29,14 @@ public final class RadosStore implements GatewayStore {
 
     private final StoreContext context;
     private final AsyncRados rados;
+    /** The gateway's own pools, and those of the storage classes that were used so far. */
     private final Map<String, AsyncIoCtx> pools;
-    /** The pools of storage classes that were used so far. */
-    private final Map<String, AsyncIoCtx> dataPools = new HashMap<>();
 
     private final RadosNotices notices;
     private final Map<String, ShardMap> tables = new RecentlyUsed<>(KNOWN_TABLES);
 
     private RadosStore(StoreContext context, AsyncRados rados, Map<String, AsyncIoCtx> pools) {
         this.rados = rados;
-        dataPools.putAll(pools);
         this.context = context;
         this.pools = pools;
         this.notices = new RadosNotices(pool(StorePools.CONTROL), context.reactor());
@@ -63,7 +61,7 @@ public final class RadosStore implements GatewayStore {
         return StorePools.create(async)
                 .thenCompose(v -> Loop.each(names, open))
                 .handle(StoreFailure::translate)
-                .thenApply(v -> new RadosStore(context, async, Map.copyOf(pools)));
+                .thenApply(v -> new RadosStore(context, async, pools));
     }
 
     private AsyncIoCtx pool(String name) {
@@ -107,7 +105,7 @@ public final class RadosStore implements GatewayStore {
 
     /** Opens a pool for blobs when it is first used. The administrator who has defined its storage class creates it. */
     private CompletableFuture<AsyncIoCtx> dataPool(String name) {
-        AsyncIoCtx known = dataPools.get(name);
+        AsyncIoCtx known = pools.get(name);
         if (known != null) {
             return CompletableFuture.completedFuture(known);
         }
@@ -117,7 +115,7 @@ public final class RadosStore implements GatewayStore {
                         ? new RadosBlobs.MissingPool(name)
                         : StoreFailure.of(error);
             }
-            return dataPools.computeIfAbsent(
+            return pools.computeIfAbsent(
                     name, x -> io.withTimeout(context.settings().timeout()).async());
         });
     }

@@ -80,24 +80,21 @@ record RadosTable(StoreContext context, Supplier<ShardMap> map) implements Table
                     ? OmapKeys.of(fromRow, new Cell(section))
                     : scan.prefix();
             BooleanSupplier hasPassed = () -> lastRow != null && scan.row().compareTo(lastRow) > 0;
-            return Loop.whileTrue(() -> onShard(
-                            shards,
-                            scan.row(),
-                            shard -> shards.objects()
-                                    .list(shard.object, scan.after(), prefix, scan.wanted())
-                                    .thenApply(page -> {
-                                        context.care().learn(shards, shard, page.state());
-                                        return page.state().covers(scan.row())
-                                                ? Optional.of(scan.add(page) && !hasPassed.getAsBoolean())
-                                                : Optional.empty();
-                                    })))
-                    .thenApply(v -> {
-                        sizes.put(section, scan.entryBytes());
-                        Page page = scan.result();
-                        return lastRow != null && hasPassed.getAsBoolean()
-                                ? new Page(page.entries(), false).upTo(lastRow)
-                                : page;
+            Function<Shard, CompletableFuture<Optional<Boolean>>> read = shard -> shards.objects()
+                    .list(shard.object, scan.after(), prefix, scan.wanted())
+                    .thenApply(page -> {
+                        context.care().learn(shards, shard, page.state());
+                        return page.state().covers(scan.row())
+                                ? Optional.of(scan.add(page) && !hasPassed.getAsBoolean())
+                                : Optional.empty();
                     });
+            return Loop.whileTrue(() -> onShard(shards, scan.row(), read)).thenApply(v -> {
+                sizes.put(section, scan.entryBytes());
+                Page page = scan.result();
+                return lastRow != null && hasPassed.getAsBoolean()
+                        ? new Page(page.entries(), false).upTo(lastRow)
+                        : page;
+            });
         });
     }
 
@@ -122,10 +119,7 @@ record RadosTable(StoreContext context, Supplier<ShardMap> map) implements Table
 
     @Override
     public CompletableFuture<Boolean> seal(Section section) {
-        return context.call(() -> {
-            ShardMap shards = map.get();
-            return new TableSeal(context.care(), shards).seal(section);
-        });
+        return context.call(() -> new TableSeal(context.care(), map.get()).seal(section));
     }
 
     @Override

@@ -41,11 +41,9 @@ final class Shard {
     }
 
     ShardWriter writer(StoreContext context, ShardMap shards) {
-        ShardWriter known = writer;
-        if (known == null) {
-            known = new ShardWriter(context, shards, this);
-            writer = known;
+        if (writer == null) {
+            writer = new ShardWriter(context, shards, this);
         }
-        return known;
+        return writer;
     }
 }

@@ -6,6 +6,7 @@ import io.spirula.rgw.store.StoreException;
 import io.spirula.rgw.store.rados.ShardState.Link;
 import io.spirula.rgw.store.rados.ShardState.Phase;
 import io.spirula.rgw.stream.Loop;
+import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -23,21 +24,22 @@ final class ShardCare {
 
     private final RandomGenerator random;
     private final StoreSettings settings;
-    private final ShardWatch watch;
+    private final Reactor reactor;
+    private final Set<Reactor.Timer> timers = new HashSet<>();
     private int running;
     private boolean closed;
 
     ShardCare(Reactor reactor, RandomGenerator random, StoreSettings settings) {
         this.random = random;
         this.settings = settings;
-        watch = new ShardWatch(reactor, random, settings.takeover());
+        this.reactor = reactor;
     }
 
     /** Reads a shard's state. */
     CompletableFuture<ShardState> refresh(ShardMap shards, Shard shard) {
-        return shards.objects().read(shard.object, Set.of()).thenApply(found -> {
-            learn(shards, shard, found.state());
-            return found.state();
+        return shards.objects().state(shard.object).thenApply(found -> {
+            learn(shards, shard, found);
+            return found;
         });
     }
 
@@ -52,16 +54,64 @@ final class ShardCare {
         shard.setState(state);
         if (state.isTransient() && !shard.busy && !closed) {
             shard.busy = true;
-            watch.watch(this, shards, shard, state).whenComplete((done, error) -> {
+            watch(shards, shard, state).whenComplete((done, error) -> {
                 shard.busy = false;
                 changed(shards, shard, 0);
             });
         }
     }
 
+    /** Completes when the shard has left this state, or was helped to do so because its gateway makes no progress. */
+    private CompletableFuture<Boolean> watch(ShardMap shards, Shard shard, ShardState state) {
+        Bytes[] last = {Bytes.EMPTY};
+        return Loop.whileTrue(() -> pause().thenCompose(v -> progress(shards, shard, state))
+                        .thenApply(now -> {
+                            boolean isAlive = !now.equals(last[0]);
+                            last[0] = now;
+                            return isAlive;
+                        }))
+                .thenCompose(v -> shards.objects().state(shard.object))
+                .thenCompose(found -> found.equals(state) ? takeOver(shards, shard, state) : Steps.done(false));
+    }
+
+    private CompletableFuture<Boolean> pause() {
+        CompletableFuture<Boolean> over = new CompletableFuture<>();
+        Reactor.Timer[] timer = new Reactor.Timer[1];
+        timer[0] = reactor.schedule(settings.takeover(), () -> {
+            timers.remove(timer[0]);
+            over.complete(true);
+        });
+        timers.add(timer[0]);
+        return over;
+    }
+
+    /** Only a copy of changing entries must not be disturbed. Everything else can be done by several gateways. */
+    private CompletableFuture<Bytes> progress(ShardMap shards, Shard shard, ShardState state) {
+        Link target = state.moving();
+        return target != null && state.isLogging()
+                ? new ShardSplit(random, shards, shard).progress(target)
+                : CompletableFuture.completedFuture(Bytes.EMPTY);
+    }
+
     /** Completes or cancels at once what another gateway has begun. */
     CompletableFuture<Boolean> takeOver(ShardMap shards, Shard shard, ShardState state) {
-        return watch.takeOver(this, shards, shard, state);
+        return switch (state.phase()) {
+            case ABSORBING -> new ShardMerge(random, shards, shard).finish(state);
+            case SEALING -> new TableSeal(this, shards).end(shard, state);
+            case MERGING -> finishMerge(shards, shard, state);
+            default -> new ShardSplit(random, shards, shard).finish(state);
+        };
+    }
+
+    /** Completes the merge if the shard before this one takes part in it. Otherwise, this one is opened again. */
+    private CompletableFuture<Boolean> finishMerge(ShardMap shards, Shard shard, ShardState state) {
+        Shard lower = shards.before(shard);
+        ShardMerge merge = new ShardMerge(random, shards, lower);
+        return shards.objects()
+                .state(lower.object)
+                .thenCompose(
+                        found -> found.hasSameMove(state) ? merge.finish(found) : merge.reopen(shard.object, state))
+                .exceptionallyCompose(StoreFailure.ifMissing(() -> merge.reopen(shard.object, state)));
     }
 
     /**
@@ -71,12 +121,10 @@ final class ShardCare {
     CompletableFuture<Boolean> lost(ShardMap shards, Shard shard) {
         Shard before = shards.before(shard);
         return refresh(shards, before)
-                .thenCompose(state -> {
-                    Link next = state.next();
-                    return state.phase() == Phase.ABSORBING && shard.link().equals(next)
-                            ? new ShardMerge(random, shards, before).finish(state)
-                            : Steps.done(false);
-                })
+                .thenCompose(state ->
+                        state.phase() == Phase.ABSORBING && shard.link().equals(state.next())
+                                ? new ShardMerge(random, shards, before).finish(state)
+                                : Steps.done(false))
                 .exceptionallyCompose(StoreFailure.ifMissing(() -> {
                     shards.reset();
                     return Steps.done(false);
@@ -151,8 +199,7 @@ final class ShardCare {
             if (upper == null || state.phase() != Phase.OPEN) {
                 return Steps.done(false);
             }
-            return objects.read(upper.object(), Set.of()).thenCompose(found -> {
-                ShardState upperState = found.state();
+            return objects.state(upper.object()).thenCompose(upperState -> {
                 ShardWeight weight = new ShardWeight(objects, limit);
                 return Steps.take(
                         () -> Steps.done(upperState.phase() == Phase.OPEN),
@@ -179,6 +226,7 @@ final class ShardCare {
 
     void close() {
         closed = true;
-        watch.close();
+        timers.forEach(Reactor.Timer::cancel);
+        timers.clear();
     }
 }

@@ -4,7 +4,6 @@ import io.spirula.common.encoding.Bytes;
 import io.spirula.rgw.store.rados.ShardState.Link;
 import io.spirula.rgw.store.rados.ShardState.Phase;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.random.RandomGenerator;
 
@@ -80,13 +79,10 @@ final class ShardMerge {
         if (upper == null) {
             return Steps.done(false);
         }
-        return objects.read(upper.object(), Set.of())
-                .thenCompose(found -> {
-                    ShardState merging = found.state();
-                    return merging.phase() == Phase.MERGING && merging.hasSameMove(absorbing)
-                            ? move(absorbing, upper, merging)
-                            : cancel(absorbing, upper);
-                })
+        return objects.state(upper.object())
+                .thenCompose(merging -> merging.phase() == Phase.MERGING && merging.hasSameMove(absorbing)
+                        ? move(absorbing, upper, merging)
+                        : cancel(absorbing, upper))
                 .exceptionallyCompose(StoreFailure.ifMissing(() -> complete(absorbing, upper)));
     }
 

@@ -7,6 +7,7 @@ import io.spirula.rgw.stream.Loop;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
@@ -29,6 +30,10 @@ interface ShardObjects {
     record Page(ShardState state, List<Map.Entry<Bytes, Bytes>> pairs, boolean more, Revision revision) {}
 
     CompletableFuture<Values> read(Bytes object, Collection<Bytes> keys);
+
+    default CompletableFuture<ShardState> state(Bytes object) {
+        return read(object, Set.of()).thenApply(Values::state);
+    }
 
     /** Reads the pairs behind the key {@code after} that start with {@code prefix}, up to {@link #MAX_ENTRIES}. */
     CompletableFuture<Page> list(Bytes object, Bytes after, Bytes prefix, int max);

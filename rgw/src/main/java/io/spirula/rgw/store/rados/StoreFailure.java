@@ -25,6 +25,14 @@ final class StoreFailure {
         return Failures.cause(error) instanceof RadosException e ? e.errno() : 0;
     }
 
+    /** Returns whether an operation has succeeded. Throws its translated error unless that is {@code refusal}. */
+    static boolean succeeded(@Nullable Throwable error, int refusal) {
+        if (error != null && errno(error) != refusal) {
+            throw of(error);
+        }
+        return error == null;
+    }
+
     /** Returns the result of an operation of the cluster, or throws its translated error. */
     static <T> T translate(T result, @Nullable Throwable error) {
         if (error != null) {

@@ -33,10 +33,9 @@ final class TableObjects {
     }
 
     private CompletableFuture<Void> existing() {
-        return objects.read(first, Set.of())
-                .thenCompose(found -> found.state().phase() == Phase.DROPPED
-                        ? drop().thenCompose(v -> create())
-                        : CompletableFuture.allOf())
+        return objects.state(first)
+                .thenCompose(found ->
+                        found.phase() == Phase.DROPPED ? drop().thenCompose(v -> create()) : CompletableFuture.allOf())
                 .exceptionallyCompose(StoreFailure.ifMissing(this::create)); // it was dropped since
     }
 

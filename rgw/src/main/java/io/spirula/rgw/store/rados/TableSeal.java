@@ -9,7 +9,6 @@ import io.spirula.rgw.stream.Loop;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -108,10 +107,10 @@ final class TableSeal {
 
     /** Ends an attempt that another gateway has left: seals the shard if the table is sealed, or opens it again. */
     CompletableFuture<Boolean> end(Shard shard, ShardState state) {
-        return objects.read(first, Set.of()).thenCompose(found -> {
-            Phase phase = found.state().phase() == Phase.SEALED ? Phase.SEALED : Phase.OPEN;
-            boolean mayContinue = Objects.equals(found.state().moving(), state.moving());
-            return (mayContinue ? change(new Marked(first, found.state()), Phase.OPEN) : Steps.done(true))
+        return objects.state(first).thenCompose(found -> {
+            Phase phase = found.phase() == Phase.SEALED ? Phase.SEALED : Phase.OPEN;
+            boolean mayContinue = Objects.equals(found.moving(), state.moving());
+            return (mayContinue ? change(new Marked(first, found), Phase.OPEN) : Steps.done(true))
                     .thenCompose(ended -> ended && !shard.object.equals(first)
                             ? change(new Marked(shard.object, state), phase)
                             : Steps.done(ended));
