@@ -1,11 +1,12 @@
 package io.spirula.rgw.admin;
 
+import io.spirula.rgw.message.ErrorKind;
 import io.spirula.rgw.message.S3Error;
 
 /**
  * The kinds of errors of administrative functions, with the exit code of radosgw-admin and the error of the REST API.
  */
-public enum AdminError {
+public enum AdminError implements ErrorKind {
     INVALID(22, S3Error.INVALID_ARGUMENT),
     NO_SUCH_USER(2, S3Error.NO_SUCH_USER),
     /** The error NoSuchUser, for functions whose command has another exit code on Ceph. */
@@ -42,6 +43,7 @@ public enum AdminError {
     }
 
     /** Returns this error with Ceph's text. */
+    @Override
     public AdminException exception(String message) {
         return new AdminException(this, message);
     }

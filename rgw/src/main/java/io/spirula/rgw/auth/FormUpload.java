@@ -77,7 +77,6 @@ public record FormUpload(Headers fields, ByteSource file) {
         private final Bytes delimiter;
         private final Headers fields = new Headers();
         private String fileName = "";
-        private boolean atFile;
         private boolean begun;
         private int size;
 
@@ -105,7 +104,6 @@ public record FormUpload(Headers fields, ByteSource file) {
                         if (name.equalsIgnoreCase("file")) {
                             String path = parameter(disposition, "filename");
                             fileName = path == null ? "" : path.substring(lastSeparator(path) + 1);
-                            atFile = true;
                             return CompletableFuture.completedFuture(false);
                         }
                         return value().thenApply(value -> {
@@ -163,7 +161,7 @@ public record FormUpload(Headers fields, ByteSource file) {
         FormUpload upload() {
             Headers complete = new Headers();
             fields.forEach((name, value) -> complete.add(name, value.replace("${filename}", fileName)));
-            if (!atFile || complete.get("key", "").isEmpty()) {
+            if (complete.get("key", "").isEmpty()) {
                 throw S3Error.USER_KEY_MUST_BE_SPECIFIED.exception();
             }
             return new FormUpload(complete, new FileContent(in, delimiter));

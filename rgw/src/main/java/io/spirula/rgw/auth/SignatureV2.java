@@ -12,6 +12,7 @@ import java.util.Base64;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
+import java.util.StringJoiner;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,8 +43,6 @@ record SignatureV2(String accessKey, String signature, String date, boolean pres
             "publicAccessBlock",
             "retention",
             "usage");
-
-    private record Parameter(String name, String text) {}
 
     /** Reads the signature in the Authorization header, and checks the request's time. */
     static SignatureV2 ofHeader(String authorization, Headers headers, Instant now) {
@@ -138,22 +137,18 @@ record SignatureV2(String accessKey, String signature, String date, boolean pres
     }
 
     private static String subresources(String rawQuery, boolean withNewer) {
-        List<Parameter> signed = new ArrayList<>();
+        List<Query.Parameter> signed = new ArrayList<>();
         for (String part : rawQuery.split("&")) {
             int equals = part.indexOf('=');
             String name = decoded(equals < 0 ? part : part.substring(0, equals));
             if (SUBRESOURCES.contains(name) || withNewer && NEWER_SUBRESOURCES.contains(name)) {
                 String value = equals < 0 ? "" : "=" + decoded(part.substring(equals + 1));
-                signed.add(new Parameter(name, name + value));
+                signed.add(new Query.Parameter(name, value));
             }
         }
-        signed.sort(Comparator.comparing(Parameter::name));
-        StringBuilder out = new StringBuilder();
-        char separator = '?';
-        for (Parameter p : signed) {
-            out.append(separator).append(p.text);
-            separator = '&';
-        }
+        signed.sort(Comparator.comparing(Query.Parameter::name));
+        StringJoiner out = new StringJoiner("&", "?", "").setEmptyValue("");
+        signed.forEach(p -> out.add(p.name() + p.value()));
         return out.toString();
     }
 

@@ -6,7 +6,6 @@ import io.spirula.rgw.message.Headers;
 import io.spirula.rgw.message.Query;
 import io.spirula.rgw.message.Request;
 import java.util.Arrays;
-import java.util.Base64;
 import java.util.Locale;
 import java.util.Set;
 
@@ -46,10 +45,7 @@ final class UrlHeaders {
         return name.equals("x-amz-sdk-checksum-algorithm")
                 || Arrays.stream(ChecksumAlgorithm.values())
                         .anyMatch(algorithm -> algorithm.header().equals(name)
-                                && Base64.getEncoder()
-                                        .encodeToString(
-                                                algorithm.of(Bytes.EMPTY).toArray())
-                                        .equals(value));
+                                && algorithm.base64(Bytes.EMPTY).equals(value));
     }
 
     /** Returns the request's headers and all those of its URL, as signatures of version 2 cover them. */

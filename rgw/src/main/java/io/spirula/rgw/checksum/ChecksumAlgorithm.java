@@ -2,6 +2,7 @@ package io.spirula.rgw.checksum;
 
 import com.dynatrace.hash4j.hashing.Hashing;
 import io.spirula.common.encoding.Bytes;
+import java.util.Base64;
 import java.util.EnumSet;
 import java.util.Locale;
 import java.util.Set;
@@ -53,6 +54,11 @@ public enum ChecksumAlgorithm {
         RunningChecksum running = start();
         running.update(data);
         return running.value();
+    }
+
+    /** Returns the checksum of some bytes as headers have it. */
+    public String base64(Bytes data) {
+        return Base64.getEncoder().encodeToString(of(data).toArray());
     }
 
     /** Returns the types that S3 allows for a multipart upload, its default first. */

@@ -35,11 +35,6 @@ public record ObjectDraft(
         this(owner, storageClass, expectedLength, acl, headers, md5 -> attributes.get(), null, null);
     }
 
-    /** Returns the same draft with the entity tag of another object, whose data is copied. */
-    public ObjectDraft withEtag(String other) {
-        return new ObjectDraft(owner, storageClass, expectedLength, acl, headers, attributes, other, key);
-    }
-
     /** Returns the same draft for data that is encrypted with a key. */
     public ObjectDraft withKey(@Nullable DataKey other) {
         return new ObjectDraft(owner, storageClass, expectedLength, acl, headers, attributes, etag, other);

@@ -12,9 +12,4 @@ import java.time.Instant;
  * @param since the time from which days count: when a current version was stored, or an older one was replaced
  * @param newer the number of newer versions without the current one
  */
-record Candidate(Bytes key, ObjectVersion version, boolean latest, boolean only, Instant since, int newer) {
-    /** Returns a current version that may have older ones. */
-    static Candidate latest(Bytes key, ObjectVersion version) {
-        return new Candidate(key, version, true, false, version.modified(), 0);
-    }
-}
+record Candidate(Bytes key, ObjectVersion version, boolean latest, boolean only, Instant since, int newer) {}

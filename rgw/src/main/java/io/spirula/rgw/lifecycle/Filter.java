@@ -45,17 +45,12 @@ record Filter(Bytes prefix, Map<String, String> tags, long above, long below) {
         if (filter == null || prefix != null) {
             throw XmlElement.malformed("A rule needs either Filter or Prefix.");
         }
-        XmlElement and = filter.child("And");
-        List<XmlElement> sources = and == null ? List.of(filter) : List.of(filter, and);
         List<String> prefixes = new ArrayList<>();
         Map<String, String> tags = new HashMap<>();
         long above = -1;
         long below = Long.MAX_VALUE;
-        for (XmlElement source : sources) {
-            XmlElement own = source.child("Prefix");
-            if (own != null) {
-                prefixes.add(own.text());
-            }
+        for (XmlElement source : List.of(filter, filter.path("And"))) {
+            prefixes.add(source.path("Prefix").text());
             source.all("Tag").forEach(tag -> tags.put(tag.exact("Key"), tag.exact("Value")));
             above = Math.max(above, size(source.value("ObjectSizeGreaterThan"), -1));
             below = Math.min(below, size(source.value("ObjectSizeLessThan"), Long.MAX_VALUE));

@@ -2,7 +2,6 @@ package io.spirula.rgw.lifecycle;
 
 import io.spirula.common.encoding.Bytes;
 import java.time.Instant;
-import java.util.HexFormat;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,8 +30,7 @@ public record LifecycleProgress(Status status, Instant started, Instant renewed,
     }
 
     String toDocument() {
-        return status + " " + started.toEpochMilli() + " " + renewed.toEpochMilli() + " "
-                + HexFormat.of().formatHex(cursor.toArray());
+        return status + " " + started.toEpochMilli() + " " + renewed.toEpochMilli() + " " + cursor.hex();
     }
 
     static LifecycleProgress of(@Nullable String document) {
@@ -44,6 +42,6 @@ public record LifecycleProgress(Status status, Instant started, Instant renewed,
                 Status.valueOf(words[0]),
                 Instant.ofEpochMilli(Long.parseLong(words[1])),
                 Instant.ofEpochMilli(Long.parseLong(words[2])),
-                Bytes.wrap(HexFormat.of().parseHex(words[3])));
+                Bytes.ofHex(words[3]));
     }
 }

@@ -2,6 +2,7 @@ package io.spirula.rgw.message;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.rgw.stream.ByteSource;
+import org.jspecify.annotations.Nullable;
 
 /**
  * An HTTP response.
@@ -23,5 +24,10 @@ public record Response(int status, Headers headers, ByteSource body, long length
     public Response with(String header, String value) {
         headers.set(header, value);
         return this;
+    }
+
+    /** Sets a header unless the value is null, and returns this response. */
+    public Response withOptional(String header, @Nullable String value) {
+        return value == null ? this : with(header, value);
     }
 }

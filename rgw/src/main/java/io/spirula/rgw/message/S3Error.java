@@ -1,7 +1,9 @@
 package io.spirula.rgw.message;
 
+import org.jspecify.annotations.Nullable;
+
 /** The errors of S3 with their HTTP status, code and default message. */
-public enum S3Error {
+public enum S3Error implements ErrorKind {
     ACCESS_CONTROL_LIST_NOT_SUPPORTED(400, "AccessControlListNotSupported", "The bucket does not allow ACLs."),
     ACCESS_DENIED(403, "AccessDenied", "Access denied."),
     ACCESS_FORBIDDEN(403, "AccessForbidden", "The bucket's CORS configuration does not allow this request."),
@@ -148,6 +150,7 @@ public enum S3Error {
     }
 
     /** Returns this error with a message for the client's user. */
+    @Override
     public S3Exception exception(String text) {
         return new S3Exception(this, text);
     }
@@ -155,5 +158,20 @@ public enum S3Error {
     /** Returns this error about a bucket, with the default message. */
     public S3Exception ofBucket(String name) {
         return exception().with("BucketName", name);
+    }
+
+    /** Throws this error with its default message if a condition holds. */
+    public void throwIf(boolean condition) {
+        throwIf(condition, message);
+    }
+
+    /** Throws this error with its default message unless a condition holds. */
+    public void throwUnless(boolean condition) {
+        throwUnless(condition, message);
+    }
+
+    /** Returns a value, or throws this error with its default message if the value is null. */
+    public <T> T throwIfNull(@Nullable T value) {
+        return throwIfNull(value, message);
     }
 }

@@ -150,19 +150,18 @@ public final class EventQueue implements ChangeObserver {
     /** Sends the event of a topic that has waited longest. Returns false if none waits. */
     private CompletableFuture<Boolean> sendNext(Lane lane) {
         Held next = lane.waiting.poll();
-        return next == null
-                ? CompletableFuture.completedFuture(false)
-                : CompletableFuture.completedFuture(next)
-                        .thenCompose(event -> send(event, Instant.MAX))
-                        .handle((x, error) -> {
-                            held.remove(next.name);
-                            heldBytes -= next.bytes();
-                            lane.bytes -= next.bytes();
-                            if (error != null) {
-                                LOG.warn("cannot read the topic of an event: {}", Failures.text(error));
-                            }
-                            return true;
-                        });
+        if (next == null) {
+            return CompletableFuture.completedFuture(false);
+        }
+        return Failures.attempt(() -> send(next, Instant.MAX)).handle((x, error) -> {
+            held.remove(next.name);
+            heldBytes -= next.bytes();
+            lane.bytes -= next.bytes();
+            if (error != null) {
+                LOG.warn("cannot read the topic of an event: {}", Failures.text(error));
+            }
+            return true;
+        });
     }
 
     /**
@@ -180,9 +179,8 @@ public final class EventQueue implements ChangeObserver {
             if (now.isAfter(latest) || paused.getOrDefault(arn, now).isAfter(now)) {
                 return CompletableFuture.completedFuture(null);
             }
-            return sender.send(
-                            topic,
-                            EventDocument.withOpaqueData(event.event.document(), topic.attribute(Topic.OPAQUE_DATA)))
+            Bytes document = EventDocument.withOpaqueData(event.event.document(), topic.attribute(Topic.OPAQUE_DATA));
+            return sender.send(topic, document)
                     .handle((x, error) -> {
                         if (error == null) {
                             paused.remove(arn);

@@ -13,7 +13,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A rule of a bucket: which events are sent to a topic.
@@ -91,7 +90,7 @@ public record NotificationRule(
                 throw invalid("The event " + event + " is not supported for notifications.");
             }
         }
-        XmlElement filter = element.child("Filter");
+        XmlElement filter = element.path("Filter");
         Map<String, String> names = rules(filter, "S3Key");
         if (!Set.of("prefix", "suffix").containsAll(names.keySet())) {
             throw invalid("A filter's name must be prefix or suffix.");
@@ -106,16 +105,12 @@ public record NotificationRule(
                 rules(filter, "S3Tags"));
     }
 
-    private static Map<String, String> rules(@Nullable XmlElement filter, String kind) {
-        XmlElement part = filter == null ? null : filter.child(kind);
+    private static Map<String, String> rules(XmlElement filter, String kind) {
         Map<String, String> rules = new HashMap<>();
-        if (part != null) {
-            for (XmlElement rule : part.all("FilterRule")) {
-                String name = rule.required("Name");
-                if (rules.put(kind.equals("S3Key") ? name.toLowerCase(Locale.ROOT) : name, rule.exact("Value"))
-                        != null) {
-                    throw invalid("A filter can have one rule of each name.");
-                }
+        for (XmlElement rule : filter.path(kind).all("FilterRule")) {
+            String name = rule.required("Name");
+            if (rules.put(kind.equals("S3Key") ? name.toLowerCase(Locale.ROOT) : name, rule.exact("Value")) != null) {
+                throw invalid("A filter can have one rule of each name.");
             }
         }
         return rules;

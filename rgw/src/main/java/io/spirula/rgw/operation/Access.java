@@ -43,12 +43,8 @@ public final class Access {
      */
     public CompletableFuture<Call> authorize(Call call, Action action) {
         if (action == Action.LIST_ALL_MY_BUCKETS || action == Action.CREATE_BUCKET) {
-            if (!isAllowedOwn(
-                    call,
-                    action,
-                    Arn.ofBucket(call.target().tenant(), call.target().bucket()))) {
-                throw S3Error.ACCESS_DENIED.exception();
-            }
+            Arn bucket = Arn.ofBucket(call.target().tenant(), call.target().bucket());
+            S3Error.ACCESS_DENIED.throwUnless(isAllowedOwn(call, action, bucket));
             return CompletableFuture.completedFuture(call);
         }
         call.bucket(); // fails if it does not exist

@@ -36,7 +36,7 @@ public record BucketDocument(String name, String root, S3Error missing, Consumer
     }
 
     public CompletableFuture<Response> put(Call call) {
-        return call.document().thenCompose(body -> store(call, XmlElement.parse(body, root)));
+        return call.xml(root).thenCompose(document -> store(call, document));
     }
 
     /** Checks a new document and replaces the bucket's one. */

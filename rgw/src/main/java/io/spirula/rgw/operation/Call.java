@@ -17,6 +17,7 @@ import io.spirula.rgw.message.Query;
 import io.spirula.rgw.message.Request;
 import io.spirula.rgw.message.Response;
 import io.spirula.rgw.message.S3Error;
+import io.spirula.rgw.xml.XmlElement;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
@@ -152,6 +153,11 @@ public record Call(
      */
     public CompletableFuture<Bytes> document() {
         return document(MAX_DOCUMENT_BYTES);
+    }
+
+    /** Reads the body like {@link #document()}, and parses it as XML with this root element. */
+    public CompletableFuture<XmlElement> xml(String root) {
+        return document().thenApply(body -> XmlElement.parse(body, root));
     }
 
     CompletableFuture<Bytes> document(int maxBytes) {

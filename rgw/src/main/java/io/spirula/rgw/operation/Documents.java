@@ -5,6 +5,8 @@ import io.spirula.rgw.message.Headers;
 import io.spirula.rgw.message.Response;
 import io.spirula.rgw.stream.ByteSource;
 import io.spirula.rgw.xml.XmlWriter;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 
 /** Makes responses of XML documents. */
 public final class Documents {
@@ -12,6 +14,18 @@ public final class Documents {
 
     public static Response xml(XmlWriter document) {
         return Response.of(200, "application/xml", document.toBytes());
+    }
+
+    /** Returns a response with a document in S3's namespace. {@code content} writes the children of its root. */
+    public static Response xml(String root, Consumer<XmlWriter> content) {
+        XmlWriter xml = XmlWriter.s3(root);
+        content.accept(xml);
+        return xml(xml.end(root));
+    }
+
+    /** Returns the same response as the result of an operation that does not have to wait. */
+    public static CompletableFuture<Response> answer(String root, Consumer<XmlWriter> content) {
+        return CompletableFuture.completedFuture(xml(root, content));
     }
 
     /** Returns a response with a document whose long end has been written before. */

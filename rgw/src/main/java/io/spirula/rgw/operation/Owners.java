@@ -37,15 +37,6 @@ public final class Owners {
 
     /** Writes a user's id and display name, in an element such as Owner. */
     public void write(XmlWriter xml, String element, String id) {
-        writeUser(xml.start(element), element, id);
-    }
-
-    /** Writes a user's id and display name, in an element with attributes. */
-    public void write(XmlWriter xml, String element, String attributes, String id) {
-        writeUser(xml.start(element, attributes), element, id);
-    }
-
-    private void writeUser(XmlWriter xml, String element, String id) {
-        xml.text("ID", id).text("DisplayName", name(id)).end(element);
+        xml.start(element).text("ID", id).text("DisplayName", name(id)).end(element);
     }
 }

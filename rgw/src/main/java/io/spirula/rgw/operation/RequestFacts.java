@@ -10,7 +10,6 @@ import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.OffsetDateTime;
-import org.jspecify.annotations.Nullable;
 
 /** Collects the facts of a request that the conditions of policies refer to. */
 public final class RequestFacts {
@@ -23,14 +22,14 @@ public final class RequestFacts {
                 .add("aws:CurrentTime", call.gateway().clock().now().toString())
                 .add("aws:EpochTime", Long.toString(call.gateway().clock().now().getEpochSecond()));
         Headers headers = call.headers();
-        add(facts, "aws:Referer", headers.get("referer"));
-        add(facts, "aws:UserAgent", headers.get("user-agent"));
+        facts.add("aws:Referer", headers.get("referer"));
+        facts.add("aws:UserAgent", headers.get("user-agent"));
         call.caller().describe(facts);
         Query query = call.query();
         for (String name : new String[] {"prefix", "delimiter", "max-keys"}) {
-            add(facts, "s3:" + name, query.get(name));
+            facts.add("s3:" + name, query.get(name));
         }
-        add(facts, "s3:VersionId", call.versionId());
+        facts.add("s3:VersionId", call.versionId());
         headers.forEach((name, value) -> {
             // A header that was sent twice is one value, so that a condition cannot hold for the unused one alone.
             if (name.startsWith("x-amz-") && facts.values("s3:" + name).isEmpty()) {
@@ -96,8 +95,8 @@ public final class RequestFacts {
 
     private static void addLocks(Environment facts, Call call) {
         Headers headers = call.headers();
-        add(facts, "s3:object-lock-mode", headers.get("x-amz-object-lock-mode"));
-        add(facts, "s3:object-lock-legal-hold", headers.get("x-amz-object-lock-legal-hold"));
+        facts.add("s3:object-lock-mode", headers.get("x-amz-object-lock-mode"));
+        facts.add("s3:object-lock-legal-hold", headers.get("x-amz-object-lock-legal-hold"));
         String until = headers.get("x-amz-object-lock-retain-until-date");
         if (until == null) {
             return;
@@ -105,19 +104,11 @@ public final class RequestFacts {
         try {
             Instant end = OffsetDateTime.parse(until.strip()).toInstant();
             long seconds = Duration.between(call.gateway().clock().now(), end).toSeconds();
-            facts.add("s3:object-lock-retain-until-date", end.toString())
-                    .add(
-                            "s3:object-lock-remaining-retention-days",
-                            Long.toString(
-                                    Math.ceilDiv(seconds, Duration.ofDays(1).toSeconds())));
+            long days = Math.ceilDiv(seconds, Duration.ofDays(1).toSeconds());
+            facts.add("s3:object-lock-retain-until-date", end.toString());
+            facts.add("s3:object-lock-remaining-retention-days", Long.toString(days));
         } catch (DateTimeException e) {
             throw S3Error.INVALID_ARGUMENT.exception("The retention's end must be a time in ISO 8601.");
-        }
-    }
-
-    private static void add(Environment facts, String key, @Nullable String value) {
-        if (value != null) {
-            facts.add(key, value);
         }
     }
 }

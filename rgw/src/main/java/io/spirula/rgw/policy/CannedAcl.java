@@ -3,6 +3,7 @@ package io.spirula.rgw.policy;
 import io.spirula.rgw.message.S3Exception;
 import io.spirula.rgw.policy.Grantee.CanonicalUser;
 import io.spirula.rgw.policy.Grantee.Group;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -40,23 +41,13 @@ public enum CannedAcl {
 
     /** Returns the ACL for a bucket or an object of {@code owner}. For a bucket, both owners are the same. */
     public AccessControlList forOwner(String owner, String bucketOwner) {
-        Stream<Grant> toBucketOwner = switch (this) {
-            case BUCKET_OWNER_READ -> toUser(bucketOwner, Permission.READ);
-            case BUCKET_OWNER_FULL_CONTROL -> toUser(bucketOwner, Permission.FULL_CONTROL);
-            default -> Stream.empty();
-        };
-        return new AccessControlList(
-                owner,
-                Stream.of(
-                                grants.stream(),
-                                toUser(owner, Permission.FULL_CONTROL),
-                                owner.equals(bucketOwner) ? Stream.<Grant>empty() : toBucketOwner)
-                        .flatMap(part -> part)
-                        .toList());
-    }
-
-    private static Stream<Grant> toUser(String user, Permission permission) {
-        return Stream.of(new Grant(new CanonicalUser(user), permission));
+        List<Grant> all = new ArrayList<>(grants);
+        all.add(new Grant(new CanonicalUser(owner), Permission.FULL_CONTROL));
+        if (!owner.equals(bucketOwner) && (this == BUCKET_OWNER_READ || this == BUCKET_OWNER_FULL_CONTROL)) {
+            Permission permission = this == BUCKET_OWNER_READ ? Permission.READ : Permission.FULL_CONTROL;
+            all.add(new Grant(new CanonicalUser(bucketOwner), permission));
+        }
+        return new AccessControlList(owner, all);
     }
 
     @Override

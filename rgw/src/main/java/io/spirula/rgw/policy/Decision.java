@@ -6,5 +6,10 @@ public enum Decision {
     /** A statement forbids the action. No other policy and no ACL can allow it. */
     DENY,
     /** No statement applies. Another policy or an ACL may still allow the action. */
-    PASS
+    PASS;
+
+    /** Returns the result of two statements or policies together. */
+    Decision and(Decision other) {
+        return this == DENY || other == PASS ? this : other;
+    }
 }

@@ -5,6 +5,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The facts of a request that conditions and policy variables refer to, such as {@code aws:SourceIp} or
@@ -14,8 +15,11 @@ import java.util.Map;
 public final class Environment {
     private final Map<String, List<String>> values = new HashMap<>();
 
-    public Environment add(String key, String value) {
-        values.computeIfAbsent(normal(key), k -> new ArrayList<>(1)).add(value);
+    /** Adds a value of a key, unless the value is null. */
+    public Environment add(String key, @Nullable String value) {
+        if (value != null) {
+            values.computeIfAbsent(normal(key), k -> new ArrayList<>(1)).add(value);
+        }
         return this;
     }
 

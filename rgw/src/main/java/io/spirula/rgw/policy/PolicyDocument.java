@@ -63,26 +63,16 @@ public final class PolicyDocument {
 
     /** Evaluates only statements that deny, or that name the session of a role itself. */
     Decision evaluateForSession(Identity identity, Action action, Arn resource, Environment environment) {
-        return evaluate(
-                identity,
-                action,
-                resource,
-                environment,
-                statement -> statement.effect() == Decision.DENY || statement.namesSession(identity));
+        Predicate<Statement> considered = s -> s.effect() == Decision.DENY || s.namesSession(identity);
+        return evaluate(identity, action, resource, environment, considered);
     }
 
     private Decision evaluate(
             Identity identity, Action action, Arn resource, Environment environment, Predicate<Statement> considered) {
         Decision decision = Decision.PASS;
         for (Statement statement : statements) {
-            if (considered.test(statement)) {
-                switch (statement.evaluate(identity, action, resource, environment)) {
-                    case DENY -> {
-                        return Decision.DENY;
-                    }
-                    case ALLOW -> decision = Decision.ALLOW;
-                    case PASS -> {}
-                }
+            if (decision != Decision.DENY && considered.test(statement)) {
+                decision = decision.and(statement.evaluate(identity, action, resource, environment));
             }
         }
         return decision;
@@ -93,11 +83,9 @@ public final class PolicyDocument {
             List<PolicyDocument> policies, Identity identity, Action action, Arn resource, Environment environment) {
         Decision decision = Decision.PASS;
         for (PolicyDocument policy : policies) {
-            Decision next = policy.evaluate(identity, action, resource, environment);
-            if (next == Decision.DENY) {
-                return next;
+            if (decision != Decision.DENY) {
+                decision = decision.and(policy.evaluate(identity, action, resource, environment));
             }
-            decision = next == Decision.ALLOW ? next : decision;
         }
         return decision;
     }

@@ -19,30 +19,23 @@ final class Edits {
     private static final int DIGITS = 16;
 
     private enum Field {
-        TAGS("stamp-tags"),
+        TAGS("stamp-tags", Attributes.TAGS),
         ACL("stamp-acl"),
-        RETENTION("stamp-retention"),
-        HOLD("stamp-hold");
+        RETENTION("stamp-retention", Attributes.RETENTION_MODE, Attributes.RETAIN_UNTIL),
+        HOLD("stamp-hold", Attributes.LEGAL_HOLD);
 
         final String stamp;
+        final List<String> attributes;
 
-        Field(String stamp) {
+        Field(String stamp, String... attributes) {
             this.stamp = stamp;
-        }
-
-        List<String> attributes() {
-            return switch (this) {
-                case TAGS -> List.of(Attributes.TAGS);
-                case ACL -> List.of();
-                case RETENTION -> List.of(Attributes.RETENTION_MODE, Attributes.RETAIN_UNTIL);
-                case HOLD -> List.of(Attributes.LEGAL_HOLD);
-            };
+            this.attributes = List.of(attributes);
         }
 
         String value(ObjectVersion version) {
             return this == ACL
                     ? version.owner() + " " + version.acl().hex()
-                    : attributes().stream().map(version::attribute).toList().toString();
+                    : attributes.stream().map(version::attribute).toList().toString();
         }
 
         /** Returns the stamp, followed by the value, which decides between equal stamps. */
@@ -52,7 +45,7 @@ final class Edits {
 
         ObjectVersion copy(ObjectVersion from, ObjectVersion to) {
             ObjectVersion result = this == ACL ? to.withOwner(from.owner()).withAcl(from.acl()) : to;
-            for (String name : attributes()) {
+            for (String name : attributes) {
                 result = result.withAttribute(name, from.attribute(name));
             }
             return result.withAttribute(stamp, from.attribute(stamp));
@@ -113,12 +106,8 @@ final class Edits {
 
     private static String compliance(ObjectVersion version) {
         boolean applies = "COMPLIANCE".equals(version.attribute(Attributes.RETENTION_MODE));
-        return HexFormat.of()
-                .toHexDigits(
-                        applies
-                                ? Instant.parse(text(version, Attributes.RETAIN_UNTIL))
-                                        .getEpochSecond()
-                                : 0L);
+        Instant end = applies ? Instant.parse(text(version, Attributes.RETAIN_UNTIL)) : Instant.EPOCH;
+        return HexFormat.of().toHexDigits(end.getEpochSecond());
     }
 
     private static String next(String stamp, Instant now) {

@@ -16,17 +16,11 @@ final class KeyPermissions {
         return request.method().equals("GET") || request.method().equals("HEAD");
     }
 
-    private static void require(boolean allowed) {
-        if (!allowed) {
-            throw S3Error.ACCESS_DENIED.exception();
-        }
-    }
-
     /** Fails with AccessDenied if the user's operation mask excludes the request. */
     static void checkMask(Request request, User user) {
         OperationMask mask = OperationMask.of(user.settings().get(UserSettings.OPERATIONS));
         boolean delete = request.method().equals("DELETE") || request.query().has("delete");
-        require(isRead(request) ? mask.read() : delete ? mask.delete() : mask.write());
+        S3Error.ACCESS_DENIED.throwUnless(isRead(request) ? mask.read() : delete ? mask.delete() : mask.write());
     }
 
     /** Returns whether a request is for an ACL, a policy, IAM or STS, by which a sender could gain rights. */
@@ -46,7 +40,7 @@ final class KeyPermissions {
         }
         boolean read = isRead(sender.request());
         String access = user.settings().getOrDefault(UserSettings.SUBUSER + key.subuser(), "");
-        require(
+        S3Error.ACCESS_DENIED.throwUnless(
                 switch (access) {
                     case "full-control" -> true;
                     case "read-write" -> read || !ofRights;

@@ -26,6 +26,7 @@ public record XmlElement(String name, Map<String, String> attributes, List<XmlEl
     private static final int MAX_NODES = 100_000;
 
     private static final XMLInputFactory FACTORY = factory();
+    private static final XmlElement EMPTY = new XmlElement("", Map.of(), List.of(), "");
     private static final ParsedDocuments STORED = new ParsedDocuments(1 << 20);
 
     private static XMLInputFactory factory() {
@@ -134,6 +135,17 @@ public record XmlElement(String name, Map<String, String> attributes, List<XmlEl
             }
         }
         return null;
+    }
+
+    /** Returns the first child with a name. Fails with MalformedXML and this message if there is none. */
+    public XmlElement child(String childName, String ifMissing) {
+        return S3Error.MALFORMED_XML.throwIfNull(child(childName), ifMissing);
+    }
+
+    /** Returns the first child with a name, or an empty element if there is none. */
+    public XmlElement path(String childName) {
+        XmlElement child = child(childName);
+        return child == null ? EMPTY : child;
     }
 
     /** Returns all children with a name. */

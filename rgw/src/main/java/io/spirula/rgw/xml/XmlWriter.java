@@ -6,6 +6,7 @@ import java.time.LocalDate;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
 
 /** Writes an XML document element by element, in UTF-8. */
 public final class XmlWriter {
@@ -86,6 +87,11 @@ public final class XmlWriter {
     /** Writes an element with a text. */
     public XmlWriter text(String name, String value) {
         return text(name, Bytes.of(value));
+    }
+
+    /** Writes an element with a text, unless the text is null or empty. */
+    public XmlWriter optional(String name, @Nullable String value) {
+        return value == null || value.isEmpty() ? this : text(name, value);
     }
 
     /** Writes an element with a text in UTF-8. */

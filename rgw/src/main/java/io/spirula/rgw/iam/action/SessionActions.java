@@ -88,10 +88,7 @@ final class SessionActions {
     private static boolean isTrusted(ActionRequest request, Role role, SortedMap<String, String> tags) {
         Environment facts = RequestFacts.of(request.call());
         facts.add("sts:RoleSessionName", request.get("RoleSessionName", ""));
-        String external = request.find("ExternalId");
-        if (external != null) {
-            facts.add("sts:ExternalId", external);
-        }
+        facts.add("sts:ExternalId", request.find("ExternalId"));
         tags.forEach((key, value) -> facts.add("aws:RequestTag/" + key, value).add("aws:TagKeys", key));
         role.tags()
                 .forEach((key, value) ->

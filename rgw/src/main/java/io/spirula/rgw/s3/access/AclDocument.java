@@ -41,7 +41,8 @@ final class AclDocument {
             for (Grant grant : acl.grants()) {
                 xml.start("Grant");
                 if (grant.grantee() instanceof Grantee.CanonicalUser user) {
-                    owners.write(xml, "Grantee", TYPE + "\"CanonicalUser\"", user.id());
+                    xml.start("Grantee", TYPE + "\"CanonicalUser\"").text("ID", user.id());
+                    xml.text("DisplayName", owners.name(user.id())).end("Grantee");
                 } else if (grant.grantee() instanceof Grantee.Group group) {
                     xml.start("Grantee", TYPE + "\"Group\"")
                             .text("URI", group.uri())

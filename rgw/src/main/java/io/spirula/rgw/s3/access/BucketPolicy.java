@@ -7,7 +7,6 @@ import io.spirula.rgw.operation.Access;
 import io.spirula.rgw.operation.Call;
 import io.spirula.rgw.operation.Documents;
 import io.spirula.rgw.policy.PolicyDocument;
-import io.spirula.rgw.xml.XmlWriter;
 import java.util.concurrent.CompletableFuture;
 
 /** Reads, replaces and removes the policy of a bucket, and tells whether the bucket is public. */
@@ -45,8 +44,9 @@ public final class BucketPolicy {
 
     /** Tells whether the ACL or the policy opens the bucket to the public. */
     public static CompletableFuture<Response> status(Call call) {
-        XmlWriter xml = XmlWriter.s3("PolicyStatus")
-                .text("IsPublic", call.access().settings(call.bucket()).isPublic());
-        return CompletableFuture.completedFuture(Documents.xml(xml.end("PolicyStatus")));
+        return Documents.answer(
+                "PolicyStatus",
+                xml -> xml.text(
+                        "IsPublic", call.access().settings(call.bucket()).isPublic()));
     }
 }

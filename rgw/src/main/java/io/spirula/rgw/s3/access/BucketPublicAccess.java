@@ -7,7 +7,6 @@ import io.spirula.rgw.operation.Call;
 import io.spirula.rgw.operation.Documents;
 import io.spirula.rgw.policy.PublicAccessBlock;
 import io.spirula.rgw.xml.XmlElement;
-import io.spirula.rgw.xml.XmlWriter;
 import java.util.concurrent.CompletableFuture;
 
 /** Reads, replaces and removes the public access block of a bucket. */
@@ -19,17 +18,16 @@ public final class BucketPublicAccess {
     public static CompletableFuture<Response> get(Call call) {
         String stored = call.bucketDocument(Access.PUBLIC_ACCESS_BLOCK, S3Error.NO_SUCH_PUBLIC_ACCESS_BLOCK);
         PublicAccessBlock block = PublicAccessBlock.of(stored);
-        XmlWriter xml = XmlWriter.s3(ROOT)
-                .text("BlockPublicAcls", block.blockPublicAcls())
-                .text("IgnorePublicAcls", block.ignorePublicAcls())
-                .text("BlockPublicPolicy", block.blockPublicPolicy())
-                .text("RestrictPublicBuckets", block.restrictPublicBuckets());
-        return CompletableFuture.completedFuture(Documents.xml(xml.end(ROOT)));
+        return Documents.answer(
+                ROOT,
+                xml -> xml.text("BlockPublicAcls", block.blockPublicAcls())
+                        .text("IgnorePublicAcls", block.ignorePublicAcls())
+                        .text("BlockPublicPolicy", block.blockPublicPolicy())
+                        .text("RestrictPublicBuckets", block.restrictPublicBuckets()));
     }
 
     public static CompletableFuture<Response> put(Call call) {
-        return call.document().thenCompose(body -> {
-            XmlElement document = XmlElement.parse(body, ROOT);
+        return call.xml(ROOT).thenCompose(document -> {
             PublicAccessBlock block = new PublicAccessBlock(
                     isOn(document, "BlockPublicAcls"),
                     isOn(document, "IgnorePublicAcls"),

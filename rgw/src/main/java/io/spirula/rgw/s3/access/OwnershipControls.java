@@ -7,7 +7,6 @@ import io.spirula.rgw.operation.Call;
 import io.spirula.rgw.operation.Documents;
 import io.spirula.rgw.policy.ObjectOwnership;
 import io.spirula.rgw.xml.XmlElement;
-import io.spirula.rgw.xml.XmlWriter;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
@@ -17,16 +16,14 @@ public final class OwnershipControls {
 
     public static CompletableFuture<Response> get(Call call) {
         String ownership = call.bucketDocument(Access.OWNERSHIP_CONTROLS, S3Error.OWNERSHIP_CONTROLS_NOT_FOUND);
-        XmlWriter xml = XmlWriter.s3("OwnershipControls")
-                .start("Rule")
-                .text("ObjectOwnership", ownership)
-                .end("Rule");
-        return CompletableFuture.completedFuture(Documents.xml(xml.end("OwnershipControls")));
+        return Documents.answer(
+                "OwnershipControls",
+                xml -> xml.start("Rule").text("ObjectOwnership", ownership).end("Rule"));
     }
 
     public static CompletableFuture<Response> put(Call call) {
-        return call.document().thenCompose(body -> {
-            List<XmlElement> rules = XmlElement.parse(body, "OwnershipControls").all("Rule");
+        return call.xml("OwnershipControls").thenCompose(document -> {
+            List<XmlElement> rules = document.all("Rule");
             if (rules.size() != 1) {
                 throw XmlElement.malformed("Ownership controls have one rule.");
             }

@@ -24,8 +24,7 @@ public final class BucketVersioning {
     }
 
     public static CompletableFuture<Response> put(Call call) {
-        return call.document().thenCompose(body -> {
-            XmlElement configuration = XmlElement.parse(body, "VersioningConfiguration");
+        return call.xml("VersioningConfiguration").thenCompose(configuration -> {
             if ("Enabled".equals(configuration.value("MfaDelete"))) {
                 throw S3Error.NOT_IMPLEMENTED.exception("The gateway has no multi-factor authentication.");
             }

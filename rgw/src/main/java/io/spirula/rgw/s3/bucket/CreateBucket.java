@@ -20,16 +20,22 @@ import java.time.Instant;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.regex.Pattern;
 
 /** Creates a bucket. The owner of an existing bucket with the same ACL gets status 200, as from Ceph's gateway. */
 public final class CreateBucket implements Operation {
+    private static final Pattern NAME = Pattern.compile("[a-z0-9][a-z0-9.-]{1,61}[a-z0-9]");
+
+    /** A dot beside another one or a hyphen, or a name that looks like an IP address. */
+    private static final Pattern REFUSED = Pattern.compile("\\.\\.|\\.-|-\\.|^([0-9]{1,3}\\.){3}[0-9]{1,3}$");
+
     @Override
     public CompletableFuture<Response> run(Call call) {
         User user = call.user();
         if (user == null || !user.tenant().equals(call.target().tenant())) {
             throw S3Error.ACCESS_DENIED.exception();
         }
-        BucketNames.check(call.target().bucket());
+        checkName(call.target().bucket());
         return call.document().thenCompose(body -> {
             XmlElement wishes = body.isEmpty() ? null : XmlElement.parse(body, "CreateBucketConfiguration");
             String tags = wishes == null ? null : BucketTagging.ofNewBucket(wishes);
@@ -39,6 +45,17 @@ public final class CreateBucket implements Operation {
                 return create(call, user, call.gateway().replication().locate(draft, region.replaceFirst(":.*", "")));
             });
         });
+    }
+
+    /** Fails with InvalidBucketName if a new bucket must not have this name. */
+    private static void checkName(String name) {
+        boolean valid = NAME.matcher(name).matches() && !REFUSED.matcher(name).find();
+        if (!valid) {
+            throw S3Error.INVALID_BUCKET_NAME
+                    .exception("A bucket's name has 3 to 63 lower-case letters, digits, hyphens and dots. It is no IP"
+                            + " address, and each part between dots begins and ends with a letter or a digit.")
+                    .with("BucketName", name);
+        }
     }
 
     private static Bucket draft(Call call, AccessControlList acl) {
@@ -100,9 +117,7 @@ public final class CreateBucket implements Operation {
     }
 
     private static CompletableFuture<Void> checkLimit(Call call, User user) {
-        if (user.maxBuckets() < 0) {
-            throw S3Error.TOO_MANY_BUCKETS.exception();
-        }
+        S3Error.TOO_MANY_BUCKETS.throwIf(user.maxBuckets() < 0);
         if (user.maxBuckets() == 0) { // no limit
             return CompletableFuture.completedFuture(null);
         }

@@ -42,16 +42,14 @@ public final class DeleteObjects implements Operation {
 
         Item(XmlElement object) {
             this.object = object;
-            XmlElement element = object.child("Key");
-            key = element == null ? "" : element.text();
+            key = object.path("Key").text();
         }
     }
 
     @Override
     public CompletableFuture<Response> run(Call call) {
         call.access().requireForAnyKey(call, Action.DELETE_OBJECT);
-        return call.document().thenCompose(body -> {
-            XmlElement request = XmlElement.parse(body, "Delete");
+        return call.xml("Delete").thenCompose(request -> {
             List<XmlElement> objects = request.all("Object");
             if (objects.isEmpty() || objects.size() > MAX) {
                 throw XmlElement.malformed("A request must name 1 to " + MAX + " objects.");
@@ -63,11 +61,8 @@ public final class DeleteObjects implements Operation {
             items.forEach(item ->
                     byKey.computeIfAbsent(item.key, key -> new ArrayList<>()).add(item));
             return Loop.each(byKey.values(), PARALLEL_KEYS, ofKey -> Loop.each(ofKey, item -> attempt(call, item)))
-                    .thenApply(x -> {
-                        XmlWriter xml = XmlWriter.s3("DeleteResult");
-                        items.forEach(item -> write(xml, item, quiet));
-                        return Documents.xml(xml.end("DeleteResult"));
-                    });
+                    .thenApply(x ->
+                            Documents.xml("DeleteResult", xml -> items.forEach(item -> write(xml, item, quiet))));
         });
     }
 
@@ -120,9 +115,7 @@ public final class DeleteObjects implements Operation {
                     .end("Error");
         } else if (!quiet) {
             xml.start("Deleted").text("Key", item.key);
-            if (version != null && !version.isEmpty()) {
-                xml.text("VersionId", version);
-            }
+            xml.optional("VersionId", version);
             ObjectVersion marker = deleted.marker() != null ? deleted.marker() : deleted.removed();
             if (marker != null && marker.deleteMarker()) {
                 xml.text("DeleteMarker", true).text("DeleteMarkerVersionId", marker.id());

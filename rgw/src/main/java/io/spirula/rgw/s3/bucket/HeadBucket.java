@@ -15,12 +15,11 @@ public final class HeadBucket implements Operation {
         return call.users()
                 .find(call.bucket().owner())
                 .thenCompose(owner -> call.objects().usage().thenApply(usage -> {
+                    String region = call.gateway().location(call.bucket()).region();
                     Quota ofUser = quotas.ofUser(owner);
                     Quota ofBucket = quotas.ofBucket(call.bucket(), owner);
                     return Response.of(200)
-                            .with(
-                                    "x-amz-bucket-region",
-                                    call.gateway().location(call.bucket()).region())
+                            .with("x-amz-bucket-region", region)
                             .with("x-rgw-object-count", Long.toString(usage.objects()))
                             .with("x-rgw-bytes-used", Long.toString(usage.bytes()))
                             .with("x-rgw-quota-user-size", Long.toString(ofUser.maxSize()))

@@ -19,8 +19,7 @@ public final class ListBuckets implements Operation {
     public CompletableFuture<Response> run(Call call) {
         User user = call.user();
         if (user == null) {
-            XmlWriter xml = XmlWriter.s3("ListAllMyBucketsResult").text("Buckets", "");
-            return CompletableFuture.completedFuture(Documents.xml(xml.end("ListAllMyBucketsResult")));
+            return Documents.answer("ListAllMyBucketsResult", xml -> xml.text("Buckets", ""));
         }
         int max = call.query().has("max-buckets")
                 ? Numbers.between(call.query().get("max-buckets", ""), "max-buckets", 1, MAX)
@@ -44,9 +43,7 @@ public final class ListBuckets implements Operation {
                             .end("Bucket");
                 }
                 xml.end("Buckets");
-                if (!prefix.isEmpty()) {
-                    xml.text("Prefix", prefix);
-                }
+                xml.optional("Prefix", prefix);
                 if (more) {
                     xml.text("ContinuationToken", page.getLast());
                 }

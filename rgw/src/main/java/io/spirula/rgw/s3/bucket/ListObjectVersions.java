@@ -45,9 +45,7 @@ public final class ListObjectVersions implements Operation {
                     xml.text("VersionIdMarker", versionMarker);
                     if (page.truncated()) {
                         text.text(xml, "NextKeyMarker", page.last().utf8());
-                        if (!page.lastVersion().isEmpty()) {
-                            xml.text("NextVersionIdMarker", page.lastVersion());
-                        }
+                        xml.optional("NextVersionIdMarker", page.lastVersion());
                     }
                     xml.text("MaxKeys", max);
                     text.options(xml, delimiter);

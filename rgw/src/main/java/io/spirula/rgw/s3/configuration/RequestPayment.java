@@ -6,7 +6,6 @@ import io.spirula.rgw.operation.BucketDocument;
 import io.spirula.rgw.operation.Call;
 import io.spirula.rgw.operation.Documents;
 import io.spirula.rgw.xml.XmlElement;
-import io.spirula.rgw.xml.XmlWriter;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -24,8 +23,7 @@ public final class RequestPayment {
     public static CompletableFuture<Response> get(Call call) {
         return DOCUMENT.of(call.bucket()) != null
                 ? DOCUMENT.get(call)
-                : CompletableFuture.completedFuture(Documents.xml(
-                        XmlWriter.s3(ROOT).text("Payer", "BucketOwner").end(ROOT)));
+                : Documents.answer(ROOT, xml -> xml.text("Payer", "BucketOwner"));
     }
 
     private static void check(XmlElement configuration) {

@@ -4,8 +4,6 @@ import io.spirula.rgw.message.Response;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.operation.Call;
 import io.spirula.rgw.operation.Documents;
-import io.spirula.rgw.xml.XmlElement;
-import io.spirula.rgw.xml.XmlWriter;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -14,13 +12,11 @@ import java.util.concurrent.CompletableFuture;
  */
 public record Unsupported(String root) {
     public CompletableFuture<Response> get(Call call) {
-        return CompletableFuture.completedFuture(
-                Documents.xml(XmlWriter.s3(root).end(root)));
+        return Documents.answer(root, xml -> {});
     }
 
     public CompletableFuture<Response> put(Call call) {
-        return call.document().thenApply(body -> {
-            XmlElement configuration = XmlElement.parse(body, root);
+        return call.xml(root).thenApply(configuration -> {
             String status = configuration.value("Status");
             if (!configuration.children().isEmpty() && !"Suspended".equals(status)) {
                 throw S3Error.NOT_IMPLEMENTED.exception();

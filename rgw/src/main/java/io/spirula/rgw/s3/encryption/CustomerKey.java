@@ -55,8 +55,7 @@ record CustomerKey(DataKey key, String md5) {
         if (secret.size() != DataKey.BYTES) {
             throw S3Error.INVALID_ARGUMENT.exception("The secret key was invalid for the specified algorithm.");
         }
-        String computed = Base64.getEncoder()
-                .encodeToString(ChecksumAlgorithm.MD5.of(secret).toArray());
+        String computed = ChecksumAlgorithm.MD5.base64(secret);
         if (!computed.equals(md5)) {
             throw S3Error.INVALID_ARGUMENT.exception(
                     "The calculated MD5 hash of the key did not match the hash that was provided.");

@@ -24,15 +24,16 @@ public final class BucketLifecycle {
 
     private BucketLifecycle() {}
 
+    /** Returns the rules and the minimum size for transitions. Terraform waits until it reads the one it has sent. */
     public static CompletableFuture<Response> get(Call call) {
         return DOCUMENT.get(call)
-                .thenApply(response -> withMinimum(response, call.bucket().document(MinimumSize.HEADER)));
+                .thenApply(response ->
+                        response.withOptional(MinimumSize.HEADER, call.bucket().document(MinimumSize.HEADER)));
     }
 
     /** Replaces the rules. Those without an ID get one. */
     public static CompletableFuture<Response> put(Call call) {
-        return call.document().thenCompose(body -> {
-            XmlElement document = XmlElement.parse(body, LifecycleConfiguration.ROOT);
+        return call.xml(LifecycleConfiguration.ROOT).thenCompose(document -> {
             List<XmlElement> children = new ArrayList<>();
             for (XmlElement child : document.children()) {
                 String id = child.value("ID");
@@ -47,7 +48,7 @@ public final class BucketLifecycle {
                     .storageClasses()
                     .forEach(name -> StorageClasses.check(call, name));
             return store(call, 200, DOCUMENT.text(named), minimum)
-                    .thenApply(response -> withMinimum(response, minimum));
+                    .thenApply(response -> response.withOptional(MinimumSize.HEADER, minimum));
         });
     }
 
@@ -67,10 +68,5 @@ public final class BucketLifecycle {
         return call.updateBucket(
                 status,
                 bucket -> bucket.withDocument(DOCUMENT.name(), rules).withDocument(MinimumSize.HEADER, minimum));
-    }
-
-    /** Adds the minimum size for transitions. Terraform waits until it reads the one that it has sent. */
-    private static Response withMinimum(Response response, @Nullable String minimum) {
-        return minimum == null ? response : response.with(MinimumSize.HEADER, minimum);
     }
 }

@@ -9,7 +9,6 @@ import io.spirula.rgw.operation.Documents;
 import io.spirula.rgw.operation.ObjectSetting;
 import io.spirula.rgw.operation.Operation;
 import io.spirula.rgw.xml.XmlElement;
-import io.spirula.rgw.xml.XmlWriter;
 import java.util.concurrent.CompletableFuture;
 
 /** Reads and changes the legal hold of a version, which keeps it until the hold is switched off. */
@@ -27,8 +26,7 @@ public final class LegalHold {
         if (status == null) {
             throw S3Error.NO_SUCH_OBJECT_LOCK_CONFIGURATION.exception();
         }
-        return CompletableFuture.completedFuture(
-                Documents.xml(XmlWriter.s3("LegalHold").text("Status", status).end("LegalHold")));
+        return Documents.answer("LegalHold", xml -> xml.text("Status", status));
     }
 
     private static void toHeaders(XmlElement hold, Headers headers) {

@@ -8,7 +8,6 @@ import io.spirula.rgw.operation.BucketDocument;
 import io.spirula.rgw.operation.Call;
 import io.spirula.rgw.operation.Documents;
 import io.spirula.rgw.xml.XmlElement;
-import io.spirula.rgw.xml.XmlWriter;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -25,16 +24,14 @@ public final class LockConfiguration {
 
     public static CompletableFuture<Response> get(Call call) {
         if (call.bucket().objectLock() && DOCUMENT.of(call.bucket()) == null) {
-            return CompletableFuture.completedFuture(Documents.xml(
-                    XmlWriter.s3(ROOT).text("ObjectLockEnabled", "Enabled").end(ROOT)));
+            return Documents.answer(ROOT, xml -> xml.text("ObjectLockEnabled", "Enabled"));
         }
         return DOCUMENT.get(call);
     }
 
     /** Replaces the configuration. Enables locks for a bucket with versions, which cannot be undone. */
     public static CompletableFuture<Response> put(Call call) {
-        return call.document().thenCompose(body -> {
-            XmlElement document = XmlElement.parse(body, ROOT);
+        return call.xml(ROOT).thenCompose(document -> {
             check(document);
             return call.updateBucket(200, bucket -> {
                 if (bucket.versioning() != Versioning.ENABLED) {
@@ -51,10 +48,7 @@ public final class LockConfiguration {
         }
         XmlElement rule = configuration.child("Rule");
         if (rule != null) {
-            XmlElement retention = rule.child("DefaultRetention");
-            if (retention == null) {
-                throw XmlElement.malformed("A rule needs a default retention.");
-            }
+            XmlElement retention = rule.child("DefaultRetention", "A rule needs a default retention.");
             RetentionMode.named(retention.required("Mode"));
             period(retention);
         }

@@ -9,7 +9,6 @@ import io.spirula.rgw.operation.Documents;
 import io.spirula.rgw.operation.ObjectSetting;
 import io.spirula.rgw.operation.Operation;
 import io.spirula.rgw.xml.XmlElement;
-import io.spirula.rgw.xml.XmlWriter;
 import java.time.Instant;
 import java.util.concurrent.CompletableFuture;
 
@@ -30,10 +29,9 @@ public final class ObjectRetention {
         if (retention == null) {
             throw S3Error.NO_SUCH_OBJECT_LOCK_CONFIGURATION.exception();
         }
-        return CompletableFuture.completedFuture(Documents.xml(XmlWriter.s3("Retention")
-                .text("Mode", retention.mode().name())
-                .text("RetainUntilDate", retention.until())
-                .end("Retention")));
+        return Documents.answer(
+                "Retention",
+                xml -> xml.text("Mode", retention.mode().name()).text("RetainUntilDate", retention.until()));
     }
 
     private static void toHeaders(XmlElement retention, Headers headers) {

@@ -8,8 +8,6 @@ import io.spirula.rgw.operation.BucketDocument;
 import io.spirula.rgw.operation.Call;
 import io.spirula.rgw.operation.Documents;
 import io.spirula.rgw.s3.object.HttpTime;
-import io.spirula.rgw.xml.XmlElement;
-import io.spirula.rgw.xml.XmlWriter;
 import java.time.Instant;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -25,8 +23,7 @@ public final class BucketLogging {
     public static CompletableFuture<Response> get(Call call) {
         String stored = call.bucket().document(LoggingConfiguration.DOCUMENT);
         if (stored == null) {
-            return CompletableFuture.completedFuture(
-                    Documents.xml(XmlWriter.s3(ROOT).end(ROOT)));
+            return Documents.answer(ROOT, xml -> {});
         }
         Response response = Response.of(200, "application/xml", Bytes.of(stored));
         String modified = call.bucket().document(MODIFIED);
@@ -40,8 +37,8 @@ public final class BucketLogging {
         if (!call.userId().equals(source.owner())) {
             throw S3Error.ACCESS_DENIED.exception();
         }
-        return call.document().thenCompose(body -> {
-            LoggingConfiguration log = LoggingConfiguration.of(XmlElement.parse(body, ROOT), source);
+        return call.xml(ROOT).thenCompose(document -> {
+            LoggingConfiguration log = LoggingConfiguration.of(document, source);
             if (log == null) {
                 return store(call, null);
             }
@@ -104,8 +101,7 @@ public final class BucketLogging {
     }
 
     private static Response flushed(String root, String key) {
-        return Documents.xml(
-                XmlWriter.s3(root).text("FlushedLoggingObject", key).end(root));
+        return Documents.xml(root, xml -> xml.text("FlushedLoggingObject", key));
     }
 
     /** Makes an object of the records that wait, as Ceph's gateway does. */

@@ -48,8 +48,7 @@ record LoggingConfiguration(
             return null;
         }
         Target target = Target.of(source.tenant(), enabled.required("TargetBucket"), Bytes.EMPTY, null);
-        XmlElement format = enabled.child("TargetObjectKeyFormat");
-        XmlElement partitioned = format == null ? null : format.child("PartitionedPrefix");
+        XmlElement partitioned = enabled.path("TargetObjectKeyFormat").child("PartitionedPrefix");
         String date = partitioned == null ? null : partitioned.value("PartitionDateSource");
         if (date != null && !date.equals("DeliveryTime") && !date.equals("EventTime")) {
             throw XmlElement.malformed("PartitionDateSource must be DeliveryTime or EventTime.");
@@ -60,15 +59,11 @@ record LoggingConfiguration(
         }
         String keyPrefix = "";
         String keySuffix = "";
-        XmlElement filter = enabled.child("Filter");
-        XmlElement names = filter == null ? null : filter.child("S3Key");
-        if (names != null) {
-            for (XmlElement rule : names.all("FilterRule")) {
-                switch (rule.required("Name").toLowerCase(Locale.ROOT)) {
-                    case "prefix" -> keyPrefix = rule.required("Value");
-                    case "suffix" -> keySuffix = rule.required("Value");
-                    default -> throw S3Error.INVALID_ARGUMENT.exception("A filter's name must be prefix or suffix.");
-                }
+        for (XmlElement rule : enabled.path("Filter").path("S3Key").all("FilterRule")) {
+            switch (rule.required("Name").toLowerCase(Locale.ROOT)) {
+                case "prefix" -> keyPrefix = rule.required("Value");
+                case "suffix" -> keySuffix = rule.required("Value");
+                default -> throw S3Error.INVALID_ARGUMENT.exception("A filter's name must be prefix or suffix.");
             }
         }
         return new LoggingConfiguration(

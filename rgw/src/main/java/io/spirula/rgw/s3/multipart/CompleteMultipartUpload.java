@@ -79,25 +79,25 @@ public final class CompleteMultipartUpload implements Operation {
 
     private static CompletableFuture<ObjectVersion> complete(
             Call call, Uploads uploads, Upload upload, List<Named> named) {
-        UploadChecksum checksum = UploadChecksum.of(upload);
         return uploads.complete(
                 call.key(),
                 upload,
                 stored -> choose(stored, named),
                 CompleteMultipartUpload::etag,
-                parts -> {
-                    checkKey(call, upload, parts);
-                    checkSize(call.headers(), parts);
-                    ObjectChecksum joined = checksum.verified(call.headers(), parts);
-                    return joined == null
-                            ? Map.of()
-                            : Map.of(
-                                    Attributes.CHECKSUM + joined.algorithm().name(),
-                                    joined.text(),
-                                    Attributes.CHECKSUM_TYPE,
-                                    joined.type().name());
-                },
+                parts -> attributes(call, upload, parts),
                 WriteConditions.of(call.headers())::check);
+    }
+
+    /** Checks the chosen parts against the request, and returns the attributes with the object's checksum. */
+    private static Map<String, String> attributes(Call call, Upload upload, List<Part> parts) {
+        checkKey(call, upload, parts);
+        checkSize(call.headers(), parts);
+        ObjectChecksum joined = UploadChecksum.of(upload).verified(call.headers(), parts);
+        if (joined == null) {
+            return Map.of();
+        }
+        String type = joined.type().name();
+        return Map.of(Attributes.CHECKSUM + joined.algorithm(), joined.text(), Attributes.CHECKSUM_TYPE, type);
     }
 
     /** Compares the size of the object with the one that the client expects, if it names one. */

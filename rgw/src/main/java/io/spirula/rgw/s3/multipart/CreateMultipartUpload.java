@@ -8,8 +8,6 @@ import io.spirula.rgw.operation.Operation;
 import io.spirula.rgw.s3.encryption.ServerSideEncryption;
 import io.spirula.rgw.s3.object.Expiration;
 import io.spirula.rgw.s3.object.NewObject;
-import io.spirula.rgw.s3.object.ObjectHeaders;
-import io.spirula.rgw.s3.object.StorageClasses;
 import io.spirula.rgw.xml.XmlWriter;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -24,13 +22,7 @@ public final class CreateMultipartUpload implements Operation {
     private static CompletableFuture<Response> start(Call call, NewObject object) {
         Map<String, String> attributes = object.attributes(call);
         UploadChecksum checksum = UploadChecksum.of(call.headers());
-        ObjectDraft draft = new ObjectDraft(
-                object.acl().owner(),
-                StorageClasses.of(call),
-                -1,
-                object.acl().toStored(),
-                ObjectHeaders.of(call.headers()),
-                () -> checksum.addTo(attributes));
+        ObjectDraft draft = object.draft(call, -1, md5 -> checksum.addTo(attributes));
         return call.objects().uploads().start(call.key(), draft, call.userId()).thenApply(upload -> {
             XmlWriter xml = XmlWriter.s3("InitiateMultipartUploadResult")
                     .text("Bucket", call.bucket().name())

@@ -48,9 +48,7 @@ public final class ListMultipartUploads implements Operation {
                 text.options(xml, delimiter);
                 if (page.more()) {
                     text.text(xml, "NextKeyMarker", page.last().utf8());
-                    if (!page.lastId().isEmpty()) {
-                        xml.text("NextUploadIdMarker", page.lastId());
-                    }
+                    xml.optional("NextUploadIdMarker", page.lastId());
                 }
                 for (Uploads.UploadPage.Entry entry : page.uploads()) {
                     xml.start("Upload");

@@ -12,6 +12,7 @@ import io.spirula.rgw.message.Response;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.s3.object.Checksums;
 import io.spirula.rgw.xml.XmlWriter;
+import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Locale;
@@ -118,18 +119,14 @@ record UploadChecksum(
         if (algorithm == null || type == null) {
             return null;
         }
-        String name = algorithm.name();
-        if (!parts.stream().allMatch(p -> p.checksums().containsKey(name))) {
-            return null;
+        List<ObjectChecksum.Part> sums = new ArrayList<>();
+        for (Part part : parts) {
+            String sum = part.checksums().get(algorithm.name());
+            if (sum == null) {
+                return null;
+            }
+            sums.add(new ObjectChecksum.Part(Bytes.wrap(Base64.getDecoder().decode(sum)), part.size()));
         }
-        return ObjectChecksum.join(
-                algorithm,
-                type,
-                parts.stream()
-                        .map(p -> new ObjectChecksum.Part(
-                                Bytes.wrap(
-                                        Base64.getDecoder().decode(p.checksums().getOrDefault(name, ""))),
-                                p.size()))
-                        .toList());
+        return ObjectChecksum.join(algorithm, type, sums);
     }
 }

@@ -35,9 +35,7 @@ public final class UploadPart implements Operation {
 
     private static Response stored(Part part) {
         Response response = Response.of(200).with("etag", Documents.quoted(part.etag()));
-        part.checksums()
-                .forEach((name, value) ->
-                        response.with(ChecksumAlgorithm.valueOf(name).header(), value));
+        Checksums.write(response, part.checksums(), null);
         return response;
     }
 

@@ -1,7 +1,6 @@
 package io.spirula.rgw.s3.notification;
 
 import io.spirula.common.encoding.Bytes;
-import io.spirula.rgw.gateway.Bucket;
 import io.spirula.rgw.message.Response;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.notification.NotificationRule;
@@ -14,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 
 /** Reads, replaces and removes the notification rules of buckets. */
 public final class BucketNotification {
@@ -25,9 +25,8 @@ public final class BucketNotification {
 
     /** Returns all rules, or with {@code ?notification=ID} one of them. */
     public static CompletableFuture<Response> get(Call call) {
-        XmlElement stored = of(call.bucket());
         String id = call.query().get(NotificationRule.DOCUMENT, "");
-        List<XmlElement> rules = stored.children().stream()
+        List<XmlElement> rules = rules(call)
                 .filter(rule -> id.isEmpty() || id.equals(rule.value("Id")))
                 .toList();
         if (!id.isEmpty() && rules.isEmpty()) {
@@ -37,16 +36,16 @@ public final class BucketNotification {
                 Response.of(200, "application/xml", Bytes.of(new XmlElement(ROOT, Map.of(), rules, "").toDocument())));
     }
 
-    private static XmlElement of(Bucket bucket) {
-        XmlElement stored = DOCUMENT.of(bucket);
-        return stored == null ? new XmlElement(ROOT, Map.of(), List.of(), "") : stored;
+    private static Stream<XmlElement> rules(Call call) {
+        XmlElement stored = DOCUMENT.of(call.bucket());
+        return stored == null ? Stream.empty() : stored.children().stream();
     }
 
     /** Replaces the rules. Those without an id get one. The sender must be allowed to send events to their topics. */
     public static CompletableFuture<Response> put(Call call) {
-        return call.document().thenCompose(body -> {
+        return call.xml(ROOT).thenCompose(document -> {
             List<XmlElement> rules = new ArrayList<>();
-            for (XmlElement rule : XmlElement.parse(body, ROOT).children()) {
+            for (XmlElement rule : document.children()) {
                 List<XmlElement> children = new ArrayList<>(rule.children());
                 if (rule.child("Id") == null) {
                     children.addFirst(new XmlElement(
@@ -76,9 +75,7 @@ public final class BucketNotification {
         String id = call.query().get(NotificationRule.DOCUMENT, "");
         List<XmlElement> kept = id.isEmpty()
                 ? List.of()
-                : of(call.bucket()).children().stream()
-                        .filter(rule -> !id.equals(rule.value("Id")))
-                        .toList();
+                : rules(call).filter(rule -> !id.equals(rule.value("Id"))).toList();
         return DOCUMENT.store(call, new XmlElement(ROOT, Map.of(), kept, "")).thenApply(x -> Response.of(204));
     }
 }

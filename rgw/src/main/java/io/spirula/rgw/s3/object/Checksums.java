@@ -78,11 +78,8 @@ public final class Checksums {
 
     /** Writes a version's checksum and its type, if it has one. */
     public static void write(XmlWriter xml, ObjectVersion version) {
-        of(version)
-                .forEach((algorithm, value) -> xml.text("Checksum" + algorithm, value)
-                        .text(
-                                "ChecksumType",
-                                version.attributes().getOrDefault(Attributes.CHECKSUM_TYPE, "FULL_OBJECT")));
+        String type = version.attributes().getOrDefault(Attributes.CHECKSUM_TYPE, "FULL_OBJECT");
+        of(version).forEach((name, value) -> xml.text("Checksum" + name, value).text("ChecksumType", type));
     }
 
     /** Adds a version's checksum to a response. */
@@ -91,7 +88,7 @@ public final class Checksums {
     }
 
     /** Adds checksums, which have the names of their algorithms, to a response. */
-    static void write(Response response, Map<String, String> checksums, @Nullable String type) {
+    public static void write(Response response, Map<String, String> checksums, @Nullable String type) {
         checksums.forEach((name, value) -> {
             ChecksumAlgorithm algorithm = ChecksumAlgorithm.named(name);
             if (algorithm != null) {

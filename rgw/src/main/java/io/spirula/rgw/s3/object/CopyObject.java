@@ -61,12 +61,12 @@ public final class CopyObject implements Operation {
                         original.size(),
                         object.acl().toStored(),
                         replace ? ObjectHeaders.of(headers) : original.headers(),
-                        () -> {
+                        md5 -> {
                             attributes.putAll(Checksums.attributes(body, checksum));
                             return attributes;
-                        });
-                draft = draft.withEtag(original.etag())
-                        .withKey(object.encryption().key());
+                        },
+                        original.etag(),
+                        object.encryption().key());
                 return call.objects()
                         .put(call.key(), draft, body, WriteConditions.of(headers)::check)
                         .thenApply(version -> respond(call, source, version));

@@ -1,6 +1,7 @@
 package io.spirula.rgw.s3.object;
 
 import io.spirula.rgw.gateway.Attributes;
+import io.spirula.rgw.gateway.ObjectDraft;
 import io.spirula.rgw.operation.Call;
 import io.spirula.rgw.policy.AccessControlList;
 import io.spirula.rgw.s3.access.RequestedAcl;
@@ -10,6 +11,7 @@ import io.spirula.rgw.s3.tagging.TagSet;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 
 /** The ACL and the encryption that a request asks for the object that it uploads or copies. */
 public record NewObject(AccessControlList acl, ServerSideEncryption encryption) {
@@ -29,5 +31,13 @@ public record NewObject(AccessControlList acl, ServerSideEncryption encryption) 
         }
         attributes.putAll(encryption.attributes());
         return attributes;
+    }
+
+    /** Returns the draft of the object. The parameters are those of {@link ObjectDraft}. */
+    public ObjectDraft draft(Call call, long length, Function<String, Map<String, String>> attributes) {
+        String storageClass = StorageClasses.of(call);
+        Map<String, String> headers = ObjectHeaders.of(call.headers());
+        return new ObjectDraft(
+                acl.owner(), storageClass, length, acl.toStored(), headers, attributes, null, encryption.key());
     }
 }

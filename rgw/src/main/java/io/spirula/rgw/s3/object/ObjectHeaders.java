@@ -14,7 +14,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
-import org.jspecify.annotations.Nullable;
 
 /** The headers that are stored with an object and returned with it. */
 public final class ObjectHeaders {
@@ -91,9 +90,9 @@ public final class ObjectHeaders {
         if (tags > 0) {
             headers.set("x-amz-tagging-count", Integer.toString(tags));
         }
-        header(headers, "x-amz-object-lock-mode", version.attribute(Attributes.RETENTION_MODE));
-        header(headers, "x-amz-object-lock-retain-until-date", version.attribute(Attributes.RETAIN_UNTIL));
-        header(headers, "x-amz-object-lock-legal-hold", version.attribute(Attributes.LEGAL_HOLD));
+        response.withOptional("x-amz-object-lock-mode", version.attribute(Attributes.RETENTION_MODE));
+        response.withOptional("x-amz-object-lock-retain-until-date", version.attribute(Attributes.RETAIN_UNTIL));
+        response.withOptional("x-amz-object-lock-legal-hold", version.attribute(Attributes.LEGAL_HOLD));
         for (String name : STORED) {
             if (query.has("response-" + name)) {
                 headers.set(name, Headers.encode(query.get("response-" + name, "")));
@@ -114,14 +113,8 @@ public final class ObjectHeaders {
         write(whole, version, query, versioned);
         Response response = Response.of(304);
         for (String name : List.of("etag", "last-modified", "cache-control", "expires", "x-amz-version-id")) {
-            header(response.headers(), name, whole.headers().get(name));
+            response.withOptional(name, whole.headers().get(name));
         }
         return response;
-    }
-
-    private static void header(Headers headers, String name, @Nullable String value) {
-        if (value != null) {
-            headers.set(name, value);
-        }
     }
 }

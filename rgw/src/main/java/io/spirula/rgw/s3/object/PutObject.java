@@ -38,19 +38,11 @@ public final class PutObject implements Operation {
         ChecksumAlgorithm wanted = ChecksumAlgorithm.named(call.query().get("x-amz-sdk-checksum-algorithm", ""));
         ChecksummedBody body = Checksums.body(call.sender(), wanted);
         Map<String, String> attributes = object.attributes(call);
-        ObjectDraft draft = new ObjectDraft(
-                object.acl().owner(),
-                StorageClasses.of(call),
-                call.sender().length(),
-                object.acl().toStored(),
-                ObjectHeaders.of(call.headers()),
-                md5 -> {
-                    body.checkMd5(md5);
-                    attributes.putAll(Checksums.attributes(body, body.declared() == null ? wanted : null));
-                    return attributes;
-                },
-                null,
-                object.encryption().key());
+        ObjectDraft draft = object.draft(call, call.sender().length(), md5 -> {
+            body.checkMd5(md5);
+            attributes.putAll(Checksums.attributes(body, body.declared() == null ? wanted : null));
+            return attributes;
+        });
         return call.objects().put(call.key(), draft, body, WriteConditions.of(call.headers())::check);
     }
 

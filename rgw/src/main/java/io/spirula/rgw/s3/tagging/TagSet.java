@@ -32,10 +32,7 @@ public record TagSet(SortedMap<String, String> tags) {
 
     /** Reads a document whose root element is Tagging. Fails with InvalidTag or MalformedXML. */
     public static TagSet of(XmlElement tagging, int max) {
-        XmlElement list = tagging.child("TagSet");
-        if (list == null) {
-            throw XmlElement.malformed("The element Tagging lacks TagSet.");
-        }
+        XmlElement list = tagging.child("TagSet", "The element Tagging lacks TagSet.");
         return ofList(list, max);
     }
 

@@ -11,13 +11,10 @@ import io.spirula.rgw.xml.XmlElement;
  */
 record RoutingRule(String prefix, int error, Redirect redirect) {
     static RoutingRule of(XmlElement rule) {
-        XmlElement redirect = rule.child("Redirect");
-        if (redirect == null) {
-            throw XmlElement.malformed("A routing rule needs a redirect.");
-        }
-        XmlElement condition = rule.child("Condition");
-        String prefix = condition == null ? null : condition.value("KeyPrefixEquals");
-        String error = condition == null ? null : condition.value("HttpErrorCodeReturnedEquals");
+        XmlElement redirect = rule.child("Redirect", "A routing rule needs a redirect.");
+        XmlElement condition = rule.path("Condition");
+        String prefix = condition.value("KeyPrefixEquals");
+        String error = condition.value("HttpErrorCodeReturnedEquals");
         if (error != null && !error.matches("[45][0-9][0-9]")) {
             throw S3Error.INVALID_REQUEST.exception("The error code of a condition must be from 400 to 599.");
         }

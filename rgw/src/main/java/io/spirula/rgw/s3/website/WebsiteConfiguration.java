@@ -34,8 +34,7 @@ record WebsiteConfiguration(
             throw S3Error.INVALID_ARGUMENT.exception("The index document's suffix must be a name without slash.");
         }
         XmlElement errorDocument = document.child("ErrorDocument");
-        XmlElement rules = document.child("RoutingRules");
-        List<XmlElement> list = rules == null ? List.of() : rules.all("RoutingRule");
+        List<XmlElement> list = document.path("RoutingRules").all("RoutingRule");
         if (list.size() > MAX_RULES) {
             throw S3Error.INVALID_REQUEST.exception("A website can have up to " + MAX_RULES + " routing rules.");
         }
