@@ -2,10 +2,7 @@ package io.spirula.rgw.admin;
 
 import io.spirula.rgw.gateway.User;
 import io.spirula.rgw.gateway.UserSettings;
-import java.util.Map;
 import java.util.Set;
-import java.util.SortedMap;
-import java.util.TreeMap;
 
 /** The administrative functions that a user may use, by type: 1 for reading, 2 for changes, 3 for both. */
 public final class Capabilities {
@@ -32,19 +29,13 @@ public final class Capabilities {
 
     private Capabilities() {}
 
-    /** Returns a user's capabilities, in the order of their types. */
-    public static SortedMap<String, Integer> of(User user) {
-        SortedMap<String, Integer> found = new TreeMap<>();
-        user.settings().forEach((name, value) -> {
-            if (name.startsWith(UserSettings.CAPABILITY)) {
-                found.put(name.substring(UserSettings.CAPABILITY.length()), mask(value));
-            }
-        });
-        return found;
+    /** Returns the mask of a user's capability. */
+    static int of(User user, String type) {
+        return mask(user.settings().getOrDefault(UserSettings.CAPABILITY + type, ""));
     }
 
     public static boolean allow(User user, String type, int needed) {
-        return (of(user).getOrDefault(type, 0) & needed) == needed;
+        return (of(user, type) & needed) == needed;
     }
 
     /** Returns the name of a mask. */
@@ -84,8 +75,7 @@ public final class Capabilities {
                 throw AdminError.INVALID_CAPABILITY.exception(
                         "unable to " + (add ? "add" : "remove") + " caps: " + text);
             }
-            Map<String, Integer> before = of(changed);
-            int old = before.getOrDefault(type, 0);
+            int old = of(changed, type);
             int mask = mask(cap.substring(equals + 1));
             int now = add ? old | mask : old & ~mask;
             boolean keep = now != 0 || add;

@@ -17,16 +17,14 @@ public record SubuserAdmin(ObjectGateway gateway, UserAdmin users) {
 
     /** Returns the stored name of the parameter access, or null if it is missing. */
     private static @Nullable String access(Parameters parameters) {
-        String access = parameters.get("access");
-        return access == null
-                ? null
-                : switch (access) {
-                    case "read" -> "read";
-                    case "write" -> "write";
-                    case "readwrite", "read-write" -> "read-write";
-                    case "full", "full-control" -> "full-control";
-                    default -> throw AdminError.INVALID.exception("unable to parse request, invalid subuser access");
-                };
+        return switch (parameters.get("access")) {
+            case null -> null;
+            case "read" -> "read";
+            case "write" -> "write";
+            case "readwrite", "read-write" -> "read-write";
+            case "full", "full-control" -> "full-control";
+            default -> throw AdminError.INVALID.exception("unable to parse request, invalid subuser access");
+        };
     }
 
     private static AdminException noUser() {

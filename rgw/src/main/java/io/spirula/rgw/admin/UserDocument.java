@@ -9,6 +9,7 @@ import io.spirula.rgw.gateway.UserSettings;
 import io.spirula.rgw.iam.Accounts;
 import io.spirula.rgw.ratelimit.RateLimit;
 import java.util.Comparator;
+import java.util.Map;
 
 /** Writes users and their parts as Ceph's gateway does. */
 public record UserDocument(Formatter out) {
@@ -26,19 +27,14 @@ public record UserDocument(Formatter out) {
         out.put("email", user.email());
         out.put("suspended", user.suspended() ? 1 : 0);
         out.put("max_buckets", user.maxBuckets());
-        subusers(user, "subusers");
-        keys(user, "keys");
-        out.openArray("swift_keys");
-        user.settings().forEach((name, secret) -> {
-            if (name.startsWith(UserSettings.SWIFT_KEY)) {
-                out.openObject("key")
-                        .put("user", user.id() + ":" + name.substring(UserSettings.SWIFT_KEY.length()))
-                        .put("secret_key", secret)
-                        .close();
-            }
+        subusers(user);
+        keys(user);
+        Map<String, String> swiftKeys = user.settingsUnder(UserSettings.SWIFT_KEY);
+        out.objects("swift_keys", "key", swiftKeys.entrySet(), key -> {
+            out.put("user", user.id() + ":" + key.getKey());
+            out.put("secret_key", key.getValue());
         });
-        out.close();
-        capabilities(user, "caps");
+        capabilities(user);
         out.put(
                 "op_mask",
                 OperationMask.of(user.settings().get(UserSettings.OPERATIONS)).toString());
@@ -62,21 +58,16 @@ public record UserDocument(Formatter out) {
         }
     }
 
-    public void subusers(User user, String name) {
-        out.openArray(name);
-        user.settings().forEach((setting, access) -> {
-            if (setting.startsWith(UserSettings.SUBUSER)) {
-                out.openObject("subuser")
-                        .put("id", user.id() + ":" + setting.substring(UserSettings.SUBUSER.length()))
-                        .put("permissions", access)
-                        .close();
-            }
-        });
-        out.close();
+    public void subusers(User user) {
+        out.objects(
+                "subusers", "subuser", user.settingsUnder(UserSettings.SUBUSER).entrySet(), subuser -> {
+                    out.put("id", user.id() + ":" + subuser.getKey());
+                    out.put("permissions", subuser.getValue());
+                });
     }
 
-    public void keys(User user, String name) {
-        out.openArray(name);
+    public void keys(User user) {
+        out.openArray("keys");
         user.keys().stream()
                 .sorted(Comparator.comparing(User.AccessKey::accessKey))
                 .forEach(key -> out.openObject("key")
@@ -87,14 +78,11 @@ public record UserDocument(Formatter out) {
         out.close();
     }
 
-    public void capabilities(User user, String name) {
-        out.openArray(name);
-        Capabilities.of(user)
-                .forEach((type, mask) -> out.openObject("cap")
-                        .put("type", type)
-                        .put("perm", Capabilities.name(mask))
-                        .close());
-        out.close();
+    public void capabilities(User user) {
+        out.objects("caps", "cap", user.settingsUnder(UserSettings.CAPABILITY).keySet(), type -> {
+            out.put("type", type);
+            out.put("perm", Capabilities.name(Capabilities.of(user, type)));
+        });
     }
 
     public void rateLimit(String name, RateLimit limit) {

@@ -5,7 +5,6 @@ import io.spirula.rgw.admin.Capabilities;
 import io.spirula.rgw.gateway.ObjectGateway;
 import io.spirula.rgw.gateway.User;
 import java.util.List;
-import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -16,7 +15,6 @@ import org.jspecify.annotations.Nullable;
  */
 record FirstUser(ObjectGateway gateway, boolean standalone) {
     private static final String ID = "admin";
-    private static final int ACCESS_KEY_CHARACTERS = 20;
 
     /**
      * Returns the user's key: the given one, else the one that the user has, else a new one. In a standalone gateway, a
@@ -28,13 +26,7 @@ record FirstUser(ObjectGateway gateway, boolean standalone) {
             if (before != null && !before.keys().isEmpty() && given == null) {
                 return CompletableFuture.completedFuture(before.keys().getLast());
             }
-            User.AccessKey key = given != null
-                    ? given
-                    : new User.AccessKey(
-                            random().substring(0, ACCESS_KEY_CHARACTERS).toUpperCase(Locale.ROOT),
-                            random() + random().substring(0, 8),
-                            "",
-                            true);
+            User.AccessKey key = given != null ? given : gateway.newAccessKey();
             User after = (before == null ? newUser() : before).withKey(key);
             if (standalone && before != null && before.key(key.accessKey()) == null) {
                 after = after.withKeys(List.of(key));
@@ -51,9 +43,5 @@ record FirstUser(ObjectGateway gateway, boolean standalone) {
     private User newUser() {
         User user = new User(ID, "Administrator");
         return standalone ? Capabilities.withAll(user) : user;
-    }
-
-    private String random() {
-        return gateway.uniqueName();
     }
 }

@@ -15,6 +15,7 @@ import io.spirula.rgw.stream.Failures;
 import io.spirula.rgw.stream.Workers;
 import io.spirula.rgw.usage.UsageLog;
 import java.time.Duration;
+import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.random.RandomGenerator;
@@ -140,6 +141,12 @@ public final class ObjectGateway {
     /** Returns a new key for the data of one version. */
     public DataKey newDataKey() {
         return new DataKey(Bytes.ofHex(names.unique() + names.unique()));
+    }
+
+    /** Returns a random pair of keys that is active. They have 20 and 40 characters, as on S3. */
+    public User.AccessKey newAccessKey() {
+        String access = names.unique().substring(0, 20).toUpperCase(Locale.ROOT);
+        return new User.AccessKey(access, (names.unique() + names.unique()).substring(0, 40), "", true);
     }
 
     public Users users() {

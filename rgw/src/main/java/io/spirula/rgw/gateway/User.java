@@ -6,6 +6,7 @@ import io.spirula.common.encoding.Encoder;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -67,6 +68,17 @@ public record User(
     /** Returns whether the user may do everything with all buckets and users. */
     public boolean isAdministrator() {
         return settings.containsKey(UserSettings.ADMIN) || settings.containsKey(UserSettings.SYSTEM);
+    }
+
+    /** Returns the settings whose names have a prefix, by the rest of their names. */
+    public SortedMap<String, String> settingsUnder(String prefix) {
+        SortedMap<String, String> found = new TreeMap<>();
+        settings.forEach((name, value) -> {
+            if (name.startsWith(prefix)) {
+                found.put(name.substring(prefix.length()), value);
+            }
+        });
+        return found;
     }
 
     public @Nullable AccessKey key(String accessKey) {

@@ -1,6 +1,7 @@
 package io.spirula.rgw.iam;
 
 import io.spirula.rgw.gateway.User;
+import io.spirula.rgw.gateway.UserSettings;
 import io.spirula.rgw.policy.Environment;
 import io.spirula.rgw.policy.Identity;
 import io.spirula.rgw.policy.Requester;
@@ -32,8 +33,6 @@ public record Caller(
     public static final Caller ANONYMOUS = new Caller(
             new Requester(new Identity.Anonymous(), List.of(), List.of()), "", null, null, "", false, new TreeMap<>());
 
-    private static final String CAPABILITY = "cap/";
-
     public Identity identity() {
         return requester.identity();
     }
@@ -57,7 +56,7 @@ public record Caller(
         if (user == null || !(identity() instanceof Identity.User) || identity().account() != null) {
             return false;
         }
-        String allowed = user.settings().getOrDefault(CAPABILITY + type, "");
+        String allowed = user.settings().getOrDefault(UserSettings.CAPABILITY + type, "");
         return allowed.equals("*") || allowed.equals(changes ? "write" : "read");
     }
 

@@ -16,10 +16,7 @@ public record Group(String id, String account, String path, String name, long cr
 
     /** Returns the IDs of a user's groups. */
     public static List<String> of(User user) {
-        return user.settings().keySet().stream()
-                .filter(setting -> setting.startsWith(MEMBERSHIP))
-                .map(setting -> setting.substring(MEMBERSHIP.length()))
-                .toList();
+        return List.copyOf(user.settingsUnder(MEMBERSHIP).keySet());
     }
 
     /** Returns a user that belongs to this group, or does not. */

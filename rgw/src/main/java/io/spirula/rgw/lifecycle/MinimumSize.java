@@ -19,10 +19,8 @@ public enum MinimumSize {
 
     /** Reads the header's value. Fails with InvalidRequest. */
     public static MinimumSize of(@Nullable String value) {
-        if (value == null) {
-            return NONE;
-        }
         return switch (value) {
+            case null -> NONE;
             case "all_storage_classes_128K" -> ALL_CLASSES;
             case "varies_by_storage_class" -> BY_CLASS;
             default -> throw S3Error.INVALID_REQUEST.exception("The value of " + HEADER + " is not known.");

@@ -74,7 +74,7 @@ public record AdminApi(ObjectGateway gateway, UserAdmin users, String entry) {
     }
 
     private static CompletableFuture<Response> zone(AdminCall call, boolean wantsStatus) {
-        requireMethod(call, "GET");
+        requireGet(call);
         ZoneStore store = new ZoneStore(call.gateway().store().table(ObjectGateway.ROOT));
         Formatter out = call.formatter();
         return store.membership().thenCompose(membership -> {
@@ -106,10 +106,8 @@ public record AdminApi(ObjectGateway gateway, UserAdmin users, String entry) {
         };
     }
 
-    private static void requireMethod(AdminCall call, String method) {
-        if (!call.request().method().equals(method)) {
-            throw notAllowed();
-        }
+    private static void requireGet(AdminCall call) {
+        S3Error.METHOD_NOT_ALLOWED.throwUnless(call.request().method().equals("GET"));
     }
 
     private static CompletableFuture<Response> usage(AdminCall call) {
@@ -126,7 +124,7 @@ public record AdminApi(ObjectGateway gateway, UserAdmin users, String entry) {
             }
             return call.gateway().usageLog().trim(filter).thenApply(AdminCall::done);
         }
-        requireMethod(call, "GET");
+        requireGet(call);
         UsageDocument document = new UsageDocument(
                 filter,
                 parameters.categories(),
@@ -137,7 +135,7 @@ public record AdminApi(ObjectGateway gateway, UserAdmin users, String entry) {
     }
 
     private static CompletableFuture<Response> metadata(AdminCall call, List<String> path) {
-        requireMethod(call, "GET");
+        requireGet(call);
         Metadata metadata = new Metadata(call.gateway());
         Formatter out = call.formatter();
         String section = path.size() < 2 ? "" : UriText.decode(path.get(1), false);

@@ -61,9 +61,9 @@ record UserApi(AdminCall call) {
         Formatter out = call.formatter();
         UserDocument document = new UserDocument(out);
         switch (part) {
-            case "key" -> document.keys(user, "keys");
-            case "subuser" -> document.subusers(user, "subusers");
-            default -> document.capabilities(user, "caps");
+            case "key" -> document.keys(user);
+            case "subuser" -> document.subusers(user);
+            default -> document.capabilities(user);
         }
         return call.respond(out);
     }

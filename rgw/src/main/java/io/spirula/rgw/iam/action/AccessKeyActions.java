@@ -9,15 +9,12 @@ import io.spirula.rgw.xml.XmlWriter;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /** The operations on the access keys of an IAM account's users. */
 final class AccessKeyActions {
     private static final String CREATED = "key-created/";
-    private static final int ACCESS_KEY_CHARACTERS = 20;
-    private static final int SECRET_KEY_CHARACTERS = 40;
 
     private AccessKeyActions() {}
 
@@ -26,14 +23,6 @@ final class AccessKeyActions {
         actions.put("UpdateAccessKey", AccessKeyActions::update);
         actions.put("DeleteAccessKey", AccessKeyActions::delete);
         actions.put("ListAccessKeys", AccessKeyActions::list);
-    }
-
-    /** Returns a random pair of keys that is active. */
-    static User.AccessKey draw(ActionRequest request) {
-        String access = request.gateway().uniqueName().substring(0, ACCESS_KEY_CHARACTERS);
-        String secret = request.gateway().uniqueName() + request.gateway().uniqueName();
-        return new User.AccessKey(
-                access.toUpperCase(Locale.ROOT), secret.substring(0, SECRET_KEY_CHARACTERS), "", true);
     }
 
     private static void write(XmlWriter xml, User user, User.AccessKey key) {
@@ -46,7 +35,7 @@ final class AccessKeyActions {
 
     private static CompletableFuture<Response> create(ActionRequest request) {
         User account = request.account();
-        User.AccessKey key = draw(request);
+        User.AccessKey key = request.gateway().newAccessKey();
         String now = request.gateway().clock().now().toString();
         return UserActions.find(request, Action.CREATE_ACCESS_KEY)
                 .thenCompose(user -> request.users().update(user.id(), before -> {
@@ -100,11 +89,8 @@ final class AccessKeyActions {
             List<User.AccessKey> keys = user.keys().stream()
                     .sorted(Comparator.comparing(User.AccessKey::accessKey))
                     .toList();
-            return request.answer(xml ->
-                    request.page(xml, "AccessKeyMetadata", keys, User.AccessKey::accessKey, (x, key) -> {
-                        write(x.start("member"), user, key);
-                        x.end("member");
-                    }));
+            return request.answerPage(
+                    "AccessKeyMetadata", keys, User.AccessKey::accessKey, (xml, key) -> write(xml, user, key));
         });
     }
 }

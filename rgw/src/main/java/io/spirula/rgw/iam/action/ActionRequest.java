@@ -198,28 +198,15 @@ record ActionRequest(Call call, Query form) {
 
     /** Returns the response of an operation without a result. */
     Response done() {
-        return response("", xml -> {});
+        return answer(null);
     }
 
-    /** Returns a response whose result has the given content. */
-    Response answer(Consumer<XmlWriter> result) {
-        return response(form.get("Action", "") + "Result", result);
-    }
-
-    private Response response(String element, Consumer<XmlWriter> result) {
+    /** Returns a response whose result has the given content, or one without a result for null. */
+    Response answer(@Nullable Consumer<XmlWriter> result) {
         String action = form.get("Action", "");
-        String id = gateway().uniqueName();
         boolean ofSession =
                 action.startsWith("Assume") || action.equals("GetSessionToken") || action.contains("Caller");
-        XmlWriter xml = new XmlWriter().start(action + "Response", "xmlns=\"" + (ofSession ? STS : IAM) + "\"");
-        if (!element.isEmpty()) {
-            xml.start(element);
-            result.accept(xml);
-            xml.end(element);
-        }
-        xml.start("ResponseMetadata").text("RequestId", id).end("ResponseMetadata");
-        return Response.of(200, "text/xml", xml.end(action + "Response").toBytes())
-                .with("x-amz-request-id", id);
+        return QueryProtocol.respond(call, action, ofSession ? STS : IAM, result);
     }
 
     /**
@@ -227,7 +214,7 @@ record ActionRequest(Call call, Query form) {
      *
      * @param all the whole list, in the order of its keys
      * @param key returns the text that the list is sorted by, which differs between its members
-     * @param write writes the element {@code member}
+     * @param write writes the content of an element {@code member}
      */
     <T> void page(XmlWriter xml, String element, List<T> all, Function<T, String> key, BiConsumer<XmlWriter, T> write) {
         String after = get("Marker", "");
@@ -237,10 +224,26 @@ record ActionRequest(Call call, Query form) {
                 .toList();
         List<T> page = left.subList(0, Math.min(max, left.size()));
         xml.start(element);
-        page.forEach(item -> write.accept(xml, item));
+        for (T item : page) {
+            write.accept(xml.start("member"), item);
+            xml.end("member");
+        }
         xml.end(element).text("IsTruncated", left.size() > max);
         if (left.size() > max) {
             xml.text("Marker", key.apply(page.getLast()));
         }
+    }
+
+    /** Returns a response whose result is one {@link #page}. */
+    <T> Response answerPage(String element, List<T> all, Function<T, String> key, BiConsumer<XmlWriter, T> write) {
+        return answer(xml -> page(xml, element, all, key, write));
+    }
+
+    /** Returns a response whose result is one element with an entity. */
+    <T> Response answer(String element, T entity, BiConsumer<XmlWriter, T> write) {
+        return answer(xml -> {
+            write.accept(xml.start(element), entity);
+            xml.end(element);
+        });
     }
 }

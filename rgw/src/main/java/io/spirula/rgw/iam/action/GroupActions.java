@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 
 /** The operations on the groups of an IAM account. */
 final class GroupActions {
@@ -42,14 +43,12 @@ final class GroupActions {
                 .thenApply(found -> request.authorized(found, Group::arn, action, "group/" + name, ""));
     }
 
-    private static void write(XmlWriter xml, String element, Group group) {
-        xml.start(element)
-                .text("Path", group.path())
+    private static void write(XmlWriter xml, Group group) {
+        xml.text("Path", group.path())
                 .text("GroupName", group.name())
                 .text("GroupId", group.id())
                 .text("Arn", group.arn().toString())
-                .text("CreateDate", Instant.ofEpochMilli(group.createdMs()))
-                .end(element);
+                .text("CreateDate", Instant.ofEpochMilli(group.createdMs()));
     }
 
     private static CompletableFuture<Response> create(ActionRequest request) {
@@ -68,7 +67,7 @@ final class GroupActions {
                     Accounts.Limit.GROUPS.requireMore(account, groups.size());
                     return request.groups().create(group);
                 })
-                .thenApply(created -> request.answer(xml -> write(xml, "Group", created)));
+                .thenApply(created -> request.answer("Group", created, GroupActions::write));
     }
 
     private static CompletableFuture<List<User>> members(ActionRequest request, Group group) {
@@ -81,8 +80,8 @@ final class GroupActions {
         return find(request, Action.GET_GROUP)
                 .thenCompose(group -> members(request, group)
                         .thenApply(users -> request.answer(xml -> {
-                            write(xml, "Group", group);
-                            UserActions.page(request, xml, users);
+                            write(xml.start("Group"), group);
+                            UserActions.page(request, xml.end("Group"), users);
                         })));
     }
 
@@ -106,20 +105,18 @@ final class GroupActions {
                 .thenApply(x -> request.done());
     }
 
-    private static void page(ActionRequest request, XmlWriter xml, List<Group> groups) {
-        request.page(xml, "Groups", groups, Group::key, (x, group) -> write(x, "member", group));
+    private static Response page(ActionRequest request, Stream<Group> groups) {
+        return request.answerPage("Groups", groups.toList(), Group::key, GroupActions::write);
     }
 
     private static CompletableFuture<Response> list(ActionRequest request) {
         String account = request.account().id();
         String prefix = request.get("PathPrefix", "/");
         request.authorize(Action.LIST_GROUPS, Arn.ofIam(account, "group" + prefix), "");
-        return request.groups().list(account).thenApply(all -> {
-            List<Group> groups = all.stream()
-                    .filter(group -> group.path().startsWith(prefix))
-                    .toList();
-            return request.answer(xml -> page(request, xml, groups));
-        });
+        return request.groups()
+                .list(account)
+                .thenApply(all ->
+                        page(request, all.stream().filter(group -> group.path().startsWith(prefix))));
     }
 
     private static CompletableFuture<Response> change(ActionRequest request, Action action, boolean member) {
@@ -140,11 +137,6 @@ final class GroupActions {
         request.required("UserName");
         return UserActions.find(request, Action.LIST_GROUPS_FOR_USER)
                 .thenCompose(user -> request.groups().findAll(Group.of(user)))
-                .thenApply(all -> {
-                    List<Group> groups = all.stream()
-                            .sorted(Comparator.comparing(Group::key))
-                            .toList();
-                    return request.answer(xml -> page(request, xml, groups));
-                });
+                .thenApply(all -> page(request, all.stream().sorted(Comparator.comparing(Group::key))));
     }
 }

@@ -1,5 +1,6 @@
 package io.spirula.rgw.iam.action;
 
+import io.spirula.common.encoding.Bytes;
 import io.spirula.rgw.gateway.User;
 import io.spirula.rgw.iam.ManagedPolicy;
 import io.spirula.rgw.iam.Policies;
@@ -41,8 +42,8 @@ record PolicyActions(String kind, Finder finder) {
         actions.put("Get" + kind + "Policy", this::get);
         actions.put("List" + kind + "Policies", this::list);
         actions.put("Delete" + kind + "Policy", this::delete);
-        actions.put("Attach" + kind + "Policy", this::attach);
-        actions.put("Detach" + kind + "Policy", this::detach);
+        actions.put("Attach" + kind + "Policy", request -> attach(request, true));
+        actions.put("Detach" + kind + "Policy", request -> attach(request, false));
         actions.put("ListAttached" + kind + "Policies", this::listAttached);
     }
 
@@ -118,59 +119,46 @@ record PolicyActions(String kind, Finder finder) {
     private CompletableFuture<Response> list(ActionRequest request) {
         return find(request).thenApply(holder -> {
             List<String> names = List.copyOf(holder.policies.inline().keySet());
-            return request.answer(
-                    xml -> request.page(xml, "PolicyNames", names, name -> name, (x, name) -> x.text("member", name)));
+            return request.answerPage("PolicyNames", names, name -> name, (xml, name) -> xml.value(Bytes.of(name)));
         });
     }
 
     private CompletableFuture<Response> delete(ActionRequest request) {
         String name = request.required("PolicyName");
-        return find(request)
-                .thenCompose(holder -> holder.update.apply(policies -> {
-                    if (!policies.inline().containsKey(name)) {
-                        throw missing(name);
-                    }
-                    return policies.with(name, null);
-                }))
-                .thenApply(x -> request.done());
+        return change(request, policies -> {
+            if (!policies.inline().containsKey(name)) {
+                throw missing(name);
+            }
+            return policies.with(name, null);
+        });
     }
 
-    private CompletableFuture<Response> attach(ActionRequest request) {
+    private CompletableFuture<Response> attach(ActionRequest request, boolean attached) {
         String arn = request.required("PolicyArn");
-        return find(request)
-                .thenCompose(holder -> {
-                    if (ManagedPolicy.documents(arn).findAny().isEmpty()) {
-                        throw missing(arn);
-                    }
-                    return holder.update.apply(policies -> policies.withManaged(arn, true));
-                })
-                .thenApply(x -> request.done());
+        return change(request, policies -> {
+            boolean known = attached
+                    ? ManagedPolicy.documents(arn).findAny().isPresent()
+                    : policies.attached().contains(arn);
+            if (!known) {
+                throw missing(arn);
+            }
+            return policies.withManaged(arn, attached);
+        });
     }
 
-    private CompletableFuture<Response> detach(ActionRequest request) {
-        String arn = request.required("PolicyArn");
-        return find(request)
-                .thenCompose(holder -> holder.update.apply(policies -> {
-                    if (!policies.attached().contains(arn)) {
-                        throw missing(arn);
-                    }
-                    return policies.withManaged(arn, false);
-                }))
-                .thenApply(x -> request.done());
+    private CompletableFuture<Response> change(ActionRequest request, UnaryOperator<Policies> edit) {
+        return find(request).thenCompose(holder -> holder.update.apply(edit)).thenApply(x -> request.done());
     }
 
     private CompletableFuture<Response> listAttached(ActionRequest request) {
         return find(request).thenApply(holder -> {
             List<String> arns = List.copyOf(holder.policies.attached());
-            return request.answer(xml -> request.page(
-                    xml,
+            return request.answerPage(
                     "AttachedPolicies",
                     arns,
                     arn -> arn,
-                    (x, arn) -> x.start("member")
-                            .text("PolicyName", ManagedPolicy.name(arn))
-                            .text("PolicyArn", arn)
-                            .end("member")));
+                    (xml, arn) ->
+                            xml.text("PolicyName", ManagedPolicy.name(arn)).text("PolicyArn", arn));
         });
     }
 }

@@ -12,6 +12,8 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** Runs the operation that a form names in its parameter Action. */
 public final class QueryProtocol implements Operation {
@@ -56,6 +58,19 @@ public final class QueryProtocol implements Operation {
     /** Returns whether a request expects errors in this protocol, if its host names no bucket. */
     public static boolean includes(Request request) {
         return request.method().equals("POST") && request.path().equals("/");
+    }
+
+    /** Returns the response to an operation. {@code result} writes its result, and is null if it has none. */
+    public static Response respond(Call call, String action, String namespace, @Nullable Consumer<XmlWriter> result) {
+        String id = call.gateway().uniqueName();
+        XmlWriter xml = new XmlWriter().start(action + "Response", "xmlns=\"" + namespace + "\"");
+        if (result != null) {
+            result.accept(xml.start(action + "Result"));
+            xml.end(action + "Result");
+        }
+        xml.start("ResponseMetadata").text("RequestId", id).end("ResponseMetadata");
+        xml.end(action + "Response");
+        return Response.of(200, "text/xml", xml.toBytes()).with("x-amz-request-id", id);
     }
 
     /** Returns the response for an error. */

@@ -37,7 +37,7 @@ final class RoleActions {
         actions.put(
                 "GetRole",
                 request -> find(request, Action.GET_ROLE)
-                        .thenApply(role -> request.answer(xml -> write(xml, "Role", role))));
+                        .thenApply(role -> request.answer("Role", role, RoleActions::write)));
         actions.put(
                 "UpdateRole",
                 request -> update(request, Action.UPDATE_ROLE, RoleActions::described)
@@ -63,9 +63,8 @@ final class RoleActions {
                 .thenApply(found -> request.authorized(found, Role::arn, action, "role/" + name, CAPABILITY));
     }
 
-    private static void write(XmlWriter xml, String element, Role role) {
-        xml.start(element)
-                .text("Path", role.path())
+    private static void write(XmlWriter xml, Role role) {
+        xml.text("Path", role.path())
                 .text("RoleName", role.name())
                 .text("RoleId", role.id())
                 .text("Arn", role.arn().toString())
@@ -75,14 +74,15 @@ final class RoleActions {
                 .text("MaxSessionDuration", role.maxSessionSeconds());
         if (!role.tags().isEmpty()) {
             xml.start("Tags");
-            role.tags().forEach((key, value) -> write(xml, key, value));
+            role.tags()
+                    .forEach(
+                            (key, value) -> tag(xml.start("member"), key, value).end("member"));
             xml.end("Tags");
         }
-        xml.end(element);
     }
 
-    private static void write(XmlWriter xml, String key, String value) {
-        xml.start("member").text("Key", key).text("Value", value).end("member");
+    private static XmlWriter tag(XmlWriter xml, String key, String value) {
+        return xml.text("Key", key).text("Value", value);
     }
 
     private static String trustPolicy(ActionRequest request, String parameter) {
@@ -125,7 +125,7 @@ final class RoleActions {
                     }
                     return request.roles().create(role);
                 })
-                .thenApply(created -> request.answer(xml -> write(xml, "Role", created)));
+                .thenApply(created -> request.answer("Role", created, RoleActions::write));
     }
 
     private static CompletableFuture<Response> update(
@@ -172,20 +172,14 @@ final class RoleActions {
         return request.roles().list(request.owner()).thenApply(all -> {
             List<Role> roles =
                     all.stream().filter(role -> role.path().startsWith(prefix)).toList();
-            return request.answer(
-                    xml -> request.page(xml, "Roles", roles, Role::key, (x, role) -> write(x, "member", role)));
+            return request.answerPage("Roles", roles, Role::key, RoleActions::write);
         });
     }
 
     private static CompletableFuture<Response> listTags(ActionRequest request) {
         return find(request, Action.LIST_ROLE_TAGS).thenApply(role -> {
-            List<String> keys = List.copyOf(role.tags().keySet());
-            return request.answer(xml -> request.page(
-                    xml,
-                    "Tags",
-                    keys,
-                    key -> key,
-                    (x, key) -> write(x, key, role.tags().getOrDefault(key, ""))));
+            List<Map.Entry<String, String>> tags = List.copyOf(role.tags().entrySet());
+            return request.answerPage("Tags", tags, Map.Entry::getKey, (xml, e) -> tag(xml, e.getKey(), e.getValue()));
         });
     }
 }

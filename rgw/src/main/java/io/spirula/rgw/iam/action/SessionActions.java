@@ -142,7 +142,7 @@ final class SessionActions {
             int seconds,
             Session.@Nullable AssumedRole role,
             Consumer<XmlWriter> more) {
-        User.AccessKey key = AccessKeyActions.draw(request);
+        User.AccessKey key = request.gateway().newAccessKey();
         Session session =
                 new Session(key.accessKey(), key.secretKey(), user.id(), request.nowMs() + seconds * 1000L, role);
         return new Sessions(request.gateway())

@@ -26,7 +26,7 @@ final class UserActions {
         actions.put(
                 "GetUser",
                 request -> find(request, Action.GET_USER)
-                        .thenApply(user -> request.answer(xml -> write(xml, "User", user))));
+                        .thenApply(user -> request.answer("User", user, UserActions::write)));
         actions.put("UpdateUser", UserActions::update);
         actions.put("DeleteUser", UserActions::delete);
         actions.put("ListUsers", UserActions::list);
@@ -64,24 +64,17 @@ final class UserActions {
         return Arn.ofIam(account, Accounts.isRoot(user) ? "root" : "user" + Accounts.path(user) + user.displayName());
     }
 
-    static void write(XmlWriter xml, String element, User user) {
-        xml.start(element)
-                .text("Path", Accounts.path(user))
+    static void write(XmlWriter xml, User user) {
+        xml.text("Path", Accounts.path(user))
                 .text("UserName", user.displayName())
                 .text("UserId", user.id())
                 .text("Arn", arn(user).toString())
-                .text("CreateDate", Accounts.created(user))
-                .end(element);
+                .text("CreateDate", Accounts.created(user));
     }
 
     /** Writes a page of users, which are in the order of their names without regard to case. */
     static void page(ActionRequest request, XmlWriter xml, List<User> users) {
-        request.page(
-                xml,
-                "Users",
-                users,
-                user -> user.displayName().toLowerCase(Locale.ROOT),
-                (x, user) -> write(x, "member", user));
+        request.page(xml, "Users", users, user -> user.displayName().toLowerCase(Locale.ROOT), UserActions::write);
     }
 
     private static CompletableFuture<List<User>> visible(ActionRequest request) {
@@ -109,7 +102,7 @@ final class UserActions {
                     if (!created) {
                         throw S3Error.ENTITY_ALREADY_EXISTS.exception();
                     }
-                    return request.answer(xml -> write(xml, "User", user));
+                    return request.answer("User", user, UserActions::write);
                 });
     }
 

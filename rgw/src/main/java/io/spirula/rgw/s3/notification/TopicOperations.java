@@ -2,6 +2,7 @@ package io.spirula.rgw.s3.notification;
 
 import io.spirula.common.format.Formatter;
 import io.spirula.common.format.JsonFormatter;
+import io.spirula.rgw.iam.action.QueryProtocol;
 import io.spirula.rgw.message.Query;
 import io.spirula.rgw.message.Response;
 import io.spirula.rgw.message.S3Error;
@@ -9,7 +10,6 @@ import io.spirula.rgw.notification.KafkaEndpoint;
 import io.spirula.rgw.notification.Topic;
 import io.spirula.rgw.notification.Topics;
 import io.spirula.rgw.operation.Call;
-import io.spirula.rgw.operation.Documents;
 import io.spirula.rgw.policy.Action;
 import io.spirula.rgw.policy.Arn;
 import io.spirula.rgw.policy.PolicyDocument;
@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Runs the operations of SNS that manage topics. A form names the operation in its parameter Action. */
 public final class TopicOperations {
-    private static final String NAMESPACE = "xmlns=\"https://sns.amazonaws.com/doc/2010-03-31/\"";
+    private static final String NAMESPACE = "https://sns.amazonaws.com/doc/2010-03-31/";
     private static final int PAGE = 100;
     private static final int MAX_ATTRIBUTE_CHARS = 64 << 10;
 
@@ -179,14 +179,6 @@ public final class TopicOperations {
     }
 
     private static Response respond(String action, Call call, @Nullable Consumer<XmlWriter> result) {
-        XmlWriter xml = new XmlWriter().start(action + "Response", NAMESPACE);
-        if (result != null) {
-            xml.start(action + "Result");
-            result.accept(xml);
-            xml.end(action + "Result");
-        }
-        String id = call.gateway().uniqueName();
-        xml.start("ResponseMetadata").text("RequestId", id).end("ResponseMetadata");
-        return Documents.xml(xml.end(action + "Response")).with("x-amz-request-id", id);
+        return QueryProtocol.respond(call, action, NAMESPACE, result).with("content-type", "application/xml");
     }
 }
