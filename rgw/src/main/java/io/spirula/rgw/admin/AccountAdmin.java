@@ -32,12 +32,7 @@ public final class AccountAdmin {
         CompletableFuture<@Nullable User> found = parameters.has("account-id")
                 ? accounts.find(parameters.text("account-id"))
                 : gateway.users().findAccount(parameters.text("tenant"), parameters.text("account-name"));
-        return found.thenApply(account -> {
-            if (account == null) {
-                throw AdminError.NO_SUCH_ENTRY.exception("the account does not exist");
-            }
-            return account;
-        });
+        return found.thenApply(account -> AdminError.NO_SUCH_ENTRY.throwIfNull(account, "the account does not exist"));
     }
 
     /** Removes an account that has no users, groups, roles and buckets. */
@@ -61,9 +56,7 @@ public final class AccountAdmin {
             if (!account.tenant().equals(user.tenant())) {
                 throw AdminError.INVALID.exception("the user's tenant is not that of the account");
             }
-            if (other != null) {
-                throw AdminError.USER_EXISTS.exception("the account has a user with this display name");
-            }
+            AdminError.USER_EXISTS.throwIf(other != null, "the account has a user with this display name");
             return Accounts.member(user, account.id(), "/", gateway.clock().now());
         });
     }

@@ -81,9 +81,7 @@ public record BucketAdmin(ObjectGateway gateway) {
 
     /** Gives a bucket to a user, and another name if the parameter bucket-new-name is there. */
     public CompletableFuture<Bucket> link(Parameters parameters) {
-        if (parameters.user().isEmpty()) {
-            throw AdminError.INVALID.exception("(22) Invalid argument: empty user id");
-        }
+        AdminError.INVALID.throwIf(parameters.user().isEmpty(), "(22) Invalid argument: empty user id");
         return find(parameters)
                 .thenCompose(bucket -> gateway.users().find(parameters.user()).thenCompose(user -> {
                     if (user == null) {
@@ -115,14 +113,10 @@ public record BucketAdmin(ObjectGateway gateway) {
     }
 
     public CompletableFuture<Void> unlink(Parameters parameters) {
-        if (parameters.user().isEmpty()) {
-            throw AdminError.INVALID.exception("(22) Invalid argument");
-        }
+        AdminError.INVALID.throwIf(parameters.user().isEmpty(), "(22) Invalid argument");
         AdminException missing = AdminError.NO_SUCH_ENTRY.exception(NOT_FOUND);
         return find(parameters, missing).thenCompose(bucket -> {
-            if (!bucket.owner().equals(parameters.user())) {
-                throw AdminError.INVALID.exception("(22) Invalid argument");
-            }
+            AdminError.INVALID.throwUnless(bucket.owner().equals(parameters.user()), "(22) Invalid argument");
             return gateway.buckets().unlink(bucket);
         });
     }

@@ -39,9 +39,7 @@ record KeyChange(ObjectGateway gateway, Parameters parameters) {
         if (isSwift() && subuser.isEmpty() && !secret.isEmpty()) {
             throw AdminError.INVALID_ACCESS_KEY.exception("unable to add access key, empty swift access key");
         }
-        if (secret.isEmpty()) {
-            throw AdminError.INVALID_SECRET_KEY.exception("unable to add access key, empty secret key");
-        }
+        AdminError.INVALID_SECRET_KEY.throwIf(secret.isEmpty(), "unable to add access key, empty secret key");
         if (isSwift()) {
             return user.withSetting(UserSettings.SWIFT_KEY + subuser, secret);
         }

@@ -9,9 +9,7 @@ import org.jspecify.annotations.Nullable;
 /** Creates, changes and removes subusers: names with keys of their own, which may be allowed to do less. */
 public record SubuserAdmin(ObjectGateway gateway, UserAdmin users) {
     private static String setting(Parameters parameters) {
-        if (parameters.subuser().isEmpty()) {
-            throw AdminError.INVALID.exception("unable to parse request, empty subuser name");
-        }
+        AdminError.INVALID.throwIf(parameters.subuser().isEmpty(), "unable to parse request, empty subuser name");
         return UserSettings.SUBUSER + parameters.subuser();
     }
 

@@ -55,12 +55,7 @@ public record UserAdmin(ObjectGateway gateway, UserDefaults defaults) {
         CompletableFuture<@Nullable User> found = parameters.user().isEmpty() && !key.isEmpty()
                 ? gateway.users().findByKey(key)
                 : gateway.users().find(parameters.user());
-        return found.thenApply(user -> {
-            if (user == null) {
-                throw AdminError.USER_NOT_LOADED.exception("no user info saved");
-            }
-            return user;
-        });
+        return found.thenApply(user -> AdminError.USER_NOT_LOADED.throwIfNull(user, "no user info saved"));
     }
 
     public CompletableFuture<User> create(Parameters parameters) {
@@ -97,11 +92,9 @@ public record UserAdmin(ObjectGateway gateway, UserDefaults defaults) {
     }
 
     private CompletableFuture<Void> replace(@Nullable User before, @Nullable User after) {
-        return gateway.users().replace(before, after).thenAccept(held -> {
-            if (!held) {
-                throw AdminError.CONFLICT.exception("another change came first");
-            }
-        });
+        return gateway.users()
+                .replace(before, after)
+                .thenAccept(held -> AdminError.CONFLICT.throwUnless(held, "another change came first"));
     }
 
     private static AdminException invalidParameters(String message) {
@@ -156,9 +149,7 @@ public record UserAdmin(ObjectGateway gateway, UserDefaults defaults) {
             if (before == null) {
                 throw missing;
             }
-            if (attempt == MAX_ATTEMPTS) {
-                throw AdminError.CONFLICT.exception("the user is changed by others all the time");
-            }
+            AdminError.CONFLICT.throwIf(attempt == MAX_ATTEMPTS, "the user is changed by others all the time");
             User after = change.apply(before);
             return checkAliases(before, after)
                     .thenCompose(x -> gateway.users().replace(before, after))
@@ -270,9 +261,7 @@ public record UserAdmin(ObjectGateway gateway, UserDefaults defaults) {
     }
 
     public CompletableFuture<User> changeCapabilities(Parameters parameters, boolean add) {
-        if (parameters.text("caps").isEmpty()) {
-            throw AdminError.INVALID_CAPABILITY.exception("empty user caps");
-        }
+        AdminError.INVALID_CAPABILITY.throwIf(parameters.text("caps").isEmpty(), "empty user caps");
         return edit(
                 parameters.user(),
                 notLoaded(NOT_LOADED),

@@ -112,9 +112,7 @@ public final class Authenticator {
                 file,
                 piece -> {
                     size[0] += piece.size();
-                    if (size[0] > policy.lengthMax()) {
-                        throw S3Error.ENTITY_TOO_LARGE.exception();
-                    }
+                    S3Error.ENTITY_TOO_LARGE.throwIf(size[0] > policy.lengthMax());
                 },
                 () -> {
                     if (size[0] < policy.lengthMin()) {
@@ -147,9 +145,7 @@ public final class Authenticator {
         if (authorization.startsWith("AWS ")) {
             return version2(request, SignatureV2.ofHeader(authorization, request.headers(), clock.now()), bucket);
         }
-        if (authorization.isBlank()) {
-            throw S3Error.ACCESS_DENIED.exception();
-        }
+        S3Error.ACCESS_DENIED.throwIf(authorization.isBlank());
         throw S3Error.INVALID_ARGUMENT.exception("Unsupported Authorization Type");
     }
 

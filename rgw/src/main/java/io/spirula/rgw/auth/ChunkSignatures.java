@@ -41,9 +41,7 @@ final class ChunkSignatures {
     private void verify(String toSign, String signature) {
         String expected =
                 Hmac.hex(Hmac.sha256(signingKey, toSign + "\n" + hash.value().hex()));
-        if (!Hmac.same(expected, signature)) {
-            throw S3Error.SIGNATURE_DOES_NOT_MATCH.exception();
-        }
+        S3Error.SIGNATURE_DOES_NOT_MATCH.throwUnless(Hmac.same(expected, signature));
         previous = signature;
         hash = ChecksumAlgorithm.SHA256.start();
     }

@@ -91,9 +91,7 @@ public record FormUpload(Headers fields, ByteSource file) {
                         // The first boundary has no line end before it, the others were skipped with the data.
                         String expected = begun ? "" : delimiter.utf8().substring(2);
                         begun = true;
-                        if (!end.strip().equals(expected)) {
-                            throw S3Error.MALFORMED_POST_REQUEST.exception();
-                        }
+                        S3Error.MALFORMED_POST_REQUEST.throwUnless(end.strip().equals(expected));
                         return disposition();
                     })
                     .thenCompose(disposition -> {
@@ -130,9 +128,7 @@ public record FormUpload(Headers fields, ByteSource file) {
 
         private void count(int bytes) {
             size += bytes;
-            if (size > FIELDS_MAX) {
-                throw S3Error.MAX_POST_PRE_DATA_LENGTH_EXCEEDED.exception();
-            }
+            S3Error.MAX_POST_PRE_DATA_LENGTH_EXCEEDED.throwIf(size > FIELDS_MAX);
         }
 
         /** Reads the headers of a part, and returns Content-Disposition. */
@@ -161,9 +157,7 @@ public record FormUpload(Headers fields, ByteSource file) {
         FormUpload upload() {
             Headers complete = new Headers();
             fields.forEach((name, value) -> complete.add(name, value.replace("${filename}", fileName)));
-            if (complete.get("key", "").isEmpty()) {
-                throw S3Error.USER_KEY_MUST_BE_SPECIFIED.exception();
-            }
+            S3Error.USER_KEY_MUST_BE_SPECIFIED.throwIf(complete.get("key", "").isEmpty());
             return new FormUpload(complete, new FileContent(in, delimiter));
         }
 

@@ -75,9 +75,7 @@ record SignatureV4(
         if (seconds < 1 || seconds > EXPIRES_MAX) {
             throw S3Error.ACCESS_DENIED.exception("X-Amz-Expires must be a number of seconds from 1 to " + EXPIRES_MAX);
         }
-        if (start.isAfter(now.plus(RequestTime.SKEW))) {
-            throw S3Error.ACCESS_DENIED.exception("Request is not yet valid");
-        }
+        S3Error.ACCESS_DENIED.throwIf(start.isAfter(now.plus(RequestTime.SKEW)), "Request is not yet valid");
         Instant end = start.plusSeconds(seconds);
         if (!now.isBefore(end)) {
             throw S3Error.ACCESS_DENIED

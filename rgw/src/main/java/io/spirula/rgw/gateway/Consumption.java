@@ -66,9 +66,7 @@ final class Consumption {
                 running = running.plus(upload);
                 return CompletableFuture.completedFuture(null);
             }
-            if (readsLeft == 1 || !quota.admits(least)) {
-                throw S3Error.QUOTA_EXCEEDED.exception();
-            }
+            S3Error.QUOTA_EXCEEDED.throwIf(readsLeft == 1 || !quota.admits(least));
             return beginAfterRead(quota, upload, readsLeft - 1);
         });
     }

@@ -192,9 +192,7 @@ record ObjectIndex(
                 }
                 return deleteCurrent(key, row, rank, change);
             }
-            if (rank == Rank.ONLY) {
-                throw S3Error.PRECONDITION_FAILED.exception();
-            }
+            S3Error.PRECONDITION_FAILED.throwIf(rank == Rank.ONLY);
             return older(key, stored, id).thenCompose(found -> {
                 if (found == null) {
                     return CompletableFuture.completedFuture(null);
@@ -215,13 +213,10 @@ record ObjectIndex(
 
     /** Removes the current version. The next older one takes its place. */
     private CompletableFuture<@Nullable Deleted> deleteCurrent(Bytes key, ObjectRow row, Rank rank, RowChange change) {
-        if (rank == Rank.OLDER) {
-            throw S3Error.PRECONDITION_FAILED.exception();
-        }
+        S3Error.PRECONDITION_FAILED.throwIf(rank == Rank.OLDER);
         return table.scanUpTo(Section.VERSION, key, Bytes.EMPTY, key, 1).thenCompose(page -> {
-            if (rank == Rank.ONLY && !page.entries().isEmpty()) {
-                throw S3Error.PRECONDITION_FAILED.exception();
-            }
+            S3Error.PRECONDITION_FAILED.throwIf(
+                    rank == Rank.ONLY && !page.entries().isEmpty());
             ObjectRow rest = row.withoutCurrent(page, change);
             change.set(ObjectRow.CELL, rest == null ? null : rest.toBytes());
             return remove(key, row.current(), change);
@@ -250,10 +245,7 @@ record ObjectIndex(
                 if (found == null) {
                     return CompletableFuture.completedFuture(null);
                 }
-                ObjectVersion version = found.version();
-                if (version == null) {
-                    throw S3Error.NO_SUCH_VERSION.exception();
-                }
+                ObjectVersion version = S3Error.NO_SUCH_VERSION.throwIfNull(found.version());
                 ObjectVersion edited = edit(version, edit, change);
                 change.replace(found.cell(), found.stored(), ObjectVersion.CODEC.toBytes(edited));
                 return commit(change, edited, observe(Kind.UPDATED, key, edited, change));
@@ -325,9 +317,7 @@ record ObjectIndex(
      * locked one is replaced only by a request that began before the bucket had locks: it fails.
      */
     private CompletableFuture<Void> replace(Bytes key, ObjectVersion version, RowChange change) {
-        if (version.hasLock()) {
-            throw S3Error.OPERATION_ABORTED.exception();
-        }
+        S3Error.OPERATION_ABORTED.throwIf(version.hasLock());
         return discard(key, version, change);
     }
 
@@ -391,9 +381,7 @@ record ObjectIndex(
     /** Makes attempts until one has a result that is not null. Fails with OperationAborted if they are too many. */
     static <T> CompletableFuture<T> repeat(Supplier<CompletableFuture<@Nullable T>> attempt) {
         return Loop.untilResult(number -> {
-            if (number == MAX_ATTEMPTS) {
-                throw S3Error.OPERATION_ABORTED.exception();
-            }
+            S3Error.OPERATION_ABORTED.throwIf(number == MAX_ATTEMPTS);
             return attempt.get();
         });
     }

@@ -48,9 +48,7 @@ public record Accounts(ObjectGateway gateway) {
 
         /** Throws LimitExceeded if an account cannot have one more than {@code count} of these. */
         public void requireMore(User account, int count) {
-            if (of(account) >= 0 && count >= of(account)) {
-                throw S3Error.LIMIT_EXCEEDED.exception();
-            }
+            S3Error.LIMIT_EXCEEDED.throwIf(of(account) >= 0 && count >= of(account));
         }
     }
 
@@ -62,17 +60,13 @@ public record Accounts(ObjectGateway gateway) {
      */
     public CompletableFuture<User> create(@Nullable String id, String tenant, String name, String email) {
         String chosen = id == null ? randomId() : id;
-        if (!ID.matcher(chosen).matches()) {
-            throw S3Error.INVALID_ARGUMENT.exception("An account's ID is RGW and 17 digits.");
-        }
+        S3Error.INVALID_ARGUMENT.throwUnless(ID.matcher(chosen).matches(), "An account's ID is RGW and 17 digits.");
         User account = new User(chosen, name.isEmpty() ? chosen : name)
                 .withEmail(email)
                 .withSetting(User.ACCOUNT_TENANT, tenant)
                 .withSetting(CREATED, gateway.clock().now().toString());
         return gateway.users().replace(null, account).thenApply(created -> {
-            if (!created) {
-                throw S3Error.ENTITY_ALREADY_EXISTS.exception();
-            }
+            S3Error.ENTITY_ALREADY_EXISTS.throwUnless(created);
             return account;
         });
     }
@@ -106,18 +100,12 @@ public record Accounts(ObjectGateway gateway) {
                     .thenCompose(x -> gateway.buckets().owned(id, "", 1))
                     .thenAccept(Accounts::requireNone)
                     .thenCompose(x -> gateway.users().replace(account, null))
-                    .thenAccept(removed -> {
-                        if (!removed) {
-                            throw S3Error.OPERATION_ABORTED.exception();
-                        }
-                    });
+                    .thenAccept(S3Error.OPERATION_ABORTED::throwUnless);
         });
     }
 
     private static void requireNone(List<?> entities) {
-        if (!entities.isEmpty()) {
-            throw S3Error.DELETE_CONFLICT.exception();
-        }
+        S3Error.DELETE_CONFLICT.throwUnless(entities.isEmpty());
     }
 
     /**

@@ -45,9 +45,7 @@ public final class Callers {
             if (user == null) {
                 throw S3Error.INVALID_ACCESS_KEY_ID.exception();
             }
-            if (user.suspended()) {
-                throw S3Error.USER_SUSPENDED.exception();
-            }
+            S3Error.USER_SUSPENDED.throwIf(user.suspended());
             return user;
         });
     }
@@ -97,11 +95,8 @@ public final class Callers {
     private CompletableFuture<User> owner(@Nullable String account, User user) {
         return account == null
                 ? CompletableFuture.completedFuture(user)
-                : new Accounts(gateway).find(account).thenApply(found -> {
-                    if (found == null) {
-                        throw S3Error.ACCOUNT_PROBLEM.exception("The account does not exist.");
-                    }
-                    return found;
-                });
+                : new Accounts(gateway)
+                        .find(account)
+                        .thenApply(found -> S3Error.ACCOUNT_PROBLEM.throwIfNull(found, "The account does not exist."));
     }
 }

@@ -21,9 +21,7 @@ public record Keys(ObjectGateway gateway) implements KeyStore {
             });
         }
         return new Sessions(gateway).open(sessionToken).thenApply(session -> {
-            if (!session.accessKey().equals(accessKey)) {
-                throw S3Error.INVALID_TOKEN.exception();
-            }
+            S3Error.INVALID_TOKEN.throwUnless(session.accessKey().equals(accessKey));
             return new SecretKey(session.user(), session.secretKey(), sessionToken);
         });
     }

@@ -99,9 +99,7 @@ public record Records<T extends Records.Entity>(Settings settings, String kind, 
     /** Stores a new entity. Fails with EntityAlreadyExists if its key is taken. */
     public CompletableFuture<T> create(T entity) {
         return add(entity).thenApply(created -> {
-            if (!created) {
-                throw S3Error.ENTITY_ALREADY_EXISTS.exception();
-            }
+            S3Error.ENTITY_ALREADY_EXISTS.throwUnless(created);
             return entity;
         });
     }
@@ -138,10 +136,6 @@ public record Records<T extends Records.Entity>(Settings settings, String kind, 
     public CompletableFuture<Void> remove(T entity) {
         Edit byId = new Edit(ID + entity.id(), Json.text(entity), null);
         Edit byKey = new Edit(KEY + entity.key(), entity.id(), null);
-        return settings.replace(kind, List.of(byId, byKey)).thenAccept(removed -> {
-            if (!removed) {
-                throw S3Error.OPERATION_ABORTED.exception();
-            }
-        });
+        return settings.replace(kind, List.of(byId, byKey)).thenAccept(S3Error.OPERATION_ABORTED::throwUnless);
     }
 }

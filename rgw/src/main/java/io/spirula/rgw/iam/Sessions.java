@@ -24,9 +24,7 @@ public record Sessions(ObjectGateway gateway) {
     /** Returns the token of a session. Fails with PackedPolicyTooLarge if its policies and tags are too long. */
     public CompletableFuture<String> seal(Session session) {
         Bytes plain = Bytes.of(Json.text(session));
-        if (plain.size() > MAX_BYTES) {
-            throw S3Error.PACKED_POLICY_TOO_LARGE.exception();
-        }
+        S3Error.PACKED_POLICY_TOO_LARGE.throwIf(plain.size() > MAX_BYTES);
         Bytes salt = Bytes.ofHex(gateway.uniqueName());
         return gateway.masterKey().thenApply(key -> {
             Sealer sealer = new Sealer(key.cipher(PURPOSE + salt.hex()));
@@ -40,9 +38,7 @@ public record Sessions(ObjectGateway gateway) {
     public CompletableFuture<Session> open(String token) {
         return gateway.masterKey().thenApply(key -> {
             Session session = open(token, key);
-            if (gateway.clock().now().toEpochMilli() >= session.expiresMs()) {
-                throw S3Error.EXPIRED_TOKEN.exception();
-            }
+            S3Error.EXPIRED_TOKEN.throwIf(gateway.clock().now().toEpochMilli() >= session.expiresMs());
             return session;
         });
     }

@@ -181,9 +181,7 @@ final class BucketPass {
     private CompletableFuture<?> expire(Objects objects, Candidate candidate, Instant now) {
         ObjectVersion version = candidate.version();
         Consumer<@Nullable ObjectVersion> unchanged = present -> {
-            if (!version.equals(present)) {
-                throw S3Error.PRECONDITION_FAILED.exception();
-            }
+            S3Error.PRECONDITION_FAILED.throwUnless(version.equals(present));
         };
         if (candidate.latest() && !version.deleteMarker()) {
             return objects.expire(candidate.key(), unchanged);

@@ -36,9 +36,7 @@ record LifecycleRule(
 
     static LifecycleRule of(XmlElement rule) {
         String id = rule.required("ID");
-        if (id.length() > MAX_ID) {
-            throw S3Error.INVALID_ARGUMENT.exception("A rule's ID can have up to " + MAX_ID + " characters.");
-        }
+        S3Error.INVALID_ARGUMENT.throwIf(id.length() > MAX_ID, "A rule's ID can have up to " + MAX_ID + " characters.");
         String status = rule.required("Status");
         if (!status.equals("Enabled") && !status.equals("Disabled")) {
             throw XmlElement.malformed("A rule's status must be Enabled or Disabled.");
@@ -86,9 +84,7 @@ record LifecycleRule(
             return 0;
         }
         int kept = Due.number(older, "NewerNoncurrentVersions", 1);
-        if (kept > MAX_KEPT) {
-            throw S3Error.INVALID_ARGUMENT.exception("NewerNoncurrentVersions can be up to " + MAX_KEPT + ".");
-        }
+        S3Error.INVALID_ARGUMENT.throwIf(kept > MAX_KEPT, "NewerNoncurrentVersions can be up to " + MAX_KEPT + ".");
         return kept;
     }
 

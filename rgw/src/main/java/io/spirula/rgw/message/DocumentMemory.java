@@ -35,9 +35,7 @@ public final class DocumentMemory {
          */
         public CompletableFuture<Bytes> read(ByteSource body, int maxBytes) {
             return Gatherer.all(body, size -> {
-                if (size > maxBytes) {
-                    throw S3Error.MAX_MESSAGE_LENGTH_EXCEEDED.exception();
-                }
+                S3Error.MAX_MESSAGE_LENGTH_EXCEEDED.throwIf(size > maxBytes);
                 if (size > SHORT_BYTES && size > counted) {
                     release();
                     if (used > 0 && used + size > limit) {

@@ -111,9 +111,7 @@ public final class UriText {
             if (in[i] == '%') {
                 int high = i + 2 < in.length ? Character.digit(in[i + 1], 16) : -1;
                 int low = i + 2 < in.length ? Character.digit(in[i + 2], 16) : -1;
-                if (high < 0 || low < 0) {
-                    throw S3Error.INVALID_URI.exception();
-                }
+                S3Error.INVALID_URI.throwIf(high < 0 || low < 0);
                 out.write(high << 4 | low);
                 i += 2;
             } else {

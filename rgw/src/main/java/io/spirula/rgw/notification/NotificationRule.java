@@ -3,7 +3,6 @@ package io.spirula.rgw.notification;
 import io.spirula.rgw.gateway.Bucket;
 import io.spirula.rgw.gateway.ObjectVersion;
 import io.spirula.rgw.message.S3Error;
-import io.spirula.rgw.message.S3Exception;
 import io.spirula.rgw.policy.Arn;
 import io.spirula.rgw.xml.XmlElement;
 import java.util.ArrayList;
@@ -64,16 +63,16 @@ public record NotificationRule(
         Set<String> ids = new HashSet<>();
         for (XmlElement element : configuration.children()) {
             if (!element.name().equals("TopicConfiguration")) {
-                throw invalid("Only topics can get notifications, and not a " + element.name() + ".");
+                throw S3Error.INVALID_ARGUMENT.exception(
+                        "Only topics can get notifications, and not a " + element.name() + ".");
             }
             NotificationRule rule = ofRule(element);
-            if (!ids.add(rule.id)) {
-                throw invalid("Two configurations have the same Id.");
-            }
+            S3Error.INVALID_ARGUMENT.throwUnless(ids.add(rule.id), "Two configurations have the same Id.");
             rules.add(rule);
         }
         if (rules.size() > MAX_RULES) {
-            throw invalid("A bucket can have up to " + MAX_RULES + " notification configurations.");
+            throw S3Error.INVALID_ARGUMENT.exception(
+                    "A bucket can have up to " + MAX_RULES + " notification configurations.");
         }
         return rules;
     }
@@ -81,19 +80,19 @@ public record NotificationRule(
     private static NotificationRule ofRule(XmlElement element) {
         Arn topic = Arn.parse(element.required("Topic"));
         if (topic == null || !topic.service().equals("sns")) {
-            throw invalid("The ARN of the topic is not valid.");
+            throw S3Error.INVALID_ARGUMENT.exception("The ARN of the topic is not valid.");
         }
         List<String> events =
                 element.all("Event").stream().map(e -> e.text().strip()).toList();
         for (String event : events) {
             if (!EVENTS.contains(event)) {
-                throw invalid("The event " + event + " is not supported for notifications.");
+                throw S3Error.INVALID_ARGUMENT.exception("The event " + event + " is not supported for notifications.");
             }
         }
         XmlElement filter = element.path("Filter");
         Map<String, String> names = rules(filter, "S3Key");
         if (!Set.of("prefix", "suffix").containsAll(names.keySet())) {
-            throw invalid("A filter's name must be prefix or suffix.");
+            throw S3Error.INVALID_ARGUMENT.exception("A filter's name must be prefix or suffix.");
         }
         return new NotificationRule(
                 element.required("Id"),
@@ -110,14 +109,10 @@ public record NotificationRule(
         for (XmlElement rule : filter.path(kind).all("FilterRule")) {
             String name = rule.required("Name");
             if (rules.put(kind.equals("S3Key") ? name.toLowerCase(Locale.ROOT) : name, rule.exact("Value")) != null) {
-                throw invalid("A filter can have one rule of each name.");
+                throw S3Error.INVALID_ARGUMENT.exception("A filter can have one rule of each name.");
             }
         }
         return rules;
-    }
-
-    private static S3Exception invalid(String message) {
-        return S3Error.INVALID_ARGUMENT.exception(message);
     }
 
     /** Returns whether the topic gets an event, such as {@code ObjectCreated:Put}, of a version. */

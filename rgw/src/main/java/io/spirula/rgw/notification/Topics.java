@@ -36,11 +36,7 @@ public record Topics(ObjectGateway gateway) {
             Topic after = edit.apply(stored == null ? null : Topic.of(arn, stored));
             return gateway.settings()
                     .replace(KIND, key(arn), stored, after == null ? null : after.toDocument())
-                    .thenAccept(done -> {
-                        if (!done) {
-                            throw S3Error.OPERATION_ABORTED.exception();
-                        }
-                    });
+                    .thenAccept(S3Error.OPERATION_ABORTED::throwUnless);
         });
     }
 

@@ -112,17 +112,13 @@ public final class Access {
             return CompletableFuture.allOf();
         }
         return call.users().find(bucket.owner()).thenAccept(owner -> {
-            if (owner != null && owner.suspended()) {
-                throw S3Error.USER_SUSPENDED.exception();
-            }
+            S3Error.USER_SUSPENDED.throwIf(owner != null && owner.suspended());
         });
     }
 
     /** Checks an action on the call's bucket and version. Throws AccessDenied if it is not allowed. */
     public void require(Call call, Action action) {
-        if (!isAllowed(call, action)) {
-            throw S3Error.ACCESS_DENIED.exception();
-        }
+        S3Error.ACCESS_DENIED.throwUnless(isAllowed(call, action));
     }
 
     /** Throws AccessDenied if the sender may do an action with no object or version of the call's bucket. */

@@ -61,9 +61,7 @@ public record BucketDocument(String name, String root, S3Error missing, Consumer
     }
 
     private static String checked(String text, String root, int maxChars) {
-        if (text.length() > maxChars) {
-            throw S3Error.MAX_MESSAGE_LENGTH_EXCEEDED.exception();
-        }
+        S3Error.MAX_MESSAGE_LENGTH_EXCEEDED.throwIf(text.length() > maxChars);
         XmlElement.ofStored(text, root); // XML 1.1 has characters that could not be read again.
         return text;
     }

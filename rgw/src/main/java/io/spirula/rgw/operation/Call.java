@@ -116,9 +116,7 @@ public record Call(
 
     /** Fails with MissingContentLength unless the request tells where its data ends. */
     public void requireLength() {
-        if (sender.length() < 0 && !headers().has("transfer-encoding")) {
-            throw S3Error.MISSING_CONTENT_LENGTH.exception();
-        }
+        S3Error.MISSING_CONTENT_LENGTH.throwIf(sender.length() < 0 && !headers().has("transfer-encoding"));
     }
 
     /** Returns the ID of the owner of what the request creates, or the name of the anonymous user. */
@@ -176,9 +174,7 @@ public record Call(
     public CompletableFuture<ObjectVersion> update(UnaryOperator<ObjectVersion> edit) {
         ObjectVersion allowed = object();
         return objects().update(key(), allowed.id(), present -> {
-            if (!present.order().equals(allowed.order())) {
-                throw S3Error.OPERATION_ABORTED.exception();
-            }
+            S3Error.OPERATION_ABORTED.throwUnless(present.order().equals(allowed.order()));
             return edit.apply(present);
         });
     }

@@ -43,16 +43,12 @@ public enum ObjectOwnership {
 
     /** Throws AccessControlListNotSupported if ACLs cannot be set. */
     public void requireAcls() {
-        if (this == BUCKET_OWNER_ENFORCED) {
-            throw S3Error.ACCESS_CONTROL_LIST_NOT_SUPPORTED.exception();
-        }
+        S3Error.ACCESS_CONTROL_LIST_NOT_SUPPORTED.throwIf(this == BUCKET_OWNER_ENFORCED);
     }
 
     /** Throws InvalidBucketAclWithObjectOwnership if this control cannot apply to a bucket with such an ACL. */
     public void requireCompatible(AccessControlList bucketAcl) {
-        if (this == BUCKET_OWNER_ENFORCED && bucketAcl.isShared()) {
-            throw S3Error.INVALID_BUCKET_ACL_WITH_OBJECT_OWNERSHIP.exception();
-        }
+        S3Error.INVALID_BUCKET_ACL_WITH_OBJECT_OWNERSHIP.throwIf(this == BUCKET_OWNER_ENFORCED && bucketAcl.isShared());
     }
 
     /** Returns the name in S3's documents. */

@@ -11,9 +11,7 @@ import java.util.concurrent.CompletableFuture;
 /** Buckets: their statistics, owners, quotas and removal. */
 record BucketApi(AdminCall call) {
     CompletableFuture<Response> run() {
-        if (call.has("policy")) {
-            throw S3Error.NOT_IMPLEMENTED.exception();
-        }
+        S3Error.NOT_IMPLEMENTED.throwIf(call.has("policy"));
         return switch (call.request().method()) {
             case "GET" -> call.parameters().text("bucket").isEmpty() ? list() : show();
             case "PUT" ->

@@ -30,7 +30,7 @@ record LimitApi(AdminCall call) {
     CompletableFuture<Response> userQuota() {
         String type = call.parameters().text("quota-type");
         if (!type.isEmpty() && !type.equals("user") && !type.equals("bucket")) {
-            throw invalid("quota-type is user or bucket.");
+            throw AdminError.INVALID.exception("quota-type is user or bucket.");
         }
         return call.namedUser().thenApply(user -> {
             Formatter out = call.formatter();
@@ -47,10 +47,6 @@ record LimitApi(AdminCall call) {
         });
     }
 
-    private static AdminException invalid(String message) {
-        return AdminError.INVALID.exception(message);
-    }
-
     /** Sets one quota to the parameters or the body, or both quotas to the members of the body. */
     CompletableFuture<Response> changeUserQuota() {
         String type = call.parameters().text("quota-type");
@@ -61,7 +57,8 @@ record LimitApi(AdminCall call) {
                     }
                     JsonNode both = parse(text);
                     if (!type.isEmpty() || !both.has("user_quota") || !both.has("bucket_quota")) {
-                        throw invalid("The request needs a quota-type, or a body with user_quota and bucket_quota.");
+                        throw AdminError.INVALID.exception(
+                                "The request needs a quota-type, or a body with user_quota and bucket_quota.");
                     }
                     return call.users()
                             .changeQuota(id, Quota.OF_USER, old -> quota(both.get("user_quota")))
@@ -109,14 +106,12 @@ record LimitApi(AdminCall call) {
         } catch (JacksonException e) {
             // falls through to the same error
         }
-        throw invalid("The body is not a JSON object.");
+        throw AdminError.INVALID.exception("The body is not a JSON object.");
     }
 
     private CompletableFuture<String> body() {
         return Gatherer.all(call.request().body(), size -> {
-                    if (size > MAX_BODY_BYTES) {
-                        throw invalid("The body is too long.");
-                    }
+                    AdminError.INVALID.throwIf(size > MAX_BODY_BYTES, "The body is too long.");
                 })
                 .thenApply(Bytes::utf8);
     }
@@ -126,7 +121,7 @@ record LimitApi(AdminCall call) {
         Parameters parameters = call.parameters();
         boolean ofBucket = parameters.text("ratelimit-scope").equals("bucket");
         if (!ofBucket && !parameters.text("ratelimit-scope").equals("user")) {
-            throw invalid("ratelimit-scope is user or bucket.");
+            throw AdminError.INVALID.exception("ratelimit-scope is user or bucket.");
         }
         return switch (call.request().method()) {
             case "GET" -> showRateLimit(parameters, ofBucket);

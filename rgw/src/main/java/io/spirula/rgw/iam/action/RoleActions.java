@@ -143,9 +143,7 @@ final class RoleActions {
     private static Role tagged(ActionRequest request, Role role) {
         SortedMap<String, String> tags = new TreeMap<>(role.tags());
         tags.putAll(request.tags(MAX_TAGS));
-        if (tags.size() > MAX_TAGS) {
-            throw S3Error.LIMIT_EXCEEDED.exception();
-        }
+        S3Error.LIMIT_EXCEEDED.throwIf(tags.size() > MAX_TAGS);
         return role.withTags(tags);
     }
 
@@ -158,9 +156,7 @@ final class RoleActions {
     private static CompletableFuture<Response> delete(ActionRequest request) {
         return find(request, Action.DELETE_ROLE)
                 .thenCompose(role -> {
-                    if (!role.policies().none()) {
-                        throw S3Error.DELETE_CONFLICT.exception("The role still has policies.");
-                    }
+                    S3Error.DELETE_CONFLICT.throwUnless(role.policies().none(), "The role still has policies.");
                     return request.roles().remove(role);
                 })
                 .thenApply(x -> request.done());

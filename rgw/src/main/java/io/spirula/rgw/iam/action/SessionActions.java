@@ -46,11 +46,7 @@ final class SessionActions {
     }
 
     private static User user(ActionRequest request) {
-        User user = request.caller().user();
-        if (user == null) {
-            throw S3Error.ACCESS_DENIED.exception();
-        }
-        return user;
+        return S3Error.ACCESS_DENIED.throwIfNull(request.caller().user());
     }
 
     private static CompletableFuture<Response> assumeRole(ActionRequest request) {
@@ -107,9 +103,7 @@ final class SessionActions {
         List<String> policies = new ArrayList<>();
         String document = request.find("Policy");
         if (document != null) {
-            if (document.length() > MAX_POLICY) {
-                throw S3Error.PACKED_POLICY_TOO_LARGE.exception();
-            }
+            S3Error.PACKED_POLICY_TOO_LARGE.throwIf(document.length() > MAX_POLICY);
             PolicyDocument.ofIdentity(document, role.account() == null ? role.tenant() : null);
             policies.add(document);
         }

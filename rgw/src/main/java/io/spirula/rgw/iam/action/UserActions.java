@@ -99,9 +99,7 @@ final class UserActions {
                     return request.users().replace(null, user);
                 })
                 .thenApply(created -> {
-                    if (!created) {
-                        throw S3Error.ENTITY_ALREADY_EXISTS.exception();
-                    }
+                    S3Error.ENTITY_ALREADY_EXISTS.throwUnless(created);
                     return request.answer("User", user, UserActions::write);
                 });
     }
@@ -126,9 +124,7 @@ final class UserActions {
                 throw S3Error.DELETE_CONFLICT.exception("The user still has access keys or policies.");
             }
             return request.users().replace(user, null).thenApply(removed -> {
-                if (!removed) {
-                    throw S3Error.OPERATION_ABORTED.exception();
-                }
+                S3Error.OPERATION_ABORTED.throwUnless(removed);
                 return request.done();
             });
         });

@@ -63,15 +63,11 @@ final class AclDocument {
         XmlElement named = policy.child("Owner");
         XmlElement list = policy.child("AccessControlList");
         if (named == null || list == null) {
-            throw malformed("The ACL needs the elements Owner and AccessControlList.");
+            throw S3Error.MALFORMED_ACL.exception("The ACL needs the elements Owner and AccessControlList.");
         }
-        if (!owner.equals(named.value("ID"))) {
-            throw S3Error.ACCESS_DENIED.exception("An ACL cannot change the owner.");
-        }
+        S3Error.ACCESS_DENIED.throwUnless(owner.equals(named.value("ID")), "An ACL cannot change the owner.");
         List<Grant> grants = list.all("Grant").stream().map(AclDocument::grant).toList();
-        if (grants.size() > MAX_GRANTS) {
-            throw malformed("An ACL has at most " + MAX_GRANTS + " grants.");
-        }
+        S3Error.MALFORMED_ACL.throwIf(grants.size() > MAX_GRANTS, "An ACL has at most " + MAX_GRANTS + " grants.");
         return grants;
     }
 
@@ -79,12 +75,12 @@ final class AclDocument {
         XmlElement grantee = grant.child("Grantee");
         String permission = grant.value("Permission");
         if (grantee == null || permission == null) {
-            throw malformed("A grant needs the elements Grantee and Permission.");
+            throw S3Error.MALFORMED_ACL.exception("A grant needs the elements Grantee and Permission.");
         }
         try {
             return new Grant(grantee(grantee), Permission.valueOf(permission));
         } catch (IllegalArgumentException e) {
-            throw malformed("There is no permission " + permission + ".");
+            throw S3Error.MALFORMED_ACL.exception("There is no permission " + permission + ".");
         }
     }
 
@@ -94,7 +90,7 @@ final class AclDocument {
             case "CanonicalUser" -> new Grantee.CanonicalUser(required(grantee, "ID"));
             case "AmazonCustomerByEmail" -> new Grantee.EmailAddress(required(grantee, "EmailAddress"));
             case "Group" -> group(required(grantee, "URI"));
-            default -> throw malformed("There is no type of grantees " + type + ".");
+            default -> throw S3Error.MALFORMED_ACL.exception("There is no type of grantees " + type + ".");
         };
     }
 
@@ -109,12 +105,8 @@ final class AclDocument {
     private static String required(XmlElement grantee, String name) {
         String value = grantee.value(name);
         if (value == null) {
-            throw malformed("The grantee lacks the element " + name + ".");
+            throw S3Error.MALFORMED_ACL.exception("The grantee lacks the element " + name + ".");
         }
         return value;
-    }
-
-    private static S3Exception malformed(String message) {
-        return S3Error.MALFORMED_ACL.exception(message);
     }
 }

@@ -24,9 +24,7 @@ public final class BucketPolicy {
     public static CompletableFuture<Response> put(Call call) {
         boolean bindsOwner = "true".equalsIgnoreCase(call.headers().get("x-amz-confirm-remove-self-bucket-access"));
         return call.document().thenCompose(body -> {
-            if (body.size() > MAX_BYTES) {
-                throw S3Error.MALFORMED_POLICY.exception("A policy has at most " + MAX_BYTES + " bytes.");
-            }
+            S3Error.MALFORMED_POLICY.throwIf(body.size() > MAX_BYTES, "A policy has at most " + MAX_BYTES + " bytes.");
             PolicyDocument policy = PolicyDocument.ofBucket(
                     body.utf8(), call.bucket().tenant(), call.bucket().name());
             return call.updateBucket(204, bucket -> {

@@ -24,13 +24,9 @@ public final class OwnershipControls {
     public static CompletableFuture<Response> put(Call call) {
         return call.xml("OwnershipControls").thenCompose(document -> {
             List<XmlElement> rules = document.all("Rule");
-            if (rules.size() != 1) {
-                throw XmlElement.malformed("Ownership controls have one rule.");
-            }
-            ObjectOwnership ownership = ObjectOwnership.named(rules.getFirst().required("ObjectOwnership"));
-            if (ownership == null) {
-                throw XmlElement.malformed("The ownership is not valid.");
-            }
+            S3Error.MALFORMED_XML.throwIf(rules.size() != 1, "Ownership controls have one rule.");
+            ObjectOwnership ownership = S3Error.MALFORMED_XML.throwIfNull(
+                    ObjectOwnership.named(rules.getFirst().required("ObjectOwnership")), "The ownership is not valid.");
             return call.updateBucket(200, bucket -> {
                 ownership.requireCompatible(call.access().settings(bucket).acl());
                 return bucket.withDocument(Access.OWNERSHIP_CONTROLS, ownership.toString());

@@ -47,9 +47,7 @@ public final class RequestedAcl {
                         return CompletableFuture.completedFuture(
                                 headers.forOwner(owner, call.bucket().owner()));
                     }
-                    if (!headers.isEmpty()) {
-                        throw S3Error.UNEXPECTED_CONTENT.exception();
-                    }
+                    S3Error.UNEXPECTED_CONTENT.throwUnless(headers.isEmpty());
                     return resolve(call.users(), AclDocument.parse(body, owner))
                             .thenApply(grants -> new AccessControlList(owner, grants));
                 }));

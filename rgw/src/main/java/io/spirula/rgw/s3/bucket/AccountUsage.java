@@ -15,10 +15,7 @@ import java.util.concurrent.CompletableFuture;
 public final class AccountUsage implements Operation {
     @Override
     public CompletableFuture<Response> run(Call call) {
-        User user = call.user();
-        if (user == null) {
-            throw S3Error.ACCESS_DENIED.exception();
-        }
+        User user = S3Error.ACCESS_DENIED.throwIfNull(call.user());
         XmlWriter buckets = XmlWriter.fragment();
         Usage[] sum = {Usage.NONE};
         CompletableFuture<Void> counted = call.buckets()

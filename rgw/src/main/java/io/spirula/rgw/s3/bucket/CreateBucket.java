@@ -122,9 +122,7 @@ public final class CreateBucket implements Operation {
             return CompletableFuture.completedFuture(null);
         }
         return call.buckets().owned(user.id(), "", user.maxBuckets()).thenAccept(names -> {
-            if (names.size() >= user.maxBuckets()) {
-                throw S3Error.TOO_MANY_BUCKETS.exception();
-            }
+            S3Error.TOO_MANY_BUCKETS.throwIf(names.size() >= user.maxBuckets());
         });
     }
 }

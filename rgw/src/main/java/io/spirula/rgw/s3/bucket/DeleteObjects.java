@@ -79,9 +79,7 @@ public final class DeleteObjects implements Operation {
     private static CompletableFuture<Deleted> delete(Call call, Item item) {
         XmlElement object = item.object;
         try {
-            if (item.key.isEmpty()) {
-                throw S3Error.USER_KEY_MUST_BE_SPECIFIED.exception();
-            }
+            S3Error.USER_KEY_MUST_BE_SPECIFIED.throwIf(item.key.isEmpty());
             String version = object.value("VersionId");
             Call single = call.at(Bytes.of(item.key), version == null || version.isEmpty() ? null : version);
             call.access().require(single, Action.DELETE_OBJECT);

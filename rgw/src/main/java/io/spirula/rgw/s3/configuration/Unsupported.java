@@ -18,9 +18,7 @@ public record Unsupported(String root) {
     public CompletableFuture<Response> put(Call call) {
         return call.xml(root).thenApply(configuration -> {
             String status = configuration.value("Status");
-            if (!configuration.children().isEmpty() && !"Suspended".equals(status)) {
-                throw S3Error.NOT_IMPLEMENTED.exception();
-            }
+            S3Error.NOT_IMPLEMENTED.throwUnless(configuration.children().isEmpty() || "Suspended".equals(status));
             return Response.of(200);
         });
     }

@@ -45,9 +45,7 @@ public final class Cors {
                     "A preflight request needs the headers Origin and Access-Control-Request-Method.");
         }
         Map<String, String> headers = headers(bucket, request, method, requestedHeaders(request));
-        if (headers.isEmpty()) {
-            throw S3Error.ACCESS_FORBIDDEN.exception();
-        }
+        S3Error.ACCESS_FORBIDDEN.throwIf(headers.isEmpty());
         Response response = Response.of(200);
         headers.forEach(response::with);
         return response;

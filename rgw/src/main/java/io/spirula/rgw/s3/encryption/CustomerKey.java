@@ -43,9 +43,7 @@ record CustomerKey(DataKey key, String md5) {
             throw S3Error.INVALID_ARGUMENT.exception(
                     "A customer's key needs the headers for its algorithm, key and MD5.");
         }
-        if (!algorithm.equals("AES256")) {
-            throw S3Error.INVALID_ENCRYPTION_ALGORITHM.exception();
-        }
+        S3Error.INVALID_ENCRYPTION_ALGORITHM.throwUnless(algorithm.equals("AES256"));
         Bytes secret;
         try {
             secret = Bytes.wrap(Base64.getDecoder().decode(key));

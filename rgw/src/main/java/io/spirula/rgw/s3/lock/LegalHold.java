@@ -22,18 +22,14 @@ public final class LegalHold {
 
     public static CompletableFuture<Response> get(Call call) {
         ObjectLock.requireLocks(call);
-        String status = call.object().attribute(Attributes.LEGAL_HOLD);
-        if (status == null) {
-            throw S3Error.NO_SUCH_OBJECT_LOCK_CONFIGURATION.exception();
-        }
+        String status = S3Error.NO_SUCH_OBJECT_LOCK_CONFIGURATION.throwIfNull(
+                call.object().attribute(Attributes.LEGAL_HOLD));
         return Documents.answer("LegalHold", xml -> xml.text("Status", status));
     }
 
     private static void toHeaders(XmlElement hold, Headers headers) {
         String status = hold.required("Status");
-        if (!status.equals("ON") && !status.equals("OFF")) {
-            throw XmlElement.malformed("Status must be ON or OFF.");
-        }
+        S3Error.MALFORMED_XML.throwUnless(status.equals("ON") || status.equals("OFF"), "Status must be ON or OFF.");
         headers.set(HEADER, status);
     }
 

@@ -61,9 +61,7 @@ public final class LockConfiguration {
             throw XmlElement.malformed("A default retention needs either days or years.");
         }
         String text = days == null ? String.valueOf(years) : days;
-        if (!text.matches("0*[1-9][0-9]{0,4}")) {
-            throw S3Error.INVALID_RETENTION_PERIOD.exception();
-        }
+        S3Error.INVALID_RETENTION_PERIOD.throwUnless(text.matches("0*[1-9][0-9]{0,4}"));
         return (days == null ? ChronoUnit.YEARS : ChronoUnit.DAYS).getDuration().multipliedBy(Integer.parseInt(text));
     }
 

@@ -65,9 +65,7 @@ public final class ObjectLock {
 
     /** Fails with InvalidRequest if the call's bucket does not have object locks. */
     static void requireLocks(Call call) {
-        if (!call.bucket().objectLock()) {
-            throw S3Error.INVALID_REQUEST.exception("The bucket has no object lock configuration.");
-        }
+        S3Error.INVALID_REQUEST.throwUnless(call.bucket().objectLock(), "The bucket has no object lock configuration.");
     }
 
     /** Returns whether the sender may end GOVERNANCE retentions, and asks for it. */

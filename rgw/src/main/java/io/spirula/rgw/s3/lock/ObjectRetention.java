@@ -25,10 +25,7 @@ public final class ObjectRetention {
 
     public static CompletableFuture<Response> get(Call call) {
         ObjectLock.requireLocks(call);
-        Retention retention = Retention.of(call.object());
-        if (retention == null) {
-            throw S3Error.NO_SUCH_OBJECT_LOCK_CONFIGURATION.exception();
-        }
+        Retention retention = S3Error.NO_SUCH_OBJECT_LOCK_CONFIGURATION.throwIfNull(Retention.of(call.object()));
         return Documents.answer(
                 "Retention",
                 xml -> xml.text("Mode", retention.mode().name()).text("RetainUntilDate", retention.until()));

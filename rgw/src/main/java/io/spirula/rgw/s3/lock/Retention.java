@@ -26,9 +26,7 @@ record Retention(RetentionMode mode, Instant until) {
         } catch (DateTimeException e) {
             throw S3Error.INVALID_ARGUMENT.exception("The retention's end must be a time in ISO 8601.");
         }
-        if (!end.isAfter(now)) {
-            throw S3Error.INVALID_ARGUMENT.exception("The retention's end must be in the future.");
-        }
+        S3Error.INVALID_ARGUMENT.throwUnless(end.isAfter(now), "The retention's end must be in the future.");
         return new Retention(mode, end);
     }
 
@@ -46,9 +44,7 @@ record Retention(RetentionMode mode, Instant until) {
      */
     void checkChange(@Nullable Retention next, Instant now, boolean bypass) {
         boolean weaker = next == null || next.mode != mode || next.until.isBefore(until);
-        if (weaker && protects(now, bypass)) {
-            throw S3Error.ACCESS_DENIED.exception("The retention can only be extended.");
-        }
+        S3Error.ACCESS_DENIED.throwIf(weaker && protects(now, bypass), "The retention can only be extended.");
     }
 
     /** Returns whether this retention forbids to delete the version now. */

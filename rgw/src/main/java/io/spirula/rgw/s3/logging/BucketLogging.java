@@ -34,9 +34,7 @@ public final class BucketLogging {
     /** Replaces the configuration. Only the owner of the bucket may do so, whatever its policy says. */
     public static CompletableFuture<Response> put(Call call) {
         Bucket source = call.bucket();
-        if (!call.userId().equals(source.owner())) {
-            throw S3Error.ACCESS_DENIED.exception();
-        }
+        S3Error.ACCESS_DENIED.throwUnless(call.userId().equals(source.owner()));
         return call.xml(ROOT).thenCompose(document -> {
             LoggingConfiguration log = LoggingConfiguration.of(document, source);
             if (log == null) {
@@ -52,9 +50,7 @@ public final class BucketLogging {
     }
 
     private static void checkTarget(Bucket source, Bucket target) {
-        if (target.id().equals(source.id())) {
-            throw S3Error.INVALID_ARGUMENT.exception("A bucket cannot have its own log.");
-        }
+        S3Error.INVALID_ARGUMENT.throwIf(target.id().equals(source.id()), "A bucket cannot have its own log.");
         if (target.document(LoggingConfiguration.DOCUMENT) != null) {
             throw S3Error.INVALID_ARGUMENT.exception("The logging bucket has a log itself.");
         }
@@ -106,10 +102,8 @@ public final class BucketLogging {
 
     /** Makes an object of the records that wait, as Ceph's gateway does. */
     public static CompletableFuture<Response> post(Call call) {
-        LoggingConfiguration log = LoggingConfiguration.of(call.bucket());
-        if (log == null) {
-            throw S3Error.INVALID_REQUEST.exception("The bucket has no log.");
-        }
+        LoggingConfiguration log =
+                S3Error.INVALID_REQUEST.throwIfNull(LoggingConfiguration.of(call.bucket()), "The bucket has no log.");
         return new LogObjects(call.gateway(), call.access())
                 .flush(call.bucket(), log, true)
                 .thenApply(key -> flushed("PostBucketLoggingOutput", key));

@@ -69,12 +69,8 @@ public final class LogObjects {
      * policy does not let the logging service write there.
      */
     CompletableFuture<Bucket> target(Bucket source, LoggingConfiguration log) {
-        return findTarget(source, log).thenApply(target -> {
-            if (target == null) {
-                throw S3Error.NO_SUCH_KEY.exception("The logging bucket does not exist.");
-            }
-            return target;
-        });
+        return findTarget(source, log)
+                .thenApply(target -> S3Error.NO_SUCH_KEY.throwIfNull(target, "The logging bucket does not exist."));
     }
 
     /** Returns the bucket that a log goes to, or null if this zone group does not have it. */

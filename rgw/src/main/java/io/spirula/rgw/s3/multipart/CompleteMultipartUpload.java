@@ -71,9 +71,7 @@ public final class CompleteMultipartUpload implements Operation {
             }
             named.add(new Named(number, etag, part));
         }
-        if (named.isEmpty()) {
-            throw XmlElement.malformed("An upload needs at least one part.");
-        }
+        S3Error.MALFORMED_XML.throwIf(named.isEmpty(), "An upload needs at least one part.");
         return named;
     }
 

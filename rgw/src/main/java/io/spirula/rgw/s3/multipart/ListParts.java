@@ -30,9 +30,7 @@ public final class ListParts implements Operation {
         Uploads uploads = call.objects().uploads();
         return uploads.find(call.key(), id).thenCompose(upload -> {
             AccessControlList acl = AccessControlList.ofStored(upload.acl(), upload.owner());
-            if (!call.access().isAllowed(call, Action.LIST_MULTIPART_UPLOAD_PARTS, acl)) {
-                throw S3Error.ACCESS_DENIED.exception();
-            }
+            S3Error.ACCESS_DENIED.throwUnless(call.access().isAllowed(call, Action.LIST_MULTIPART_UPLOAD_PARTS, acl));
             CompletableFuture<Uploads.PartPage> parts = uploads.parts(call.key(), id, after, max);
             List<String> users = List.of(upload.owner(), upload.initiator());
             return parts.thenCombine(Owners.find(call.users(), users), (page, owners) -> {

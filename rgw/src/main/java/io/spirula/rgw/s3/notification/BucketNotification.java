@@ -29,9 +29,7 @@ public final class BucketNotification {
         List<XmlElement> rules = rules(call)
                 .filter(rule -> id.isEmpty() || id.equals(rule.value("Id")))
                 .toList();
-        if (!id.isEmpty() && rules.isEmpty()) {
-            throw S3Error.NO_SUCH_KEY.exception();
-        }
+        S3Error.NO_SUCH_KEY.throwIf(!id.isEmpty() && rules.isEmpty());
         return CompletableFuture.completedFuture(
                 Response.of(200, "application/xml", Bytes.of(new XmlElement(ROOT, Map.of(), rules, "").toDocument())));
     }

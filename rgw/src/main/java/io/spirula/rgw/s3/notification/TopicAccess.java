@@ -15,9 +15,7 @@ final class TopicAccess {
 
     /** Fails with AuthorizationError unless the sender may do an action with a topic. */
     static void require(Call call, Topic topic, Action action) {
-        if (!isAllowed(call, topic, action)) {
-            throw S3Error.AUTHORIZATION_ERROR.exception();
-        }
+        S3Error.AUTHORIZATION_ERROR.throwUnless(isAllowed(call, topic, action));
     }
 
     /** Fails with AccessDenied unless the sender may have events sent to a topic. */
@@ -29,9 +27,7 @@ final class TopicAccess {
 
     /** Fails with AuthorizationError unless the sender may do an action with its own topics. */
     static void requireOwn(Call call, Arn topic, Action action) {
-        if (!call.access().isAllowedOwn(call, action, topic)) {
-            throw S3Error.AUTHORIZATION_ERROR.exception();
-        }
+        S3Error.AUTHORIZATION_ERROR.throwUnless(call.access().isAllowedOwn(call, action, topic));
     }
 
     private static boolean isAllowed(Call call, Topic topic, Action action) {

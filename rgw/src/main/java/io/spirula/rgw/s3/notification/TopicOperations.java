@@ -30,9 +30,7 @@ public final class TopicOperations {
 
     /** Runs the operation of a form. Fails with NotImplemented if it is not one of these. */
     public static CompletableFuture<Response> run(Call call, Query form) {
-        if (call.user() == null) {
-            throw S3Error.ACCESS_DENIED.exception();
-        }
+        S3Error.ACCESS_DENIED.throwIf(call.user() == null);
         Topics topics = new Topics(call.gateway());
         return switch (form.get("Action", "")) {
             case "CreateTopic" -> create(call, form, topics);
@@ -48,9 +46,7 @@ public final class TopicOperations {
     /** Creates a topic, or changes the attributes of the sender's topic with this name. */
     private static CompletableFuture<Response> create(Call call, Query form, Topics topics) {
         String name = form.get("Name", "");
-        if (!name.matches("[A-Za-z0-9_-]{1,256}")) {
-            throw S3Error.INVALID_ARGUMENT.exception("The topic's name is not valid.");
-        }
+        S3Error.INVALID_ARGUMENT.throwUnless(name.matches("[A-Za-z0-9_-]{1,256}"), "The topic's name is not valid.");
         Map<String, String> attributes = new TreeMap<>();
         for (int i = 1; form.has("Attributes.entry." + i + ".key"); i++) {
             String entry = "Attributes.entry." + i;

@@ -65,9 +65,7 @@ public final class DeleteObject implements Operation {
                     && (modified == null
                             || modified.getEpochSecond() == version.modified().getEpochSecond())
                     && (size == null || size == version.size());
-            if (!holds) {
-                throw S3Error.PRECONDITION_FAILED.exception();
-            }
+            S3Error.PRECONDITION_FAILED.throwUnless(holds);
         }
     }
 

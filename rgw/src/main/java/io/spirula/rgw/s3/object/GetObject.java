@@ -35,9 +35,7 @@ public final class GetObject implements Operation {
         }
         String partNumber = call.query().get("partNumber");
         if (partNumber != null) {
-            if (call.headers().has("range")) {
-                throw S3Error.INVALID_REQUEST.exception("A request cannot name a range and a part.");
-            }
+            S3Error.INVALID_REQUEST.throwIf(call.headers().has("range"), "A request cannot name a range and a part.");
             return call.objects()
                     .parts(call.key(), version)
                     .thenCompose(
@@ -90,9 +88,7 @@ public final class GetObject implements Operation {
 
     private static CompletableFuture<Response> part(Call call, ObjectVersion version, List<Part> parts, int number) {
         if (parts.isEmpty()) {
-            if (number != 1) {
-                throw S3Error.INVALID_PART.exception();
-            }
+            S3Error.INVALID_PART.throwIf(number != 1);
             return respond(call, version, version.size() == 0 ? null : new ByteRange(0, version.size()))
                     .thenApply(response -> withChecksums(call, response, version, Checksums.of(version)));
         }

@@ -65,9 +65,7 @@ public final class ObjectHeaders {
                 stored.merge(name, value, (a, b) -> a + "," + b);
             }
         });
-        if (size[0] > MAX_METADATA_BYTES) {
-            throw S3Error.METADATA_TOO_LARGE.exception();
-        }
+        S3Error.METADATA_TOO_LARGE.throwIf(size[0] > MAX_METADATA_BYTES);
         return stored;
     }
 

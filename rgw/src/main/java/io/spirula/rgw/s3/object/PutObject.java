@@ -48,9 +48,7 @@ public final class PutObject implements Operation {
 
     /** Fails with KeyTooLongError if no object can have this key. */
     public static void checkKey(Bytes key) {
-        if (key.size() > MAX_KEY_BYTES) {
-            throw S3Error.KEY_TOO_LONG.exception();
-        }
+        S3Error.KEY_TOO_LONG.throwIf(key.size() > MAX_KEY_BYTES);
     }
 
     /** Adds the headers that describe a new version to the response to its upload. */

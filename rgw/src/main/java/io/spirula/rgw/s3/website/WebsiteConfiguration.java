@@ -25,10 +25,8 @@ record WebsiteConfiguration(
             all.required("HostName");
             return new WebsiteConfiguration(Redirect.of(all), "", null, List.of());
         }
-        XmlElement indexDocument = document.child("IndexDocument");
-        if (indexDocument == null) {
-            throw S3Error.INVALID_ARGUMENT.exception("A website needs an index document.");
-        }
+        XmlElement indexDocument = S3Error.INVALID_ARGUMENT.throwIfNull(
+                document.child("IndexDocument"), "A website needs an index document.");
         String index = indexDocument.required("Suffix");
         if (index.isEmpty() || index.contains("/")) {
             throw S3Error.INVALID_ARGUMENT.exception("The index document's suffix must be a name without slash.");
