@@ -2,6 +2,8 @@ package io.spirula.rgw.sync;
 
 import static java.util.concurrent.CompletableFuture.failedFuture;
 
+import io.spirula.common.env.Reactor;
+import io.spirula.rgw.stream.Failures;
 import io.spirula.rgw.stream.Loop;
 import io.spirula.rgw.zone.Membership;
 import io.spirula.rgw.zone.Period;
@@ -18,6 +20,9 @@ public final class Periods {
 
     /** The time for which a promotion waits for zones that may be lost. */
     private static final Duration PATIENCE = Duration.ofSeconds(5);
+
+    /** The time that a promotion has for copying the master's metadata. */
+    private static final Duration LONGEST_COPY = Duration.ofMinutes(5);
 
     private final Zones zones;
     private final ZoneStore store;
@@ -92,9 +97,16 @@ public final class Periods {
                 });
     }
 
+    /** Fails at a deadline: each call has a timeout, but the numbers of pages and of repeated copies have no limit. */
     private CompletableFuture<Void> copyMetadata() {
         SharedMetadata metadata = new SharedMetadata(zones);
-        return Loop.whileTrue(() -> metadata.copy().thenApply(complete -> !complete));
+        CompletableFuture<Void> copied = new CompletableFuture<>();
+        String late = "the copy has not ended within " + LONGEST_COPY.toMinutes() + " minutes; run the command again";
+        Reactor.Timer deadline =
+                zones.reactor().schedule(LONGEST_COPY, () -> copied.completeExceptionally(new SyncException(late)));
+        Loop.whileTrue(() -> metadata.copy().thenApply(complete -> !complete && !copied.isDone()))
+                .whenComplete((x, error) -> Failures.settle(copied, null, error));
+        return copied.whenComplete((x, error) -> deadline.cancel());
     }
 
     private Link linkTo(List<String> endpoints) {

@@ -9,10 +9,12 @@ import io.spirula.it.sim.Simulation;
 import io.spirula.rgw.gateway.Bucket;
 import io.spirula.rgw.gateway.User;
 import io.spirula.rgw.gateway.Versioning;
+import io.spirula.rgw.sync.SyncException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -84,5 +86,22 @@ class RealmChangesTest {
         long start = simulation.nowNanos();
         realm.await(b.site().periods().preparePromotion());
         assertThat(Duration.ofNanos(simulation.nowNanos() - start)).isLessThan(Duration.ofSeconds(6));
+    }
+
+    @Test
+    void aPromotionGivesUpACopyOfTheMetadataThatTakesTooLong() {
+        found();
+        for (int i = 0; i < 200; i++) {
+            realm.await(a.gateway().users().replace(null, new User("user" + i, "User")));
+        }
+        a.pageEntries = 1;
+        realm.links.values().forEach(link -> link.delay = Duration.ofSeconds(1));
+        CompletableFuture<Void> prepared = b.site().periods().preparePromotion();
+        simulation.runFor(Duration.ofSeconds(310));
+        assertThat(prepared).isCompletedExceptionally();
+        assertThat(prepared.exceptionNow()).isInstanceOf(SyncException.class).hasMessageContaining("5 minutes");
+
+        realm.links.values().forEach(SimLink::heal);
+        realm.await(b.site().periods().preparePromotion());
     }
 }
