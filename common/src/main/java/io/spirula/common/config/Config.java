@@ -4,8 +4,10 @@ import io.spirula.common.types.EntityName;
 import io.spirula.common.types.EntityType;
 import io.spirula.common.types.Errno;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.EnumMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -283,8 +285,12 @@ public final class Config {
     /** Returns the values of all options that are not only at their defaults, by the number of each source. */
     public NavigableMap<String, NavigableMap<Integer, String>> levels() {
         TreeMap<String, NavigableMap<Integer, String>> all = new TreeMap<>();
+        List<Map<String, String>> given = new ArrayList<>(fileValues.sections());
+        given.addAll(List.of(monitors, environment, overrides, runtime));
+        Set<String> named = new HashSet<>();
+        given.forEach(values -> named.addAll(values.keySet()));
         for (Option option : OptionTable.all()) {
-            Map<Source, String> sources = sources(option);
+            Map<Source, String> sources = named.contains(option.name()) ? sources(option) : Map.of();
             if (sources.size() > 1) {
                 TreeMap<Integer, String> levels = new TreeMap<>();
                 sources.forEach((source, value) -> levels.put(source.level, value));

@@ -30,6 +30,11 @@ final class FileOptions {
                 : taken.computeIfAbsent(key, k -> taken(k, written)).orElse(null);
     }
 
+    /** Returns the entries of each section that applies to the entity. */
+    List<Map<String, String>> sections() {
+        return sections.stream().map(file::section).toList();
+    }
+
     private @Nullable String written(String key) {
         for (String section : sections) {
             String value = file.raw(section, key);
