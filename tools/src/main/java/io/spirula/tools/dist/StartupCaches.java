@@ -37,6 +37,8 @@ final class StartupCaches {
 
     void make() throws IOException, InterruptedException {
         if (Boolean.getBoolean("spirula.skipStartupCaches")) {
+            System.out.println(
+                    "start-up caches: skipped, so commands start slower; 'mvn -DskipTests package' makes them");
             return;
         }
         Files.createDirectories(caches);
@@ -119,11 +121,17 @@ final class StartupCaches {
         return command;
     }
 
-    /** Runs the steps with recording, and returns those that have failed. */
+    /**
+     * Runs the steps, and returns those that have failed. Writing a cache takes seconds and replaces the earlier one,
+     * so only the last run of each program records, and the daemons that are restarted.
+     */
     private List<String> record(List<List<String>> steps, Path work) throws IOException, InterruptedException {
         List<String> failed = new ArrayList<>();
-        for (List<String> step : steps) {
-            if (!run(step, work, true)) {
+        List<String> programs = steps.stream().map(List::getFirst).toList();
+        for (int i = 0; i < steps.size(); i++) {
+            List<String> step = steps.get(i);
+            boolean recording = i == programs.lastIndexOf(step.getFirst()) || step.contains("restart");
+            if (!run(step, work, recording)) {
                 failed.add(String.join(" ", step));
             }
         }
