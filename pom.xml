@@ -60,7 +60,10 @@
     <jspecify.version>1.0.1</jspecify.version>
     <palantir-format.version>2.103.0</palantir-format.version>
     <awssdk.version>2.55.16</awssdk.version>
-    <test.jvm.extra></test.jvm.extra>
+    <!-- Tests that measure the heap need a full collection to leave no garbage. -->
+    <test.jvm>-Xms1g -Xmx2g -XX:+UseSerialGC -XX:MarkSweepDeadRatio=0 --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</test.jvm>
+    <!-- Most modules' tests end before the optimizing compiler pays. Modules whose tests compute much override this. -->
+    <test.jvm.extra>-XX:TieredStopAtLevel=1</test.jvm.extra>
     <javadoc.packages>${module.name}</javadoc.packages>
   </properties>
 
@@ -120,6 +123,8 @@
               <!-- A compiler lives too short to be optimized itself. -->
               <arg>-J-XX:+UseSerialGC</arg>
               <arg>-J-XX:TieredStopAtLevel=1</arg>
+              <arg>-J-Xms1g</arg>
+              <arg>-J-XX:MetaspaceSize=256m</arg>
             </compilerArgs>
           </configuration>
         </plugin>
@@ -128,7 +133,7 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>3.6.1</version>
           <configuration>
-            <argLine>-Xmx2g --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow ${test.jvm.extra}</argLine>
+            <argLine>${test.jvm} ${test.jvm.extra}</argLine>
             <trimStackTrace>false</trimStackTrace>
           </configuration>
         </plugin>
@@ -174,6 +179,8 @@
         <version>3.3.0</version>
         <executions>
           <execution>
+            <!-- The goal is not marked as thread-safe, but it finds the JDKs for this project, before any module starts.
+                 So .mvn/jvm.config silences the warning about it. -->
             <goals><goal>select-jdk-toolchain</goal></goals>
             <!-- Selects a toolchain even if Maven itself runs on JDK 25: the java on the PATH may be older. -->
             <configuration><version>[25,)</version><useJdk>Never</useJdk></configuration>

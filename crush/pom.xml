@@ -13,5 +13,6 @@
   <properties>
     <module.name>io.spirula.crush</module.name>
     <maven.compiler.release>21</maven.compiler.release>
+    <test.jvm.extra>-XX:TieredStopAtLevel=4</test.jvm.extra>
   </properties>
 </project>

@@ -14,7 +14,10 @@
     <module.name>io.spirula.it</module.name>
     <!-- The formatter uses the compiler's parser. -->
     <format.jvm>--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED --add-exports=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED --add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED --add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED --add-exports=jdk.compiler/com.sun.tools.javac.parser=ALL-UNNAMED --add-exports=jdk.compiler/com.sun.tools.javac.tree=ALL-UNNAMED --add-exports=jdk.compiler/com.sun.tools.javac.util=ALL-UNNAMED</format.jvm>
-    <test.jvm.extra>${format.jvm}</test.jvm.extra>
+    <!-- The simulations need the optimizing compiler. It inlines as little as in the daemons, see launch.sh. -->
+    <test.jvm.extra>${format.jvm} -XX:FreqInlineSize=80 -XX:InlineSmallCode=800 -XX:MaxInlineLevel=6</test.jvm.extra>
+    <!-- How many classes of system tests run at a time. They wait so much that four keep two cores busy. -->
+    <system.forks>4</system.forks>
   </properties>
 
   <dependencies>
@@ -43,13 +46,18 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
-          <!-- These variables keep Testcontainers from pulling helper images. The tests remove their own containers,
-               and the Docker engine is local. -->
-          <environmentVariables>
-            <TESTCONTAINERS_RYUK_DISABLED>true</TESTCONTAINERS_RYUK_DISABLED>
-            <TESTCONTAINERS_HOST_OVERRIDE>localhost</TESTCONTAINERS_HOST_OVERRIDE>
-          </environmentVariables>
+          <!-- Separate JVMs and not threads, because some tests measure the heap or collect the log. -->
+          <forkCount>2</forkCount>
+          <!-- The same order on each machine. The browser's tests end long before Docker changes the host's network. -->
+          <runOrder>alphabetical</runOrder>
+          <systemPropertyVariables><spirula.fork>$${surefire.forkNumber}</spirula.fork></systemPropertyVariables>
         </configuration>
+        <executions>
+          <execution>
+            <id>default-test</id>
+            <configuration><excludedGroups>system</excludedGroups></configuration>
+          </execution>
+        </executions>
       </plugin>
       <plugin>
         <groupId>org.codehaus.mojo</groupId>
@@ -80,4 +88,38 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <!-- Adds the tests with @SystemTier: mvn -Psystem verify -->
+      <id>system</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>system</id>
+                <goals><goal>test</goal></goals>
+                <configuration>
+                  <groups>system</groups>
+                  <forkCount>${system.forks}</forkCount>
+                  <argLine>${test.jvm} -XX:TieredStopAtLevel=1</argLine>
+                  <environmentVariables>
+                    <!-- The daemons end before the optimizing compiler pays. Those in containers and on hosts use it. -->
+                    <SPIRULA_JAVA_OPTS>-XX:TieredStopAtLevel=1</SPIRULA_JAVA_OPTS>
+                    <!-- These variables keep Testcontainers from pulling helper images. The tests remove their own
+                         containers, and the Docker engine is local. -->
+                    <TESTCONTAINERS_RYUK_DISABLED>true</TESTCONTAINERS_RYUK_DISABLED>
+                    <TESTCONTAINERS_HOST_OVERRIDE>localhost</TESTCONTAINERS_HOST_OVERRIDE>
+                  </environmentVariables>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>

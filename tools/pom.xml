@@ -12,8 +12,8 @@
 
   <properties>
     <module.name>io.spirula.tools</module.name>
-    <!-- -Dspirula.skipStartupCaches=true skips the training runs: the build is faster, commands start slower. -->
-    <spirula.skipStartupCaches>false</spirula.skipStartupCaches>
+    <!-- The training runs take minutes. The profiles below add them to each build whose distribution is used. -->
+    <spirula.skipStartupCaches>true</spirula.skipStartupCaches>
     <!-- -Dspirula.packages=true also makes the tarball and the Debian package, with a Java runtime inside. -->
     <spirula.packages>false</spirula.packages>
   </properties>
@@ -50,10 +50,22 @@
 
   <profiles>
     <profile>
-      <!-- CI tests the packages. -->
-      <id>ci</id>
-      <activation><property><name>env.CI</name><value>true</value></property></activation>
-      <properties><spirula.packages>true</spirula.packages></properties>
+      <id>distribution</id>
+      <activation><property><name>skipTests</name></property></activation>
+      <properties><spirula.skipStartupCaches>false</spirula.skipStartupCaches></properties>
+    </profile>
+    <profile>
+      <id>packages</id>
+      <activation><property><name>spirula.packages</name><value>true</value></property></activation>
+      <properties><spirula.skipStartupCaches>false</spirula.skipStartupCaches></properties>
+    </profile>
+    <profile>
+      <!-- The system tests run the distribution and install the packages. -->
+      <id>system</id>
+      <properties>
+        <spirula.skipStartupCaches>false</spirula.skipStartupCaches>
+        <spirula.packages>true</spirula.packages>
+      </properties>
     </profile>
   </profiles>
 </project>

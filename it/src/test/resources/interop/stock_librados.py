@@ -42,10 +42,12 @@ def ok(code):
 
 def until(what, condition):
     deadline = time.monotonic() + PATIENCE
+    pause = 0.05
     while not condition():
         if time.monotonic() > deadline:
             sys.exit(f"not within {PATIENCE} s: {what}")
-        time.sleep(0.05)
+        time.sleep(pause)
+        pause = min(2 * pause, 1)  # Some conditions start a program.
 
 
 def expect(what, got, wanted):

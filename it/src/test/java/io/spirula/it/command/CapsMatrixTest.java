@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.spirula.it.interop.StockCeph;
+import io.spirula.it.interop.SystemTier;
 import io.spirula.it.interop.VstartCluster;
 import java.io.IOException;
 import java.io.InputStream;
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.Test;
  * Tries many operations with many different capabilities through stock librados. The results must be equal to those of
  * stock Ceph, which are recorded in caps-matrix.jsonl.
  */
+@SystemTier
 class CapsMatrixTest {
     private static final ObjectMapper JSON = new ObjectMapper();
 

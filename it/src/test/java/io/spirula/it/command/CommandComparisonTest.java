@@ -10,6 +10,7 @@ import io.spirula.crush.CrushMap;
 import io.spirula.it.cluster.InProcessCluster;
 import io.spirula.it.interop.StockCeph;
 import io.spirula.it.interop.StockCluster;
+import io.spirula.it.interop.SystemTier;
 import io.spirula.librados.Rados;
 import io.spirula.tools.ceph.TypedCommand;
 import java.io.IOException;
@@ -30,6 +31,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * {@code -Dspirula.record=osd} (the name of a table, or all) runs the tables on a stock cluster and writes
  * {@code NAME.answers.json} instead of comparing.
  */
+@SystemTier
 class CommandComparisonTest {
     private static final ObjectMapper MAPPER = new ObjectMapper();
     private static final String RECORD = System.getProperty("spirula.record", "");

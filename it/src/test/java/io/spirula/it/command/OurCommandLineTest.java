@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.spirula.it.interop.Shell;
 import io.spirula.it.interop.StockCeph;
 import io.spirula.it.interop.StockCluster;
+import io.spirula.it.interop.SystemTier;
 import io.spirula.it.interop.VstartCluster;
 import io.spirula.tools.ceph.TypedCommand;
 import java.io.IOException;
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.Test;
  * Compares the output and exit codes of Spirula's {@code ceph} with stock's on the same cluster: valid and invalid
  * command lines, help, completion, formats, and the interactive mode.
  */
+@SystemTier
 class OurCommandLineTest {
     private static final String CEPH = VstartCluster.BIN.resolve("ceph").toString();
     private static StockCluster cluster;

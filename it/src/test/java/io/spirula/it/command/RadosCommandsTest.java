@@ -7,6 +7,7 @@ import io.spirula.it.cluster.InProcessCluster;
 import io.spirula.it.interop.Shell;
 import io.spirula.it.interop.StockCeph;
 import io.spirula.it.interop.StockCluster;
+import io.spirula.it.interop.SystemTier;
 import io.spirula.librados.IoCtx;
 import io.spirula.librados.Rados;
 import io.spirula.librados.WriteOperation;
@@ -29,6 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Compares Spirula's command {@code rados} with stock's, on clusters of both kinds. */
+@SystemTier
 class RadosCommandsTest {
     @BeforeAll
     static void requireStock() {

@@ -3,6 +3,7 @@ package io.spirula.it.dashboard;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.spirula.it.interop.SystemTier;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -16,6 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Opens the pages of the dashboard in Chromium, with a living cluster behind them. With the system property
  * {@code screenshots} set to a folder, it writes the pictures of docs/management-api.md there.
  */
+@SystemTier
 class DashboardTest {
     private static final String SCREENSHOTS = System.getProperty("screenshots", "");
 

@@ -3,6 +3,7 @@ package io.spirula.it.dashboard;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.it.cluster.InProcessCluster;
+import io.spirula.it.interop.SystemTier;
 import io.spirula.librados.Rados;
 import io.spirula.librados.RadosInternals;
 import java.nio.file.Files;
@@ -15,6 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the commands of docs/management-api.md. Only the address differs. */
+@SystemTier
 class ManagementGuideTest {
     private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
     private static final String ADDRESS = "https://10.0.0.1:8443/";

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.spirula.common.admin.http.PageRequest;
 import io.spirula.common.admin.http.PageResponse;
 import io.spirula.common.admin.http.PageServer;
+import io.spirula.it.interop.SystemTier;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -27,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Runs the front end of Ceph's own dashboard on the management API. It comes from Debian's package ceph-mgr-dashboard,
  * which {@code .ci/run} unpacks into the folder CEPH_DASHBOARD.
  */
+@SystemTier
 class StockFrontEndTest {
     /** The pages, each with a text that it shows only with the API's data. */
     private static final Map<String, String> PAGES = Map.ofEntries(

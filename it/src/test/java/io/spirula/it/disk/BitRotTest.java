@@ -7,6 +7,7 @@ import io.spirula.it.interop.Inconsistencies;
 import io.spirula.it.interop.Shell;
 import io.spirula.it.interop.StockCeph;
 import io.spirula.it.interop.StockCluster;
+import io.spirula.it.interop.SystemTier;
 import io.spirula.it.interop.VstartCluster;
 import io.spirula.tools.objectstore.ObjectstoreTool;
 import java.io.ByteArrayOutputStream;
@@ -34,6 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
  * it. Their output must be equal to that on a stock cluster, which {@code -Dspirula.record=inconsistencies} records: it
  * starts a stock cluster, damages it and writes {@code inconsistencies.txt} instead of comparing.
  */
+@SystemTier
 class BitRotTest {
     private static final int SIZE = 1 << 20;
     private static final Path RECORDED = Path.of("src/test/resources/interop/inconsistencies.txt");

@@ -7,6 +7,7 @@ import io.spirula.common.config.Config;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.types.EntityName;
 import io.spirula.it.interop.Await;
+import io.spirula.it.interop.SystemTier;
 import io.spirula.it.interop.VstartCluster;
 import io.spirula.librados.IoCtx;
 import io.spirula.librados.Rados;
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Zeroes sectors of an OSD's database. The OSD rebuilds it without ending, and the cluster restores what was lost. */
+@SystemTier
 class DamagedDatabaseTest {
     private static final int OBJECTS = 400;
     private static final int SECTOR = 512;

@@ -8,6 +8,7 @@ import io.spirula.common.types.EntityName;
 import io.spirula.it.cluster.FreePorts;
 import io.spirula.it.interop.DaemonRun;
 import io.spirula.it.interop.Shell;
+import io.spirula.it.interop.SystemTier;
 import io.spirula.it.interop.VstartCluster;
 import io.spirula.librados.IoCtx;
 import io.spirula.librados.Rados;
@@ -27,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Starts daemons whose store has truncated, overwritten or missing files. The daemon must either end with exit code 1
  * and a message of one line, or run and return no wrong data.
  */
+@SystemTier
 class DamagedStoreTest {
     private static final int OSD_ROUNDS = 9;
     private static final int OBJECTS = 60;

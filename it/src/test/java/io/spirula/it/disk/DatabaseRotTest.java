@@ -6,6 +6,7 @@ import io.spirula.it.interop.Await;
 import io.spirula.it.interop.DaemonRun;
 import io.spirula.it.interop.Shell;
 import io.spirula.it.interop.StockCeph;
+import io.spirula.it.interop.SystemTier;
 import io.spirula.it.interop.VstartCluster;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -29,6 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
  * writes. Stock programs must still read all data, report the damage and repair it. If the OSD cannot start with the
  * damaged store, it must end with a message of one line, and is created again.
  */
+@SystemTier
 class DatabaseRotTest {
     /**
      * The sizes of the objects by name. Small ones share a block of a file, larger ones are in separate files for

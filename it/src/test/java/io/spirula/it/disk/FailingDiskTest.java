@@ -8,6 +8,7 @@ import io.spirula.common.types.EntityName;
 import io.spirula.it.interop.Await;
 import io.spirula.it.interop.DaemonRun;
 import io.spirula.it.interop.MebibyteObjects;
+import io.spirula.it.interop.SystemTier;
 import io.spirula.it.interop.VstartCluster;
 import io.spirula.librados.Rados;
 import io.spirula.librados.RadosInternals;
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Makes the disk of a running OSD return EIO. The OSD must end with a message of one line, and its data must be
  * available from other OSDs. Requires root to mount a small file system.
  */
+@SystemTier
 class FailingDiskTest {
     private static final int OBJECTS = 12;
     private static final int MAX_WRITES = 200;

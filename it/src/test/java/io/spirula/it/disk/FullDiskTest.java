@@ -7,6 +7,7 @@ import io.spirula.common.config.Config;
 import io.spirula.common.types.EntityName;
 import io.spirula.it.interop.DaemonRun;
 import io.spirula.it.interop.MebibyteObjects;
+import io.spirula.it.interop.SystemTier;
 import io.spirula.it.interop.VstartCluster;
 import io.spirula.librados.CommandResult;
 import io.spirula.librados.Rados;
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Fills the disk of a daemon. The daemon must end with a message of one line, and all acknowledged writes must exist
  * after space has been freed. Requires root to mount a small file system.
  */
+@SystemTier
 class FullDiskTest {
     private static final int MAX_WRITES = 2_000;
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.spirula.common.config.CephConf;
 import io.spirula.common.config.Config;
 import io.spirula.common.types.EntityName;
+import io.spirula.it.interop.SystemTier;
 import io.spirula.it.interop.VstartCluster;
 import io.spirula.librados.IoCtx;
 import io.spirula.librados.Rados;
@@ -19,6 +20,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 
 /** Kills all daemons with SIGKILL during writes. All acknowledged writes must exist afterwards. */
+@SystemTier
 class PowerCutTest {
     private static final String[] EVERY_DAEMON = {"mon.a", "osd.0", "osd.1", "osd.2"};
     private static final int BEFORE_THE_CUT = 300;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.it.interop.DaemonRun;
 import io.spirula.it.interop.Shell;
+import io.spirula.it.interop.SystemTier;
 import io.spirula.it.interop.VstartCluster;
 import java.nio.file.Path;
 import java.util.Map;
@@ -14,6 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Restores an OSD's store from an old backup, which lacks acknowledged writes. The OSD must not be treated as if it had
  * the newest data.
  */
+@SystemTier
 class RestoredStoreTest {
     @TempDir
     Path temp;

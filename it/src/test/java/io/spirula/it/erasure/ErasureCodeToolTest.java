@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.erasure.ErasureCode;
 import io.spirula.it.interop.StockCeph;
+import io.spirula.it.interop.SystemTier;
 import io.spirula.tools.erasure.ErasureCodeTool;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -31,6 +32,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * profiles. Stock's tool only gets sets of chunks that suffice; {@link SufficientSets} knows its plugins' answers to
  * all sets.
  */
+@SystemTier
 class ErasureCodeToolTest {
     /** A program's output and exit code. */
     private record Run(int code, String out, String err) {}

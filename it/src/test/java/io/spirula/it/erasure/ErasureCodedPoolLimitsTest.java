@@ -6,6 +6,7 @@ import io.spirula.common.encoding.Bytes;
 import io.spirula.it.cluster.InProcessCluster;
 import io.spirula.it.interop.Shell;
 import io.spirula.it.interop.StockCeph;
+import io.spirula.it.interop.SystemTier;
 import io.spirula.librados.IoCtx;
 import io.spirula.librados.Rados;
 import java.io.ByteArrayOutputStream;
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests what pools with four data and two coding shards refuse. The expected answers are those of Ceph 16.2.15. */
+@SystemTier
 class ErasureCodedPoolLimitsTest {
     private static final int STRIPE = 16384;
 

@@ -6,6 +6,7 @@ import io.spirula.common.encoding.Bytes;
 import io.spirula.it.cluster.InProcessCluster;
 import io.spirula.it.interop.Shell;
 import io.spirula.it.interop.StockCeph;
+import io.spirula.it.interop.SystemTier;
 import io.spirula.librados.IoCtx;
 import io.spirula.librados.Rados;
 import java.io.IOException;
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Writes to a pool with four data and two coding shards on seven OSDs, while OSDs stop and start. */
+@SystemTier
 class ErasureCodedPoolTest {
     private static final int OBJECTS = 12;
 

@@ -2,12 +2,14 @@ package io.spirula.it.gateway;
 
 import io.spirula.it.interop.StockCeph;
 import io.spirula.it.interop.StockCluster;
+import io.spirula.it.interop.SystemTier;
 import io.spirula.librados.Rados;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 
+@SystemTier
 class RadosStoreOnStockCephTest extends RadosStoreContract {
     private static @Nullable StockCluster cluster;
 

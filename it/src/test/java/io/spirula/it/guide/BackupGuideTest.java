@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.spirula.it.cluster.FreePorts;
 import io.spirula.it.interop.Shell;
 import io.spirula.it.interop.StockCeph;
+import io.spirula.it.interop.SystemTier;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -12,6 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Follows docs/backup.md in a cluster that changes after its backup, and then loses all but the OSDs. */
+@SystemTier
 class BackupGuideTest {
     private static final String SITE = "export CEPH_CONF=/tmp/c/ceph.conf\n";
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.spirula.it.interop.Shell;
 import io.spirula.it.interop.StockCeph;
 import io.spirula.it.interop.StockCluster;
+import io.spirula.it.interop.SystemTier;
 import io.spirula.it.interop.VstartCluster;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,6 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Executes the commands of docs/from-ceph.md: moves data from a stock cluster to Spirula's, and back. */
+@SystemTier
 class FromCephGuideTest {
     @TempDir
     Path temp;

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.it.cluster.InProcessCluster;
+import io.spirula.it.interop.SystemTier;
 import io.spirula.librados.IoCtx;
 import io.spirula.librados.Rados;
 import java.io.IOException;
@@ -135,6 +136,7 @@ class GuidesTest {
     }
 
     @Test
+    @SystemTier
     void theCommandsOfTheReadme() throws Exception {
         String commands = blocks("README.md", "sh").stream()
                 .filter(b -> b.contains("vstart start"))

@@ -3,6 +3,7 @@ package io.spirula.it.guide;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.it.cluster.FreePorts;
+import io.spirula.it.interop.SystemTier;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Executes the commands of docs/monitors-lost.md on a cluster that loses its monitors in every way that the document
  * describes. Only the folder and the ports differ.
  */
+@SystemTier
 class LostMonitorsGuideTest {
     private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
     private static final int FIRST_NEW_PORT = 13305;

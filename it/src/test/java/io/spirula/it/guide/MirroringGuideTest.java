@@ -10,6 +10,7 @@ import io.spirula.it.cluster.FreePorts;
 import io.spirula.it.interop.Await;
 import io.spirula.it.interop.Shell;
 import io.spirula.it.interop.StockCeph;
+import io.spirula.it.interop.SystemTier;
 import io.spirula.librados.IoCtx;
 import io.spirula.librados.LockRequest;
 import io.spirula.librados.Rados;
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Follows docs/rbd-mirroring.md with stock rbd-mirror. The script it/mirror-images has more cases, and stock sites. */
+@SystemTier
 class MirroringGuideTest {
     /** Shortens the daemons' waits, and defines the test's own steps. */
     private static final String PRELUDE = """
@@ -109,10 +111,7 @@ class MirroringGuideTest {
     }
 
     private void until(Guide guide, String commands) {
-        Await.that(
-                commands,
-                () -> complaint(guide.run(sites + "trap '[ $? = 0 ] || sleep 0.5' EXIT\n" + commands)),
-                String::isEmpty);
+        Await.that(commands, () -> complaint(guide.run(sites + commands)), String::isEmpty);
     }
 
     private static String complaint(Shell.Result result) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.spirula.it.cluster.FreePorts;
+import io.spirula.it.interop.SystemTier;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -41,6 +42,7 @@ import software.amazon.awssdk.services.s3.model.Tag;
  * Executes the commands of docs/multisite.md on two clusters, one of which is killed while a client writes to it. Only
  * the folders and the ports differ.
  */
+@SystemTier
 class MultisiteGuideTest {
     private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
     private static final String BUCKET = "photos";

@@ -2,6 +2,7 @@ package io.spirula.it.hosts;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.spirula.it.interop.SystemTier;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -9,6 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the Ansible role on hosts that have nothing but Debian. */
+@SystemTier
 class AnsibleTest {
     /** An inventory as for ceph-ansible. Its names are not those that the hosts have. */
     private static final String INVENTORY = """

@@ -3,6 +3,8 @@ package io.spirula.it.hosts;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.it.interop.Await;
+import io.spirula.it.interop.SystemTier;
+import java.io.IOException;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
@@ -11,6 +13,7 @@ import org.junit.jupiter.api.Test;
  * third host loses its power while it installs the package, and returns. With more than three hosts
  * ({@code -Dspirula.it.hosts=5}), the same happens to the fourth, which is lost for good.
  */
+@SystemTier
 class DeploymentTest {
     private static final int HOSTS = Integer.getInteger("spirula.it.hosts", 3);
     private static final Duration PATIENCE = Duration.ofMinutes(10);
@@ -30,7 +33,7 @@ class DeploymentTest {
         [ -e /tmp/stopped ]""";
 
     @Test
-    void aHostThatIsLostInTheMiddleStopsAnUpgradeAndClientsNoticeNothing() {
+    void aHostThatIsLostInTheMiddleStopsAnUpgradeAndClientsNoticeNothing() throws IOException {
         try (HostLab lab = HostLab.require()) {
             create(lab);
             lab.run(1, "ceph osd pool create data 8 && ceph osd pool application enable data test")
@@ -86,10 +89,13 @@ class DeploymentTest {
     /** Starts the upgrade, and kills a host as soon as it unpacks the package. */
     private static void upgradeAndLose(HostLab lab, int host) {
         lab.startInBackground(1, UPGRADE, "/tmp/upgrade");
+        // The host itself watches the output, because the pauses between queries could miss the moment.
+        String watch = "timeout 240 sh -c 'until grep -qE \"h%d: install|code \" /tmp/upgrade; do sleep 0.1; done'"
+                .formatted(host);
         Await.that(
                 "h" + host + " is upgraded",
                 PATIENCE,
-                () -> lab.run(1, "cat /tmp/upgrade").out(),
+                () -> lab.run(1, watch + "; cat /tmp/upgrade").out(),
                 text -> text.contains("h" + host + ": install") || text.contains("code "));
         lab.run(host, """
             timeout 60 sh -c 'while dpkg-query -W -f "\\${Version} \\${db:Status-Status}" spirula \\

@@ -3,8 +3,10 @@ package io.spirula.it.hosts;
 import io.spirula.it.interop.Await;
 import io.spirula.it.interop.Shell;
 import java.io.IOException;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,13 +27,17 @@ final class HostLab implements AutoCloseable {
     private final Shell shell = new Shell(Map.of());
     private final String folder = Path.of("target/hosts").toAbsolutePath().toString();
     private final Path packageFile;
+    /** Locked while the lab is open: all tests use the same hosts, so a test in another JVM waits for its turn. */
+    private final FileChannel turn;
 
-    private HostLab(Path packageFile) {
+    private HostLab(Path packageFile) throws IOException {
         this.packageFile = packageFile;
+        turn = FileChannel.open(Path.of(folder + ".lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+        turn.lock();
     }
 
     /** Skips the test if there is no package, or this machine can't run such hosts. Fails instead if CI=true. */
-    static HostLab require() {
+    static HostLab require() throws IOException {
         Path found = null;
         try (Stream<Path> files = Files.list(PACKAGES)) {
             found = files.filter(f -> f.toString().endsWith(".deb")).findFirst().orElse(null);
@@ -55,9 +61,14 @@ final class HostLab implements AutoCloseable {
             throw new IllegalStateException(missing);
         }
         HostLab lab = new HostLab(found);
-        lab.lab("root").ok();
-        lab.close(); // Hosts of a test that was killed.
-        return lab;
+        try {
+            lab.lab("root").ok();
+            lab.lab("destroy").ok(); // Hosts of a test that was killed.
+            return lab;
+        } catch (AssertionError e) {
+            lab.turn.close();
+            throw e;
+        }
     }
 
     Shell.Result lab(String... words) {
@@ -132,7 +143,9 @@ final class HostLab implements AutoCloseable {
     }
 
     @Override
-    public void close() {
-        lab("destroy").ok();
+    public void close() throws IOException {
+        try (turn) {
+            lab("destroy").ok();
+        }
     }
 }

@@ -7,7 +7,6 @@ import io.spirula.librados.IoCtx;
 import io.spirula.librados.Rados;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -20,6 +19,7 @@ import org.junit.jupiter.api.Test;
  * Another pool on the same OSDs must not be affected, and the waiting requests must be served in order after the
  * recovery.
  */
+@SystemTier
 class BackoffTest {
     private static final Duration PATIENCE = Duration.ofSeconds(90);
     private static final int OBJECTS = 100;
@@ -36,15 +36,8 @@ class BackoffTest {
 
     /** Waits until the states of the placement groups match {@code wanted} and do not match {@code unwanted}. */
     private static void await(Shell shell, String ceph, String wanted, String unwanted) {
-        Instant deadline = Instant.now().plus(PATIENCE);
-        String out = "";
-        while (Instant.now().isBefore(deadline)) {
-            out = shell.run(ceph, "pg", "stat").ok().out();
-            if (has(out, wanted) && !has(out, unwanted)) {
-                return;
-            }
-        }
-        throw new AssertionError("not " + wanted + " after " + PATIENCE + ": " + out);
+        Await.that(
+                wanted, () -> shell.run(ceph, "pg", "stat").ok().out(), out -> has(out, wanted) && !has(out, unwanted));
     }
 
     private static boolean has(String text, String pattern) {

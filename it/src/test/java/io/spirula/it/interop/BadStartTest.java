@@ -28,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Starts daemons and clients with an invalid setup. They must end with a message of one line and the exit code of
  * stock's programs, and must not affect the others. In this cluster osd.0 is stopped and the rest serves.
  */
+@SystemTier
 class BadStartTest {
     private static final String ANOTHER_KEY = "AQDRxVxnAAAAABAAmJ8sCz4dJ4Wkqg1xtlpXGg==";
     private static final String ANOTHER_FSID = "11111111-1111-1111-1111-111111111111";

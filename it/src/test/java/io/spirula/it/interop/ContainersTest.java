@@ -13,10 +13,8 @@ import java.util.Map;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.parallel.Execution;
-import org.junit.jupiter.api.parallel.ExecutionMode;
 
-@Execution(ExecutionMode.CONCURRENT) // The test spends most of its time waiting for timeouts.
+@SystemTier
 class ContainersTest {
     private static final Duration PATIENCE = Duration.ofMinutes(2);
 
@@ -103,13 +101,11 @@ class ContainersTest {
 
     /** Waits until the OSD map matches {@code wanted}. */
     private static void await(Shell shell, String wanted) {
-        Pattern pattern = Pattern.compile(wanted);
-        long deadline = System.nanoTime() + PATIENCE.toNanos();
-        for (String map = "";
-                !pattern.matcher(map).find();
-                map = shell.run("ceph", "osd", "dump").ok().out()) {
-            assertThat(System.nanoTime()).as("%s in %s", wanted, map).isLessThan(deadline);
-        }
+        Await.that(
+                wanted,
+                PATIENCE,
+                () -> shell.run("ceph", "osd", "dump").ok().out(),
+                Pattern.compile(wanted).asPredicate());
     }
 
     @Test

@@ -8,6 +8,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Runs Ceph's client library against Spirula's metadata servers, monitors and OSDs. */
+@SystemTier
 class FileSystemTest {
     @Test
     void stockClientsShareAFileSystemThroughFailoversAndMigrations() throws IOException {

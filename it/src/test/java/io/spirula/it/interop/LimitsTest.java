@@ -5,14 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.nio.file.Path;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.parallel.Execution;
-import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /**
  * Tests stock clients that are blocklisted, or that write to a full cluster. They must get an error, but may still
  * delete data.
  */
-@Execution(ExecutionMode.CONCURRENT) // The test spends most of its time waiting for timeouts.
+@SystemTier
 class LimitsTest {
     @BeforeAll
     static void stock() {

@@ -5,11 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.parallel.Execution;
-import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** Changes a cluster while stock's rados bench writes to it. All objects must exist afterwards with their contents. */
-@Execution(ExecutionMode.CONCURRENT) // The test spends most of its time waiting.
+@SystemTier
 class LoadedClusterTest {
     @BeforeAll
     static void stock() {

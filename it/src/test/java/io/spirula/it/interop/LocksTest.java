@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests locks of Spirula's client together with those of python3-rados and of the command {@code rados lock}. */
+@SystemTier
 class LocksTest {
     /** Runs one statement with {@code io}, and prints the name of its exception. */
     private static final String PYTHON = """

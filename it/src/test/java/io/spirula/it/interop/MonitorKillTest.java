@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Test;
  * changes. Every acknowledged change must be on every monitor afterwards. There are two rounds, or as many as
  * {@code -Dmonitor.kills=N} sets. Prints how long the changes had to wait.
  */
+@SystemTier
 class MonitorKillTest {
     private static final int MONITORS = 5;
     private static final String[] NAMES = {"mon.a", "mon.b", "mon.c", "mon.d", "mon.e"};

@@ -13,14 +13,12 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.parallel.Execution;
-import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /**
  * Moves placement groups by an operator's commands. Their data must go where stock's osdmaptool predicts. All other
  * data must stay and not be copied, and no concurrent write may be lost.
  */
-@Execution(ExecutionMode.CONCURRENT) // The test spends most of its time waiting.
+@SystemTier
 class MovedDataTest {
     private static final String POOL = "moved";
     private static final Pattern UP = Pattern.compile("(?m)^(1\\.[0-9a-f]+) raw .* up \\(\\[([0-9,]*)\\].*$");

@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that stock's {@code rados cp}, which lets the OSDs copy, works between all placement groups and OSDs. */
+@SystemTier
 class ObjectCopyTest {
     private static final int COPIES = 12;
 

@@ -16,6 +16,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Runs every operation on objects through stock librados, and every command of the stock rados program. The results
  * must be equal to those of stock Ceph, which are recorded beside the scripts.
  */
+@SystemTier
 class ObjectOperationsTest {
     private static final Path SCRIPTS = Path.of("src/test/resources/interop");
 

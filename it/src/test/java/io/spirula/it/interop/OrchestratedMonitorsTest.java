@@ -25,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Starts monitors with the arguments that Rook uses. Each has a separate address. All of them get the names and
  * addresses of all monitors, but not which address belongs to which name.
  */
+@SystemTier
 class OrchestratedMonitorsTest {
     private static final List<String> NAMES = List.of("a", "b", "c");
     private static final int PORT = 3300;

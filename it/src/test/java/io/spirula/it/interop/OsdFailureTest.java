@@ -5,8 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.StandardOpenOption;
-import java.time.Duration;
-import java.time.Instant;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
@@ -15,16 +13,15 @@ import org.junit.jupiter.api.Test;
  * Kills and suspends OSD processes. The other OSDs must notice it, and the OSDs must return. The simulator's tests
  * check how long this may take; this test uses real processes and sockets.
  */
+@SystemTier
 class OsdFailureTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(90);
-
     @Test
     void anOsdThatIsKilledOrStandsStillGoesDownAndOutAndComesBackIn() throws Exception {
         try (VstartCluster cluster = VstartCluster.start("--osds", "4")) {
             Files.writeString(cluster.conf(), """
                 [global]
                 osd heartbeat interval = 1
-                osd heartbeat grace = 6
+                osd heartbeat grace = 9
                 mon osd down out interval = 5
                 mon osd adjust down out interval = false
                 """, StandardOpenOption.APPEND);
@@ -101,15 +98,6 @@ class OsdFailureTest {
 
     private static void await(VstartCluster cluster, int osd, String up, String in) {
         Pattern wanted = Pattern.compile("^osd\\." + osd + " +" + up + " +(" + in + ") .*$", Pattern.MULTILINE);
-        Instant deadline = Instant.now().plus(PATIENCE);
-        String dump = "";
-        while (Instant.now().isBefore(deadline)) {
-            dump = ceph(cluster, "osd", "dump");
-            Matcher found = wanted.matcher(dump);
-            if (found.find()) {
-                return;
-            }
-        }
-        throw new AssertionError("osd." + osd + " is not " + up + " and " + in + " after " + PATIENCE + ":\n" + dump);
+        Await.that("osd." + osd + " " + up + " and " + in, () -> ceph(cluster, "osd", "dump"), wanted.asPredicate());
     }
 }

@@ -10,6 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests Spirula's ceph and rados on a stock Ceph cluster with cephx. */
+@SystemTier
 class OurProgramsTest {
     private static final String CEPH = VstartCluster.BIN.resolve("ceph").toString();
     private static final String RADOS = VstartCluster.BIN.resolve("rados").toString();

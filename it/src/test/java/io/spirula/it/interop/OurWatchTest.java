@@ -24,14 +24,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.parallel.Execution;
-import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /**
  * Tests watches and notifications of Spirula's client together with stock's rados, on Spirula's OSDs and on stock's,
  * including the failure of a primary.
  */
-@Execution(ExecutionMode.CONCURRENT) // The test spends most of its time waiting until failed OSDs are detected.
+@SystemTier
 class OurWatchTest {
     private static final String RADOS = VstartCluster.BIN.resolve("rados").toString();
     private static final long PATIENCE_SECONDS = 90;

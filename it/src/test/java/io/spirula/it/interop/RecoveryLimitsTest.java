@@ -7,14 +7,12 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.parallel.Execution;
-import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /**
  * Tests stock's commands and options for recovery and backfill, which must take effect immediately. A pause of ten
  * minutes after each object provides the time to observe the state.
  */
-@Execution(ExecutionMode.CONCURRENT) // The test spends most of its time waiting.
+@SystemTier
 class RecoveryLimitsTest {
     private static final int OSDS = 4;
     private static final int OBJECTS = 160;

@@ -11,6 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that a stock client gets current data when it lets any replica answer. */
+@SystemTier
 class ReplicaReadTest {
     private static final String SCRIPT = """
             import rados, sys

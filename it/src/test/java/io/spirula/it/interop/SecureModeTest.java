@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Test;
  * Tests a cluster in which every connection must be encrypted. Stock clients must work, and clients without encryption
  * must be refused.
  */
+@SystemTier
 class SecureModeTest {
     private static final List<String> OPTIONS = List.of(
             "ms_cluster_mode",

@@ -27,7 +27,8 @@ public final class Shell {
         }
     }
 
-    private static final Duration DEADLINE = Duration.ofMinutes(2);
+    /** Ends a program that hangs. Some scripts take a minute alone, and share the processors with other tests. */
+    private static final Duration DEADLINE = Duration.ofMinutes(5);
 
     private final Map<String, String> environment;
 

@@ -25,6 +25,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
 /** Tests snapshots with Spirula's client and its command {@code rados}, on a stock cluster. */
+@SystemTier
 class SnapshotsTest {
     private static final Bytes OBJECT = Bytes.of("object");
 

@@ -15,9 +15,6 @@ import java.util.UUID;
  * files. Closing it deletes the cluster.
  */
 public final class StockCluster implements AutoCloseable {
-    /** The maximum number of attempts, each of which takes most of a second. */
-    private static final int ATTEMPTS = 100;
-
     private final Path folder;
     private final int osds;
     private final Shell shell;
@@ -170,12 +167,10 @@ public final class StockCluster implements AutoCloseable {
             run("ceph-osd", "-i", id, "--mkfs", "--osd-uuid", uuid);
             run("ceph-osd", "-i", id);
         }
-        for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
-            if (shell.run("ceph", "osd", "stat", "-f", "json").ok().out().contains("\"num_up_osds\":" + osds)) {
-                return;
-            }
-        }
-        throw new AssertionError("the stock OSDs do not come up");
+        Await.that(
+                "all stock OSDs up",
+                () -> shell.run("ceph", "osd", "stat", "-f", "json").ok().out(),
+                stat -> stat.contains("\"num_up_osds\":" + osds));
     }
 
     private void tool(String words, String last) {

@@ -12,6 +12,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the unmodified ceph, rados and python-rados with Spirula's daemons. */
+@SystemTier
 class StockProgramsTest {
     @BeforeAll
     static void stock() {

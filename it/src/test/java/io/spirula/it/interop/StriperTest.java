@@ -27,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Tests striped objects that Spirula's client and the command {@code rados --striper} write, read and change in turn.
  */
+@SystemTier
 class StriperTest {
     private static final int KIB = 1 << 10;
 

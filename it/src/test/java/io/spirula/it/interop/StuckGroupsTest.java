@@ -6,14 +6,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.parallel.Execution;
-import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /**
  * Tests placement groups that are stuck. {@code pg query} must report the reason as stock's OSDs do, {@code pg explain}
  * must describe it in words, and following the description must solve the problem.
  */
-@Execution(ExecutionMode.CONCURRENT) // The test spends most of its time waiting for processes.
+@SystemTier
 class StuckGroupsTest {
     @TempDir
     Path folder;

@@ -10,6 +10,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Runs Ceph's client on subvolumes through a failover, with Spirula's metadata servers and with Ceph's. */
+@SystemTier
 class SubvolumesTest {
     private static final String CEPH = VstartCluster.BIN.resolve("ceph").toString();
 

@@ -32,6 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Writes thousands of real files and a large one with stock's programs and reads them with Spirula's client, and the
  * reverse. All acknowledged files must exist after every daemon was killed during further writes.
  */
+@SystemTier
 class TreeOfFilesTest {
     private static final int LARGE_BYTES = 100_000_000;
     private static final int MAX_SMALL_BYTES = 100_000;
@@ -77,11 +78,12 @@ class TreeOfFilesTest {
     private void plant(Path tree) throws IOException {
         Path jdk = Path.of(System.getProperty("java.home"));
         List<Path> files = new ArrayList<>();
-        for (Path root : List.of(jdk, Path.of("..").toAbsolutePath().normalize())) {
+        Path checkout = Path.of("..").toAbsolutePath().normalize();
+        // Other tests create and delete files outside the sources at the same time.
+        for (Path root : List.of(jdk, checkout.resolve("common/src"), checkout.resolve("osd/src"))) {
             try (Stream<Path> all = Files.walk(root)) {
                 all.filter(f -> Files.isRegularFile(f) && Files.isReadable(f))
                         .filter(f -> f.toFile().length() <= MAX_SMALL_BYTES)
-                        .filter(f -> !f.toString().contains("/.git"))
                         .limit(FILES / 2)
                         .forEach(files::add);
             }

@@ -6,14 +6,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.parallel.Execution;
-import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /**
  * Tests that a placement group serves in a new interval only after the monitors have recorded that its primary was
  * alive in it. Without monitors, it must report what it waits for; when they return, it must continue.
  */
-@Execution(ExecutionMode.CONCURRENT) // The test spends most of its time waiting.
+@SystemTier
 class UpThruWaitTest {
     @TempDir
     Path folder;

@@ -16,9 +16,12 @@ public final class VstartCluster implements AutoCloseable {
             Path.of("../tools/target/spirula/bin").toAbsolutePath().normalize();
 
     private static final int MOST_MONITORS = 5;
+    private static final int DAEMON_PORTS = 64;
 
     private final Path folder;
     private final Shell shell;
+    /** If another cluster took the port of a killed OSD, no refused connection would show that the OSD has ended. */
+    private final int firstDaemonPort = FreePorts.row(DAEMON_PORTS);
 
     private VstartCluster(Path folder) {
         this.folder = folder;
@@ -53,7 +56,9 @@ public final class VstartCluster implements AutoCloseable {
         List<String> command = new ArrayList<>(List.of(BIN.resolve("vstart").toString()));
         command.addAll(List.of(words));
         command.addAll(List.of("--dir", folder.toString()));
-        return new Shell(Map.of("CEPH_ARGS", "--osd_class=ssd")).run(command).ok();
+        String options = "--osd_class=ssd --ms_bind_port_min=%d --ms_bind_port_max=%d"
+                .formatted(firstDaemonPort, firstDaemonPort + DAEMON_PORTS - 1);
+        return new Shell(Map.of("CEPH_ARGS", options)).run(command).ok();
     }
 
     public Path folder() {

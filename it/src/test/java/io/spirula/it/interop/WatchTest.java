@@ -4,14 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.parallel.Execution;
-import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /**
  * Tests stock clients that watch objects. They must receive notifications even if primaries fail and return. Their
  * watches must end when they do not answer for too long, are blocklisted, or the object is deleted.
  */
-@Execution(ExecutionMode.CONCURRENT) // The test spends most of its time waiting for timeouts.
+@SystemTier
 class WatchTest {
     @Test
     void stockClientsGoOnWatchingWhenPrimariesDieAndComeBack() throws Exception {

@@ -9,6 +9,7 @@ import io.spirula.it.cluster.FreePorts;
 import io.spirula.it.interop.Await;
 import io.spirula.it.interop.Shell;
 import io.spirula.it.interop.StockCeph;
+import io.spirula.it.interop.SystemTier;
 import io.spirula.it.interop.VstartCluster;
 import java.io.IOException;
 import java.net.URI;
@@ -35,6 +36,7 @@ import software.amazon.awssdk.services.s3.S3Client;
  * Runs the queries of Ceph's dashboards and alert rules, as Debian packages them, in Debian's Prometheus, which
  * collects the metrics of a cluster with the configuration in {@code docs/metrics.md}.
  */
+@SystemTier
 class MetricsTest {
     private static final Path DASHBOARDS = Path.of("/etc/grafana/dashboards/ceph-dashboard");
     private static final Path GUIDE = Path.of("../docs/metrics.md");

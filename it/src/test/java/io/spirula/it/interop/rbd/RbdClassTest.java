@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.spirula.it.cluster.InProcessCluster;
 import io.spirula.it.interop.Shell;
 import io.spirula.it.interop.StockCeph;
+import io.spirula.it.interop.SystemTier;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,6 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Works with block device images through stock programs, and calls each method of the object class {@code rbd}. */
+@SystemTier
 class RbdClassTest {
     private static final Path SCRIPTS = Path.of("src/test/resources/interop");
 

@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.spirula.it.interop.Await;
 import io.spirula.it.interop.Shell;
 import io.spirula.it.interop.StockCeph;
+import io.spirula.it.interop.SystemTier;
 import io.spirula.it.interop.VstartCluster;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -32,6 +33,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Uses the features of rbd through stock programs, and compares the data. The OSD has its real store. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@SystemTier
 class RbdFeaturesTest {
     private static final int MIB = 1 << 20;
     private static final int OBJECT = 256 << 10;

@@ -7,6 +7,7 @@ import io.spirula.common.encoding.Encoder;
 import io.spirula.it.cluster.InProcessCluster;
 import io.spirula.it.interop.Shell;
 import io.spirula.it.interop.StockCeph;
+import io.spirula.it.interop.SystemTier;
 import io.spirula.librados.Rados;
 import io.spirula.tools.ceph.CephCommand;
 import java.io.BufferedReader;
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Random steps with disk images of stock librbd: writes, snapshots, clones, copies and differences. */
+@SystemTier
 class RbdImagesTest {
     private static final int SEEDS = 3;
     private static final int STEPS = 80;

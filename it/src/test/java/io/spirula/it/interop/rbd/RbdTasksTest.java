@@ -1,6 +1,7 @@
 package io.spirula.it.interop.rbd;
 
 import io.spirula.it.interop.StockCeph;
+import io.spirula.it.interop.SystemTier;
 import io.spirula.it.interop.VstartCluster;
 import java.io.IOException;
 import java.util.Objects;
@@ -14,6 +15,7 @@ import org.junit.jupiter.api.TestMethodOrder;
 
 /** The manager's tasks that remove images, on images that stock librbd has made. The steps are in rbd_tasks.py. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@SystemTier
 class RbdTasksTest {
     private static @Nullable VstartCluster cluster;
 

@@ -1,0 +1,16 @@
+package io.spirula.it.interop;
+
+import java.lang.annotation.ElementType;
+import java.lang.annotation.Retention;
+import java.lang.annotation.RetentionPolicy;
+import java.lang.annotation.Target;
+import org.junit.jupiter.api.Tag;
+
+/**
+ * Marks tests that need the distribution's processes, stock Ceph, containers or a browser. Only {@code mvn -Psystem
+ * verify} runs them, several classes at a time in separate JVMs.
+ */
+@Tag("system")
+@Target({ElementType.TYPE, ElementType.METHOD})
+@Retention(RetentionPolicy.RUNTIME)
+public @interface SystemTier {}
