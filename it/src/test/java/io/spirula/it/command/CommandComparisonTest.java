@@ -10,7 +10,7 @@ import io.spirula.crush.CrushMap;
 import io.spirula.it.cluster.InProcessCluster;
 import io.spirula.it.interop.StockCeph;
 import io.spirula.it.interop.StockCluster;
-import io.spirula.it.interop.SystemTier;
+import io.spirula.it.tier.SystemTier;
 import io.spirula.librados.Rados;
 import io.spirula.tools.ceph.TypedCommand;
 import java.io.IOException;

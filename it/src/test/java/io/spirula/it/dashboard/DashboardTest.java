@@ -3,7 +3,7 @@ package io.spirula.it.dashboard;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.spirula.it.interop.SystemTier;
+import io.spirula.it.tier.SystemTier;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

@@ -3,7 +3,7 @@ package io.spirula.it.dashboard;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.it.cluster.InProcessCluster;
-import io.spirula.it.interop.SystemTier;
+import io.spirula.it.tier.SystemTier;
 import io.spirula.librados.Rados;
 import io.spirula.librados.RadosInternals;
 import java.nio.file.Files;

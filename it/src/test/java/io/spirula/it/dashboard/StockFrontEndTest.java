@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.spirula.common.admin.http.PageRequest;
 import io.spirula.common.admin.http.PageResponse;
 import io.spirula.common.admin.http.PageServer;
-import io.spirula.it.interop.SystemTier;
+import io.spirula.it.tier.SystemTier;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;

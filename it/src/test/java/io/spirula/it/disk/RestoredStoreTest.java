@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.it.interop.DaemonRun;
 import io.spirula.it.interop.Shell;
-import io.spirula.it.interop.SystemTier;
 import io.spirula.it.interop.VstartCluster;
+import io.spirula.it.tier.SystemTier;
 import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.Test;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.erasure.ErasureCode;
 import io.spirula.it.interop.StockCeph;
-import io.spirula.it.interop.SystemTier;
+import io.spirula.it.tier.SystemTier;
 import io.spirula.tools.erasure.ErasureCodeTool;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

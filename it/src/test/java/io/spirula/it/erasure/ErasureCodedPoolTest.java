@@ -6,7 +6,7 @@ import io.spirula.common.encoding.Bytes;
 import io.spirula.it.cluster.InProcessCluster;
 import io.spirula.it.interop.Shell;
 import io.spirula.it.interop.StockCeph;
-import io.spirula.it.interop.SystemTier;
+import io.spirula.it.tier.SystemTier;
 import io.spirula.librados.IoCtx;
 import io.spirula.librados.Rados;
 import java.io.IOException;

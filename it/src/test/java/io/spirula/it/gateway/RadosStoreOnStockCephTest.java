@@ -2,7 +2,7 @@ package io.spirula.it.gateway;
 
 import io.spirula.it.interop.StockCeph;
 import io.spirula.it.interop.StockCluster;
-import io.spirula.it.interop.SystemTier;
+import io.spirula.it.tier.SystemTier;
 import io.spirula.librados.Rados;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;

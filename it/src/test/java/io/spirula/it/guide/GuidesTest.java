@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.it.cluster.InProcessCluster;
-import io.spirula.it.interop.SystemTier;
+import io.spirula.it.tier.SystemTier;
 import io.spirula.librados.IoCtx;
 import io.spirula.librados.Rados;
 import java.io.IOException;

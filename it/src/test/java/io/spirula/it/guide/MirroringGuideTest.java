@@ -10,7 +10,7 @@ import io.spirula.it.cluster.FreePorts;
 import io.spirula.it.interop.Await;
 import io.spirula.it.interop.Shell;
 import io.spirula.it.interop.StockCeph;
-import io.spirula.it.interop.SystemTier;
+import io.spirula.it.tier.SystemTier;
 import io.spirula.librados.IoCtx;
 import io.spirula.librados.LockRequest;
 import io.spirula.librados.Rados;

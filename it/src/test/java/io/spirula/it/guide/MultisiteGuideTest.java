@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.spirula.it.cluster.FreePorts;
-import io.spirula.it.interop.SystemTier;
+import io.spirula.it.tier.SystemTier;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;

@@ -3,7 +3,7 @@ package io.spirula.it.hosts;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.it.interop.Await;
-import io.spirula.it.interop.SystemTier;
+import io.spirula.it.tier.SystemTier;
 import java.io.IOException;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;

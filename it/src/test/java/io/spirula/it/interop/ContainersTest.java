@@ -6,6 +6,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.spirula.it.containers.ContainerCluster;
+import io.spirula.it.tier.SystemTier;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -7,6 +7,7 @@ import io.spirula.common.encoding.Bytes;
 import io.spirula.common.pg.LockInfo;
 import io.spirula.common.pg.LockType;
 import io.spirula.it.cluster.InProcessCluster;
+import io.spirula.it.tier.SystemTier;
 import io.spirula.librados.HeldLock;
 import io.spirula.librados.IoCtx;
 import io.spirula.librados.LockRequest;

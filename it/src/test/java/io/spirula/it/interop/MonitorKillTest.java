@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.spirula.it.tier.SystemTier;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.spirula.it.tier.SystemTier;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Objects;

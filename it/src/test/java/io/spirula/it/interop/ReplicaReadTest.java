@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.it.cluster.InProcessCluster;
+import io.spirula.it.tier.SystemTier;
 import io.spirula.librados.Rados;
 import java.nio.file.Path;
 import java.util.Map;

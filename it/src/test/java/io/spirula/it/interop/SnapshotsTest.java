@@ -9,6 +9,7 @@ import io.spirula.common.maps.pool.SnapContext;
 import io.spirula.common.pg.ListSnapsResponse.Clone;
 import io.spirula.common.pg.ListSnapsResponse.Extent;
 import io.spirula.common.types.ObjectId;
+import io.spirula.it.tier.SystemTier;
 import io.spirula.librados.IoCtx;
 import io.spirula.librados.Rados;
 import io.spirula.tools.rados.RadosCommand;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.it.cluster.InProcessCluster;
+import io.spirula.it.tier.SystemTier;
 import io.spirula.librados.HeldLock;
 import io.spirula.librados.IoCtx;
 import io.spirula.librados.LockRequest;

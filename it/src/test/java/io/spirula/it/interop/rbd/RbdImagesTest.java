@@ -7,7 +7,7 @@ import io.spirula.common.encoding.Encoder;
 import io.spirula.it.cluster.InProcessCluster;
 import io.spirula.it.interop.Shell;
 import io.spirula.it.interop.StockCeph;
-import io.spirula.it.interop.SystemTier;
+import io.spirula.it.tier.SystemTier;
 import io.spirula.librados.Rados;
 import io.spirula.tools.ceph.CephCommand;
 import java.io.BufferedReader;

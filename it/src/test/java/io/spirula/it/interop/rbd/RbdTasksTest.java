@@ -1,8 +1,8 @@
 package io.spirula.it.interop.rbd;
 
 import io.spirula.it.interop.StockCeph;
-import io.spirula.it.interop.SystemTier;
 import io.spirula.it.interop.VstartCluster;
+import io.spirula.it.tier.SystemTier;
 import java.io.IOException;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
