@@ -22,9 +22,4 @@ public record Command(long tid, Uuid fsid, List<String> command, Bytes input) im
     private static Command decode(Payload.In in) {
         return new Command(in.tid(), in.get(Uuid.CODEC), in.list(d -> EscapedUtf8.decode(d.bytes())), in.data());
     }
-
-    @Override
-    public MessageType<Command> type() {
-        return TYPE;
-    }
 }

@@ -18,9 +18,4 @@ public record CommandReply(long tid, int result, String text, Bytes output) impl
     private static CommandReply decode(Payload.In in) {
         return new CommandReply(in.tid(), in.i32(), in.string(), in.data());
     }
-
-    @Override
-    public MessageType<CommandReply> type() {
-        return TYPE;
-    }
 }

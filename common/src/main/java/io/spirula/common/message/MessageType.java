@@ -17,13 +17,24 @@ public record MessageType<M extends Message>(
         int compatVersion,
         BiConsumer<M, Payload.Out> encoder,
         Function<Payload.In, M> decoder) {
+    /** The constant {@code TYPE} of each class of messages, which is looked up once. */
+    static final ClassValue<MessageType<?>> DECLARED = new ClassValue<>() {
+        @Override
+        protected MessageType<?> computeValue(Class<?> message) {
+            try {
+                return (MessageType<?>) message.getField("TYPE").get(null);
+            } catch (ReflectiveOperationException e) {
+                throw new LinkageError(message + " declares no public TYPE", e);
+            }
+        }
+    };
 
     /** Encodes a message whose {@link Message#type} is this one. */
     @SuppressWarnings("unchecked") // The encoder throws ClassCastException for a message of another type.
     public Payload encode(Message message) {
         Payload.Out out = new Payload.Out(version, compatVersion);
         encoder.accept((M) message, out);
-        return out.toPayload(message);
+        return out.toPayload(code, message);
     }
 
     @Override

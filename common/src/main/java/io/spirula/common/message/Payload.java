@@ -56,17 +56,9 @@ public record Payload(
             compatVersion = compat;
         }
 
-        Payload toPayload(Message m) {
+        Payload toPayload(int type, Message m) {
             return new Payload(
-                    m.type().code(),
-                    version,
-                    compatVersion,
-                    m.priority(),
-                    m.tid(),
-                    0,
-                    toBytes(),
-                    middle,
-                    Bytes.concat(data));
+                    type, version, compatVersion, m.priority(), m.tid(), 0, toBytes(), middle, Bytes.concat(data));
         }
     }
 

@@ -22,9 +22,4 @@ public record ClientCapRelease(List<Item> items, int epochBarrier) implements Me
         return new ClientCapRelease(
                 in.list(24, d -> new Item(d.u64(), d.u64(), d.skip(4).i32())), in.version() >= 2 ? in.i32() : 0);
     }
-
-    @Override
-    public MessageType<ClientCapRelease> type() {
-        return TYPE;
-    }
 }

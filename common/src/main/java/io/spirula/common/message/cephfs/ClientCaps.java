@@ -219,9 +219,4 @@ public record ClientCaps(
                 counted ? in.u64() : -1);
         return new ClientCaps(in.tid(), op, cap, follows, inode, maxSize, barrier, oldestFlushTid, caller, flags, move);
     }
-
-    @Override
-    public MessageType<ClientCaps> type() {
-        return TYPE;
-    }
 }

@@ -23,9 +23,4 @@ public record ClientLease(int action, long directory, int seq, int durationMs, B
     private static ClientLease decode(Payload.In in) {
         return new ClientLease(in.u8(), in.skip(2).u64(), in.skip(16).i32(), in.i32(), in.name());
     }
-
-    @Override
-    public MessageType<ClientLease> type() {
-        return TYPE;
-    }
 }

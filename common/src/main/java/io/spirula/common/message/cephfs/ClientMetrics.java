@@ -8,9 +8,4 @@ import io.spirula.common.message.MessageType;
 public record ClientMetrics(Bytes encoded) implements Message {
     public static final MessageType<ClientMetrics> TYPE = new MessageType<>(
             29, "MClientMetrics", 1, 1, (m, out) -> out.raw(m.encoded), in -> new ClientMetrics(in.rest()));
-
-    @Override
-    public MessageType<ClientMetrics> type() {
-        return TYPE;
-    }
 }

@@ -20,9 +20,4 @@ public record ClientQuota(long ino, TreeStats tree, Quota quota) implements Mess
         Instant ctime = in.time();
         return new ClientQuota(ino, new TreeStats(in.u64(), in.u64(), in.u64(), 0, ctime), in.get(Quota.CODEC));
     }
-
-    @Override
-    public MessageType<ClientQuota> type() {
-        return TYPE;
-    }
 }

@@ -17,9 +17,4 @@ public record ClientReclaim(String uuid, int flags) implements Message {
 
     public static final int RESET = 1;
     public static final int FINISH = 1 << 31;
-
-    @Override
-    public MessageType<ClientReclaim> type() {
-        return TYPE;
-    }
 }

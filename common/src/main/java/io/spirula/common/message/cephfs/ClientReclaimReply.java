@@ -13,9 +13,4 @@ public record ClientReclaimReply(int result, int osdMapEpoch, EntityAddrs addrs)
             1,
             (m, out) -> out.u32(m.result).u32(m.osdMapEpoch).put(EntityAddrs.CODEC, m.addrs),
             in -> new ClientReclaimReply(in.i32(), in.i32(), in.get(EntityAddrs.CODEC)));
-
-    @Override
-    public MessageType<ClientReclaimReply> type() {
-        return TYPE;
-    }
 }

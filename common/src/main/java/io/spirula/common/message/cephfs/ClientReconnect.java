@@ -87,9 +87,4 @@ public record ClientReconnect(List<Held> caps, boolean more) implements Message 
         data.list(6, Decoder::structBytes);
         return new ClientReconnect(caps, data.bool());
     }
-
-    @Override
-    public MessageType<ClientReconnect> type() {
-        return TYPE;
-    }
 }

@@ -69,9 +69,4 @@ public record ClientReply(
         InodeStat target = hasTarget ? trace.get(InodeStat.CODEC) : null;
         return new ClientReply(in.tid(), code, result, epoch, safe, dentry, target, in.bytes(), in.bytes());
     }
-
-    @Override
-    public MessageType<ClientReply> type() {
-        return TYPE;
-    }
 }

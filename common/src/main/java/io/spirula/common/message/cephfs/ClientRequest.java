@@ -149,9 +149,4 @@ public record ClientRequest(
                 in.tid(), oldestTid, epoch, flags, retries, forwards, code, caller, ino, args, path, path2, releases,
                 stamp, in.data());
     }
-
-    @Override
-    public MessageType<ClientRequest> type() {
-        return TYPE;
-    }
 }

@@ -12,9 +12,4 @@ public record ClientRequestForward(long tid, int rank, int forwards) implements 
             1,
             (m, out) -> out.u32(m.rank).u32(m.forwards).bool(true),
             in -> new ClientRequestForward(in.tid(), in.i32(), in.i32()));
-
-    @Override
-    public MessageType<ClientRequestForward> type() {
-        return TYPE;
-    }
 }

@@ -79,9 +79,4 @@ public record ClientSession(int op, long seq, Instant stamp, int maxCaps, Map<St
         long features = new Decoder(Bytes.concat(List.of(bits, Bytes.zeros(8)))).u64();
         return new ClientSession(op, seq, stamp, maxCaps, metadata, features);
     }
-
-    @Override
-    public MessageType<ClientSession> type() {
-        return TYPE;
-    }
 }

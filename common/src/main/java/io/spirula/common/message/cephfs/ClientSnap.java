@@ -42,9 +42,4 @@ public record ClientSnap(int op, long split, List<Long> inodes, List<Long> realm
                 SnapRealm.ids(in, realms),
                 SnapRealm.TRACE.fromBytes(in.raw(traceBytes)));
     }
-
-    @Override
-    public MessageType<ClientSnap> type() {
-        return TYPE;
-    }
 }

@@ -8,9 +8,4 @@ import io.spirula.common.message.MessageType;
 public record RankMessage(Bytes body) implements Message {
     public static final MessageType<RankMessage> TYPE = new MessageType<>(
             0x5f0, "MSpirulaRank", 1, 1, (m, out) -> out.bytes(m.body), in -> new RankMessage(in.bytes()));
-
-    @Override
-    public MessageType<RankMessage> type() {
-        return TYPE;
-    }
 }

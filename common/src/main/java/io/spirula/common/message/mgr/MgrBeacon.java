@@ -81,9 +81,4 @@ public record MgrBeacon(
                 in.list(d -> d.get(EntityAddrs.CODEC)),
                 in.list(Decoder::string));
     }
-
-    @Override
-    public MessageType<MgrBeacon> type() {
-        return TYPE;
-    }
 }

@@ -25,9 +25,4 @@ public record MgrCommand(long tid, Uuid fsid, List<String> command, Bytes input)
     private static MgrCommand decode(Payload.In in) {
         return new MgrCommand(in.tid(), in.get(Uuid.CODEC), in.list(d -> EscapedUtf8.decode(d.bytes())), in.data());
     }
-
-    @Override
-    public MessageType<MgrCommand> type() {
-        return TYPE;
-    }
 }

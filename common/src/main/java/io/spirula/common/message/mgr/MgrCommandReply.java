@@ -21,9 +21,4 @@ public record MgrCommandReply(long tid, int result, String text, Bytes output) i
     private static MgrCommandReply decode(Payload.In in) {
         return new MgrCommandReply(in.tid(), in.i32(), in.string(), in.data());
     }
-
-    @Override
-    public MessageType<MgrCommandReply> type() {
-        return TYPE;
-    }
 }

@@ -49,9 +49,4 @@ public record MgrOpen(
                 in.version() >= 3 ? in.bytes() : Bytes.EMPTY,
                 in.version() >= 3 ? in.bytes() : Bytes.EMPTY);
     }
-
-    @Override
-    public MessageType<MgrOpen> type() {
-        return TYPE;
-    }
 }

@@ -66,9 +66,4 @@ public record MgrReport(
                 in.bytes(),
                 in.rest());
     }
-
-    @Override
-    public MessageType<MgrReport> type() {
-        return TYPE;
-    }
 }

@@ -48,9 +48,4 @@ public record MonMgrReport(
                 in.version() >= 3 ? in.u64() : 0,
                 in.data());
     }
-
-    @Override
-    public MessageType<MonMgrReport> type() {
-        return TYPE;
-    }
 }

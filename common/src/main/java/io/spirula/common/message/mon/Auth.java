@@ -17,9 +17,4 @@ public record Auth(long version, int protocol, Bytes payload, int monMapEpoch) i
     private static Auth decode(Payload.In in) {
         return new Auth(PaxosPrefix.decode(in), in.i32(), in.bytes(), in.hasRemaining() ? in.i32() : 0);
     }
-
-    @Override
-    public MessageType<Auth> type() {
-        return TYPE;
-    }
 }

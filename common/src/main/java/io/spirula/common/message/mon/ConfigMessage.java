@@ -24,9 +24,4 @@ public record ConfigMessage(Map<String, String> options) implements Message {
     private static ConfigMessage decode(Payload.In in) {
         return new ConfigMessage(in.map(Decoder::string, Decoder::string));
     }
-
-    @Override
-    public MessageType<ConfigMessage> type() {
-        return TYPE;
-    }
 }

@@ -24,9 +24,4 @@ public record GetPoolStats(long tid, long version, Uuid fsid, List<String> pools
     private static GetPoolStats decode(Payload.In in) {
         return new GetPoolStats(in.tid(), PaxosPrefix.decode(in), in.get(Uuid.CODEC), in.list(Decoder::string));
     }
-
-    @Override
-    public MessageType<GetPoolStats> type() {
-        return TYPE;
-    }
 }

@@ -39,9 +39,4 @@ public record GetPoolStatsReply(long tid, long version, Uuid fsid, Map<String, P
                 in.map(Decoder::string, d -> d.get(PoolStats.CODEC)),
                 in.version() >= 2 && in.bool());
     }
-
-    @Override
-    public MessageType<GetPoolStatsReply> type() {
-        return TYPE;
-    }
 }

@@ -23,9 +23,4 @@ public record LogMessage(long version, Uuid fsid, List<LogEntry> entries) implem
     private static LogMessage decode(Payload.In in) {
         return new LogMessage(PaxosPrefix.decode(in), in.get(Uuid.CODEC), in.list(d -> d.get(LogEntry.CODEC)));
     }
-
-    @Override
-    public MessageType<LogMessage> type() {
-        return TYPE;
-    }
 }

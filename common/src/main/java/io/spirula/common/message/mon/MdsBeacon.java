@@ -38,7 +38,7 @@ public record MdsBeacon(
         Map<String, String> metadata,
         long features,
         String fileSystem)
-        implements Message {
+        implements Message.Urgent {
     public static final MessageType<MdsBeacon> TYPE =
             new MessageType<>(100, "MMDSBeacon", 8, 6, MdsBeacon::encode, MdsBeacon::decode);
 
@@ -51,11 +51,6 @@ public record MdsBeacon(
     public MdsBeacon acknowledged(int epoch, long monitorFeatures) {
         return new MdsBeacon(
                 epoch, fsid, gid, state, seq, name, CompatSet.EMPTY, List.of(), Map.of(), monitorFeatures, "");
-    }
-
-    @Override
-    public int priority() {
-        return PRIO_HIGH;
     }
 
     private void encode(Payload.Out out) {
@@ -86,10 +81,5 @@ public record MdsBeacon(
                 state == MdsState.BOOT ? in.get(Sorted.TEXTS) : Map.of(),
                 in.u64(),
                 in.skip(5).string());
-    }
-
-    @Override
-    public MessageType<MdsBeacon> type() {
-        return TYPE;
     }
 }

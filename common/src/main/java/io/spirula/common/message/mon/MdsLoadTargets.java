@@ -27,9 +27,4 @@ public record MdsLoadTargets(long gid, List<Integer> targets) implements Message
         PaxosPrefix.decode(in);
         return new MdsLoadTargets(in.u64(), in.list(4, Decoder::i32));
     }
-
-    @Override
-    public MessageType<MdsLoadTargets> type() {
-        return TYPE;
-    }
 }

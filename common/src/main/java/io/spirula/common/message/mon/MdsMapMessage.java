@@ -4,13 +4,17 @@ import io.spirula.common.encoding.Bytes;
 import io.spirula.common.maps.fs.MdsMap;
 import io.spirula.common.message.Message;
 import io.spirula.common.message.MessageType;
-import io.spirula.common.message.Payload;
 import io.spirula.common.types.Uuid;
 
 /** The encoded map of the metadata servers of one file system. Ceph: MMDSMap. */
 public record MdsMapMessage(Uuid fsid, int epoch, Bytes map, String fsName) implements Message {
-    public static final MessageType<MdsMapMessage> TYPE =
-            new MessageType<>(21, "MMDSMap", 2, 1, MdsMapMessage::encode, MdsMapMessage::decode);
+    public static final MessageType<MdsMapMessage> TYPE = new MessageType<>(
+            21,
+            "MMDSMap",
+            2,
+            1,
+            (m, out) -> out.put(Uuid.CODEC, m.fsid).u32(m.epoch).bytes(m.map).string(m.fsName),
+            in -> new MdsMapMessage(in.get(Uuid.CODEC), in.i32(), in.bytes(), in.version() >= 2 ? in.string() : ""));
 
     public static MdsMapMessage of(Uuid fsid, MdsMap map) {
         return new MdsMapMessage(fsid, map.epoch(), map.encoded(), map.name());
@@ -19,18 +23,5 @@ public record MdsMapMessage(Uuid fsid, int epoch, Bytes map, String fsName) impl
     /** Returns the decoded map. Throws MalformedInput if it is invalid. */
     public MdsMap decoded() {
         return MdsMap.CODEC.fromBytes(map);
-    }
-
-    private void encode(Payload.Out out) {
-        out.put(Uuid.CODEC, fsid).u32(epoch).bytes(map).string(fsName);
-    }
-
-    private static MdsMapMessage decode(Payload.In in) {
-        return new MdsMapMessage(in.get(Uuid.CODEC), in.i32(), in.bytes(), in.version() >= 2 ? in.string() : "");
-    }
-
-    @Override
-    public MessageType<MdsMapMessage> type() {
-        return TYPE;
     }
 }

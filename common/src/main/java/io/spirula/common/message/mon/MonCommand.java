@@ -34,9 +34,4 @@ public record MonCommand(long tid, long version, Uuid fsid, List<String> command
                 in.list(d -> EscapedUtf8.decode(d.bytes())),
                 in.data());
     }
-
-    @Override
-    public MessageType<MonCommand> type() {
-        return TYPE;
-    }
 }

@@ -30,9 +30,4 @@ public record MonCommandAck(long tid, long version, int result, String text, Lis
         return new MonCommandAck(
                 in.tid(), PaxosPrefix.decode(in), in.i32(), in.string(), in.list(Decoder::string), in.data());
     }
-
-    @Override
-    public MessageType<MonCommandAck> type() {
-        return TYPE;
-    }
 }

@@ -7,9 +7,4 @@ import io.spirula.common.message.MessageType;
 public record MonGetMap() implements Message {
     public static final MessageType<MonGetMap> TYPE =
             new MessageType<>(5, "MMonGetMap", 1, 1, (m, out) -> {}, in -> new MonGetMap());
-
-    @Override
-    public MessageType<MonGetMap> type() {
-        return TYPE;
-    }
 }

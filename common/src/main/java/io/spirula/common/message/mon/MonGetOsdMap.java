@@ -22,9 +22,4 @@ public record MonGetOsdMap(long version, int fullFirst, int fullLast, int increm
     private static MonGetOsdMap decode(Payload.In in) {
         return new MonGetOsdMap(PaxosPrefix.decode(in), in.i32(), in.i32(), in.i32(), in.i32());
     }
-
-    @Override
-    public MessageType<MonGetOsdMap> type() {
-        return TYPE;
-    }
 }

@@ -41,9 +41,4 @@ public record MonGetPurgedSnapsReply(long version, int start, int last, Map<Inte
                 in.i32(),
                 in.map(Decoder::i32, d -> d.map(Decoder::u64, m -> m.get(IntervalSet.CODEC))));
     }
-
-    @Override
-    public MessageType<MonGetPurgedSnapsReply> type() {
-        return TYPE;
-    }
 }

@@ -34,9 +34,4 @@ public record MonSubscribe(Map<String, Item> what, String hostname) implements M
     private static MonSubscribe decode(Payload.In in) {
         return new MonSubscribe(in.map(Decoder::string, d -> d.get(Item.CODEC)), in.version() >= 3 ? in.string() : "");
     }
-
-    @Override
-    public MessageType<MonSubscribe> type() {
-        return TYPE;
-    }
 }

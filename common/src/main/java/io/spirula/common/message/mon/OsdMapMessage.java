@@ -55,9 +55,4 @@ public record OsdMapMessage(
                 in.i32(),
                 in.version() >= 4 ? in.map(Decoder::u64, d -> d.map(Decoder::u64, Decoder::u64)) : Map.of());
     }
-
-    @Override
-    public MessageType<OsdMapMessage> type() {
-        return TYPE;
-    }
 }

@@ -47,9 +47,4 @@ public record PoolOp(
                 in.string(),
                 (short) in.skip(1).u16());
     }
-
-    @Override
-    public MessageType<PoolOp> type() {
-        return TYPE;
-    }
 }

@@ -42,9 +42,4 @@ public record PoolOpReply(
                 in.i32(),
                 in.bool() ? in.bytes() : null);
     }
-
-    @Override
-    public MessageType<PoolOpReply> type() {
-        return TYPE;
-    }
 }

@@ -32,9 +32,4 @@ public record RemoveSnaps(Map<Integer, List<Long>> snaps) implements Message {
         PaxosPrefix.decode(in);
         return new RemoveSnaps(in.map(Decoder::i32, d -> d.list(8, Decoder::u64)));
     }
-
-    @Override
-    public MessageType<RemoveSnaps> type() {
-        return TYPE;
-    }
 }

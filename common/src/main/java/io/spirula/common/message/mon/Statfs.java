@@ -24,9 +24,4 @@ public record Statfs(long tid, long version, Uuid fsid, OptionalLong dataPool) i
                 in.get(Uuid.CODEC),
                 in.version() >= 2 && in.bool() ? OptionalLong.of(in.u64()) : OptionalLong.empty());
     }
-
-    @Override
-    public MessageType<Statfs> type() {
-        return TYPE;
-    }
 }

@@ -24,9 +24,4 @@ public record StatfsReply(
     private static StatfsReply decode(Payload.In in) {
         return new StatfsReply(in.tid(), in.get(Uuid.CODEC), in.u64(), in.u64(), in.u64(), in.u64(), in.u64());
     }
-
-    @Override
-    public MessageType<StatfsReply> type() {
-        return TYPE;
-    }
 }

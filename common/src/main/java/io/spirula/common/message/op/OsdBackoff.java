@@ -8,7 +8,8 @@ import io.spirula.common.types.ObjectId;
 import io.spirula.common.types.ShardPgId;
 
 /** Tells a client to hold back requests for a range of objects, acknowledges this, or ends it. Ceph: MOSDBackoff. */
-public record OsdBackoff(ShardPgId pg, int epoch, Op op, long id, ObjectId begin, ObjectId end) implements Message {
+public record OsdBackoff(ShardPgId pg, int epoch, Op op, long id, ObjectId begin, ObjectId end)
+        implements Message.Urgent {
     /** The purpose of a backoff message. Ceph: CEPH_OSD_BACKOFF_OP_*. */
     public enum Op {
         BLOCK(1),
@@ -46,15 +47,5 @@ public record OsdBackoff(ShardPgId pg, int epoch, Op op, long id, ObjectId begin
                 in.u64(),
                 in.get(ObjectId.CODEC),
                 in.get(ObjectId.CODEC));
-    }
-
-    @Override
-    public int priority() {
-        return PRIO_HIGH;
-    }
-
-    @Override
-    public MessageType<OsdBackoff> type() {
-        return TYPE;
     }
 }

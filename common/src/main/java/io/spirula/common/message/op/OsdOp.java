@@ -153,9 +153,4 @@ public record OsdOp(
     public int priority() {
         return 63;
     }
-
-    @Override
-    public MessageType<OsdOp> type() {
-        return TYPE;
-    }
 }

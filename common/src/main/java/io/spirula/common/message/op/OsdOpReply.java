@@ -104,9 +104,4 @@ public record OsdOpReply(
                 userVersion,
                 redirect);
     }
-
-    @Override
-    public MessageType<OsdOpReply> type() {
-        return TYPE;
-    }
 }

@@ -16,7 +16,7 @@ import io.spirula.common.message.Payload;
  */
 public record WatchNotify(
         long cookie, long version, long notifyId, Op op, Bytes payload, int result, long notifierId, Bytes data)
-        implements Message {
+        implements Message.Urgent {
     /** The event that the message reports. Ceph: CEPH_WATCH_EVENT_*. */
     public enum Op {
         NOTIFY(1),
@@ -61,15 +61,5 @@ public record WatchNotify(
                 in.version() >= 2 ? in.i32() : 0,
                 in.version() >= 3 ? in.u64() : 0,
                 in.data());
-    }
-
-    @Override
-    public int priority() {
-        return PRIO_HIGH;
-    }
-
-    @Override
-    public MessageType<WatchNotify> type() {
-        return TYPE;
     }
 }

@@ -38,9 +38,4 @@ public record OsdBeacon(
                 in.version() >= 2 ? in.time() : Instant.EPOCH,
                 in.version() >= 3 ? in.i32() : 0);
     }
-
-    @Override
-    public MessageType<OsdBeacon> type() {
-        return TYPE;
-    }
 }

@@ -50,9 +50,4 @@ public record OsdBoot(
                 in.map(Decoder::string, Decoder::string),
                 in.u64());
     }
-
-    @Override
-    public MessageType<OsdBoot> type() {
-        return TYPE;
-    }
 }

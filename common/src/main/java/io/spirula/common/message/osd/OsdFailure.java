@@ -43,9 +43,4 @@ public record OsdFailure(
                 in.u8(),
                 in.i32());
     }
-
-    @Override
-    public MessageType<OsdFailure> type() {
-        return TYPE;
-    }
 }

@@ -18,9 +18,4 @@ public record OsdMarkMeDead(long version, Uuid fsid, int target, int epoch) impl
     private static OsdMarkMeDead decode(Payload.In in) {
         return new OsdMarkMeDead(PaxosPrefix.decode(in), in.get(Uuid.CODEC), in.i32(), in.i32());
     }
-
-    @Override
-    public MessageType<OsdMarkMeDead> type() {
-        return TYPE;
-    }
 }

@@ -43,9 +43,4 @@ public record OsdMarkMeDown(
                 in.bool(),
                 in.version() >= 4 && in.bool());
     }
-
-    @Override
-    public MessageType<OsdMarkMeDown> type() {
-        return TYPE;
-    }
 }

@@ -42,9 +42,4 @@ public record OsdPgReadyToMerge(
                 in.i32(),
                 in.bool());
     }
-
-    @Override
-    public MessageType<OsdPgReadyToMerge> type() {
-        return TYPE;
-    }
 }

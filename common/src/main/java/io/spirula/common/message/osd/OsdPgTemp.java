@@ -34,9 +34,4 @@ public record OsdPgTemp(long version, int epoch, Map<PgId, List<Integer>> pgTemp
                 in.map(d -> d.get(PgId.CODEC), d -> d.list(Decoder::i32)),
                 in.version() >= 2 && in.bool());
     }
-
-    @Override
-    public MessageType<OsdPgTemp> type() {
-        return TYPE;
-    }
 }

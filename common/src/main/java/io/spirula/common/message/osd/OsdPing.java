@@ -106,9 +106,4 @@ public record OsdPing(
     private static Duration signedSpan(Decoder in) {
         return Duration.ofSeconds(in.i32(), in.i32());
     }
-
-    @Override
-    public MessageType<OsdPing> type() {
-        return TYPE;
-    }
 }

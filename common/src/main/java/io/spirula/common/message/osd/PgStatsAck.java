@@ -31,9 +31,4 @@ public record PgStatsAck(long tid, long version, Map<PgId, EVersion> pgStats) im
         return new PgStatsAck(
                 in.tid(), PaxosPrefix.decode(in), in.map(d -> d.get(PgId.CODEC), d -> d.get(EVersion.CODEC)));
     }
-
-    @Override
-    public MessageType<PgStatsAck> type() {
-        return TYPE;
-    }
 }

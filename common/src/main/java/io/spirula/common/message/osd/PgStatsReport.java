@@ -54,9 +54,4 @@ public record PgStatsReport(
         Map<Long, StoreStatfs> poolStats = in.map(Decoder::u64, d -> d.get(StoreStatfs.CODEC));
         return new PgStatsReport(version, fsid, osdStat, pgStats, epoch, poolStats);
     }
-
-    @Override
-    public MessageType<PgStatsReport> type() {
-        return TYPE;
-    }
 }

@@ -42,9 +42,4 @@ public record BackfillReserve(
         long shardBytes = in.version() >= 5 ? in.u64() : 0;
         return new BackfillReserve(pg, queryEpoch, kind, reservationPriority, primaryBytes, shardBytes);
     }
-
-    @Override
-    public MessageType<BackfillReserve> type() {
-        return TYPE;
-    }
 }

@@ -127,9 +127,4 @@ public record OsdEcSubOpRead(
                 read.expected,
                 read.attributes);
     }
-
-    @Override
-    public MessageType<OsdEcSubOpRead> type() {
-        return TYPE;
-    }
 }

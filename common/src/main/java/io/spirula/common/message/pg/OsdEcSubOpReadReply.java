@@ -125,9 +125,4 @@ public record OsdEcSubOpReadReply(
                 reply.data,
                 reply.attributes);
     }
-
-    @Override
-    public MessageType<OsdEcSubOpReadReply> type() {
-        return TYPE;
-    }
 }

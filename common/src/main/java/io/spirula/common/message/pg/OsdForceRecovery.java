@@ -29,9 +29,4 @@ public record OsdForceRecovery(Uuid fsid, List<ShardPgId> pgs, int options) impl
     private static OsdForceRecovery decode(Payload.In in) {
         return new OsdForceRecovery(in.get(Uuid.CODEC), in.list(d -> d.get(ShardPgId.CODEC)), in.u8());
     }
-
-    @Override
-    public MessageType<OsdForceRecovery> type() {
-        return TYPE;
-    }
 }

@@ -43,9 +43,4 @@ public record OsdPgBackfill(int op, int epoch, int queryEpoch, ShardPgId pg, Obj
         ShardPgId pg = new ShardPgId(pgId, (byte) in.u8());
         return new OsdPgBackfill(op, epoch, queryEpoch, pg, lastBackfill, stats);
     }
-
-    @Override
-    public MessageType<OsdPgBackfill> type() {
-        return TYPE;
-    }
 }

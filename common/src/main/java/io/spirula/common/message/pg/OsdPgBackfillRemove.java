@@ -29,9 +29,4 @@ public record OsdPgBackfillRemove(ShardPgId pg, int epoch, Map<ObjectId, EVersio
         return new OsdPgBackfillRemove(
                 in.get(ShardPgId.CODEC), in.i32(), in.map(d -> d.get(ObjectId.CODEC), d -> d.get(EVersion.CODEC)));
     }
-
-    @Override
-    public MessageType<OsdPgBackfillRemove> type() {
-        return TYPE;
-    }
 }

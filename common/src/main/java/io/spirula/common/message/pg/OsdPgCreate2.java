@@ -52,9 +52,4 @@ public record OsdPgCreate2(int epoch, Map<ShardPgId, Created> pgs, Map<ShardPgId
                                 d -> new Past(d.get(PgHistory.CODEC), d.get(PastIntervals.CODEC)))
                         : Map.of());
     }
-
-    @Override
-    public MessageType<OsdPgCreate2> type() {
-        return TYPE;
-    }
 }

@@ -19,7 +19,7 @@ public record OsdPgInfo2(
         int minEpoch,
         PgInfo info,
         @Nullable PgLease lease,
-        @Nullable PgLeaseAck leaseAck) implements Message {
+        @Nullable PgLeaseAck leaseAck) implements Message.Urgent {
     public static final MessageType<OsdPgInfo2> TYPE =
             new MessageType<>(132, "MOSDPGInfo2", 1, 1, OsdPgInfo2::encode, OsdPgInfo2::decode);
 
@@ -43,15 +43,5 @@ public record OsdPgInfo2(
                 in.get(PgInfo.CODEC),
                 in.bool() ? in.get(PgLease.CODEC) : null,
                 in.bool() ? in.get(PgLeaseAck.CODEC) : null);
-    }
-
-    @Override
-    public int priority() {
-        return PRIO_HIGH;
-    }
-
-    @Override
-    public MessageType<OsdPgInfo2> type() {
-        return TYPE;
     }
 }

@@ -24,7 +24,7 @@ public record OsdPgLog(
         int to,
         int from,
         @Nullable PgLease lease)
-        implements Message {
+        implements Message.Urgent {
     public static final MessageType<OsdPgLog> TYPE =
             new MessageType<>(83, "MOSDPGLog", 6, 5, OsdPgLog::encode, OsdPgLog::decode);
 
@@ -54,15 +54,5 @@ public record OsdPgLog(
                 (byte) in.u8(),
                 (byte) in.u8(),
                 in.bool() ? in.get(PgLease.CODEC) : null);
-    }
-
-    @Override
-    public int priority() {
-        return PRIO_HIGH;
-    }
-
-    @Override
-    public MessageType<OsdPgLog> type() {
-        return TYPE;
     }
 }

@@ -44,9 +44,4 @@ public record OsdPgPull(
         int minEpoch = in.i32();
         return new OsdPgPull(pg, epoch, pulls, cost, from, minEpoch, in.priority());
     }
-
-    @Override
-    public MessageType<OsdPgPull> type() {
-        return TYPE;
-    }
 }

@@ -53,9 +53,4 @@ public record OsdPgPush(
         boolean repair = in.version() >= 4 && in.bool();
         return new OsdPgPush(pg, epoch, pushes, cost, from, minEpoch, repair, in.priority());
     }
-
-    @Override
-    public MessageType<OsdPgPush> type() {
-        return TYPE;
-    }
 }

@@ -38,9 +38,4 @@ public record OsdPgPushReply(ShardPgId pg, int epoch, List<PushReplyOp> replies,
         int minEpoch = in.i32();
         return new OsdPgPushReply(pg, epoch, replies, cost, from, minEpoch);
     }
-
-    @Override
-    public MessageType<OsdPgPushReply> type() {
-        return TYPE;
-    }
 }

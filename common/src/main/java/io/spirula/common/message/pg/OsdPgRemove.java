@@ -22,9 +22,4 @@ public record OsdPgRemove(int epoch, List<ShardPgId> pgs) implements Message {
     private static OsdPgRemove decode(Payload.In in) {
         return new OsdPgRemove(in.i32(), in.list(d -> d.get(ShardPgId.CODEC)));
     }
-
-    @Override
-    public MessageType<OsdPgRemove> type() {
-        return TYPE;
-    }
 }

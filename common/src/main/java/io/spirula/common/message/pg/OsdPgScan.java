@@ -48,9 +48,4 @@ public record OsdPgScan(
         Bytes objects = in.data();
         return new OsdPgScan(op, epoch, queryEpoch, pg, begin, end, from, objects);
     }
-
-    @Override
-    public MessageType<OsdPgScan> type() {
-        return TYPE;
-    }
 }

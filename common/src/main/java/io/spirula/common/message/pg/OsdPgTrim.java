@@ -23,9 +23,4 @@ public record OsdPgTrim(int epoch, ShardPgId pg, EVersion trimTo) implements Mes
         ShardPgId pg = new ShardPgId(pgId, (byte) in.u8());
         return new OsdPgTrim(epoch, pg, trimTo);
     }
-
-    @Override
-    public MessageType<OsdPgTrim> type() {
-        return TYPE;
-    }
 }

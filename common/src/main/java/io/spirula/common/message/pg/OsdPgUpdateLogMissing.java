@@ -51,9 +51,4 @@ public record OsdPgUpdateLogMissing(
                 in.get(EVersion.CODEC),
                 in.get(EVersion.CODEC));
     }
-
-    @Override
-    public MessageType<OsdPgUpdateLogMissing> type() {
-        return TYPE;
-    }
 }

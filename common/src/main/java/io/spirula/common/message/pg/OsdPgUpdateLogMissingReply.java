@@ -8,7 +8,8 @@ import io.spirula.common.types.ShardPgId;
 
 /** A replica's reply that it has added log entries. Ceph: MOSDPGUpdateLogMissingReply. */
 public record OsdPgUpdateLogMissingReply(
-        int epoch, ShardPgId pg, int from, long repTid, int minEpoch, EVersion lastCompleteOndisk) implements Message {
+        int epoch, ShardPgId pg, int from, long repTid, int minEpoch, EVersion lastCompleteOndisk)
+        implements Message.Urgent {
     public static final MessageType<OsdPgUpdateLogMissingReply> TYPE = new MessageType<>(
             115,
             "MOSDPGUpdateLogMissingReply",
@@ -29,15 +30,5 @@ public record OsdPgUpdateLogMissingReply(
     private static OsdPgUpdateLogMissingReply decode(Payload.In in) {
         return new OsdPgUpdateLogMissingReply(
                 in.i32(), in.get(ShardPgId.CODEC), (byte) in.u8(), in.u64(), in.i32(), in.get(EVersion.CODEC));
-    }
-
-    @Override
-    public int priority() {
-        return PRIO_HIGH;
-    }
-
-    @Override
-    public MessageType<OsdPgUpdateLogMissingReply> type() {
-        return TYPE;
     }
 }

@@ -101,9 +101,4 @@ public record OsdRepOp(
         }
         return there;
     }
-
-    @Override
-    public MessageType<OsdRepOp> type() {
-        return TYPE;
-    }
 }

@@ -29,7 +29,7 @@ public record OsdRepOpReply(
         EVersion lastCompleteOndisk,
         PgShard from,
         List<OsdRepOpReply> further)
-        implements Message {
+        implements Message.Urgent {
     public static final MessageType<OsdRepOpReply> TYPE =
             new MessageType<>(113, "MOSDRepOpReply", 2, 1, OsdRepOpReply::encode, OsdRepOpReply::decode);
 
@@ -89,15 +89,5 @@ public record OsdRepOpReply(
         EVersion lastCompleteOndisk = in.get(EVersion.CODEC);
         PgShard from = in.get(PgShard.CODEC);
         return new OsdRepOpReply(tid, epoch, minEpoch, reqId, pg, ackType, result, lastCompleteOndisk, from);
-    }
-
-    @Override
-    public int priority() {
-        return PRIO_HIGH;
-    }
-
-    @Override
-    public MessageType<OsdRepOpReply> type() {
-        return TYPE;
     }
 }

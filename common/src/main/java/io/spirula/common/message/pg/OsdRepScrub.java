@@ -72,9 +72,4 @@ public record OsdRepScrub(
                 scrubPriority,
                 highPriority);
     }
-
-    @Override
-    public MessageType<OsdRepScrub> type() {
-        return TYPE;
-    }
 }

@@ -21,9 +21,4 @@ public record OsdRepScrubMap(ShardPgId pg, int epoch, PgShard from, boolean pree
     private static OsdRepScrubMap decode(Payload.In in) {
         return new OsdRepScrubMap(in.get(ShardPgId.CODEC), in.i32(), in.get(PgShard.CODEC), in.bool(), in.data());
     }
-
-    @Override
-    public MessageType<OsdRepScrubMap> type() {
-        return TYPE;
-    }
 }

@@ -27,9 +27,4 @@ public record OsdScrub2(Uuid fsid, int epoch, List<ShardPgId> pgs, boolean repai
     private static OsdScrub2 decode(Payload.In in) {
         return new OsdScrub2(in.get(Uuid.CODEC), in.i32(), in.list(d -> d.get(ShardPgId.CODEC)), in.bool(), in.bool());
     }
-
-    @Override
-    public MessageType<OsdScrub2> type() {
-        return TYPE;
-    }
 }

@@ -2,7 +2,6 @@ package io.spirula.common.message.pg;
 
 import io.spirula.common.message.Message;
 import io.spirula.common.message.MessageType;
-import io.spirula.common.message.Payload;
 import io.spirula.common.pg.PgShard;
 import io.spirula.common.types.ShardPgId;
 
@@ -15,19 +14,11 @@ public record OsdScrubReserve(ShardPgId pg, int epoch, int kind, PgShard from) i
     public static final int RELEASE = 2;
     public static final int REJECT = 3;
 
-    public static final MessageType<OsdScrubReserve> TYPE =
-            new MessageType<>(92, "MOSDScrubReserve", 1, 1, OsdScrubReserve::encode, OsdScrubReserve::decode);
-
-    private void encode(Payload.Out out) {
-        out.put(ShardPgId.CODEC, pg).u32(epoch).u32(kind).put(PgShard.CODEC, from);
-    }
-
-    private static OsdScrubReserve decode(Payload.In in) {
-        return new OsdScrubReserve(in.get(ShardPgId.CODEC), in.i32(), in.i32(), in.get(PgShard.CODEC));
-    }
-
-    @Override
-    public MessageType<OsdScrubReserve> type() {
-        return TYPE;
-    }
+    public static final MessageType<OsdScrubReserve> TYPE = new MessageType<>(
+            92,
+            "MOSDScrubReserve",
+            1,
+            1,
+            (m, out) -> out.put(ShardPgId.CODEC, m.pg).u32(m.epoch).u32(m.kind).put(PgShard.CODEC, m.from),
+            in -> new OsdScrubReserve(in.get(ShardPgId.CODEC), in.i32(), in.i32(), in.get(PgShard.CODEC)));
 }

@@ -30,9 +30,4 @@ public record RecoveryReserve(ShardPgId pg, int queryEpoch, int kind, int reserv
         int reservationPriority = in.i32();
         return new RecoveryReserve(pg, queryEpoch, kind, reservationPriority);
     }
-
-    @Override
-    public MessageType<RecoveryReserve> type() {
-        return TYPE;
-    }
 }

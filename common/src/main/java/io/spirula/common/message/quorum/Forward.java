@@ -59,9 +59,4 @@ public record Forward(
                 in.bytes(),
                 in.get(ForwardedMessage.CODEC));
     }
-
-    @Override
-    public MessageType<Forward> type() {
-        return TYPE;
-    }
 }

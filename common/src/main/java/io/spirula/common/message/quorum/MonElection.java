@@ -78,9 +78,4 @@ public record MonElection(
     public int priority() {
         return PRIO_HIGHEST;
     }
-
-    @Override
-    public MessageType<MonElection> type() {
-        return TYPE;
-    }
 }

@@ -18,9 +18,4 @@ public record MonGlobalId(long lastId) implements Message {
         PaxosPrefix.decode(in);
         return new MonGlobalId(in.u64());
     }
-
-    @Override
-    public MessageType<MonGlobalId> type() {
-        return TYPE;
-    }
 }

@@ -25,9 +25,4 @@ public record MonJoin(Uuid fsid, String name, EntityAddrs addrs) implements Mess
         PaxosPrefix.decode(in);
         return new MonJoin(in.get(Uuid.CODEC), in.string(), in.get(EntityAddrs.CODEC));
     }
-
-    @Override
-    public MessageType<MonJoin> type() {
-        return TYPE;
-    }
 }

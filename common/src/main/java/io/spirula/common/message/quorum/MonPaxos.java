@@ -28,7 +28,7 @@ public record MonPaxos(
         Bytes latestValue,
         Map<Long, Bytes> values,
         Bytes featureMap)
-        implements Message {
+        implements Message.Urgent {
     /** Begins the recovery after an election. Ceph: OP_COLLECT. The other constants have Ceph's names, too. */
     public static final int COLLECT = 1;
 
@@ -95,15 +95,5 @@ public record MonPaxos(
                 in.bytes(),
                 in.map(Decoder::u64, Decoder::bytes),
                 in.bytes());
-    }
-
-    @Override
-    public int priority() {
-        return PRIO_HIGH;
-    }
-
-    @Override
-    public MessageType<MonPaxos> type() {
-        return TYPE;
     }
 }

@@ -14,7 +14,7 @@ import java.time.Instant;
  * @param scores an encoded connection tracker
  * @param padding zeros at the end, to find out whether large frames pass
  */
-public record MonPing(Op op, Instant stamp, Bytes scores, int padding) implements Message {
+public record MonPing(Op op, Instant stamp, Bytes scores, int padding) implements Message.Urgent {
     /** The two kinds of messages: a ping and its reply. */
     public enum Op {
         PING(1),
@@ -46,15 +46,5 @@ public record MonPing(Op op, Instant stamp, Bytes scores, int padding) implement
         int padding = in.count(1);
         in.skip(padding);
         return new MonPing(op, stamp, scores, padding);
-    }
-
-    @Override
-    public int priority() {
-        return PRIO_HIGH;
-    }
-
-    @Override
-    public MessageType<MonPing> type() {
-        return TYPE;
     }
 }

@@ -68,9 +68,4 @@ public record MonProbe(
     public int priority() {
         return PRIO_HIGHEST;
     }
-
-    @Override
-    public MessageType<MonProbe> type() {
-        return TYPE;
-    }
 }

@@ -55,9 +55,4 @@ public record MonSync(
                 in.get(EntityId.CODEC),
                 in.get(EntityAddr.CODEC));
     }
-
-    @Override
-    public MessageType<MonSync> type() {
-        return TYPE;
-    }
 }

@@ -26,9 +26,4 @@ public record Route(long routeTid, @Nullable Payload message, int sendOsdMapFirs
         int sendOsdMapFirst = in.i32();
         return new Route(routeTid, in.bool() ? in.get(ForwardedMessage.CODEC) : null, sendOsdMapFirst);
     }
-
-    @Override
-    public MessageType<Route> type() {
-        return TYPE;
-    }
 }

@@ -48,9 +48,4 @@ public record TimeCheck2(
                 in.map(Decoder::i32, Decoder::f64),
                 in.map(Decoder::i32, Decoder::f64));
     }
-
-    @Override
-    public MessageType<TimeCheck2> type() {
-        return TYPE;
-    }
 }
