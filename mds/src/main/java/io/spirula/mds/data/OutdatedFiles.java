@@ -4,6 +4,7 @@ import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.MalformedInput;
 import io.spirula.common.message.cephfs.FileSize;
 import io.spirula.common.message.cephfs.InlineData;
+import io.spirula.common.message.op.CopyChunk;
 import io.spirula.mds.state.Attributes;
 import io.spirula.mds.state.Inode;
 import io.spirula.mds.state.Metadata;
@@ -112,23 +113,24 @@ public final class OutdatedFiles {
             fs.reactor().execute(done);
             return;
         }
-        pools.read(object, ObjectFacts.QUERY, answer -> {
+        // Asks for an empty part of a copy, because no other operation tells the truncation.
+        pools.read(object, CopyChunk.Cursor.END.read(0), answer -> {
             if (scan.succeeded(answer)) {
-                found.accept(evidence(file, number, ObjectFacts.decode(answer.output())));
+                found.accept(evidence(file, number, CopyChunk.CODEC.fromBytes(answer.output())));
             }
             done.run();
         });
     }
 
-    private Evidence evidence(Inode file, long number, ObjectFacts object) {
+    private Evidence evidence(Inode file, long number, CopyChunk object) {
         Striping striping = new Striping(file.now.layout);
         FileSize size = file.now.size;
         boolean awaitsTruncation =
-                size.truncateSize() >= 0 && object.truncateSeq() < Integer.toUnsignedLong(size.truncateSeq());
+                size.truncateSize() >= 0 && object.truncateSequence() < Integer.toUnsignedLong(size.truncateSeq());
         long most = striping.objectBytes(
                 number, awaitsTruncation ? size.truncateSize() : fs.fileSystem().maxFileBytes());
-        long end = striping.fileEnd(number, Math.min(object.bytes(), most));
-        return new Evidence(file, end, object.mtime(), object.truncateSeq());
+        long end = striping.fileEnd(number, Math.min(object.size(), most));
+        return new Evidence(file, end, object.mtime(), object.truncateSequence());
     }
 
     private void store(IntConsumer then) {

@@ -2,9 +2,9 @@ package io.spirula.osd.op;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Decoder;
-import io.spirula.common.encoding.Encoder;
 import io.spirula.common.encoding.MalformedInput;
 import io.spirula.common.maps.ObjectLocator;
+import io.spirula.common.message.op.CopyChunk;
 import io.spirula.common.message.op.ObjectOp;
 import io.spirula.common.message.op.ObjectOpArgs;
 import io.spirula.common.message.op.OsdOpCode;
@@ -164,8 +164,7 @@ final class Copies {
             if (version != 0) {
                 ops.add(new ObjectOp(OsdOpCode.ASSERT_VER, new ObjectOpArgs.AssertVersion(version), Bytes.EMPTY));
             }
-            Encoder input = new Encoder(64).put(CopyChunk.Cursor.CODEC, cursor).u64(PART_BYTES);
-            ops.add(new ObjectOp(OsdOpCode.COPY_GET, input.toBytes()));
+            ops.add(cursor.read(PART_BYTES));
             x.environment.others().read(source, ops, this::add);
         }
 

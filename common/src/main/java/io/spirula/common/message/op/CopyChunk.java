@@ -1,11 +1,9 @@
-package io.spirula.osd.op;
+package io.spirula.common.message.op;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Codec;
 import io.spirula.common.encoding.Decoder;
 import io.spirula.common.encoding.Encoder;
-import io.spirula.common.encoding.MalformedInput;
-import io.spirula.osd.store.OmapPairs;
 import java.time.Instant;
 import java.util.Map;
 
@@ -15,7 +13,7 @@ import java.util.Map;
  *
  * @param flags which digests are valid
  */
-record CopyChunk(
+public record CopyChunk(
         long size,
         Instant mtime,
         Map<Bytes, Bytes> attributes,
@@ -28,16 +26,17 @@ record CopyChunk(
         int omapDigest,
         long truncateSequence,
         long truncateSize) {
-    static final int HAS_DATA_DIGEST = 1;
-    static final int HAS_OMAP_DIGEST = 2;
+    public static final int HAS_DATA_DIGEST = 1;
+    public static final int HAS_OMAP_DIGEST = 2;
 
-    static final Codec<CopyChunk> CODEC = Codec.struct(8, 5, CopyChunk::encode, CopyChunk::decode);
+    public static final Codec<CopyChunk> CODEC = Codec.struct(8, 5, CopyChunk::encode, CopyChunk::decode);
 
     /** The progress of a copy. Ceph: object_copy_cursor_t. */
-    record Cursor(boolean hasAttributes, long dataOffset, boolean hasData, Bytes omapKey, boolean hasOmap) {
-        static final Cursor START = new Cursor(false, 0, false, Bytes.EMPTY, false);
+    public record Cursor(boolean hasAttributes, long dataOffset, boolean hasData, Bytes omapKey, boolean hasOmap) {
+        public static final Cursor START = new Cursor(false, 0, false, Bytes.EMPTY, false);
+        public static final Cursor END = new Cursor(true, 0, true, Bytes.EMPTY, true);
 
-        static final Codec<Cursor> CODEC = Codec.struct(
+        public static final Codec<Cursor> CODEC = Codec.struct(
                 1,
                 1,
                 (c, out) -> out.bool(c.hasAttributes)
@@ -47,17 +46,26 @@ record CopyChunk(
                         .bool(c.hasOmap),
                 in -> new Cursor(in.bool(), in.u64(), in.bool(), in.bytes(), in.bool()));
 
-        boolean isComplete() {
+        /** Returns the operation that reads the next part of a copy. */
+        public ObjectOp read(long maxBytes) {
+            Encoder input = new Encoder(64).put(CODEC, this).u64(maxBytes);
+            return new ObjectOp(OsdOpCode.COPY_GET, input.toBytes());
+        }
+
+        public boolean isComplete() {
             return hasAttributes && hasData && hasOmap;
         }
     }
 
     private void encode(Encoder out) {
+        Bytes pairs = new Encoder()
+                .map(omap, (k, e) -> e.bytes(k), (v, e) -> e.bytes(v))
+                .toBytes();
         out.u64(size)
                 .time(mtime)
                 .map(attributes, (k, e) -> e.bytes(k), (v, e) -> e.bytes(v))
                 .bytes(data)
-                .bytes(omap.isEmpty() ? Bytes.EMPTY : OmapPairs.of(omap).encoded())
+                .bytes(omap.isEmpty() ? Bytes.EMPTY : pairs)
                 .put(Cursor.CODEC, cursor)
                 .bytes(omapHeader)
                 .u32(0) // the snapshots of a clone
@@ -84,9 +92,7 @@ record CopyChunk(
         int flags = in.i32();
         int dataDigest = in.i32();
         int omapDigest = in.i32();
-        if (in.i32() != 0) {
-            throw new MalformedInput("a copy with ids of requests");
-        }
+        in.list(request -> Map.entry(request.structBytes(), request.u64())); // Only stock OSDs send earlier requests.
         return new CopyChunk(
                 size,
                 mtime,
