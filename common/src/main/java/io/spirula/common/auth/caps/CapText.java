@@ -17,11 +17,7 @@ final class CapText {
     private final String blanks;
     private int at;
 
-    /**
-     * Creates the text of a capability to parse.
-     *
-     * @param blanks the characters that separate words
-     */
+    /** @param blanks the characters that separate words */
     CapText(String text, String blanks) {
         this.text = text;
         this.blanks = blanks;
@@ -153,11 +149,8 @@ final class CapText {
 
     @Nullable
     String digits() {
-        int from = at;
-        while (at < text.length() && text.charAt(at) >= '0' && text.charAt(at) <= '9') {
-            at++;
-        }
-        return at == from ? null : text.substring(from, at);
+        String digits = run("0123456789");
+        return digits.isEmpty() ? null : digits;
     }
 
     /**

@@ -93,14 +93,6 @@ final class Grants {
 
     /** Returns a text as Ceph prints it: in quotes unless it is a plain word. */
     static String quoted(String text) {
-        for (int i = 0; i < text.length(); i++) {
-            char c = text.charAt(i);
-            boolean plain =
-                    c >= 'a' && c <= 'z' || c >= 'A' && c <= 'Z' || c >= '0' && c <= '9' || c == '-' || c == '_';
-            if (!plain) {
-                return '"' + text + '"';
-            }
-        }
-        return text;
+        return text.matches("[A-Za-z0-9_-]*") ? text : '"' + text + '"';
     }
 }

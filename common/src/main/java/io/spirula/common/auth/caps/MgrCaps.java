@@ -9,15 +9,15 @@ import org.jspecify.annotations.Nullable;
 /** The capabilities of a client with a known address at the manager. Ceph: MgrCap. */
 public final class MgrCaps {
     /** The grants that apply to the client's address. Profiles have been replaced by their grants. */
-    private final List<MgrGrant> grants;
+    private final List<Grant> grants;
 
-    private MgrCaps(List<MgrGrant> grants) {
+    private MgrCaps(List<Grant> grants) {
         this.grants = grants;
     }
 
     /** Checks the text of capabilities. Throws CapsSyntaxException with Ceph's message if it is invalid. */
     public static void check(String text) {
-        MgrGrant.parseAll(text);
+        parse(text);
     }
 
     /**
@@ -25,7 +25,9 @@ public final class MgrCaps {
      * invalid.
      */
     public static String print(String text) {
-        return MgrGrant.parseAll(text).stream().map(MgrGrant::toString).collect(Collectors.joining(", "));
+        return parse(text).stream()
+                .map(grant -> grant.toString().replaceFirst("^allow profile", "profile"))
+                .collect(Collectors.joining(", "));
     }
 
     /**
@@ -36,17 +38,58 @@ public final class MgrCaps {
      */
     public static MgrCaps of(String text, @Nullable InetAddress from) {
         try {
-            return new MgrCaps(MgrGrant.parseAll(text).stream()
+            return new MgrCaps(parse(text).stream()
                     .filter(g -> Network.admits(g.network(), from))
-                    .flatMap(g -> g.expanded().stream())
+                    .flatMap(g -> expanded(g).stream())
                     .toList());
         } catch (CapsSyntaxException e) {
             return new MgrCaps(List.of());
         }
     }
 
+    /** Parses the grants of a capability. Throws CapsSyntaxException if the text or one of its profiles is invalid. */
+    private static List<Grant> parse(String text) {
+        List<Grant> grants = Grant.parseAll(Grants.Dialect.MGR, text);
+        String wrong = grants.stream()
+                .filter(grant -> grant.scope() == Grant.Scope.PROFILE)
+                .map(MgrCaps::mistake)
+                .collect(Collectors.joining());
+        if (!wrong.isEmpty()) {
+            throw new CapsSyntaxException("mgr capability parse failed during profile evaluation: " + wrong);
+        }
+        return grants;
+    }
+
+    private static String mistake(Grant profile) {
+        return switch (profile.name()) {
+            case "read-only", "read-write", "crash", "osd", "mds" -> "";
+            case "rbd", "rbd-read-only" ->
+                profile.arguments().keySet().stream()
+                        .filter(key -> !key.equals("pool") && !key.equals("namespace"))
+                        .findFirst()
+                        .map(key -> "profile '" + profile.name() + "' does not recognize key '" + key + "'")
+                        .orElse("");
+            default -> "unrecognized profile '" + profile.name() + "'";
+        };
+    }
+
+    /** Returns the grants of a profile. Returns any other grant itself. */
+    private static List<Grant> expanded(Grant grant) {
+        if (grant.scope() != Grant.Scope.PROFILE) {
+            return List.of(grant);
+        }
+        return switch (grant.name()) {
+            case "read-only" -> List.of(Grant.everything("r"));
+            case "read-write" -> List.of(Grant.everything("rw"));
+            case "crash" -> List.of(Grant.command("crash post"));
+            case "rbd" -> List.of(Grant.module("rbd_support", grant.arguments(), "rw"));
+            case "rbd-read-only" -> List.of(Grant.module("rbd_support", grant.arguments(), "r"));
+            default -> List.of(); // The profiles osd and mds are valid, but grant nothing.
+        };
+    }
+
     public boolean allowsAll() {
-        return grants.stream().anyMatch(MgrGrant::isEverything);
+        return grants.stream().anyMatch(Grant::isEverything);
     }
 
     /**
@@ -58,35 +101,15 @@ public final class MgrCaps {
      */
     public boolean allows(
             String service, String module, String command, Map<String, String> arguments, String letters) {
-        Permissions wanted = Permissions.of(letters);
-        Permissions granted = Permissions.NONE;
-        for (MgrGrant grant : grants) {
-            if (grant.isEverything()) {
-                return true;
-            }
-            granted = granted.with(granted(grant, service, module, command, arguments));
-            if (granted.covers(wanted)) {
-                return true;
-            }
-        }
-        return false;
-    }
-
-    private static Permissions granted(
-            MgrGrant grant, String service, String module, String command, Map<String, String> arguments) {
-        boolean applies = switch (grant.scope()) {
-            case MgrGrant.Scope.Everything e -> true;
-            case MgrGrant.Scope.Service s -> s.name().equals(service);
+        return Grant.allow(grants, letters, grant -> switch (grant.scope()) {
+            case EVERYTHING -> true;
+            case SERVICE -> grant.name().equals(service);
             // Modules check the arguments of their commands themselves.
-            case MgrGrant.Scope.Module m ->
-                m.name().equals(module) && (!command.isEmpty() || ArgumentRule.accept(grant.arguments(), arguments));
-            case MgrGrant.Scope.Command c ->
-                c.prefix().equals(command) && ArgumentRule.accept(grant.arguments(), arguments);
-            case MgrGrant.Scope.Profile p -> false;
-        };
-        if (!applies) {
-            return Permissions.NONE;
-        }
-        return grant.scope() instanceof MgrGrant.Scope.Command ? Permissions.ANY : grant.permissions();
+            case MODULE ->
+                grant.name().equals(module)
+                        && (!command.isEmpty() || ArgumentRule.accept(grant.arguments(), arguments));
+            case COMMAND -> grant.name().equals(command) && ArgumentRule.accept(grant.arguments(), arguments);
+            case PROFILE -> false;
+        });
     }
 }

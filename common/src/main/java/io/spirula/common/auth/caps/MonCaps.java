@@ -2,7 +2,6 @@ package io.spirula.common.auth.caps;
 
 import io.spirula.common.types.EntityName;
 import java.net.InetAddress;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -15,16 +14,16 @@ public final class MonCaps {
 
     private final String text;
     /** The grants that apply to the client's address. Profiles have been replaced by their grants. */
-    private final List<MonGrant> grants;
+    private final List<Grant> grants;
 
-    private MonCaps(String text, List<MonGrant> grants) {
+    private MonCaps(String text, List<Grant> grants) {
         this.text = text;
         this.grants = grants;
     }
 
     /** Checks the text of capabilities. Throws CapsSyntaxException with Ceph's message if it is invalid. */
     public static void check(String text) {
-        MonGrant.parseAll(text);
+        Grant.parseAll(Grants.Dialect.MON, text);
     }
 
     /**
@@ -32,7 +31,9 @@ public final class MonCaps {
      * invalid.
      */
     public static String print(String text) {
-        return MonGrant.parseAll(text).stream().map(MonGrant::toString).collect(Collectors.joining(", "));
+        return Grant.parseAll(Grants.Dialect.MON, text).stream()
+                .map(Grant::toString)
+                .collect(Collectors.joining(", "));
     }
 
     /**
@@ -42,24 +43,15 @@ public final class MonCaps {
      *     apply
      */
     public static MonCaps of(String text, EntityName holder, @Nullable InetAddress from) {
-        List<MonGrant> parsed;
         try {
-            parsed = MonGrant.parseAll(text);
+            List<Grant> grants = Grant.parseAll(Grants.Dialect.MON, text).stream()
+                    .filter(g -> Network.admits(g.network(), from))
+                    .flatMap(g -> MonProfiles.expanded(g, holder).stream())
+                    .toList();
+            return new MonCaps(text, grants);
         } catch (CapsSyntaxException e) {
             return new MonCaps(text, List.of());
         }
-        List<MonGrant> grants = new ArrayList<>();
-        for (MonGrant grant : parsed) {
-            if (!Network.admits(grant.network(), from)) {
-                continue;
-            }
-            if (grant.scope() instanceof MonGrant.Scope.Profile profile) {
-                grants.addAll(MonProfiles.grants(profile.name(), holder));
-            } else {
-                grants.add(grant);
-            }
-        }
-        return new MonCaps(text, List.copyOf(grants));
     }
 
     /** Returns the unchanged text that the capabilities were parsed from. */
@@ -76,13 +68,13 @@ public final class MonCaps {
     /** Returns whether a permitted command may change a particular file system. Ceph: MonCap::fs_name_capable. */
     public boolean changesFileSystem(String name) {
         return grants.stream()
-                .anyMatch(g -> g.scope() instanceof MonGrant.Scope.Command
+                .anyMatch(g -> g.scope() == Grant.Scope.COMMAND
                         || g.permissions().write()
                                 && (g.fileSystem().isEmpty() || g.fileSystem().equals(name)));
     }
 
     public boolean allowsAll() {
-        return grants.stream().anyMatch(MonGrant::isEverything);
+        return grants.stream().anyMatch(Grant::isEverything);
     }
 
     /**
@@ -100,31 +92,13 @@ public final class MonCaps {
      * @param arguments the command's arguments as texts
      */
     public boolean allows(String service, String command, Map<String, String> arguments, String letters) {
-        Permissions wanted = Permissions.of(letters);
-        Permissions granted = Permissions.NONE;
-        for (MonGrant grant : grants) {
-            if (grant.isEverything()) {
-                return true;
-            }
-            granted = granted.with(granted(grant, service, command, arguments));
-            if (granted.covers(wanted)) {
-                return true;
-            }
-        }
-        return false;
-    }
-
-    private static Permissions granted(MonGrant grant, String service, String command, Map<String, String> arguments) {
-        return switch (grant.scope()) {
+        return Grant.allow(grants, letters, grant -> switch (grant.scope()) {
             // Grants for all services do not include config-key, except for "*".
-            case MonGrant.Scope.Everything e -> service.equals("config-key") ? Permissions.NONE : grant.permissions();
-            case MonGrant.Scope.Service s -> s.name().equals(service) ? grant.permissions() : Permissions.NONE;
-            case MonGrant.Scope.Command c ->
-                c.prefix().equals(command) && ArgumentRule.accept(c.arguments(), arguments)
-                        ? Permissions.ALL
-                        : Permissions.NONE;
-            case MonGrant.Scope.Profile p -> throw new IllegalStateException("a profile within a profile: " + p.name());
-        };
+            case EVERYTHING -> !service.equals("config-key");
+            case SERVICE -> grant.name().equals(service);
+            case COMMAND -> grant.name().equals(command) && ArgumentRule.accept(grant.arguments(), arguments);
+            case MODULE, PROFILE -> throw new IllegalStateException("a profile within a profile: " + grant.name());
+        });
     }
 
     @Override

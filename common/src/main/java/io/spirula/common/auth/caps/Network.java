@@ -11,25 +11,18 @@ import org.jspecify.annotations.Nullable;
  * @param network the parsed network, or null if the text is invalid
  */
 record Network(String text, @Nullable IpNetwork network) {
-    static Network parse(String text) {
-        return new Network(text, IpNetwork.parse(text));
-    }
-
-    boolean contains(InetAddress address) {
-        return network != null && network.contains(address);
-    }
 
     /**
      * Returns whether a grant applies to a client's address. A grant without a network always applies. A grant with a
      * network does not apply if the address is unknown (null).
      */
     static boolean admits(@Nullable Network network, @Nullable InetAddress from) {
-        return network == null || from != null && network.contains(from);
+        return network == null || from != null && network.network != null && network.network.contains(from);
     }
 
     static @Nullable Network read(CapText in) {
         String text = in.network();
-        return text == null ? null : parse(text);
+        return text == null ? null : new Network(text, IpNetwork.parse(text));
     }
 
     static String print(@Nullable Network network) {

@@ -117,17 +117,15 @@ public final class OsdCaps {
      * @param pool the pool's name, or null if the pool does not exist
      */
     public static boolean writesWholePool(String text, @Nullable String pool) {
-        List<OsdGrant> parsed;
         try {
-            parsed = OsdGrant.parseAll(text);
+            return OsdGrant.parseAll(text).stream()
+                    .flatMap(g -> g.expanded().stream())
+                    .filter(g -> g.spec().permissions().write())
+                    .map(OsdGrant::match)
+                    .anyMatch(m ->
+                            m.isEverything() || !m.pool().isEmpty() && m.pool().equals(pool));
         } catch (CapsSyntaxException e) {
             return false;
         }
-        return parsed.stream()
-                .flatMap(g -> g.expanded().stream())
-                .filter(g -> g.spec().permissions().write())
-                .map(OsdGrant::match)
-                .anyMatch(
-                        m -> m.isEverything() || !m.pool().isEmpty() && m.pool().equals(pool));
     }
 }
