@@ -40,12 +40,4 @@ final class ClientFeatures {
         }
         return CephRelease.ARGONAUT;
     }
-
-    /**
-     * Returns the feature bits that peers need in order to use the map, as far as peers that speak msgr2.1 can lack
-     * them.
-     */
-    static long required(OsdMap map) {
-        return CrushFeatures.requiresMsr(map.crushMap()) ? CrushFeatures.MSR : 0;
-    }
 }

@@ -2,7 +2,6 @@ package io.spirula.common.maps;
 
 import io.spirula.common.encoding.Codec;
 import io.spirula.common.encoding.Decoder;
-import io.spirula.common.encoding.Encoder;
 import io.spirula.common.encoding.Sorted;
 import io.spirula.common.maps.pool.PgPool;
 import io.spirula.common.types.EntityAddrs;
@@ -18,11 +17,11 @@ public final class MapCodecs {
     /** The encoded size of a placement group's id in bytes. */
     private static final int PG_SIZE = 17;
 
+    static final Codec<Integer> NUMBER = Codec.of((v, out) -> out.u32((int) v), Decoder::i32);
     static final Codec<List<Integer>> OSDS =
-            Codec.of((l, out) -> out.list(l, (v, o) -> o.u32((int) v)), MapCodecs::osds);
+            Codec.of((l, out) -> out.list(l, (v, o) -> o.u32((int) v)), in -> in.list(4, Decoder::i32));
     static final Codec<NavigableMap<PgId, List<Integer>>> OSDS_BY_PG = byPg(OSDS, 4);
-    static final Codec<NavigableMap<PgId, Integer>> OSD_BY_PG =
-            byPg(Codec.of((v, out) -> out.u32((int) v), Decoder::i32), 4);
+    static final Codec<NavigableMap<PgId, Integer>> OSD_BY_PG = byPg(NUMBER, 4);
     static final Codec<NavigableMap<PgId, List<UpmapItem>>> UPMAP_ITEMS = byPg(
             Codec.of(
                     (l, out) -> out.list(l, (i, o) -> o.u32(i.from()).u32(i.to())),
@@ -38,8 +37,7 @@ public final class MapCodecs {
     static final Codec<NavigableMap<String, NavigableMap<String, String>>> PROFILES = Codec.of(
             (m, out) -> out.map(m, (k, o) -> o.string(k), (v, o) -> o.put(Sorted.TEXTS, v)),
             in -> Sorted.map(in, 8, Decoder::string, d -> d.get(Sorted.TEXTS)));
-    static final Codec<NavigableMap<Integer, Integer>> NUMBERS =
-            byNumber(Codec.of((v, out) -> out.u32((int) v), Decoder::i32), 4);
+    static final Codec<NavigableMap<Integer, Integer>> NUMBERS = byNumber(NUMBER, 4);
     static final Codec<NavigableMap<Integer, EntityAddrs>> ADDRS = byNumber(EntityAddrs.CODEC, 5);
     static final Codec<NavigableMap<Integer, CleanInterval>> INTERVALS = byNumber(
             Codec.of((i, out) -> out.u32(i.begin()).u32(i.end()), in -> new CleanInterval(in.i32(), in.i32())), 8);
@@ -47,10 +45,6 @@ public final class MapCodecs {
     static final Codec<NavigableMap<Integer, OsdXInfo>> XINFOS = byNumber(OsdXInfo.CODEC, 6);
 
     private MapCodecs() {}
-
-    private static List<Integer> osds(Decoder in) {
-        return in.list(4, Decoder::i32);
-    }
 
     private static <V> Codec<NavigableMap<PgId, V>> byPg(Codec<V> value, int minSize) {
         return Codec.of(
@@ -68,13 +62,5 @@ public final class MapCodecs {
         return Codec.of(
                 (m, out) -> out.map(m, (k, o) -> o.u32((int) k), (v, o) -> o.put(value, v)),
                 in -> Sorted.map(in, 4 + minSize, Decoder::i32, d -> d.get(value)));
-    }
-
-    static Encoder release(Encoder out, CephRelease release) {
-        return out.u8(release.number());
-    }
-
-    static CephRelease release(Decoder in) {
-        return CephRelease.of(in.u8());
     }
 }

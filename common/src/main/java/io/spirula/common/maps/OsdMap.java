@@ -11,6 +11,7 @@ import io.spirula.common.types.IntervalSet;
 import io.spirula.common.types.PgId;
 import io.spirula.common.types.ShardPgId;
 import io.spirula.common.types.Uuid;
+import io.spirula.crush.CrushFeatures;
 import io.spirula.crush.CrushMap;
 import io.spirula.crush.RuleConstraints;
 import java.time.Instant;
@@ -34,8 +35,14 @@ public final class OsdMap extends OsdMapFields {
     /** The CRC, or 0 until the map has been encoded. */
     private volatile int crc;
 
-    private OsdMap(OsdMapFields fields) {
-        super(fields);
+    OsdMap() {}
+
+    @Override
+    OsdMap copy() {
+        OsdMap copy = super.copy();
+        copy.mapping = null;
+        copy.crc = 0;
+        return copy;
     }
 
     /** Returns a map with epoch 0 and without contents, to which a cluster's first incremental is applied. */
@@ -44,11 +51,11 @@ public final class OsdMap extends OsdMapFields {
     }
 
     public static Builder builder() {
-        return new Builder();
+        return new Builder(new OsdMap());
     }
 
     public Builder toBuilder() {
-        return new Builder(this);
+        return new Builder(copy());
     }
 
     /**
@@ -277,9 +284,9 @@ public final class OsdMap extends OsdMapFields {
         return ClientFeatures.oldest(this, changed);
     }
 
-    /** Returns the feature bits that daemons require of their peers because of this map. */
+    /** Returns the feature bits that daemons require of their peers because of this map, beyond those of msgr2.1. */
     public long requiredFeatures() {
-        return ClientFeatures.required(this);
+        return CrushFeatures.requiresMsr(crushMap()) ? CrushFeatures.MSR : 0;
     }
 
     // ---- texts
@@ -345,146 +352,146 @@ public final class OsdMap extends OsdMapFields {
      * Builds an OSD map without incrementals: a cluster's first map, or one for a test. The caller must not change
      * collections after passing them to a builder.
      */
-    public static final class Builder extends OsdMapFields {
-        private Builder() {}
+    public static final class Builder {
+        private final OsdMap map;
 
-        private Builder(OsdMap from) {
-            super(from);
+        private Builder(OsdMap map) {
+            this.map = map;
         }
 
         public OsdMap build() {
-            return new OsdMap(this);
+            return map.copy();
         }
 
         /** Sets the entries of all OSDs in the order of their ids. */
         public Builder osds(List<Osd> rows) {
-            osds = rows.toArray(Osd[]::new);
+            map.osds = rows.toArray(Osd[]::new);
             return this;
         }
 
         public Builder fsid(Uuid value) {
-            fsid = value;
+            map.fsid = value;
             return this;
         }
 
         public Builder epoch(int value) {
-            epoch = value;
+            map.epoch = value;
             return this;
         }
 
         public Builder created(Instant value) {
-            created = value;
+            map.created = value;
             return this;
         }
 
         public Builder modified(Instant value) {
-            modified = value;
+            map.modified = value;
             return this;
         }
 
         public Builder pools(NavigableMap<Long, PgPool> value) {
-            pools = value;
+            map.pools = value;
             return this;
         }
 
         public Builder poolNames(NavigableMap<Long, String> value) {
-            poolNames = value;
+            map.poolNames = value;
             return this;
         }
 
         public Builder poolMax(int value) {
-            poolMax = value;
+            map.poolMax = value;
             return this;
         }
 
         public Builder flags(int value) {
-            flags = value;
+            map.flags = value;
             return this;
         }
 
         public Builder pgTemp(NavigableMap<PgId, List<Integer>> value) {
-            pgTemp = value;
+            map.pgTemp = value;
             return this;
         }
 
         public Builder primaryTemp(NavigableMap<PgId, Integer> value) {
-            primaryTemp = value;
+            map.primaryTemp = value;
             return this;
         }
 
         /** Sets the CRUSH map. Throws MalformedInput if it cannot be decoded. */
         public Builder crush(Bytes encoded) {
-            crush = EncodedCrush.of(encoded);
+            map.crush = EncodedCrush.of(encoded);
             return this;
         }
 
         public Builder crush(CrushMap value) {
-            crush = EncodedCrush.of(value);
+            map.crush = EncodedCrush.of(value);
             return this;
         }
 
         public Builder erasureCodeProfiles(NavigableMap<String, NavigableMap<String, String>> value) {
-            erasureCodeProfiles = value;
+            map.erasureCodeProfiles = value;
             return this;
         }
 
         public Builder pgUpmap(NavigableMap<PgId, List<Integer>> value) {
-            pgUpmap = value;
+            map.pgUpmap = value;
             return this;
         }
 
         public Builder pgUpmapItems(NavigableMap<PgId, List<UpmapItem>> value) {
-            pgUpmapItems = value;
+            map.pgUpmapItems = value;
             return this;
         }
 
         public Builder crushVersion(int value) {
-            crushVersion = value;
+            map.crushVersion = value;
             return this;
         }
 
         public Builder blocklist(NavigableMap<EntityAddr, Instant> value) {
-            blocklist = AddrOrder.sorted(value);
+            map.blocklist = AddrOrder.sorted(value);
             return this;
         }
 
         public Builder nearfullRatio(float value) {
-            nearfullRatio = value;
+            map.nearfullRatio = value;
             return this;
         }
 
         public Builder fullRatio(float value) {
-            fullRatio = value;
+            map.fullRatio = value;
             return this;
         }
 
         public Builder backfillfullRatio(float value) {
-            backfillfullRatio = value;
+            map.backfillfullRatio = value;
             return this;
         }
 
         public Builder requireMinCompatClient(CephRelease value) {
-            requireMinCompatClient = value;
+            map.requireMinCompatClient = value;
             return this;
         }
 
         public Builder requireOsdRelease(CephRelease value) {
-            requireOsdRelease = value;
+            map.requireOsdRelease = value;
             return this;
         }
 
         public Builder removedSnapsQueue(NavigableMap<Long, IntervalSet> value) {
-            removedSnapsQueue = value;
+            map.removedSnapsQueue = value;
             return this;
         }
 
         public Builder crushNodeFlags(NavigableMap<Integer, Integer> value) {
-            crushNodeFlags = value;
+            map.crushNodeFlags = value;
             return this;
         }
 
         public Builder deviceClassFlags(NavigableMap<Integer, Integer> value) {
-            deviceClassFlags = value;
+            map.deviceClassFlags = value;
             return this;
         }
     }

@@ -24,11 +24,11 @@ final class OsdMapChange {
     private static final int MAX_OSDS = 1 << 20;
 
     private final OsdMapIncremental inc;
-    private final OsdMap.Builder map;
+    private final OsdMap map;
 
     private OsdMapChange(OsdMap from, OsdMapIncremental inc) {
         this.inc = inc;
-        this.map = from.toBuilder();
+        this.map = from.copy();
     }
 
     static OsdMap apply(OsdMap from, OsdMapIncremental inc) {
@@ -48,7 +48,7 @@ final class OsdMapChange {
         change.osds();
         change.placement();
         change.rest();
-        return change.map.build();
+        return change.map;
     }
 
     private void base() {

@@ -10,7 +10,6 @@ import io.spirula.common.types.Uuid;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.Function;
-import java.util.function.ToIntFunction;
 
 /**
  * Encodes a full OSD map, which has a section for clients, a section for OSDs, and a CRC of both. Source:
@@ -49,12 +48,12 @@ final class OsdMapCodec {
         o.put(Uuid.CODEC, m.fsid).u32(m.epoch).time(m.created).time(m.modified);
         o.put(MapCodecs.POOLS, m.pools).put(MapCodecs.POOL_NAMES, m.poolNames).u32(m.poolMax);
         o.u32(m.flags).u32(m.osds.length);
-        numbers(o, m, Osd::state);
-        numbers(o, m, Osd::weight);
+        column(o, m, MapCodecs.NUMBER, Osd::state);
+        column(o, m, MapCodecs.NUMBER, Osd::weight);
         column(o, m, EntityAddrs.CODEC, Osd::client);
         o.put(MapCodecs.OSDS_BY_PG, m.pgTemp).put(MapCodecs.OSD_BY_PG, m.primaryTemp);
         if (m.primaryAffinitySet) {
-            numbers(o, m, Osd::primaryAffinity);
+            column(o, m, MapCodecs.NUMBER, Osd::primaryAffinity);
         } else {
             o.u32(0);
         }
@@ -76,8 +75,7 @@ final class OsdMapCodec {
         column(o, m, OsdXInfo.CODEC, Osd::xinfo);
         column(o, m, EntityAddrs.CODEC, Osd::heartbeatFront);
         o.f32(m.nearfullRatio).f32(m.fullRatio).f32(m.backfillfullRatio);
-        MapCodecs.release(o, m.requireMinCompatClient);
-        MapCodecs.release(o, m.requireOsdRelease);
+        o.u8(m.requireMinCompatClient.number()).u8(m.requireOsdRelease.number());
         o.put(MapCodecs.SNAPS, m.removedSnapsQueue);
         o.put(MapCodecs.NUMBERS, m.crushNodeFlags).put(MapCodecs.NUMBERS, m.deviceClassFlags);
         int version = osdVersion(m);
@@ -86,13 +84,6 @@ final class OsdMapCodec {
         }
         if (version >= OSD_VERSION_RANGE_BLOCKLIST) {
             AddrOrder.encode(m.rangeBlocklist, o);
-        }
-    }
-
-    private static void numbers(Encoder o, OsdMap m, ToIntFunction<Osd> field) {
-        o.u32(m.osds.length);
-        for (Osd osd : m.osds) {
-            o.u32(field.applyAsInt(osd));
         }
     }
 
@@ -105,7 +96,7 @@ final class OsdMapCodec {
 
     static OsdMap decode(Decoder in) {
         Framed framed = Framed.read(in, VERSION);
-        OsdMap.Builder m = OsdMap.builder();
+        OsdMap m = new OsdMap();
         Columns columns = new Columns();
         Decoder body = new Decoder(framed.body());
         body.struct(CLIENT_VERSION, (d, v) -> decodeForClients(m, columns, d, v));
@@ -113,14 +104,14 @@ final class OsdMapCodec {
         framed.checkCrc(body.position(), body.i32(), "an OSD map");
         m.osds = columns.join();
         normalizeFlags(m);
-        return m.build();
+        return m;
     }
 
     /**
      * Removes the flags that the required release implies since luminous, and adds those that OSDs expect with it.
      * Ceph's decoder does the same.
      */
-    private static void normalizeFlags(OsdMap.Builder m) {
+    private static void normalizeFlags(OsdMap m) {
         if (m.requireOsdRelease.atLeast(CephRelease.LUMINOUS)) {
             m.flags &= ~OsdMapFlag.LEGACY_REQUIRE;
             m.flags |= OsdMapFlag.RECOVERY_DELETES.mask();
@@ -130,7 +121,7 @@ final class OsdMapCodec {
         }
     }
 
-    private static boolean decodeForClients(OsdMap.Builder m, Columns columns, Decoder d, int version) {
+    private static boolean decodeForClients(OsdMap m, Columns columns, Decoder d, int version) {
         if (version < CLIENT_VERSION) {
             throw new MalformedInput("an OSD map of version " + version + ", older than nautilus");
         }
@@ -143,15 +134,15 @@ final class OsdMapCodec {
         m.poolMax = d.i32();
         m.flags = d.i32();
         columns.count = d.i32();
-        columns.state = columns.numbers(d);
-        columns.weight = columns.numbers(d);
+        columns.state = columns.of(d, MapCodecs.NUMBER);
+        columns.weight = columns.of(d, MapCodecs.NUMBER);
         columns.client = columns.of(d, EntityAddrs.CODEC);
         m.pgTemp = d.get(MapCodecs.OSDS_BY_PG);
         m.primaryTemp = d.get(MapCodecs.OSD_BY_PG);
         List<Integer> affinity = d.get(MapCodecs.OSDS);
         m.primaryAffinitySet = !affinity.isEmpty();
         columns.affinity = affinity;
-        m.crush(d.bytes().compact());
+        m.crush = EncodedCrush.of(d.bytes().compact());
         m.erasureCodeProfiles = d.get(MapCodecs.PROFILES);
         m.pgUpmap = d.get(MapCodecs.OSDS_BY_PG);
         m.pgUpmapItems = d.get(MapCodecs.UPMAP_ITEMS);
@@ -163,7 +154,7 @@ final class OsdMapCodec {
         return true;
     }
 
-    private static boolean decodeForOsds(OsdMap.Builder m, Columns columns, Decoder d, int version) {
+    private static boolean decodeForOsds(OsdMap m, Columns columns, Decoder d, int version) {
         if (version < OSD_VERSION) {
             throw new MalformedInput("an OSD map's section for OSDs of version " + version + ", older than octopus");
         }
@@ -179,8 +170,8 @@ final class OsdMapCodec {
         m.nearfullRatio = d.f32();
         m.fullRatio = d.f32();
         m.backfillfullRatio = d.f32();
-        m.requireMinCompatClient = MapCodecs.release(d);
-        m.requireOsdRelease = MapCodecs.release(d);
+        m.requireMinCompatClient = CephRelease.of(d.u8());
+        m.requireOsdRelease = CephRelease.of(d.u8());
         m.removedSnapsQueue = d.get(MapCodecs.SNAPS);
         m.crushNodeFlags = d.get(MapCodecs.NUMBERS);
         m.deviceClassFlags = d.get(MapCodecs.NUMBERS);
@@ -206,10 +197,6 @@ final class OsdMapCodec {
         List<OsdInfo> info = List.of();
         List<OsdXInfo> xinfo = List.of();
         List<Uuid> uuid = List.of();
-
-        List<Integer> numbers(Decoder d) {
-            return of(d, Codec.of((v, o) -> o.u32((int) v), Decoder::i32));
-        }
 
         <T> List<T> of(Decoder d, Codec<T> codec) {
             List<T> column = d.list(4, e -> e.get(codec));

@@ -154,18 +154,8 @@ final class OsdMapDump {
         snaps("removed_snaps_queue", map.removedSnapsQueue);
         snaps("new_removed_snaps", map.newRemovedSnaps);
         snaps("new_purged_snaps", map.newPurgedSnaps);
-        f.object(
-                "crush_node_flags",
-                () -> map.crushNodeFlags.forEach((node, bits) -> {
-                    String name = map.crushMap().itemName(node);
-                    states(name == null ? Integer.toString(node) : name, bits);
-                }));
-        f.object(
-                "device_class_flags",
-                () -> map.deviceClassFlags.forEach((id, bits) -> {
-                    String name = map.crushMap().className(id);
-                    states(name == null ? Integer.toString(id) : name, bits);
-                }));
+        states("crush_node_flags", map.crushNodeFlags, map.crushMap().itemNames());
+        states("device_class_flags", map.deviceClassFlags, map.crushMap().classNames());
         StretchMode stretch = map.stretchMode;
         f.object("stretch_mode", () -> {
             f.put("stretch_mode_enabled", stretch.enabled());
@@ -189,7 +179,12 @@ final class OsdMapDump {
         });
     }
 
-    private void states(String name, int bits) {
-        f.array(name, () -> new TreeSet<>(OsdState.names(bits)).forEach(s -> f.put("flag", s)));
+    private void states(String section, Map<Integer, Integer> bitsById, Map<Integer, String> names) {
+        f.openObject(section);
+        bitsById.forEach((id, bits) -> {
+            String name = names.getOrDefault(id, id.toString());
+            f.array(name, () -> new TreeSet<>(OsdState.names(bits)).forEach(s -> f.put("flag", s)));
+        });
+        f.close();
     }
 }

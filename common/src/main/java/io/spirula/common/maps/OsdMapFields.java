@@ -12,8 +12,8 @@ import java.time.Instant;
 import java.util.List;
 import java.util.NavigableMap;
 
-/** The fields of an OSD map, which the immutable map and its builder share. Ceph: the members of OSDMap. */
-abstract sealed class OsdMapFields permits OsdMap, OsdMap.Builder {
+/** The fields of an OSD map and their accessors. Ceph: the members of OSDMap. */
+abstract sealed class OsdMapFields implements Cloneable permits OsdMap {
     /** The entries of all OSDs by id. The array must not be modified after another map shares it. */
     Osd[] osds = {};
 
@@ -56,43 +56,13 @@ abstract sealed class OsdMapFields permits OsdMap, OsdMap.Builder {
     NavigableMap<Integer, Integer> deviceClassFlags = Sorted.none();
     StretchMode stretchMode = StretchMode.OFF;
 
-    OsdMapFields() {}
-
-    OsdMapFields(OsdMapFields from) {
-        osds = from.osds;
-        fsid = from.fsid;
-        epoch = from.epoch;
-        created = from.created;
-        modified = from.modified;
-        pools = from.pools;
-        poolNames = from.poolNames;
-        poolMax = from.poolMax;
-        flags = from.flags;
-        pgTemp = from.pgTemp;
-        primaryTemp = from.primaryTemp;
-        primaryAffinitySet = from.primaryAffinitySet;
-        crush = from.crush;
-        erasureCodeProfiles = from.erasureCodeProfiles;
-        pgUpmap = from.pgUpmap;
-        pgUpmapItems = from.pgUpmapItems;
-        crushVersion = from.crushVersion;
-        newRemovedSnaps = from.newRemovedSnaps;
-        newPurgedSnaps = from.newPurgedSnaps;
-        lastUpChange = from.lastUpChange;
-        lastInChange = from.lastInChange;
-        blocklist = from.blocklist;
-        rangeBlocklist = from.rangeBlocklist;
-        clusterSnapshotEpoch = from.clusterSnapshotEpoch;
-        clusterSnapshot = from.clusterSnapshot;
-        nearfullRatio = from.nearfullRatio;
-        fullRatio = from.fullRatio;
-        backfillfullRatio = from.backfillfullRatio;
-        requireMinCompatClient = from.requireMinCompatClient;
-        requireOsdRelease = from.requireOsdRelease;
-        removedSnapsQueue = from.removedSnapsQueue;
-        crushNodeFlags = from.crushNodeFlags;
-        deviceClassFlags = from.deviceClassFlags;
-        stretchMode = from.stretchMode;
+    /** Returns a copy, whose fields this package may set until it hands the copy out. */
+    OsdMap copy() {
+        try {
+            return (OsdMap) clone();
+        } catch (CloneNotSupportedException e) {
+            throw new AssertionError(e);
+        }
     }
 
     public final Uuid fsid() {

@@ -8,9 +8,11 @@ import io.spirula.crush.Bucket;
 import io.spirula.crush.CrushFeatures;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiFunction;
@@ -20,24 +22,9 @@ import java.util.function.BiFunction;
  * (osd/OSDMap.cc).
  */
 public final class OsdMapHealth {
-    private static final OsdMapFlag[] WARNING_FLAGS = {
-        OsdMapFlag.NEARFULL,
-        OsdMapFlag.FULL,
-        OsdMapFlag.PAUSERD,
-        OsdMapFlag.PAUSEWR,
-        OsdMapFlag.PAUSEREC,
-        OsdMapFlag.NOUP,
-        OsdMapFlag.NODOWN,
-        OsdMapFlag.NOIN,
-        OsdMapFlag.NOOUT,
-        OsdMapFlag.NOBACKFILL,
-        OsdMapFlag.NORECOVER,
-        OsdMapFlag.NOSCRUB,
-        OsdMapFlag.NODEEP_SCRUB,
-        OsdMapFlag.NOTIERAGENT,
-        OsdMapFlag.NOSNAPTRIM,
-        OsdMapFlag.NOREBALANCE
-    };
+    /** The flags that operators set for a while. The others describe the cluster's features. */
+    private static final Set<OsdMapFlag> WARNING_FLAGS = EnumSet.range(OsdMapFlag.NEARFULL, OsdMapFlag.NOSNAPTRIM);
+
     private static final int OPERATOR_STATES = OsdState.NOUP | OsdState.NODOWN | OsdState.NOIN | OsdState.NOOUT;
     /** Ceph's default of the option mon_crush_min_required_version. */
     private static final String OLDEST_TUNABLES = "hammer";
@@ -206,25 +193,12 @@ public final class OsdMapHealth {
             String summary = "Some pool(s) have the " + which + " flag(s) set";
             add("POOL_SCRUB_FLAGS", HealthCheck.OK, summary, 0, scrubFlags);
         }
-        addCounted("POOL_FULL", HealthCheck.WARN, poolsWhere(OsdMapHealth::full), "pool(s) full");
-        addCounted(
-                "POOL_BACKFILLFULL", HealthCheck.WARN, poolsWhere(OsdMapHealth::backfillfull), "pool(s) backfillfull");
-        addCounted("POOL_NEARFULL", HealthCheck.WARN, poolsWhere(OsdMapHealth::nearfull), "pool(s) nearfull");
-        addCounted(
-                "POOL_PG_NUM_NOT_POWER_OF_TWO",
-                HealthCheck.WARN,
-                poolsWhere(OsdMapHealth::uneven),
-                "pool(s) have non-power-of-two pg_num");
-        addCounted(
-                "POOL_NO_REDUNDANCY",
-                HealthCheck.WARN,
-                poolsWhere(OsdMapHealth::single),
-                "pool(s) have no replicas configured");
-        addCounted(
-                "CACHE_POOL_NO_HIT_SET",
-                HealthCheck.WARN,
-                poolsWhere(OsdMapHealth::blindCache),
-                "cache pools are missing hit_sets");
+        checkPools("POOL_FULL", OsdMapHealth::full, "pool(s) full");
+        checkPools("POOL_BACKFILLFULL", OsdMapHealth::backfillfull, "pool(s) backfillfull");
+        checkPools("POOL_NEARFULL", OsdMapHealth::nearfull, "pool(s) nearfull");
+        checkPools("POOL_PG_NUM_NOT_POWER_OF_TWO", OsdMapHealth::uneven, "pool(s) have non-power-of-two pg_num");
+        checkPools("POOL_NO_REDUNDANCY", OsdMapHealth::single, "pool(s) have no replicas configured");
+        checkPools("CACHE_POOL_NO_HIT_SET", OsdMapHealth::blindCache, "cache pools are missing hit_sets");
     }
 
     private void stretch() {
@@ -257,8 +231,8 @@ public final class OsdMapHealth {
         return Objects.requireNonNullElse(map.poolName(pool), "<unknown>");
     }
 
-    /** Returns the lines that {@code line} produces for the pools, without empty ones. */
-    private List<String> poolsWhere(BiFunction<String, PgPool, String> line) {
+    /** Warns of the pools for which {@code line} produces a text that is not empty. */
+    private void checkPools(String code, BiFunction<String, PgPool, String> line, String what) {
         List<String> lines = new ArrayList<>();
         map.pools().forEach((id, pool) -> {
             String text = line.apply("pool '" + name(id) + "'", pool);
@@ -266,7 +240,7 @@ public final class OsdMapHealth {
                 lines.add(text);
             }
         });
-        return lines;
+        addCounted(code, HealthCheck.WARN, lines, what);
     }
 
     private static String full(String name, PgPool pool) {

@@ -22,26 +22,20 @@ public final class OsdMapIncremental extends OsdMapIncrementalFields {
     public static final Codec<OsdMapIncremental> CODEC =
             Codec.of(OsdMapIncrementalCodec::encode, OsdMapIncrementalCodec::decode);
 
-    private OsdMapIncremental(OsdMapIncrementalFields fields) {
-        super(fields);
-    }
-
-    static Builder builder() {
-        return new Builder();
-    }
+    OsdMapIncremental() {}
 
     /** Returns a builder for the incremental that follows {@code previous}. */
     public static Builder after(OsdMap previous) {
-        return new Builder().fsid(previous.fsid()).epoch(previous.epoch() + 1);
+        return first(previous.fsid()).epoch(previous.epoch() + 1);
     }
 
     /** Returns a builder for the incremental that creates a cluster's first map. */
     public static Builder first(Uuid fsid) {
-        return new Builder().fsid(fsid).epoch(1);
+        return new Builder(new OsdMapIncremental()).fsid(fsid).epoch(1);
     }
 
     public Builder toBuilder() {
-        return new Builder(this);
+        return new Builder(copy());
     }
 
     /**
@@ -76,36 +70,36 @@ public final class OsdMapIncremental extends OsdMapIncrementalFields {
      * Builds an incremental. Methods with the name of a field replace the whole field; the others add single entries.
      * The caller must not change collections after passing them to a builder.
      */
-    public static final class Builder extends OsdMapIncrementalFields {
-        private Builder() {}
+    public static final class Builder {
+        private final OsdMapIncremental inc;
 
-        private Builder(OsdMapIncremental from) {
-            super(from);
+        private Builder(OsdMapIncremental inc) {
+            this.inc = inc;
         }
 
         public OsdMapIncremental build() {
-            return new OsdMapIncremental(this);
+            return inc.copy();
         }
 
         public Builder putPool(long id, PgPool pool) {
-            newPools = with(newPools, id, pool);
+            inc.newPools = with(inc.newPools, id, pool);
             return this;
         }
 
         /** Adds a new pool with its name, and sets the highest pool id to its id. */
         public Builder createPool(long id, String name, PgPool pool) {
-            newPoolNames = with(newPoolNames, id, name);
-            newPoolMax = id;
+            inc.newPoolNames = with(inc.newPoolNames, id, name);
+            inc.newPoolMax = id;
             return putPool(id, pool);
         }
 
         public Builder putPoolName(long id, String name) {
-            newPoolNames = with(newPoolNames, id, name);
+            inc.newPoolNames = with(inc.newPoolNames, id, name);
             return this;
         }
 
         public Builder removePool(long id) {
-            oldPools = with(oldPools, id);
+            inc.oldPools = with(inc.oldPools, id);
             return this;
         }
 
@@ -116,145 +110,145 @@ public final class OsdMapIncremental extends OsdMapIncrementalFields {
                 EntityAddrs cluster,
                 EntityAddrs heartbeatBack,
                 EntityAddrs heartbeatFront) {
-            newUpClient = with(newUpClient, osd, client);
-            newUpCluster = with(newUpCluster, osd, cluster);
-            newHbBackUp = with(newHbBackUp, osd, heartbeatBack);
-            newHbFrontUp = with(newHbFrontUp, osd, heartbeatFront);
+            inc.newUpClient = with(inc.newUpClient, osd, client);
+            inc.newUpCluster = with(inc.newUpCluster, osd, cluster);
+            inc.newHbBackUp = with(inc.newHbBackUp, osd, heartbeatBack);
+            inc.newHbFrontUp = with(inc.newHbFrontUp, osd, heartbeatFront);
             return this;
         }
 
         /** Flips bits of an OSD's state, in addition to earlier flips. */
         public Builder xorState(int osd, int bits) {
-            newState = with(newState, osd, newState.getOrDefault(osd, 0) ^ bits);
+            inc.newState = with(inc.newState, osd, inc.newState.getOrDefault(osd, 0) ^ bits);
             return this;
         }
 
         public Builder putWeight(int osd, int weight) {
-            newWeight = with(newWeight, osd, weight);
+            inc.newWeight = with(inc.newWeight, osd, weight);
             return this;
         }
 
         /** Sets the temporary acting set of a placement group. An empty list removes it. */
         public Builder putPgTemp(PgId pg, List<Integer> acting) {
-            newPgTemp = with(newPgTemp, pg, List.copyOf(acting));
+            inc.newPgTemp = with(inc.newPgTemp, pg, List.copyOf(acting));
             return this;
         }
 
         /** Sets the temporary primary of a placement group. -1 removes it. */
         public Builder putPrimaryTemp(PgId pg, int osd) {
-            newPrimaryTemp = with(newPrimaryTemp, pg, osd);
+            inc.newPrimaryTemp = with(inc.newPrimaryTemp, pg, osd);
             return this;
         }
 
         public Builder putPrimaryAffinity(int osd, int affinity) {
-            newPrimaryAffinity = with(newPrimaryAffinity, osd, affinity);
+            inc.newPrimaryAffinity = with(inc.newPrimaryAffinity, osd, affinity);
             return this;
         }
 
         public Builder putErasureCodeProfile(String name, NavigableMap<String, String> profile) {
-            newErasureCodeProfiles = with(newErasureCodeProfiles, name, Sorted.copy(profile));
+            inc.newErasureCodeProfiles = with(inc.newErasureCodeProfiles, name, Sorted.copy(profile));
             return this;
         }
 
         public Builder removeErasureCodeProfile(String name) {
-            oldErasureCodeProfiles = with(oldErasureCodeProfiles, name);
-            newErasureCodeProfiles = Sorted.changed(newErasureCodeProfiles, true, m -> m.remove(name));
+            inc.oldErasureCodeProfiles = with(inc.oldErasureCodeProfiles, name);
+            inc.newErasureCodeProfiles = Sorted.changed(inc.newErasureCodeProfiles, true, m -> m.remove(name));
             return this;
         }
 
         public Builder putPgUpmap(PgId pg, List<Integer> osds) {
-            newPgUpmap = with(newPgUpmap, pg, List.copyOf(osds));
-            oldPgUpmap = without(oldPgUpmap, pg);
+            inc.newPgUpmap = with(inc.newPgUpmap, pg, List.copyOf(osds));
+            inc.oldPgUpmap = without(inc.oldPgUpmap, pg);
             return this;
         }
 
         public Builder removePgUpmap(PgId pg) {
-            oldPgUpmap = with(oldPgUpmap, pg);
+            inc.oldPgUpmap = with(inc.oldPgUpmap, pg);
             return this;
         }
 
         public Builder putPgUpmapItems(PgId pg, List<UpmapItem> items) {
-            newPgUpmapItems = with(newPgUpmapItems, pg, List.copyOf(items));
-            oldPgUpmapItems = without(oldPgUpmapItems, pg);
+            inc.newPgUpmapItems = with(inc.newPgUpmapItems, pg, List.copyOf(items));
+            inc.oldPgUpmapItems = without(inc.oldPgUpmapItems, pg);
             return this;
         }
 
         public Builder removePgUpmapItems(PgId pg) {
-            oldPgUpmapItems = with(oldPgUpmapItems, pg);
+            inc.oldPgUpmapItems = with(inc.oldPgUpmapItems, pg);
             return this;
         }
 
         /** Adds snapshots of a pool to those that this epoch removes. */
         public Builder putRemovedSnaps(long pool, IntervalSet snaps) {
-            IntervalSet removed = newRemovedSnaps.getOrDefault(pool, IntervalSet.EMPTY);
-            newRemovedSnaps = with(newRemovedSnaps, pool, removed.plus(snaps));
+            IntervalSet removed = inc.newRemovedSnaps.getOrDefault(pool, IntervalSet.EMPTY);
+            inc.newRemovedSnaps = with(inc.newRemovedSnaps, pool, removed.plus(snaps));
             return this;
         }
 
         public Builder putPurgedSnaps(long pool, IntervalSet snaps) {
-            newPurgedSnaps = with(newPurgedSnaps, pool, snaps);
+            inc.newPurgedSnaps = with(inc.newPurgedSnaps, pool, snaps);
             return this;
         }
 
         public Builder putUpThru(int osd, int epoch) {
-            newUpThru = with(newUpThru, osd, epoch);
+            inc.newUpThru = with(inc.newUpThru, osd, epoch);
             return this;
         }
 
         public Builder putLastCleanInterval(int osd, int begin, int end) {
-            newLastCleanInterval = with(newLastCleanInterval, osd, new CleanInterval(begin, end));
+            inc.newLastCleanInterval = with(inc.newLastCleanInterval, osd, new CleanInterval(begin, end));
             return this;
         }
 
         public Builder putLost(int osd, int epoch) {
-            newLost = with(newLost, osd, epoch);
+            inc.newLost = with(inc.newLost, osd, epoch);
             return this;
         }
 
         public Builder putUuid(int osd, Uuid uuid) {
-            newUuid = with(newUuid, osd, uuid);
+            inc.newUuid = with(inc.newUuid, osd, uuid);
             return this;
         }
 
         public Builder putXinfo(int osd, OsdXInfo xinfo) {
-            newXinfo = with(newXinfo, osd, xinfo);
+            inc.newXinfo = with(inc.newXinfo, osd, xinfo);
             return this;
         }
 
         public Builder block(EntityAddr addr, Instant until) {
-            newBlocklist = with(newBlocklist, addr, until);
-            oldBlocklist = without(oldBlocklist, addr);
+            inc.newBlocklist = with(inc.newBlocklist, addr, until);
+            inc.oldBlocklist = without(inc.oldBlocklist, addr);
             return this;
         }
 
         public Builder unblock(EntityAddr addr) {
-            oldBlocklist = with(oldBlocklist, addr);
+            inc.oldBlocklist = with(inc.oldBlocklist, addr);
             return this;
         }
 
         public Builder blockRange(EntityAddr network, Instant until) {
-            newRangeBlocklist = with(newRangeBlocklist, network, until);
-            oldRangeBlocklist = without(oldRangeBlocklist, network);
+            inc.newRangeBlocklist = with(inc.newRangeBlocklist, network, until);
+            inc.oldRangeBlocklist = without(inc.oldRangeBlocklist, network);
             return this;
         }
 
         public Builder unblockRange(EntityAddr network) {
-            oldRangeBlocklist = with(oldRangeBlocklist, network);
+            inc.oldRangeBlocklist = with(inc.oldRangeBlocklist, network);
             return this;
         }
 
         public Builder putCrushNodeFlags(int node, int bits) {
-            newCrushNodeFlags = with(newCrushNodeFlags, node, bits);
+            inc.newCrushNodeFlags = with(inc.newCrushNodeFlags, node, bits);
             return this;
         }
 
         public Builder putDeviceClassFlags(int deviceClass, int bits) {
-            newDeviceClassFlags = with(newDeviceClassFlags, deviceClass, bits);
+            inc.newDeviceClassFlags = with(inc.newDeviceClassFlags, deviceClass, bits);
             return this;
         }
 
         public Builder crush(CrushMap map) {
-            crush = Bytes.wrap(map.encode());
+            inc.crush = Bytes.wrap(map.encode());
             return this;
         }
 
@@ -288,92 +282,92 @@ public final class OsdMapIncremental extends OsdMapIncrementalFields {
         }
 
         public Builder fsid(Uuid value) {
-            fsid = value;
+            inc.fsid = value;
             return this;
         }
 
         public Builder epoch(int value) {
-            epoch = value;
+            inc.epoch = value;
             return this;
         }
 
         public Builder modified(Instant value) {
-            modified = value;
+            inc.modified = value;
             return this;
         }
 
         public Builder newPoolMax(long value) {
-            newPoolMax = value;
+            inc.newPoolMax = value;
             return this;
         }
 
         public Builder newFlags(int value) {
-            newFlags = value;
+            inc.newFlags = value;
             return this;
         }
 
         public Builder fullMap(Bytes value) {
-            fullMap = value;
+            inc.fullMap = value;
             return this;
         }
 
         public Builder crush(Bytes value) {
-            crush = value;
+            inc.crush = value;
             return this;
         }
 
         public Builder newMaxOsd(int value) {
-            newMaxOsd = value;
+            inc.newMaxOsd = value;
             return this;
         }
 
         public Builder newPgTemp(NavigableMap<PgId, List<Integer>> value) {
-            newPgTemp = value;
+            inc.newPgTemp = value;
             return this;
         }
 
         public Builder newLastUpChange(Instant value) {
-            newLastUpChange = value;
+            inc.newLastUpChange = value;
             return this;
         }
 
         public Builder newLastInChange(Instant value) {
-            newLastInChange = value;
+            inc.newLastInChange = value;
             return this;
         }
 
         public Builder newNearfullRatio(float value) {
-            newNearfullRatio = value;
+            inc.newNearfullRatio = value;
             return this;
         }
 
         public Builder newFullRatio(float value) {
-            newFullRatio = value;
+            inc.newFullRatio = value;
             return this;
         }
 
         public Builder newBackfillfullRatio(float value) {
-            newBackfillfullRatio = value;
+            inc.newBackfillfullRatio = value;
             return this;
         }
 
         public Builder newRequireMinCompatClient(CephRelease value) {
-            newRequireMinCompatClient = value;
+            inc.newRequireMinCompatClient = value;
             return this;
         }
 
         public Builder newRequireOsdRelease(CephRelease value) {
-            newRequireOsdRelease = value;
+            inc.newRequireOsdRelease = value;
             return this;
         }
 
         public Builder newRangeBlocklist(NavigableMap<EntityAddr, Instant> value) {
-            newRangeBlocklist = AddrOrder.sorted(value);
+            inc.newRangeBlocklist = AddrOrder.sorted(value);
             return this;
         }
 
         public Builder fullCrc(int value) {
-            fullCrc = value;
+            inc.fullCrc = value;
             return this;
         }
     }

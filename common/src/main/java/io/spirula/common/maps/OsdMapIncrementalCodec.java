@@ -70,8 +70,7 @@ final class OsdMapIncrementalCodec {
         o.put(MapCodecs.ADDRS, i.newHbFrontUp);
         o.u64(i.encodeFeatures);
         o.f32(i.newNearfullRatio).f32(i.newFullRatio).f32(i.newBackfillfullRatio);
-        MapCodecs.release(o, i.newRequireMinCompatClient);
-        MapCodecs.release(o, i.newRequireOsdRelease);
+        o.u8(i.newRequireMinCompatClient.number()).u8(i.newRequireOsdRelease.number());
         o.put(MapCodecs.NUMBERS, i.newCrushNodeFlags).put(MapCodecs.NUMBERS, i.newDeviceClassFlags);
         int version = osdVersion(i);
         if (version >= OSD_VERSION_STRETCH) {
@@ -86,7 +85,7 @@ final class OsdMapIncrementalCodec {
 
     static OsdMapIncremental decode(Decoder in) {
         OsdMapCodec.Framed framed = OsdMapCodec.Framed.read(in, VERSION);
-        OsdMapIncremental.Builder i = OsdMapIncremental.builder();
+        OsdMapIncremental i = new OsdMapIncremental();
         Decoder body = new Decoder(framed.body());
         body.struct(CLIENT_VERSION, (d, v) -> decodeForClients(i, d, v));
         body.struct(OSD_VERSION_RANGE_BLOCKLIST, (d, v) -> decodeForOsds(i, d, v));
@@ -94,10 +93,10 @@ final class OsdMapIncrementalCodec {
         int crc = body.i32();
         i.fullCrc = body.i32();
         framed.checkCrc(crcAt, crc, "an incremental OSD map");
-        return i.build();
+        return i;
     }
 
-    private static boolean decodeForClients(OsdMapIncremental.Builder i, Decoder d, int version) {
+    private static boolean decodeForClients(OsdMapIncremental i, Decoder d, int version) {
         if (version < CLIENT_VERSION) {
             throw new MalformedInput("an incremental OSD map of version " + version + ", older than nautilus");
         }
@@ -131,7 +130,7 @@ final class OsdMapIncrementalCodec {
         return true;
     }
 
-    private static boolean decodeForOsds(OsdMapIncremental.Builder i, Decoder d, int version) {
+    private static boolean decodeForOsds(OsdMapIncremental i, Decoder d, int version) {
         if (version < OSD_VERSION) {
             throw new MalformedInput(
                     "an incremental OSD map's section for OSDs of version " + version + ", older than octopus");
@@ -151,8 +150,8 @@ final class OsdMapIncrementalCodec {
         i.newNearfullRatio = d.f32();
         i.newFullRatio = d.f32();
         i.newBackfillfullRatio = d.f32();
-        i.newRequireMinCompatClient = MapCodecs.release(d);
-        i.newRequireOsdRelease = MapCodecs.release(d);
+        i.newRequireMinCompatClient = CephRelease.of(d.u8());
+        i.newRequireOsdRelease = CephRelease.of(d.u8());
         i.newCrushNodeFlags = d.get(MapCodecs.NUMBERS);
         i.newDeviceClassFlags = d.get(MapCodecs.NUMBERS);
         if (version >= OSD_VERSION_STRETCH) {

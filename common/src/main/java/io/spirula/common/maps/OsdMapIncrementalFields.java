@@ -15,10 +15,10 @@ import java.util.NavigableSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The fields of an incremental, which the immutable incremental and its builder share. Ceph: the members of
- * OSDMap::Incremental. Codecs and {@link OsdMapChange} use the fields directly; other packages have accessors.
+ * The fields of an incremental and their accessors. Ceph: the members of OSDMap::Incremental. Codecs and
+ * {@link OsdMapChange} use the fields directly; other packages have accessors.
  */
-abstract sealed class OsdMapIncrementalFields permits OsdMapIncremental, OsdMapIncremental.Builder {
+abstract sealed class OsdMapIncrementalFields implements Cloneable permits OsdMapIncremental {
     /** The features that all monitors of the release pacific support. */
     static final long PACIFIC_FEATURES = 0x3f01cfbffffdffffL;
 
@@ -93,59 +93,13 @@ abstract sealed class OsdMapIncrementalFields permits OsdMapIncremental, OsdMapI
     List<EntityAddr> oldRangeBlocklist = List.of();
     int fullCrc = 0;
 
-    OsdMapIncrementalFields() {}
-
-    OsdMapIncrementalFields(OsdMapIncrementalFields from) {
-        fsid = from.fsid;
-        epoch = from.epoch;
-        modified = from.modified;
-        newPoolMax = from.newPoolMax;
-        newFlags = from.newFlags;
-        fullMap = from.fullMap;
-        crush = from.crush;
-        newMaxOsd = from.newMaxOsd;
-        newPools = from.newPools;
-        newPoolNames = from.newPoolNames;
-        oldPools = from.oldPools;
-        newUpClient = from.newUpClient;
-        newState = from.newState;
-        newWeight = from.newWeight;
-        newPgTemp = from.newPgTemp;
-        newPrimaryTemp = from.newPrimaryTemp;
-        newPrimaryAffinity = from.newPrimaryAffinity;
-        newErasureCodeProfiles = from.newErasureCodeProfiles;
-        oldErasureCodeProfiles = from.oldErasureCodeProfiles;
-        newPgUpmap = from.newPgUpmap;
-        oldPgUpmap = from.oldPgUpmap;
-        newPgUpmapItems = from.newPgUpmapItems;
-        oldPgUpmapItems = from.oldPgUpmapItems;
-        newRemovedSnaps = from.newRemovedSnaps;
-        newPurgedSnaps = from.newPurgedSnaps;
-        newLastUpChange = from.newLastUpChange;
-        newLastInChange = from.newLastInChange;
-        newHbBackUp = from.newHbBackUp;
-        newUpThru = from.newUpThru;
-        newLastCleanInterval = from.newLastCleanInterval;
-        newLost = from.newLost;
-        newBlocklist = from.newBlocklist;
-        oldBlocklist = from.oldBlocklist;
-        newUpCluster = from.newUpCluster;
-        clusterSnapshot = from.clusterSnapshot;
-        newUuid = from.newUuid;
-        newXinfo = from.newXinfo;
-        newHbFrontUp = from.newHbFrontUp;
-        encodeFeatures = from.encodeFeatures;
-        newNearfullRatio = from.newNearfullRatio;
-        newFullRatio = from.newFullRatio;
-        newBackfillfullRatio = from.newBackfillfullRatio;
-        newRequireMinCompatClient = from.newRequireMinCompatClient;
-        newRequireOsdRelease = from.newRequireOsdRelease;
-        newCrushNodeFlags = from.newCrushNodeFlags;
-        newDeviceClassFlags = from.newDeviceClassFlags;
-        newStretchMode = from.newStretchMode;
-        newRangeBlocklist = from.newRangeBlocklist;
-        oldRangeBlocklist = from.oldRangeBlocklist;
-        fullCrc = from.fullCrc;
+    /** Returns a copy, whose fields this package may set until it hands the copy out. */
+    OsdMapIncremental copy() {
+        try {
+            return (OsdMapIncremental) clone();
+        } catch (CloneNotSupportedException e) {
+            throw new AssertionError(e);
+        }
     }
 
     public final Uuid fsid() {

@@ -3,7 +3,6 @@ package io.spirula.common.maps;
 import io.spirula.common.format.Formatter;
 import io.spirula.common.format.Numbers;
 import io.spirula.common.format.TextTable;
-import io.spirula.common.format.TextTable.Align;
 import io.spirula.crush.Bucket;
 import io.spirula.crush.CrushMap;
 import io.spirula.crush.CrushTree;
@@ -80,14 +79,8 @@ public final class OsdTree {
 
     /** Returns the tree as a text table. */
     public String print() {
-        TextTable table = new TextTable()
-                .column("ID", Align.LEFT, Align.RIGHT)
-                .column("CLASS", Align.LEFT, Align.RIGHT)
-                .column("WEIGHT", Align.LEFT, Align.RIGHT)
-                .column("TYPE NAME", Align.LEFT, Align.LEFT)
-                .column("STATUS", Align.LEFT, Align.RIGHT)
-                .column("REWEIGHT", Align.LEFT, Align.RIGHT)
-                .column("PRI-AFF", Align.LEFT, Align.RIGHT);
+        TextTable table = new TextTable("ID", "CLASS", "WEIGHT", "TYPE NAME", "STATUS", "REWEIGHT", "PRI-AFF")
+                .rightUnderLeft(0, 1, 2, 4, 5, 6);
         nodes.forEach(node -> table.row(row(node)));
         strays.forEach(node -> table.row(row(node)));
         return table.toString();
@@ -138,11 +131,7 @@ public final class OsdTree {
             CrushTree.dumpFields(crush, node, new FormatterSink(f));
             if (node.isBucket()) {
                 // Ceph lists the children from the last to the first.
-                f.array("children", () -> {
-                    for (int i = node.children().size() - 1; i >= 0; i--) {
-                        f.put("child", node.children().get(i));
-                    }
-                });
+                f.array("children", () -> node.children().reversed().forEach(child -> f.put("child", child)));
             } else {
                 Osd osd = map.osd(node.id());
                 f.put("exists", osd.exists() ? 1 : 0).put("status", status(osd));

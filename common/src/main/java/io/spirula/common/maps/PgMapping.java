@@ -59,7 +59,7 @@ public final class PgMapping {
         List<Integer> up = up(pool, upmapped(pg, raw(pool, raw.pool(), seed)));
         int upPrimary = withAffinity(pool, seed, up, firstOf(up));
         up = List.copyOf(up);
-        List<Integer> temp = temp(pool, pg);
+        List<Integer> temp = up(pool, map.pgTemp.getOrDefault(pg, List.of()));
         int tempPrimary = map.primaryTemp.getOrDefault(pg, firstOf(temp));
         return temp.isEmpty()
                 ? new UpActing(up, upPrimary, up, tempPrimary == -1 ? upPrimary : tempPrimary)
@@ -180,13 +180,5 @@ public final class PgMapping {
             Collections.rotate(up.subList(0, at + 1), 1);
         }
         return chosen;
-    }
-
-    private List<Integer> temp(PgPool pool, PgId pg) {
-        List<Integer> temp = new ArrayList<>();
-        for (int osd : map.pgTemp.getOrDefault(pg, List.of())) {
-            keepIf(map.isUp(osd), osd, pool, temp);
-        }
-        return temp;
     }
 }

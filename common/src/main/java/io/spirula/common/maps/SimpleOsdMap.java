@@ -6,8 +6,7 @@ import io.spirula.common.maps.pool.PoolFlag;
 import io.spirula.common.types.Uuid;
 import io.spirula.crush.SimpleMap;
 import java.time.Instant;
-import java.util.Arrays;
-import java.util.List;
+import java.util.Collections;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
@@ -36,17 +35,13 @@ public final class SimpleOsdMap {
         if (osds < 0 || osds > MAX_OSDS) {
             throw new IllegalArgumentException("a map for " + osds + " OSDs");
         }
-        Osd[] rows = new Osd[osds];
-        Arrays.fill(rows, Osd.NONE);
-        NavigableMap<String, NavigableMap<String, String>> profiles = new TreeMap<>();
-        profiles.put("default", DEFAULT_PROFILE);
         return OsdMap.builder()
                 .fsid(fsid)
                 .created(now)
                 .modified(now)
-                .osds(List.of(rows))
+                .osds(Collections.nCopies(osds, Osd.NONE))
                 .crush(SimpleMap.of(osds, failureDomain))
-                .erasureCodeProfiles(profiles)
+                .erasureCodeProfiles(Sorted.copy(Map.of("default", DEFAULT_PROFILE)))
                 .build();
     }
 

@@ -253,16 +253,16 @@ public final class OsdmapService extends PaxosService {
 
     /** Sets the times of the last change of an OSD's states up and in. */
     private void stampChanges(Instant now) {
-        boolean upChange = !pending.newUpClient().isEmpty()
-                || pending.newState().values().stream().anyMatch(bits -> bits == 0 || (bits & OsdState.UP) != 0);
-        boolean inChange = pending.newWeight().entrySet().stream().anyMatch(e -> {
+        OsdMapIncremental inc = pending.build();
+        boolean upChange = !inc.newUpClient().isEmpty()
+                || inc.newState().values().stream().anyMatch(bits -> bits == 0 || (bits & OsdState.UP) != 0);
+        boolean inChange = inc.newWeight().entrySet().stream().anyMatch(e -> {
             Osd before = map.osd(e.getKey());
             return (before.weight() == Osd.OUT) != (e.getValue() == Osd.OUT);
         });
-        new TreeMap<>(pending.newState()).forEach((osd, bits) -> {
+        inc.newState().forEach((osd, bits) -> {
             if ((bits == 0 || (bits & OsdState.UP) != 0) && map.isUp(osd)) {
-                OsdXInfo xinfo =
-                        pending.newXinfo().getOrDefault(osd, map.osd(osd).xinfo());
+                OsdXInfo xinfo = inc.newXinfo().getOrDefault(osd, map.osd(osd).xinfo());
                 pending.putXinfo(osd, xinfo.withDownStamp(now));
             }
         });

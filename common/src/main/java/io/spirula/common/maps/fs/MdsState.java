@@ -1,6 +1,6 @@
 package io.spirula.common.maps.fs;
 
-import io.spirula.common.encoding.MalformedInput;
+import io.spirula.common.encoding.Decoder;
 
 /** The state of a metadata server. Ceph: MDSMap::DaemonState. */
 public enum MdsState {
@@ -36,12 +36,7 @@ public enum MdsState {
 
     /** Returns the state with a number. Throws MalformedInput if there is none. */
     public static MdsState of(int code) {
-        for (MdsState state : values()) {
-            if (state.code == code) {
-                return state;
-            }
-        }
-        throw new MalformedInput("no state of a metadata server has the number " + code);
+        return Decoder.constant(values(), MdsState::code, code, "state of a metadata server has the number");
     }
 
     public int code() {

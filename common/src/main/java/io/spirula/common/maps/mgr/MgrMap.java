@@ -88,55 +88,36 @@ public record MgrMap(
 
     /** Returns this manager map with another epoch. */
     public MgrMap withEpoch(int other) {
-        return new MgrMap(
-                other,
-                activeAddrs,
-                activeGid,
-                available,
-                activeName,
-                standbys,
-                modules,
-                services,
-                availableModules,
-                activeChange,
-                alwaysOnModules,
-                activeFeatures,
-                lastFailureOsdEpoch,
-                clients);
+        return with(other, modules, services, availableModules, alwaysOnModules);
     }
 
     public MgrMap withModules(
             NavigableSet<String> enabled,
             List<MgrModule> availableOnes,
             NavigableMap<Integer, NavigableSet<String>> alwaysOn) {
-        return new MgrMap(
-                epoch + 1,
-                activeAddrs,
-                activeGid,
-                available,
-                activeName,
-                standbys,
-                enabled,
-                services,
-                availableOnes,
-                activeChange,
-                alwaysOn,
-                activeFeatures,
-                lastFailureOsdEpoch,
-                clients);
+        return with(epoch + 1, enabled, services, availableOnes, alwaysOn);
     }
 
     /** Returns the manager map of the next epoch with other services. */
     public MgrMap withServices(NavigableMap<String, String> newServices) {
+        return with(epoch + 1, modules, newServices, availableModules, alwaysOnModules);
+    }
+
+    private MgrMap with(
+            int epoch,
+            NavigableSet<String> modules,
+            NavigableMap<String, String> services,
+            List<MgrModule> availableModules,
+            NavigableMap<Integer, NavigableSet<String>> alwaysOnModules) {
         return new MgrMap(
-                epoch + 1,
+                epoch,
                 activeAddrs,
                 activeGid,
                 available,
                 activeName,
                 standbys,
                 modules,
-                newServices,
+                services,
                 availableModules,
                 activeChange,
                 alwaysOnModules,

@@ -23,17 +23,11 @@ final class MonMapText {
             out.append("tiebreaker_mon ").append(map.tiebreaker()).append('\n');
         }
         if (map.stretchMode() || !map.disallowedLeaders().isEmpty()) {
-            out.append("disallowed_leaders ")
-                    .append(String.join(",", map.disallowedLeaders()))
-                    .append('\n');
+            out.append("disallowed_leaders " + String.join(",", map.disallowedLeaders()) + "\n");
         }
         for (int rank = 0; rank < map.size(); rank++) {
             MonInfo info = map.monitor(rank);
-            out.append(rank)
-                    .append(": ")
-                    .append(MapText.addrs(info.addrs()))
-                    .append(" mon.")
-                    .append(info.name());
+            out.append(rank + ": " + MapText.addrs(info.addrs()) + " mon." + info.name());
             if (!info.crushLocation().isEmpty()) {
                 out.append("; crush_location ").append(location(info));
             }
@@ -63,12 +57,7 @@ final class MonMapText {
             features(f, "persistent", map.persistentFeatures());
             features(f, "optional", map.optionalFeatures());
         });
-        f.array("mons", () -> {
-            for (int rank = 0; rank < map.size(); rank++) {
-                int r = rank;
-                f.object("mon", () -> monitor(map, r, f));
-            }
-        });
+        f.objects("mons", "mon", map.ranks(), name -> monitor(map, map.rank(name), f));
     }
 
     private static void features(Formatter f, String name, long bits) {

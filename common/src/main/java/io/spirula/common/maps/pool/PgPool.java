@@ -21,16 +21,14 @@ public final class PgPool extends PgPoolFields {
             List.of("none", "writeback", "forward", "readonly", "readforward", "readproxy", "proxy");
     public static final Codec<PgPool> CODEC = Codec.of(PgPoolCodec::encode, PgPoolCodec::decode);
 
-    private PgPool(PgPoolFields fields) {
-        super(fields);
-    }
+    PgPool() {}
 
     public static Builder builder() {
-        return new Builder();
+        return new Builder(new PgPool());
     }
 
     public Builder toBuilder() {
-        return new Builder(this);
+        return new Builder(copy());
     }
 
     public boolean has(PoolFlag flag) {
@@ -106,11 +104,6 @@ public final class PgPool extends PgPoolFields {
         PgPoolText.dump(this, f);
     }
 
-    /** Returns the pool's line in {@code ceph osd pool ls detail}, without its id and name. */
-    public String line() {
-        return PgPoolText.line(this);
-    }
-
     @Override
     public boolean equals(Object o) {
         return o instanceof PgPool p && CODEC.toBytes(this).equals(CODEC.toBytes(p));
@@ -122,174 +115,174 @@ public final class PgPool extends PgPoolFields {
     }
 
     /** Builds a pool. A new builder has the monitors' defaults for new pools. */
-    public static final class Builder extends PgPoolFields {
-        private Builder() {}
+    public static final class Builder {
+        private final PgPool pool;
 
-        private Builder(PgPool from) {
-            super(from);
+        private Builder(PgPool pool) {
+            this.pool = pool;
         }
 
         public PgPool build() {
-            return new PgPool(this);
+            return pool.copy();
         }
 
         public Builder flag(PoolFlag flag, boolean set) {
-            flags = set ? flags | flag.mask() : flags & ~flag.mask();
+            pool.flags = set ? pool.flags | flag.mask() : pool.flags & ~flag.mask();
             return this;
         }
 
         public Builder type(int value) {
-            type = value;
+            pool.type = value;
             return this;
         }
 
         public Builder size(int value) {
-            size = value;
+            pool.size = value;
             return this;
         }
 
         public Builder minSize(int value) {
-            minSize = value;
+            pool.minSize = value;
             return this;
         }
 
         public Builder crushRule(int value) {
-            crushRule = value;
+            pool.crushRule = value;
             return this;
         }
 
         public Builder pgNum(int value) {
-            pgNum = value;
+            pool.pgNum = value;
             return this;
         }
 
         public Builder pgpNum(int value) {
-            pgpNum = value;
+            pool.pgpNum = value;
             return this;
         }
 
         public Builder pgNumTarget(int value) {
-            pgNumTarget = value;
+            pool.pgNumTarget = value;
             return this;
         }
 
         public Builder pgpNumTarget(int value) {
-            pgpNumTarget = value;
+            pool.pgpNumTarget = value;
             return this;
         }
 
         public Builder pgNumPending(int value) {
-            pgNumPending = value;
+            pool.pgNumPending = value;
             return this;
         }
 
         public Builder lastPgMergeMeta(PgMergeMeta value) {
-            lastPgMergeMeta = value;
+            pool.lastPgMergeMeta = value;
             return this;
         }
 
         public Builder autoscaleMode(int value) {
-            autoscaleMode = value;
+            pool.autoscaleMode = value;
             return this;
         }
 
         public Builder lastChange(int value) {
-            lastChange = value;
+            pool.lastChange = value;
             return this;
         }
 
         public Builder lastForceOpResend(int value) {
-            lastForceOpResend = value;
+            pool.lastForceOpResend = value;
             return this;
         }
 
         public Builder lastForceOpResendPrenautilus(int value) {
-            lastForceOpResendPrenautilus = value;
+            pool.lastForceOpResendPrenautilus = value;
             return this;
         }
 
         public Builder lastForceOpResendPreluminous(int value) {
-            lastForceOpResendPreluminous = value;
+            pool.lastForceOpResendPreluminous = value;
             return this;
         }
 
         public Builder snapSeq(long value) {
-            snapSeq = value;
+            pool.snapSeq = value;
             return this;
         }
 
         public Builder snapEpoch(int value) {
-            snapEpoch = value;
+            pool.snapEpoch = value;
             return this;
         }
 
         public Builder snaps(NavigableMap<Long, PoolSnap> value) {
-            snaps = value;
+            pool.snaps = value;
             return this;
         }
 
         public Builder flags(long value) {
-            flags = value;
+            pool.flags = value;
             return this;
         }
 
         public Builder quotaMaxBytes(long value) {
-            quotaMaxBytes = value;
+            pool.quotaMaxBytes = value;
             return this;
         }
 
         public Builder quotaMaxObjects(long value) {
-            quotaMaxObjects = value;
+            pool.quotaMaxObjects = value;
             return this;
         }
 
         public Builder stripeWidth(int value) {
-            stripeWidth = value;
+            pool.stripeWidth = value;
             return this;
         }
 
         public Builder cacheTargetDirtyRatioMicro(int value) {
-            cacheTargetDirtyRatioMicro = value;
+            pool.cacheTargetDirtyRatioMicro = value;
             return this;
         }
 
         public Builder cacheTargetDirtyHighRatioMicro(int value) {
-            cacheTargetDirtyHighRatioMicro = value;
+            pool.cacheTargetDirtyHighRatioMicro = value;
             return this;
         }
 
         public Builder cacheTargetFullRatioMicro(int value) {
-            cacheTargetFullRatioMicro = value;
+            pool.cacheTargetFullRatioMicro = value;
             return this;
         }
 
         public Builder erasureCodeProfile(String value) {
-            erasureCodeProfile = value;
+            pool.erasureCodeProfile = value;
             return this;
         }
 
         public Builder expectedNumObjects(long value) {
-            expectedNumObjects = value;
+            pool.expectedNumObjects = value;
             return this;
         }
 
         public Builder fastRead(boolean value) {
-            fastRead = value;
+            pool.fastRead = value;
             return this;
         }
 
         public Builder options(PoolOptions value) {
-            options = value;
+            pool.options = value;
             return this;
         }
 
         public Builder applications(NavigableMap<String, NavigableMap<String, String>> value) {
-            applications = value;
+            pool.applications = value;
             return this;
         }
 
         public Builder createTime(Instant value) {
-            createTime = value;
+            pool.createTime = value;
             return this;
         }
     }

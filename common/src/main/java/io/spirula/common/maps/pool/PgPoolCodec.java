@@ -70,7 +70,7 @@ final class PgPoolCodec {
         if (version < VERSION) {
             throw new MalformedInput("a pool of version " + version + ", older than nautilus");
         }
-        PgPool.Builder p = PgPool.builder();
+        PgPool p = new PgPool();
         p.type = d.u8();
         p.size = d.u8();
         p.crushRule = d.u8();
@@ -132,15 +132,15 @@ final class PgPoolCodec {
             p.peeringCrushBucketBarrier = d.i32();
             p.peeringCrushMandatoryMember = d.i32();
         }
-        return checked(withSnapsMode(p).build());
+        return checked(withSnapsMode(p));
     }
 
     /** Sets the flag for the type of the pool's snapshots, which old pools do not have. */
-    private static PgPool.Builder withSnapsMode(PgPool.Builder p) {
+    private static PgPool withSnapsMode(PgPool p) {
         if (!p.snaps.isEmpty()) {
-            p.flag(PoolFlag.POOL_SNAPS, true);
+            p.flags |= PoolFlag.POOL_SNAPS.mask();
         } else if (!p.removedSnaps.isEmpty()) {
-            p.flag(PoolFlag.SELFMANAGED_SNAPS, true);
+            p.flags |= PoolFlag.SELFMANAGED_SNAPS.mask();
         }
         return p;
     }

@@ -6,8 +6,8 @@ import java.time.Instant;
 import java.util.NavigableMap;
 import java.util.NavigableSet;
 
-/** The fields of a pool, which the immutable pool and its builder share. Ceph: the members of pg_pool_t. */
-abstract sealed class PgPoolFields permits PgPool, PgPool.Builder {
+/** The fields of a pool and their accessors. Ceph: the members of pg_pool_t. */
+abstract sealed class PgPoolFields implements Cloneable permits PgPool {
     static final int REPLICATED_TYPE = 1;
 
     int type = REPLICATED_TYPE;
@@ -76,65 +76,13 @@ abstract sealed class PgPoolFields permits PgPool, PgPool.Builder {
     int peeringCrushBucketBarrier = 0;
     int peeringCrushMandatoryMember = 0x7fffffff;
 
-    PgPoolFields() {}
-
-    PgPoolFields(PgPoolFields from) {
-        type = from.type;
-        size = from.size;
-        minSize = from.minSize;
-        crushRule = from.crushRule;
-        objectHash = from.objectHash;
-        pgNum = from.pgNum;
-        pgpNum = from.pgpNum;
-        pgNumTarget = from.pgNumTarget;
-        pgpNumTarget = from.pgpNumTarget;
-        pgNumPending = from.pgNumPending;
-        lastPgMergeMeta = from.lastPgMergeMeta;
-        autoscaleMode = from.autoscaleMode;
-        lastChange = from.lastChange;
-        lastForceOpResend = from.lastForceOpResend;
-        lastForceOpResendPrenautilus = from.lastForceOpResendPrenautilus;
-        lastForceOpResendPreluminous = from.lastForceOpResendPreluminous;
-        snapSeq = from.snapSeq;
-        snapEpoch = from.snapEpoch;
-        snaps = from.snaps;
-        removedSnaps = from.removedSnaps;
-        auid = from.auid;
-        flags = from.flags;
-        quotaMaxBytes = from.quotaMaxBytes;
-        quotaMaxObjects = from.quotaMaxObjects;
-        tiers = from.tiers;
-        tierOf = from.tierOf;
-        cacheMode = from.cacheMode;
-        readTier = from.readTier;
-        writeTier = from.writeTier;
-        properties = from.properties;
-        hitSetParams = from.hitSetParams;
-        hitSetPeriod = from.hitSetPeriod;
-        hitSetCount = from.hitSetCount;
-        useGmtHitset = from.useGmtHitset;
-        hitSetGradeDecayRate = from.hitSetGradeDecayRate;
-        hitSetSearchLastN = from.hitSetSearchLastN;
-        minReadRecencyForPromote = from.minReadRecencyForPromote;
-        minWriteRecencyForPromote = from.minWriteRecencyForPromote;
-        stripeWidth = from.stripeWidth;
-        targetMaxBytes = from.targetMaxBytes;
-        targetMaxObjects = from.targetMaxObjects;
-        cacheTargetDirtyRatioMicro = from.cacheTargetDirtyRatioMicro;
-        cacheTargetDirtyHighRatioMicro = from.cacheTargetDirtyHighRatioMicro;
-        cacheTargetFullRatioMicro = from.cacheTargetFullRatioMicro;
-        cacheMinFlushAge = from.cacheMinFlushAge;
-        cacheMinEvictAge = from.cacheMinEvictAge;
-        erasureCodeProfile = from.erasureCodeProfile;
-        expectedNumObjects = from.expectedNumObjects;
-        fastRead = from.fastRead;
-        options = from.options;
-        applications = from.applications;
-        createTime = from.createTime;
-        peeringCrushBucketCount = from.peeringCrushBucketCount;
-        peeringCrushBucketTarget = from.peeringCrushBucketTarget;
-        peeringCrushBucketBarrier = from.peeringCrushBucketBarrier;
-        peeringCrushMandatoryMember = from.peeringCrushMandatoryMember;
+    /** Returns a copy, whose fields this package may set until it hands the copy out. */
+    PgPool copy() {
+        try {
+            return (PgPool) clone();
+        } catch (CloneNotSupportedException e) {
+            throw new AssertionError(e);
+        }
     }
 
     /** Returns the pool's type: {@link PgPool#REPLICATED} or {@link PgPool#ERASURE}. */

@@ -207,19 +207,10 @@ public final class PgPoolText {
     /** Appends the pool's line with its name, and the lines of its snapshots. */
     public static void print(
             long id, String name, PgPool p, Map<Long, IntervalSet> removedSnapsQueue, StringBuilder out) {
-        out.append("pool ")
-                .append(id)
-                .append(" '")
-                .append(name)
-                .append("' ")
-                .append(line(p))
-                .append('\n');
+        out.append("pool " + id + " '" + name + "' " + line(p) + "\n");
         for (PoolSnap snap : p.snaps.values()) {
-            out.append("\tsnap ")
-                    .append(Long.toHexString(snap.id()))
-                    .append(" '")
-                    .append(snap.name());
-            out.append("' ").append(Times.local(snap.stamp())).append('\n');
+            String stamp = Times.local(snap.stamp());
+            out.append("\tsnap " + Long.toHexString(snap.id()) + " '" + snap.name() + "' " + stamp + "\n");
         }
         if (!p.removedSnaps.isEmpty()) {
             out.append("\tremoved_snaps ").append(p.removedSnaps).append('\n');
