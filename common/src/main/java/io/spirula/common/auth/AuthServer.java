@@ -2,14 +2,11 @@ package io.spirula.common.auth;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.types.EntityType;
-import java.util.List;
 
 /** Authenticates the peers of accepted connections. Ceph: AuthServer. */
 public interface AuthServer {
-    /** Returns the authentication methods that a type of peer may use. */
-    List<AuthMethod> methods(EntityType peerType);
-
-    List<ConnectionMode> modes(EntityType peerType, AuthMethod method);
+    /** Returns the authentication methods and connection modes that peers may use. */
+    AuthSettings settings();
 
     /** Starts the authentication of a connection. */
     Exchange begin(EntityType peerType);

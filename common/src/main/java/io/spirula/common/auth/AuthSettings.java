@@ -18,12 +18,10 @@ public record AuthSettings(
         List<AuthMethod> clusterMethods,
         List<AuthMethod> serviceMethods,
         List<AuthMethod> clientMethods,
-        List<ConnectionMode> clusterModes,
-        List<ConnectionMode> serviceModes,
-        List<ConnectionMode> clientModes,
-        List<ConnectionMode> monClusterModes,
-        List<ConnectionMode> monServiceModes,
-        List<ConnectionMode> monClientModes) {
+        Modes ordinary,
+        Modes withMonitors) {
+    /** The connection modes between daemons, of a daemon for its clients, and of a client. */
+    public record Modes(List<ConnectionMode> cluster, List<ConnectionMode> service, List<ConnectionMode> client) {}
 
     /** Returns the default authentication settings of Ceph's release pacific. */
     public static AuthSettings defaults(EntityType self) {
@@ -44,12 +42,8 @@ public record AuthSettings(
                 AuthMethod.parseList(cluster),
                 AuthMethod.parseList(service),
                 AuthMethod.parseList(client),
-                crcFirst,
-                crcFirst,
-                crcFirst,
-                secureFirst,
-                secureFirst,
-                secureFirst);
+                new Modes(crcFirst, crcFirst, crcFirst),
+                new Modes(secureFirst, secureFirst, secureFirst));
     }
 
     /** Returns the settings of a configuration, with pacific's defaults for missing options. */
@@ -80,17 +74,8 @@ public record AuthSettings(
      */
     public AuthSettings withModes(
             List<ConnectionMode> cluster, List<ConnectionMode> service, List<ConnectionMode> client) {
-        return new AuthSettings(
-                self,
-                clusterMethods,
-                serviceMethods,
-                clientMethods,
-                cluster,
-                service,
-                client,
-                monClusterModes,
-                monServiceModes,
-                monClientModes);
+        Modes modes = new Modes(cluster, service, client);
+        return new AuthSettings(self, clusterMethods, serviceMethods, clientMethods, modes, withMonitors);
     }
 
     /**
@@ -99,17 +84,8 @@ public record AuthSettings(
      */
     public AuthSettings withMonModes(
             List<ConnectionMode> cluster, List<ConnectionMode> service, List<ConnectionMode> client) {
-        return new AuthSettings(
-                self,
-                clusterMethods,
-                serviceMethods,
-                clientMethods,
-                clusterModes,
-                serviceModes,
-                clientModes,
-                cluster,
-                service,
-                client);
+        Modes modes = new Modes(cluster, service, client);
+        return new AuthSettings(self, clusterMethods, serviceMethods, clientMethods, ordinary, modes);
     }
 
     /** Returns the methods for a type of peer, the preferred one first. */
@@ -133,13 +109,13 @@ public record AuthSettings(
 
     public List<ConnectionMode> modes(EntityType peer) {
         return switch (self) {
-            case CLIENT, AUTH, NONE -> isMonitorLike(peer) ? monClientModes : clientModes;
-            case MON, MGR -> isMonitorLike(peer) ? monClusterModes : monServiceModes;
+            case CLIENT, AUTH, NONE -> isMonitorLike(peer) ? withMonitors.client : ordinary.client;
+            case MON, MGR -> isMonitorLike(peer) ? withMonitors.cluster : withMonitors.service;
             case OSD, MDS ->
                 switch (peer) {
-                    case MON, MGR -> monClusterModes;
-                    case OSD, MDS -> clusterModes;
-                    case CLIENT, AUTH, NONE -> serviceModes;
+                    case MON, MGR -> withMonitors.cluster;
+                    case OSD, MDS -> ordinary.cluster;
+                    case CLIENT, AUTH, NONE -> ordinary.service;
                 };
         };
     }

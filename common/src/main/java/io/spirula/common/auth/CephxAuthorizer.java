@@ -55,10 +55,7 @@ final class CephxAuthorizer implements AuthClient.Exchange {
 
     @Override
     public Bytes replyMore(Bytes payload) {
-        long challenge = sessionKey.open(payload, in -> {
-            in.u8();
-            return in.u64();
-        });
+        long challenge = sessionKey.open(payload, in -> in.skip(1).u64());
         return authorizer(true, challenge + 1);
     }
 

@@ -22,8 +22,6 @@ final class CephxAuthorizerCheck {
     private long challenge;
 
     /**
-     * Creates the check for one connection.
-     *
      * @param service the service whose tickets are valid here; the tickets of other services contain other capabilities
      */
     CephxAuthorizerCheck(EntityType service, ServiceKeys keys, RandomGenerator random) {

@@ -141,17 +141,11 @@ final class CephxKeyService {
      * tickets for all services.
      */
     private void writeExtras(
-            Encoder out,
-            Login login,
-            EntityAuth auth,
-            CryptoKey sessionKey,
-            int otherKeys,
-            @Nullable Bytes connectionSecret) {
-        if (connectionSecret == null) {
+            Encoder out, Login login, EntityAuth auth, CryptoKey sessionKey, int otherKeys, @Nullable Bytes secret) {
+        if (secret == null) {
             out.bytes(Bytes.EMPTY);
         } else {
-            Bytes sealed = sessionKey.seal(o -> o.bytes(connectionSecret));
-            out.bytes(new Encoder().bytes(sealed).toBytes());
+            out.sized(o -> o.bytes(sessionKey.seal(body -> body.bytes(secret))));
         }
         // The client already has its new ticket for AUTH, perhaps encrypted with the old session key.
         List<Issued> extra = issue(otherKeys & ~EntityType.AUTH.code(), login.name, login.globalId, auth);

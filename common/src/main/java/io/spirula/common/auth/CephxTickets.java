@@ -97,10 +97,8 @@ final class CephxTickets {
 
     private void readOne(Decoder in, EntityType service, CryptoKey principalKey, @Nullable CryptoKey offered) {
         record Given(CryptoKey sessionKey, Duration validity) {}
-        Given given = principalKey.open(in.bytes(), body -> {
-            body.u8();
-            return new Given(body.get(CryptoKey.CODEC), body.span());
-        });
+        Given given =
+                principalKey.open(in.bytes(), body -> new Given(body.skip(1).get(CryptoKey.CODEC), body.span()));
         boolean sealed = in.bool();
         Bytes blob = in.bytes();
         if (sealed) {

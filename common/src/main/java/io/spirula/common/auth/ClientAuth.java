@@ -38,11 +38,7 @@ public final class ClientAuth implements AuthClient {
     /** The session key of the login ticket at the time of the last request for tickets. */
     private @Nullable CryptoKey asked;
 
-    /**
-     * Creates the authentication of one process.
-     *
-     * @param wantedServices the services that need tickets, for example {@link #CLIENT_SERVICES}
-     */
+    /** @param wantedServices the services that need tickets, for example {@link #CLIENT_SERVICES} */
     public ClientAuth(
             AuthSettings settings,
             EntityName name,

@@ -27,11 +27,7 @@ public final class KeyServer implements ServiceKeys {
     private final Clock clock;
     private RotatingKeys rotating = RotatingKeys.EMPTY;
 
-    /**
-     * Creates the key server of a monitor.
-     *
-     * @param times returns the tickets' current times to live
-     */
+    /** @param times returns the tickets' current times to live */
     public KeyServer(SecretSource entities, Supplier<TicketTimes> times, RandomGenerator random, Clock clock) {
         this.entities = entities;
         this.times = times;
@@ -93,34 +89,24 @@ public final class KeyServer implements ServiceKeys {
     }
 
     /** A new ticket, and the session key that its holder shares with the service. Ceph: CephXSessionAuthInfo. */
-    record Issued(EntityType service, CryptoKey sessionKey, Duration validity, TicketBlob blob, AuthTicket ticket) {}
-
-    boolean canIssue(EntityType service) {
-        return !rotating.of(service).secrets().isEmpty();
-    }
+    record Issued(EntityType service, CryptoKey sessionKey, Duration validity, TicketBlob blob) {}
 
     /** Issues a ticket, or returns null if there is no secret for that service. */
     @Nullable
     Issued issue(EntityType service, EntityName holder, long globalId, EntityAuth auth) {
-        if (!canIssue(service)) {
+        if (rotating.of(service).secrets().isEmpty()) {
             return null;
         }
         Instant now = clock.now();
         var current = rotating.of(service).current(now);
+        CryptoKey secret = current.getValue().key();
         Duration ttl = service == EntityType.AUTH
                 ? times.get().monitors()
                 : times.get().services();
         Bytes caps = service == EntityType.AUTH || service == EntityType.MON
                 ? Bytes.EMPTY
                 : auth.encodedCaps(service.toString());
-        return issue(
-                service,
-                holder,
-                globalId,
-                caps,
-                ttl,
-                current.getKey(),
-                current.getValue().key());
+        return issue(service, holder, globalId, caps, ttl, current.getKey(), secret);
     }
 
     /**
@@ -147,6 +133,6 @@ public final class KeyServer implements ServiceKeys {
         AuthTicket ticket = new AuthTicket(holder, globalId, now, now.plus(ttl), false, caps);
         CryptoKey sessionKey = CryptoKey.generate(random, now);
         Bytes blob = new ServiceTicketInfo(ticket, sessionKey).seal(serviceSecret);
-        return new Issued(service, sessionKey, ttl, new TicketBlob(secretId, blob), ticket);
+        return new Issued(service, sessionKey, ttl, new TicketBlob(secretId, blob));
     }
 }

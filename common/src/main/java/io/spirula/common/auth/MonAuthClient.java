@@ -16,11 +16,7 @@ public final class MonAuthClient implements AuthClient {
     private final KeyServer keyServer;
     private final RandomGenerator random;
 
-    /**
-     * Creates the authentication of one monitor.
-     *
-     * @param name an entity of type {@code mon}; its id does not matter
-     */
+    /** @param name an entity of type {@code mon}; its id does not matter */
     public MonAuthClient(AuthSettings settings, EntityName name, KeyServer keyServer, RandomGenerator random) {
         this.settings = settings;
         this.name = name;

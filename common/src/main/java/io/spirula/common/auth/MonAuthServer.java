@@ -7,7 +7,6 @@ import io.spirula.common.encoding.MalformedInput;
 import io.spirula.common.types.EntityName;
 import io.spirula.common.types.EntityType;
 import io.spirula.common.types.Errno;
-import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -24,8 +23,6 @@ public final class MonAuthServer implements AuthServer {
     private final RandomGenerator random;
 
     /**
-     * Creates the authentication of a monitor's peers.
-     *
      * @param allowInsecureReclaim whether clients may reclaim their global id without proof
      *     (auth_allow_insecure_global_id_reclaim)
      */
@@ -43,13 +40,8 @@ public final class MonAuthServer implements AuthServer {
     }
 
     @Override
-    public List<AuthMethod> methods(EntityType peerType) {
-        return settings.methods(peerType);
-    }
-
-    @Override
-    public List<ConnectionMode> modes(EntityType peerType, AuthMethod method) {
-        return settings.modes(peerType, method);
+    public AuthSettings settings() {
+        return settings;
     }
 
     @Override

@@ -3,13 +3,12 @@ package io.spirula.common.auth;
 import io.spirula.common.encoding.Codec;
 import io.spirula.common.encoding.Decoder;
 import io.spirula.common.encoding.Encoder;
+import io.spirula.common.encoding.Sorted;
 import io.spirula.common.types.EntityType;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
-import java.util.EnumMap;
 import java.util.List;
-import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.random.RandomGenerator;
@@ -33,9 +32,7 @@ public record RotatingKeys(SortedMap<EntityType, RotatingSecrets> services) {
     }
 
     private static RotatingKeys decode(Decoder in) {
-        Map<EntityType, RotatingSecrets> map = new EnumMap<>(EntityType.class);
-        map.putAll(in.map(d -> EntityType.of(d.i32()), d -> d.get(RotatingSecrets.CODEC)));
-        return new RotatingKeys(new TreeMap<>(map));
+        return new RotatingKeys(Sorted.map(in, 1, d -> EntityType.of(d.i32()), RotatingSecrets.CODEC::decode));
     }
 
     public RotatingSecrets of(EntityType service) {

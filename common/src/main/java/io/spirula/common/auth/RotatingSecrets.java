@@ -6,6 +6,7 @@ import io.spirula.common.encoding.Encoder;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -62,34 +63,21 @@ public record RotatingSecrets(SortedMap<Long, Secret> secrets, long maxVersion) 
      * need_new_secrets.
      */
     boolean needsNext(Instant now) {
-        Instant secondEnds = Instant.EPOCH;
-        int index = 0;
-        for (Secret secret : secrets.values()) {
-            if (index++ == 1) {
-                secondEnds = secret.expiration();
-            }
-        }
-        return secrets.size() < KEPT || !secondEnds.isAfter(now);
+        return secrets.size() < KEPT || !expiration(1).isAfter(now);
     }
 
     /** Returns the time between the expirations of the last two secrets, or zero if there are fewer than two. */
     Duration lifetime() {
-        Duration last = Duration.ZERO;
-        Instant before = null;
-        for (Secret secret : secrets.values()) {
-            last = before == null ? Duration.ZERO : Duration.between(before, secret.expiration());
-            before = secret.expiration();
-        }
-        return last;
+        return secrets.size() < 2 ? Duration.ZERO : Duration.between(expiration(secrets.size() - 2), lastExpiration());
     }
 
     /** Returns the expiration time of the newest secret, or the epoch if there is none. */
     Instant lastExpiration() {
-        Instant last = Instant.EPOCH;
-        for (Secret secret : secrets.values()) {
-            last = secret.expiration();
-        }
-        return last;
+        return secrets.isEmpty() ? Instant.EPOCH : expiration(secrets.size() - 1);
+    }
+
+    private Instant expiration(int index) {
+        return List.copyOf(secrets.values()).get(index).expiration();
     }
 
     /**
@@ -97,18 +85,13 @@ public record RotatingSecrets(SortedMap<Long, Secret> secrets, long maxVersion) 
      * Throws IllegalStateException if there is none.
      */
     Map.Entry<Long, Secret> current(Instant now) {
-        Map.Entry<Long, Secret> chosen = null;
-        int index = 0;
-        for (Map.Entry<Long, Secret> entry : secrets.entrySet()) {
-            chosen = entry;
-            boolean second = index++ > 0;
-            if (second && !entry.getValue().expiration().isBefore(now)) {
-                break;
-            }
-        }
-        if (chosen == null) {
+        if (secrets.isEmpty()) {
             throw new IllegalStateException("no rotating secrets yet");
         }
-        return chosen;
+        return secrets.entrySet().stream()
+                .skip(1)
+                .filter(entry -> !entry.getValue().expiration().isBefore(now))
+                .findFirst()
+                .orElse(secrets.lastEntry());
     }
 }

@@ -4,7 +4,6 @@ import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.MalformedInput;
 import io.spirula.common.types.EntityType;
 import io.spirula.common.types.Errno;
-import java.util.List;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -24,13 +23,8 @@ public final class ServiceAuthServer implements AuthServer {
     }
 
     @Override
-    public List<AuthMethod> methods(EntityType peerType) {
-        return settings.methods(peerType);
-    }
-
-    @Override
-    public List<ConnectionMode> modes(EntityType peerType, AuthMethod method) {
-        return settings.modes(peerType, method);
+    public AuthSettings settings() {
+        return settings;
     }
 
     @Override

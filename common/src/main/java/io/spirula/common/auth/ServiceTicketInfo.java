@@ -2,7 +2,6 @@ package io.spirula.common.auth;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Codec;
-import io.spirula.common.encoding.Decoder;
 import io.spirula.common.encoding.MalformedInput;
 import java.security.MessageDigest;
 
@@ -14,7 +13,6 @@ import java.security.MessageDigest;
  * have it.
  */
 record ServiceTicketInfo(AuthTicket ticket, CryptoKey sessionKey) {
-    private static final int MAC_BYTES = 32;
     private static final Codec<ServiceTicketInfo> CODEC =
             Codec.of((i, out) -> out.u8(1).put(AuthTicket.CODEC, i.ticket).put(CryptoKey.CODEC, i.sessionKey), in -> {
                 in.u8();
@@ -30,25 +28,15 @@ record ServiceTicketInfo(AuthTicket ticket, CryptoKey sessionKey) {
     static ServiceTicketInfo open(CryptoKey serviceSecret, Bytes blob) {
         return serviceSecret.open(blob, in -> {
             ServiceTicketInfo info = in.get(CODEC);
-            if (in.hasRemaining()) {
-                check(serviceSecret, info, in);
+            byte[] given = in.rest().toArray();
+            if (given.length > 0 && !MessageDigest.isEqual(given, mac(serviceSecret, CODEC.toBytes(info)))) {
+                throw new MalformedInput("a ticket that was altered");
             }
             return info;
         });
     }
 
-    private static void check(CryptoKey serviceSecret, ServiceTicketInfo info, Decoder in) {
-        byte[] given = in.raw(in.remaining()).toArray();
-        if (!MessageDigest.isEqual(given, mac(serviceSecret, CODEC.toBytes(info)))) {
-            throw new MalformedInput("a ticket that was altered");
-        }
-    }
-
     private static byte[] mac(CryptoKey serviceSecret, Bytes info) {
-        byte[] mac = CryptoKey.hmacSha256(serviceSecret.secret(), info.toArray(), info.size());
-        if (mac.length != MAC_BYTES) {
-            throw new IllegalStateException("an HMAC-SHA256 of " + mac.length + " bytes");
-        }
-        return mac;
+        return CryptoKey.hmacSha256(serviceSecret.secret(), info.toArray(), info.size());
     }
 }

@@ -50,18 +50,15 @@ final class Acceptance {
     }
 
     private void open(ProtocolV2 link, ControlFrames.ClientIdent ident) {
-        AsyncConnection session = new AsyncConnection(
-                messenger,
-                link.peerType(),
-                ident.addrs(),
-                AsyncMessenger.key(ident.addrs()),
-                AsyncConnection.State.CONNECTING);
+        AsyncConnection session =
+                new AsyncConnection(messenger, link.peerType(), ident.addrs(), AsyncMessenger.key(ident.addrs()));
         messenger.register(session);
         session.adopt(link, ident);
     }
 
     private void existing(ProtocolV2 link, ControlFrames.ClientIdent ident, AsyncConnection existing) {
-        if (existing.opening().peerGlobalSeq() > ident.globalSeq()) {
+        SessionOpening known = existing.opening();
+        if (known.peerGlobalSeq() > ident.globalSeq()) {
             link.fail("a stale connection of " + ident.addrs(), false);
             return;
         }
@@ -70,9 +67,8 @@ final class Acceptance {
             open(link, ident);
             return;
         }
-        boolean peerForgot = existing.opening().serverCookie() != 0
-                && existing.opening().clientCookie() != 0
-                && existing.opening().clientCookie() != ident.cookie();
+        boolean peerForgot =
+                known.serverCookie() != 0 && known.clientCookie() != 0 && known.clientCookie() != ident.cookie();
         if (peerForgot) {
             if (existing.policy().resetCheck()) {
                 existing.resetSession();
@@ -80,7 +76,7 @@ final class Acceptance {
             adoptOrOpen(link, ident, existing);
             return;
         }
-        boolean race = existing.opening().clientCookie() != ident.cookie()
+        boolean race = known.clientCookie() != ident.cookie()
                 && existing.state() != AsyncConnection.State.READY
                 && existing.state() != AsyncConnection.State.STANDBY;
         if (race && !weLose(ident.addrs(), existing)) {
@@ -120,18 +116,19 @@ final class Acceptance {
         AsyncConnection existing = messenger.lookup(link.peerType(), reconnect.addrs());
         if (existing == null) {
             reset(link, true);
-        } else if (existing.opening().clientCookie() != reconnect.clientCookie()) {
+            return;
+        }
+        SessionOpening known = existing.opening();
+        if (known.clientCookie() != reconnect.clientCookie()) {
             reset(link, existing.policy().resetCheck());
-        } else if (existing.opening().serverCookie() == 0) {
+        } else if (known.serverCookie() == 0) {
             // The peer never received this side's ident. It opens the session again and keeps its queued messages.
             reset(link, false);
-        } else if (existing.opening().peerGlobalSeq() > reconnect.globalSeq()) {
-            link.send(
-                    Tag.SESSION_RETRY_GLOBAL,
-                    ControlFrames.number(existing.opening().peerGlobalSeq()));
-        } else if (existing.opening().connectSeq() > reconnect.connectSeq()) {
-            link.send(Tag.SESSION_RETRY, ControlFrames.number(existing.opening().connectSeq()));
-        } else if (existing.opening().connectSeq() == reconnect.connectSeq()
+        } else if (known.peerGlobalSeq() > reconnect.globalSeq()) {
+            link.send(Tag.SESSION_RETRY_GLOBAL, ControlFrames.number(known.peerGlobalSeq()));
+        } else if (known.connectSeq() > reconnect.connectSeq()) {
+            link.send(Tag.SESSION_RETRY, ControlFrames.number(known.connectSeq()));
+        } else if (known.connectSeq() == reconnect.connectSeq()
                 && !existing.policy().server()
                 && compare(AsyncMessenger.key(reconnect.addrs()), messenger.key()) > 0) {
             link.send(Tag.WAIT, Bytes.EMPTY);

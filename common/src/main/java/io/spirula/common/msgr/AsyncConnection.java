@@ -35,6 +35,8 @@ final class AsyncConnection implements Connection {
     }
 
     private static final int MAX_QUEUED = 1_000_000;
+    private static final Duration INITIAL_BACKOFF = Duration.ofMillis(200);
+    private static final Duration MAX_BACKOFF = Duration.ofSeconds(15);
 
     /**
      * The longest delay of an acknowledgement. Usually it is sent together with the next message. It is sent alone only
@@ -48,7 +50,7 @@ final class AsyncConnection implements Connection {
     private final EntityType peerType;
     private final EntityAddr target;
     private Policy policy;
-    private State state;
+    private State state = State.CONNECTING;
     private @Nullable ProtocolV2 protocol;
     private Reactor.@Nullable Timer retry;
     private Duration backoff = Duration.ZERO;
@@ -69,15 +71,13 @@ final class AsyncConnection implements Connection {
     private final ClientMemory memory;
     private final SessionOpening opening;
 
-    AsyncConnection(
-            AsyncMessenger messenger, EntityType peerType, EntityAddrs peerAddrs, EntityAddr target, State initial) {
+    AsyncConnection(AsyncMessenger messenger, EntityType peerType, EntityAddrs peerAddrs, EntityAddr target) {
         this.messenger = messenger;
         this.peerType = peerType;
         this.target = target;
         policy = messenger.options().policy(peerType);
         opening = new SessionOpening(messenger, this, peerType, peerAddrs);
         memory = new ClientMemory(messenger);
-        state = initial;
         messenger.traffic().connected();
     }
 
@@ -195,11 +195,8 @@ final class AsyncConnection implements Connection {
 
     private void writeKeepalive(ProtocolV2 link) {
         keepaliveDue = false;
-        link.send(Tag.KEEPALIVE2, stamp(messenger.reactor().clock().now()));
-    }
-
-    private static Bytes stamp(Instant time) {
-        return new Encoder(8).time(time).toBytes();
+        Instant now = messenger.reactor().clock().now();
+        link.send(Tag.KEEPALIVE2, new Encoder(8).time(now).toBytes());
     }
 
     @Override
@@ -261,21 +258,12 @@ final class AsyncConnection implements Connection {
         messenger.open(target, link);
     }
 
-    void authenticated(long globalId) {
-        messenger.authenticatedAs(globalId);
-    }
-
     SessionOpening opening() {
         return opening;
     }
 
     long inSeq() {
         return inSeq;
-    }
-
-    /** Opens or resumes the session on an authenticated link. */
-    void openSession(ProtocolV2 link) {
-        opening.begin(link);
     }
 
     /** Handles a frame of the session other than a message. */
@@ -479,7 +467,7 @@ final class AsyncConnection implements Connection {
                 abandon();
             } else {
                 // The dispatcher usually connects again at once. The delay prevents a busy loop.
-                retryAfter(messenger.options().initialBackoff(), () -> abandon());
+                retryAfter(INITIAL_BACKOFF, () -> abandon());
             }
             return;
         }
@@ -497,12 +485,11 @@ final class AsyncConnection implements Connection {
     }
 
     private Duration nextBackoff() {
-        Duration max = messenger.options().maxBackoff();
         if (state == State.WAIT) {
-            return max;
+            return MAX_BACKOFF;
         }
-        Duration next = backoff.isZero() ? messenger.options().initialBackoff() : backoff.multipliedBy(2);
-        return next.compareTo(max) > 0 ? max : next;
+        Duration next = backoff.isZero() ? INITIAL_BACKOFF : backoff.multipliedBy(2);
+        return next.compareTo(MAX_BACKOFF) > 0 ? MAX_BACKOFF : next;
     }
 
     private void retryAfter(Duration delay, Runnable task) {

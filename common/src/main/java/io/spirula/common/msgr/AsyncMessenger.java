@@ -28,6 +28,9 @@ import org.slf4j.LoggerFactory;
 public final class AsyncMessenger implements Messenger {
     private static final Logger log = LoggerFactory.getLogger(AsyncMessenger.class);
 
+    /** The number of connections above which new ones are closed immediately. */
+    private static final int MAX_CONNECTIONS = 10_000;
+
     private final Reactor reactor;
     private final Transport transport;
     private final MessengerOptions options;
@@ -113,8 +116,7 @@ public final class AsyncMessenger implements Messenger {
 
     @Override
     public void rebind(int nonce) {
-        new ArrayList<>(sessions.values()).forEach(AsyncConnection::close);
-        new ArrayList<>(links).forEach(ProtocolV2::close);
+        closeAll();
         addrs = new EntityAddrs(
                 addrs.list().stream().map(a -> a.withNonce(nonce)).toList());
     }
@@ -123,7 +125,7 @@ public final class AsyncMessenger implements Messenger {
         ProtocolV2 link = new ProtocolV2(this, null);
         links.add(link);
         link.startDeadline();
-        if (links.size() > options.maxConnections() || shutDown) {
+        if (links.size() > MAX_CONNECTIONS || shutDown) {
             reactor.execute(() -> link.fail("too many connections", false));
         }
         return link;
@@ -172,8 +174,7 @@ public final class AsyncMessenger implements Messenger {
         if (existing != null) {
             return existing;
         }
-        AsyncConnection session =
-                new AsyncConnection(this, peerType, peerAddrs, target, AsyncConnection.State.CONNECTING);
+        AsyncConnection session = new AsyncConnection(this, peerType, peerAddrs, target);
         if (shutDown) {
             session.close(); // The caller does not know of the shutdown yet. Nothing may be sent any more.
             return session;
@@ -187,12 +188,12 @@ public final class AsyncMessenger implements Messenger {
     public void shutdown() {
         shutDown = true;
         transport.close();
-        for (AsyncConnection session : new ArrayList<>(sessions.values())) {
-            session.close();
-        }
-        for (ProtocolV2 link : new ArrayList<>(links)) {
-            link.close();
-        }
+        closeAll();
+    }
+
+    private void closeAll() {
+        new ArrayList<>(sessions.values()).forEach(AsyncConnection::close);
+        new ArrayList<>(links).forEach(ProtocolV2::close);
     }
 
     // ---- for links and sessions

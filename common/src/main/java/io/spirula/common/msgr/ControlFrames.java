@@ -35,7 +35,7 @@ final class ControlFrames {
         }
 
         static AuthRequest decode(Decoder in) {
-            return new AuthRequest(in.i32(), codes(in), in.bytes().compact());
+            return new AuthRequest(in.i32(), in.list(Decoder::i32), in.bytes().compact());
         }
     }
 
@@ -50,7 +50,7 @@ final class ControlFrames {
         }
 
         static AuthBadMethod decode(Decoder in) {
-            return new AuthBadMethod(in.i32(), in.i32(), codes(in), codes(in));
+            return new AuthBadMethod(in.i32(), in.i32(), in.list(Decoder::i32), in.list(Decoder::i32));
         }
     }
 
@@ -152,7 +152,7 @@ final class ControlFrames {
         return new Encoder(1).bool(value).toBytes();
     }
 
-    private static List<Integer> codes(Decoder in) {
-        return in.list(Decoder::i32);
+    static Bytes bytes(Bytes value) {
+        return new Encoder(value.size() + 4).bytes(value).toBytes();
     }
 }

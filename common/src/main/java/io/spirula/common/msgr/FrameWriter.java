@@ -30,7 +30,7 @@ final class FrameWriter {
     /** The footer's flags COMPLETE and NOCRC. The message has no checksums of its own, because the frames have them. */
     private static final int FOOTER_FLAGS = 3;
 
-    private final Transport.Link link;
+    private final Transport.ByteSink link;
     private final byte[] head = new byte[PREAMBLE_BYTES + INLINE_BYTES + FrameCipher.TAG_BYTES];
     private final byte[] tail = new byte[16];
     private final int[] lengths = new int[4];
@@ -38,7 +38,7 @@ final class FrameWriter {
     private byte[] sealed = new byte[256];
     private @Nullable FrameCipher cipher;
 
-    FrameWriter(Transport.Link link) {
+    FrameWriter(Transport.ByteSink link) {
         this.link = link;
     }
 

@@ -1,8 +1,8 @@
 package io.spirula.common.msgr;
 
+import io.spirula.common.encoding.Bytes;
+import io.spirula.common.encoding.Encoder;
 import io.spirula.common.encoding.MalformedInput;
-import io.spirula.common.types.EntityAddr;
-import java.util.Arrays;
 
 /**
  * Records all bytes of a handshake before its signatures, in both directions. Each side signs the bytes that it
@@ -11,41 +11,26 @@ import java.util.Arrays;
 final class HandshakeRecord {
     private static final int MAX_BYTES = 256 << 10;
 
-    private final Transcript received = new Transcript();
-    private final Transcript sent = new Transcript();
+    private final Encoder received = new Encoder(1024);
+    private final Encoder sent = new Encoder(1024);
     private boolean stopped;
 
-    /** The recorded bytes of one direction. */
-    static final class Transcript {
-        private byte[] bytes = new byte[1024];
-        private int size;
-
-        byte[] bytes() {
-            return bytes;
+    private void add(Encoder transcript, byte[] source, int from, int length) {
+        if (stopped) {
+            return;
         }
-
-        int size() {
-            return size;
+        if (length > MAX_BYTES - transcript.size()) {
+            throw new MalformedInput("a handshake of more than " + MAX_BYTES + " bytes");
         }
-
-        private void add(byte[] source, int from, int length) {
-            if (length > MAX_BYTES - size) {
-                throw new MalformedInput("a handshake of more than " + MAX_BYTES + " bytes");
-            }
-            if (size + length > bytes.length) {
-                bytes = Arrays.copyOf(bytes, Math.max(size + length, bytes.length * 2));
-            }
-            System.arraycopy(source, from, bytes, size, length);
-            size += length;
-        }
+        transcript.raw(Bytes.wrap(source, from, length));
     }
 
-    Transcript received() {
-        return received;
+    Bytes received() {
+        return received.toBytes();
     }
 
-    Transcript sent() {
-        return sent;
+    Bytes sent() {
+        return sent.toBytes();
     }
 
     /** Ends the recording of the handshake. */
@@ -63,52 +48,15 @@ final class HandshakeRecord {
             @Override
             public void read(byte[] target, int at, int count) {
                 source.read(target, at, count);
-                if (!stopped) {
-                    received.add(target, at, count);
-                }
+                add(received, target, at, count);
             }
         };
     }
 
-    Transport.Link recording(Transport.Link link) {
-        return new Transport.Link() {
-            @Override
-            public void write(byte[] source, int from, int length) {
-                if (!stopped) {
-                    sent.add(source, from, length);
-                }
-                link.write(source, from, length);
-            }
-
-            @Override
-            public void flush() {
-                link.flush();
-            }
-
-            @Override
-            public void close() {
-                link.close();
-            }
-
-            @Override
-            public boolean isWritable() {
-                return link.isWritable();
-            }
-
-            @Override
-            public void setReading(boolean on) {
-                link.setReading(on);
-            }
-
-            @Override
-            public EntityAddr localAddress() {
-                return link.localAddress();
-            }
-
-            @Override
-            public EntityAddr remoteAddress() {
-                return link.remoteAddress();
-            }
+    Transport.ByteSink recording(Transport.Link link) {
+        return (source, from, length) -> {
+            add(sent, source, from, length);
+            link.write(source, from, length);
         };
     }
 }

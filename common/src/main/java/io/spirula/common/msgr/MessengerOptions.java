@@ -9,30 +9,21 @@ import java.util.Map;
 /**
  * The settings of a messenger: policies by peer type, limits and timeouts.
  *
- * @param maxFrontBytes the length limit of a received front or middle segment
- * @param maxDataBytes the length limit of a received data segment
  * @param heldBytesMax the number of {@linkplain Connection#hold held} bytes at which the messenger stops reading from
  *     clients. Ceph: osd_client_message_size_cap
  * @param heldMessagesMax the number of held messages at which the messenger stops reading from clients. Ceph:
  *     osd_client_message_cap
  * @param unreadBytesMax the memory for replies that clients have not read yet, in addition to {@code heldBytesMax}. If
  *     both are used up, the client with the most unread bytes is disconnected
- * @param maxConnections the number of accepted connections above which new ones are closed immediately
  * @param ports the range of ports to listen on if no port is given
  * @param dataBuffers the buffers for large data segments that are not encrypted
  */
 public record MessengerOptions(
         Policy defaultPolicy,
         Map<EntityType, Policy> policies,
-        int maxFrontBytes,
-        int maxDataBytes,
         long heldBytesMax,
         int heldMessagesMax,
         long unreadBytesMax,
-        int maxConnections,
-        Duration handshakeTimeout,
-        Duration initialBackoff,
-        Duration maxBackoff,
         PortRange ports,
         DataBuffers dataBuffers) {
     public MessengerOptions {
@@ -72,27 +63,15 @@ public record MessengerOptions(
     }
 
     public static MessengerOptions of(Policy policy) {
-        return new MessengerOptions(
-                policy,
-                Map.of(),
-                64 << 20,
-                160 << 20,
-                500L << 20,
-                256,
-                500L << 20,
-                10_000,
-                Duration.ofSeconds(10),
-                Duration.ofMillis(200),
-                Duration.ofSeconds(15),
-                PortRange.FREE,
-                DataBuffers.NONE);
+        return new MessengerOptions(policy, Map.of(), 500L << 20, 256, 500L << 20, PortRange.FREE, DataBuffers.NONE);
     }
 
     public MessengerOptions withPolicy(EntityType peer, Policy policy) {
         EnumMap<EntityType, Policy> more = new EnumMap<>(EntityType.class);
         more.putAll(policies);
         more.put(peer, policy);
-        return with(more, heldBytesMax, heldMessagesMax, unreadBytesMax, ports, dataBuffers);
+        return new MessengerOptions(
+                defaultPolicy, more, heldBytesMax, heldMessagesMax, unreadBytesMax, ports, dataBuffers);
     }
 
     /**
@@ -100,7 +79,8 @@ public record MessengerOptions(
      * bytes, unread bytes have none, either.
      */
     public MessengerOptions withHeldMax(long bytes, int messages) {
-        return with(
+        return new MessengerOptions(
+                defaultPolicy,
                 policies,
                 bytes == 0 ? Long.MAX_VALUE : bytes,
                 messages == 0 ? Integer.MAX_VALUE : messages,
@@ -111,42 +91,25 @@ public record MessengerOptions(
 
     /** Returns these options with another amount of memory for unread replies. */
     public MessengerOptions withUnreadMax(long bytes) {
-        return with(policies, heldBytesMax, heldMessagesMax, bytes, ports, dataBuffers);
+        return new MessengerOptions(defaultPolicy, policies, heldBytesMax, heldMessagesMax, bytes, ports, dataBuffers);
     }
 
     /** Returns these options with another port range. */
     public MessengerOptions withPorts(PortRange range) {
-        return with(policies, heldBytesMax, heldMessagesMax, unreadBytesMax, range, dataBuffers);
+        return new MessengerOptions(
+                defaultPolicy, policies, heldBytesMax, heldMessagesMax, unreadBytesMax, range, dataBuffers);
     }
 
     /**
      * Returns options with which large data arrives in {@linkplain io.spirula.common.encoding.LentBuffer lent buffers}.
      */
     public MessengerOptions withLentData(DataBuffers buffers) {
-        return with(policies, heldBytesMax, heldMessagesMax, unreadBytesMax, ports, buffers);
+        return new MessengerOptions(
+                defaultPolicy, policies, heldBytesMax, heldMessagesMax, unreadBytesMax, ports, buffers);
     }
 
-    private MessengerOptions with(
-            Map<EntityType, Policy> byPeer,
-            long bytesHeld,
-            int messagesHeld,
-            long bytesUnread,
-            PortRange listening,
-            DataBuffers buffers) {
-        return new MessengerOptions(
-                defaultPolicy,
-                byPeer,
-                maxFrontBytes,
-                maxDataBytes,
-                bytesHeld,
-                messagesHeld,
-                bytesUnread,
-                maxConnections,
-                handshakeTimeout,
-                initialBackoff,
-                maxBackoff,
-                listening,
-                buffers);
+    public Duration handshakeTimeout() {
+        return Duration.ofSeconds(10);
     }
 
     public Policy policy(EntityType peer) {

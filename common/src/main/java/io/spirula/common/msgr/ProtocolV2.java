@@ -9,7 +9,6 @@ import io.spirula.common.auth.ConnectionMode;
 import io.spirula.common.auth.CryptoKey;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Decoder;
-import io.spirula.common.encoding.Encoder;
 import io.spirula.common.encoding.MalformedInput;
 import io.spirula.common.env.Reactor;
 import io.spirula.common.message.Payload;
@@ -44,6 +43,8 @@ final class ProtocolV2 implements Transport.LinkHandler {
         CLOSED
     }
 
+    private static final int MAX_FRONT_BYTES = 64 << 20;
+    private static final int MAX_DATA_BYTES = 160 << 20;
     private static final int MAX_CONTROL_BYTES = 64 << 10;
     private static final int SIGNATURE_BYTES = 32;
 
@@ -91,9 +92,8 @@ final class ProtocolV2 implements Transport.LinkHandler {
     /** Ends the handshake: cancels its deadline and allows messages. */
     void established() {
         cancelDeadline();
-        MessengerOptions options = messenger.options();
-        reader.allowMessages(options.maxFrontBytes(), options.maxDataBytes());
-        reader.receiveDataInto(options.dataBuffers());
+        reader.allowMessages(MAX_FRONT_BYTES, MAX_DATA_BYTES);
+        reader.receiveDataInto(messenger.options().dataBuffers());
     }
 
     void send(int tag, Bytes body) {
@@ -372,7 +372,7 @@ final class ProtocolV2 implements Transport.LinkHandler {
 
     private void authReplyMore(Decoder in) {
         Bytes answer = client().replyMore(in.bytes().compact());
-        send(Tag.AUTH_REQUEST_MORE, new Encoder(answer.size() + 4).bytes(answer).toBytes());
+        send(Tag.AUTH_REQUEST_MORE, ControlFrames.bytes(answer));
     }
 
     private void authDone(Decoder in) {
@@ -383,9 +383,7 @@ final class ProtocolV2 implements Transport.LinkHandler {
         }
         mode = chosen;
         AuthClient.Outcome outcome = client().done(done.globalId(), chosen, done.payload());
-        if (connection != null) {
-            connection.authenticated(done.globalId());
-        }
+        messenger.authenticatedAs(done.globalId());
         sign(outcome);
     }
 
@@ -396,7 +394,9 @@ final class ProtocolV2 implements Transport.LinkHandler {
         AuthServer authServer = messenger.authServer();
         AuthMethod method = AuthMethod.of(request.method());
         ConnectionMode chosen = method == null ? null : pickMode(authServer, method, request.preferredModes());
-        if (method == null || chosen == null || !authServer.methods(peerType()).contains(method)) {
+        if (method == null
+                || chosen == null
+                || !authServer.settings().methods(peerType()).contains(method)) {
             badMethod(request.method(), Errno.EOPNOTSUPP);
             return;
         }
@@ -406,7 +406,7 @@ final class ProtocolV2 implements Transport.LinkHandler {
     }
 
     private @Nullable ConnectionMode pickMode(AuthServer authServer, AuthMethod method, List<Integer> preferred) {
-        List<ConnectionMode> allowed = authServer.modes(peerType(), method);
+        List<ConnectionMode> allowed = authServer.settings().modes(peerType(), method);
         for (int code : preferred) {
             ConnectionMode candidate = ConnectionMode.of(code);
             if (candidate != null && allowed.contains(candidate)) {
@@ -425,11 +425,7 @@ final class ProtocolV2 implements Transport.LinkHandler {
         switch (reply) {
             case AuthServer.Reply.More more -> {
                 state = State.AUTH_MORE;
-                send(
-                        Tag.AUTH_REPLY_MORE,
-                        new Encoder(more.payload().size() + 4)
-                                .bytes(more.payload())
-                                .toBytes());
+                send(Tag.AUTH_REPLY_MORE, ControlFrames.bytes(more.payload()));
             }
             case AuthServer.Reply.Done done
             when !mayBe(done.peer()) ->
@@ -466,9 +462,9 @@ final class ProtocolV2 implements Transport.LinkHandler {
     private void badMethod(int method, int errno) {
         List<Integer> methods = new ArrayList<>();
         List<Integer> modes = new ArrayList<>();
-        for (AuthMethod allowed : messenger.authServer().methods(peerType())) {
+        for (AuthMethod allowed : messenger.authServer().settings().methods(peerType())) {
             methods.add(allowed.code());
-            for (ConnectionMode allowedMode : messenger.authServer().modes(peerType(), allowed)) {
+            for (ConnectionMode allowedMode : messenger.authServer().settings().modes(peerType(), allowed)) {
                 if (!modes.contains(allowedMode.code())) {
                     modes.add(allowedMode.code());
                 }
@@ -494,10 +490,10 @@ final class ProtocolV2 implements Transport.LinkHandler {
         send(Tag.AUTH_SIGNATURE, Bytes.wrap(signature(transcript.received())));
     }
 
-    private byte[] signature(HandshakeRecord.Transcript transcript) {
+    private byte[] signature(Bytes transcript) {
         return sessionKey.isEmpty()
                 ? new byte[SIGNATURE_BYTES]
-                : CryptoKey.hmacSha256(sessionKey, transcript.bytes(), transcript.size());
+                : CryptoKey.hmacSha256(sessionKey, transcript.toArray(), transcript.size());
     }
 
     private void signature(Decoder in) {
@@ -510,7 +506,7 @@ final class ProtocolV2 implements Transport.LinkHandler {
         }
         state = State.SESSION;
         if (connection != null) {
-            connection.openSession(this);
+            connection.opening().begin(this);
         }
     }
 }

@@ -23,8 +23,8 @@ public interface Transport {
     /** Stops listening. Open links stay open. */
     void close();
 
-    /** A connection that transfers bytes. Written bytes are sent when {@link #flush} is called, or earlier. */
-    interface Link {
+    /** The sending half of a link. */
+    interface ByteSink {
         /** Writes bytes to the link. The caller may reuse the array. */
         void write(byte[] source, int from, int length);
 
@@ -32,7 +32,10 @@ public interface Transport {
         default void write(Bytes bytes) {
             write(bytes.backingArray(), bytes.backingOffset(), bytes.size());
         }
+    }
 
+    /** A connection that transfers bytes. Written bytes are sent when {@link #flush} is called, or earlier. */
+    interface Link extends ByteSink {
         void flush();
 
         /** Closes the link after all written bytes have been sent. The handler gets no further callback. */

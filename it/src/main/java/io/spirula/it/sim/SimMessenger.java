@@ -288,12 +288,12 @@ public final class SimMessenger implements Messenger {
         AuthServer.Reply.@Nullable Done run() {
             AuthServer.Exchange exchange = server.begin(clientType);
             AuthClient.Request request = client.request();
-            if (!server.methods(clientType).contains(request.method())) {
+            if (!server.settings().methods(clientType).contains(request.method())) {
                 refuse(request.method(), 95);
                 return null;
             }
             ConnectionMode mode = request.preferredModes().stream()
-                    .filter(server.modes(clientType, request.method())::contains)
+                    .filter(server.settings().modes(clientType, request.method())::contains)
                     .findFirst()
                     .orElse(ConnectionMode.CRC);
             AuthServer.Reply reply = exchange.request(request.method(), mode, request.payload());
@@ -317,8 +317,9 @@ public final class SimMessenger implements Messenger {
             if (errno == Errno.EBUSY) {
                 return; // the server only closes the connection, and the client tries again
             }
-            List<Integer> methods =
-                    server.methods(clientType).stream().map(AuthMethod::code).toList();
+            List<Integer> methods = server.settings().methods(clientType).stream()
+                    .map(AuthMethod::code)
+                    .toList();
             client.badMethod(method.code(), -errno, methods, List.of(ConnectionMode.CRC.code()));
         }
     }
