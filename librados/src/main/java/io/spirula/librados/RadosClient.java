@@ -20,7 +20,6 @@ import io.spirula.common.message.mon.PoolOp;
 import io.spirula.common.message.mon.PoolOpReply;
 import io.spirula.common.monclient.InitialMonitors;
 import io.spirula.common.monclient.MapVersions;
-import io.spirula.common.monclient.MonAuth;
 import io.spirula.common.monclient.MonClient;
 import io.spirula.common.monclient.MonClientListener;
 import io.spirula.common.monclient.MonClientSettings;
@@ -110,13 +109,13 @@ final class RadosClient implements Dispatcher, MonClientListener, MapSource, Aut
         }
         reactor = environment.reactor();
         throttle = new Throttle(reactor, settings.operationsInFlight(), settings.bytesInFlight());
-        MonAuth auth = new MonAuth(new ClientAuth(
+        ClientAuth auth = new ClientAuth(
                 authSettings,
                 config.name(),
                 keyring,
                 ClientAuth.CLIENT_SERVICES,
                 environment.random(),
-                reactor.clock()));
+                reactor.clock());
         messenger = environment.messengers.make(new EntityId(EntityType.CLIENT, -1), MessengerOptions.client(), auth);
         monClient = new MonClient(
                 MonClientSettings.of(config), monitors, reactor, environment.random(), messenger, auth, this);

@@ -22,7 +22,6 @@ import io.spirula.common.message.mon.Statfs;
 import io.spirula.common.message.mon.StatfsReply;
 import io.spirula.common.monclient.CommandOutcome;
 import io.spirula.common.monclient.MapVersions;
-import io.spirula.common.monclient.MonAuth;
 import io.spirula.common.monclient.MonClient;
 import io.spirula.common.monclient.MonClientException;
 import io.spirula.common.monclient.MonClientListener;
@@ -55,28 +54,28 @@ class MonClientTest {
     private final FakeReactor reactor = new FakeReactor();
     private final FakeMessenger messenger = new FakeMessenger(reactor);
     private final List<String> events = new ArrayList<>();
-    private final MonAuth auth = auth(AuthSettings.none(EntityType.CLIENT));
+    private final ClientAuth auth = auth(AuthSettings.none(EntityType.CLIENT));
     private final MonClient client = client(auth);
 
     private static EntityAddrs monitor(int number) {
         return EntityAddrs.of(EntityAddr.msgr2("10.0.1." + number, 3300, 0));
     }
 
-    private MonAuth auth(AuthSettings settings) {
-        return new MonAuth(new ClientAuth(
+    private ClientAuth auth(AuthSettings settings) {
+        return new ClientAuth(
                 settings,
                 EntityName.client("admin"),
                 Keyring.EMPTY,
                 ClientAuth.CLIENT_SERVICES,
                 new SplittableRandom(1),
-                reactor.clock()));
+                reactor.clock());
     }
 
-    private MonClient client(MonAuth by) {
+    private MonClient client(ClientAuth by) {
         return client(by, MonInfo.unnamed(MONITORS));
     }
 
-    private MonClient client(MonAuth by, List<MonInfo> monitors) {
+    private MonClient client(ClientAuth by, List<MonInfo> monitors) {
         return new MonClient(
                 MonClientSettings.DEFAULTS,
                 monitors,

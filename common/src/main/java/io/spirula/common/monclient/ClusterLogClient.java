@@ -53,11 +53,7 @@ public final class ClusterLogClient implements ClusterLog {
     private long sequence;
     private long lost;
 
-    /**
-     * Creates the client of one daemon.
-     *
-     * @param rank returns the daemon's id in the headers of messages
-     */
+    /** @param rank returns the daemon's id in the headers of messages */
     public ClusterLogClient(
             EntityName name,
             Supplier<EntityId> rank,

@@ -1,12 +1,14 @@
 package io.spirula.common.monclient;
 
 import io.spirula.common.auth.AuthException;
+import io.spirula.common.auth.ClientAuth;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.env.Reactor;
 import io.spirula.common.maps.mon.MonInfo;
 import io.spirula.common.maps.mon.MonMap;
 import io.spirula.common.message.CommandReply;
 import io.spirula.common.message.Message;
+import io.spirula.common.message.mon.Auth;
 import io.spirula.common.message.mon.AuthReply;
 import io.spirula.common.message.mon.ConfigMessage;
 import io.spirula.common.message.mon.LogAck;
@@ -29,8 +31,6 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongFunction;
 import java.util.random.RandomGenerator;
@@ -72,7 +72,7 @@ public final class MonClient implements ClusterLogClient.Monitors {
     private final MonClientSettings settings;
     private final Reactor reactor;
     private final Messenger messenger;
-    private final MonAuth auth;
+    private final ClientAuth auth;
     private final MonClientListener listener;
 
     private List<MonInfo> monitors;
@@ -98,6 +98,7 @@ public final class MonClient implements ClusterLogClient.Monitors {
      * Creates a client, which does not connect before {@link #start}.
      *
      * @param monitors the monitors to try first, in any order; {@link InitialMonitors} finds them
+     * @param auth the authentication that the messenger uses, too; this client renews its tickets
      */
     public MonClient(
             MonClientSettings settings,
@@ -105,7 +106,7 @@ public final class MonClient implements ClusterLogClient.Monitors {
             Reactor reactor,
             RandomGenerator random,
             Messenger messenger,
-            MonAuth auth,
+            ClientAuth auth,
             MonClientListener listener) {
         if (monitors.isEmpty()) {
             throw new IllegalArgumentException("no monitor address");
@@ -127,8 +128,8 @@ public final class MonClient implements ClusterLogClient.Monitors {
     /** Starts the search for a monitor. Subscriptions and messages may be added before and after. */
     public void start() {
         if (state instanceof State.Idle) {
-            subscriptions.want("monmap", new Subscriptions.Wish(0, false));
-            subscriptions.want("config", new Subscriptions.Wish(0, false));
+            subscriptions.want("monmap", new MonSubscribe.Item(0, false));
+            subscriptions.want("config", new MonSubscribe.Item(0, false));
             hunt(0);
         }
     }
@@ -138,10 +139,12 @@ public final class MonClient implements ClusterLogClient.Monitors {
      * deadline, or earlier if this client has no key or the monitors refuse it.
      */
     public CompletableFuture<Void> authenticated(Duration timeout) {
-        AuthException lacking = hasSession() ? null : auth.lacksCredentials();
-        if (lacking != null) {
-            return CompletableFuture.failedFuture(
-                    new MonClientException(lacking.errno(), String.valueOf(lacking.getMessage())));
+        try {
+            if (!hasSession()) {
+                auth.begin(EntityType.MON); // Fails if this process cannot log in, for example without a key.
+            }
+        } catch (AuthException e) {
+            return CompletableFuture.failedFuture(new MonClientException(e.errno(), String.valueOf(e.getMessage())));
         }
         return sessionWaiters.await(
                 hasSession(),
@@ -194,15 +197,15 @@ public final class MonClient implements ClusterLogClient.Monitors {
      * several share a message.
      */
     public boolean subscribe(String what, long start) {
-        return subscribe(what, new Subscriptions.Wish(start, false));
+        return subscribe(what, new MonSubscribe.Item(start, false));
     }
 
     /** Subscribes to a single update of a map. Ceph: CEPH_SUBSCRIBE_ONETIME. */
     public boolean subscribeOnce(String what, long start) {
-        return subscribe(what, new Subscriptions.Wish(start, true));
+        return subscribe(what, new MonSubscribe.Item(start, true));
     }
 
-    private boolean subscribe(String what, Subscriptions.Wish wish) {
+    private boolean subscribe(String what, MonSubscribe.Item wish) {
         boolean changed = subscriptions.want(what, wish);
         if (changed && !subscriptionsScheduled) {
             subscriptionsScheduled = true;
@@ -243,16 +246,13 @@ public final class MonClient implements ClusterLogClient.Monitors {
      * monitor. The future fails only at the deadline, with a {@link MonClientException}.
      */
     public CompletableFuture<CommandOutcome> command(List<String> json, Bytes input, Duration timeout) {
-        long tid = ++lastTid;
-        Message message = new MonCommand(tid, 0, fsid(), json, input);
-        return ask(commands.add(tid, "the command " + String.join(" ", json), message, timeout), message);
+        String what = "the command " + String.join(" ", json);
+        return ask(commands, tid -> new MonCommand(tid, 0, fsid(), json, input), what, timeout);
     }
 
     /** Requests the newest and the oldest version of the map {@code what} ("osdmap", "monmap", …). */
     public CompletableFuture<MapVersions> versions(String what, Duration timeout) {
-        long tid = ++lastTid;
-        Message message = new MonGetVersion(tid, what);
-        return ask(versionQuestions.add(tid, "the version of the " + what, message, timeout), message);
+        return ask(versionQuestions, tid -> new MonGetVersion(tid, what), "the version of the " + what, timeout);
     }
 
     /**
@@ -262,13 +262,15 @@ public final class MonClient implements ClusterLogClient.Monitors {
      * @param what a description of the request, for the error at the deadline
      */
     public CompletableFuture<Message> request(LongFunction<Message> question, String what, Duration timeout) {
-        long tid = ++lastTid;
-        Message message = question.apply(tid);
-        return ask(questions.add(tid, what, message, timeout), message);
+        return ask(questions, question, what, timeout);
     }
 
     /** Sends a request if there is a session. Otherwise the next session sends it with the other pending requests. */
-    private <T> CompletableFuture<T> ask(CompletableFuture<T> answer, Message question) {
+    private <T> CompletableFuture<T> ask(
+            PendingRequests<T> pending, LongFunction<Message> make, String what, Duration timeout) {
+        long tid = ++lastTid;
+        Message question = make.apply(tid);
+        CompletableFuture<T> answer = pending.add(tid, what, question, timeout);
         if (state instanceof State.Open open) {
             open.monitor.send(question);
         }
@@ -307,7 +309,7 @@ public final class MonClient implements ClusterLogClient.Monitors {
 
     private void takeAuthReply(AuthReply reply) {
         try {
-            auth.renewed(reply);
+            auth.handleReply(reply.result(), reply.payload());
             keyWaiters.succeedIf(!auth.needsRotatingKeys());
         } catch (AuthException e) {
             sessionLost("authentication failed: " + e); // Another login obtains new tickets, or reports why it cannot.
@@ -521,20 +523,16 @@ public final class MonClient implements ClusterLogClient.Monitors {
 
     private void renewKeys(Connection monitor) {
         if (auth.needsTickets()) {
-            monitor.send(auth.ticketRequest());
+            monitor.send(new Auth(0, auth.protocol(), auth.buildRequest(), 0));
         }
         if (auth.needsRotatingKeys()) {
-            monitor.send(auth.rotatingKeysRequest());
+            monitor.send(new Auth(0, auth.protocol(), auth.buildRotatingRequest(), 0));
         }
     }
 
     private void sendSubscriptions() {
         if (state instanceof State.Open open && subscriptions.anyUnsent()) {
-            Map<String, MonSubscribe.Item> items = new TreeMap<>();
-            subscriptions
-                    .takeUnsent()
-                    .forEach((what, wish) -> items.put(what, new MonSubscribe.Item(wish.start(), wish.once())));
-            open.monitor.send(new MonSubscribe(items, settings.hostname()));
+            open.monitor.send(new MonSubscribe(subscriptions.takeUnsent(), settings.hostname()));
         }
     }
 

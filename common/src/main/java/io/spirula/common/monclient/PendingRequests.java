@@ -4,8 +4,6 @@ import io.spirula.common.env.Reactor;
 import io.spirula.common.message.Message;
 import io.spirula.common.types.Errno;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -15,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /** The unanswered requests to the monitors in the order of their creation, each with a deadline. */
 final class PendingRequests<T> {
 
-    private record Pending<T>(String what, Message message, CompletableFuture<T> answer, Reactor.Timer deadline) {}
+    private record Pending<T>(Message message, CompletableFuture<T> answer, Reactor.Timer deadline) {}
 
     private final Reactor reactor;
     private final Map<Long, Pending<T>> byTid = new LinkedHashMap<>();
@@ -37,7 +35,7 @@ final class PendingRequests<T> {
                         Errno.ETIMEDOUT, "no monitor answered within " + seconds(timeout) + " s: " + what));
             }
         });
-        byTid.put(tid, new Pending<>(what, message, answer, deadline));
+        byTid.put(tid, new Pending<>(message, answer, deadline));
         return answer;
     }
 
@@ -59,10 +57,8 @@ final class PendingRequests<T> {
         return pending;
     }
 
-    Collection<Message> messages() {
-        List<Message> messages = new ArrayList<>();
-        byTid.values().forEach(p -> messages.add(p.message));
-        return messages;
+    List<Message> messages() {
+        return byTid.values().stream().map(Pending::message).toList();
     }
 
     void failAll(MonClientException error) {

@@ -1,31 +1,25 @@
 package io.spirula.common.monclient;
 
+import io.spirula.common.message.mon.MonSubscribe.Item;
 import java.util.Map;
 import java.util.TreeMap;
 
 /** The subscriptions of a client, and which of them the current monitor knows. Ceph: MonSub. */
 final class Subscriptions {
-    /**
-     * A subscription to one map.
-     *
-     * @param start the first version to receive
-     * @param once whether the subscription ends after one update
-     */
-    record Wish(long start, boolean once) {}
 
-    private final TreeMap<String, Wish> unsent = new TreeMap<>();
-    private final TreeMap<String, Wish> sent = new TreeMap<>();
+    private final TreeMap<String, Item> unsent = new TreeMap<>();
+    private final TreeMap<String, Item> sent = new TreeMap<>();
 
     /**
      * Adds or replaces a subscription. Returns false if it changes nothing: the same one exists, or a permanent one
      * that includes it.
      */
-    boolean want(String what, Wish wish) {
-        Wish known = unsent.containsKey(what) ? unsent.get(what) : sent.get(what);
+    boolean want(String what, Item wish) {
+        Item known = unsent.containsKey(what) ? unsent.get(what) : sent.get(what);
         if (wish.equals(known)) {
             return false;
         }
-        if (known != null && wish.once && !known.once && wish.start <= known.start) {
+        if (known != null && wish.onetime() && !known.onetime() && wish.start() <= known.start()) {
             return false;
         }
         unsent.put(what, wish);
@@ -37,9 +31,10 @@ final class Subscriptions {
         advance(sent, what, version);
     }
 
-    private static void advance(Map<String, Wish> wishes, String what, long version) {
+    private static void advance(Map<String, Item> wishes, String what, long version) {
         wishes.computeIfPresent(
-                what, (w, wish) -> wish.start > version ? wish : wish.once ? null : new Wish(version + 1, false));
+                what,
+                (w, wish) -> wish.start() > version ? wish : wish.onetime() ? null : new Item(version + 1, false));
     }
 
     /** Marks all subscriptions as unsent, because a new session starts without any. */
@@ -53,8 +48,8 @@ final class Subscriptions {
     }
 
     /** Returns the subscriptions that the monitor does not know yet, and marks them as sent. */
-    Map<String, Wish> takeUnsent() {
-        Map<String, Wish> taken = new TreeMap<>(unsent);
+    Map<String, Item> takeUnsent() {
+        Map<String, Item> taken = new TreeMap<>(unsent);
         sent.putAll(unsent);
         unsent.clear();
         return taken;

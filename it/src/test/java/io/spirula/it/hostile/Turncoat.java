@@ -10,7 +10,6 @@ import io.spirula.common.maps.mon.MonInfo;
 import io.spirula.common.message.Message;
 import io.spirula.common.message.MessageType;
 import io.spirula.common.message.Payload;
-import io.spirula.common.monclient.MonAuth;
 import io.spirula.common.monclient.MonClient;
 import io.spirula.common.monclient.MonClientListener;
 import io.spirula.common.monclient.MonClientSettings;
@@ -49,8 +48,8 @@ final class Turncoat implements AutoCloseable, Dispatcher {
                 .withModes(crc, crc, crc)
                 .withMonModes(crc, crc, crc);
         assert settings.clientMethods().contains(AuthMethod.CEPHX);
-        MonAuth auth = new MonAuth(
-                new ClientAuth(settings, name, keyring, ClientAuth.CLIENT_SERVICES, random, NettyReactor.SYSTEM_CLOCK));
+        ClientAuth auth =
+                new ClientAuth(settings, name, keyring, ClientAuth.CLIENT_SERVICES, random, NettyReactor.SYSTEM_CLOCK);
         transport = new DamagingTransport(new NettyTransport(reactor, options), random);
         messenger = new AsyncMessenger(
                 reactor, transport, new EntityId(EntityType.CLIENT, -1), options, auth, null, random);

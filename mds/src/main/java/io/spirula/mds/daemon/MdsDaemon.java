@@ -30,7 +30,6 @@ import io.spirula.common.message.mon.MgrMapMessage;
 import io.spirula.common.message.mon.RemoveSnaps;
 import io.spirula.common.metrics.PerfRegistry;
 import io.spirula.common.monclient.ClusterLogClient;
-import io.spirula.common.monclient.MonAuth;
 import io.spirula.common.monclient.MonClient;
 import io.spirula.common.monclient.MonClientListener;
 import io.spirula.common.monclient.MonClientSettings;
@@ -123,15 +122,14 @@ public final class MdsDaemon implements Dispatcher, MonClientListener, MetadataP
         reactor = new Lifetime(env.reactor());
         EntityName name = env.config().name();
         List<EntityType> tickets = List.of(EntityType.MON, EntityType.OSD, EntityType.MDS, EntityType.MGR);
-        var login = new ClientAuth(env.auth(), name, env.keyring(), tickets, env.random(), reactor.clock());
-        var auth = new MonAuth(login);
+        var auth = new ClientAuth(env.auth(), name, env.keyring(), tickets, env.random(), reactor.clock());
         MessengerOptions options = MessengerOptions.client().withPolicy(EntityType.CLIENT, Policy.STATEFUL_SERVER);
         messenger = env.messengers()
                 .make(
                         new EntityId(EntityType.MDS, -1),
                         options,
                         auth,
-                        new ServiceAuthServer(env.auth(), login.rotatingKeys(), env.random()));
+                        new ServiceAuthServer(env.auth(), auth.rotatingKeys(), env.random()));
         monitors = new MonClient(
                 MonClientSettings.of(env.config()), env.monitors(), reactor, env.random(), messenger, auth, this);
         log = new ClusterLogClient(name, messenger::self, messenger::addrs, reactor, ClusterLogClient.GATHER, monitors);

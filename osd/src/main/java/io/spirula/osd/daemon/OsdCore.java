@@ -7,7 +7,6 @@ import io.spirula.common.env.Reactor;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.message.osd.OsdMarkMeDown;
 import io.spirula.common.monclient.ClusterLogClient;
-import io.spirula.common.monclient.MonAuth;
 import io.spirula.common.monclient.MonClient;
 import io.spirula.common.monclient.MonClientListener;
 import io.spirula.common.types.EntityAddrs;
@@ -58,9 +57,8 @@ final class OsdCore {
         failed = env.failed();
 
         EntityName name = new EntityName(EntityType.OSD, Integer.toString(whoami));
-        ClientAuth login = new ClientAuth(env.auth(), name, env.keyring(), SERVICES, random, reactor.clock());
-        MonAuth auth = new MonAuth(login);
-        ServiceAuthServer server = new ServiceAuthServer(env.auth(), login.rotatingKeys(), random);
+        ClientAuth auth = new ClientAuth(env.auth(), name, env.keyring(), SERVICES, random, reactor.clock());
+        ServiceAuthServer server = new ServiceAuthServer(env.auth(), auth.rotatingKeys(), random);
         OsdMessengers m = env.messengers();
         network = new OsdNetwork(
                 m.make(OsdMessengers.Role.CLIENTS, auth, server),

@@ -24,7 +24,6 @@ import io.spirula.common.message.cephfs.MdsOp;
 import io.spirula.common.message.cephfs.RequestArgs;
 import io.spirula.common.message.mon.FsMapMessage;
 import io.spirula.common.monclient.InitialMonitors;
-import io.spirula.common.monclient.MonAuth;
 import io.spirula.common.monclient.MonClient;
 import io.spirula.common.monclient.MonClientException;
 import io.spirula.common.monclient.MonClientListener;
@@ -81,8 +80,8 @@ public final class MdsClient implements AutoCloseable {
         Keyring keyring = RadosInternals.keyring(config);
         RandomGenerator random = new SecureRandom();
         reactor = NettyReactor.start("mds-client");
-        MonAuth auth = new MonAuth(new ClientAuth(
-                settings, config.name(), keyring, List.of(EntityType.MON, EntityType.MDS), random, reactor.clock()));
+        ClientAuth auth = new ClientAuth(
+                settings, config.name(), keyring, List.of(EntityType.MON, EntityType.MDS), random, reactor.clock());
         MessengerOptions options = MessengerOptions.client().withPolicy(EntityType.MDS, Policy.LOSSLESS_CLIENT);
         messenger = new NettyMessenger(reactor, new EntityId(EntityType.CLIENT, -1), options, auth, null, random);
         Events events = new Events();

@@ -21,7 +21,6 @@ import io.spirula.common.message.cephfs.FilePath;
 import io.spirula.common.message.cephfs.MdsOp;
 import io.spirula.common.message.cephfs.RequestArgs;
 import io.spirula.common.message.mon.MdsMapMessage;
-import io.spirula.common.monclient.MonAuth;
 import io.spirula.common.monclient.MonClient;
 import io.spirula.common.monclient.MonClientListener;
 import io.spirula.common.monclient.MonClientSettings;
@@ -116,8 +115,8 @@ final class ModelClient implements Dispatcher, MonClientListener {
         random = cluster.simulation().newRandom();
         ClusterBlueprint blueprint = cluster.blueprint();
 
-        var auth = new MonAuth(new ClientAuth(
-                blueprint.authSettings(name), name, keyring, List.of(EntityType.MON, EntityType.MDS), random, host));
+        var auth = new ClientAuth(
+                blueprint.authSettings(name), name, keyring, List.of(EntityType.MON, EntityType.MDS), random, host);
         MessengerOptions options = MessengerOptions.client().withPolicy(EntityType.MDS, Policy.LOSSLESS_CLIENT);
         messenger = new SimMessenger(cluster.network(), host, new EntityId(EntityType.CLIENT, -1), options, auth, null);
         monitors = new MonClient(
