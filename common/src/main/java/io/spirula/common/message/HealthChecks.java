@@ -2,7 +2,6 @@ package io.spirula.common.message;
 
 import io.spirula.common.encoding.Codec;
 import io.spirula.common.encoding.Decoder;
-import io.spirula.common.encoding.MalformedInput;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -27,12 +26,7 @@ public record HealthChecks(Map<String, Check> checks) {
         }
 
         public static Severity of(int code) {
-            return switch (code) {
-                case 0 -> ERR;
-                case 1 -> WARN;
-                case 2 -> OK;
-                default -> throw new MalformedInput("no health status " + code);
-            };
+            return Decoder.constant(values(), Severity::code, code, "health status");
         }
 
         @Override

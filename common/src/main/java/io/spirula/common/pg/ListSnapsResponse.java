@@ -2,7 +2,6 @@ package io.spirula.common.pg;
 
 import io.spirula.common.encoding.Codec;
 import io.spirula.common.encoding.Decoder;
-import io.spirula.common.encoding.Encoder;
 import java.util.List;
 
 /** An object's clones, followed by its head if that exists. Ceph: obj_list_snap_response_t. */
@@ -17,22 +16,14 @@ public record ListSnapsResponse(List<Clone> clones, long sequence) {
             overlap = List.copyOf(overlap);
         }
 
-        private void encode(Encoder out) {
-            out.struct(
-                    1,
-                    1,
-                    o -> o.u64(id)
-                            .list(snaps, (s, l) -> l.u64(s))
-                            .list(overlap, (e, l) -> l.u64(e.offset).u64(e.length))
-                            .u64(size));
-        }
-
-        private static Clone decode(Decoder in) {
-            return in.struct(
-                    1,
-                    (b, v) -> new Clone(
-                            b.u64(), b.list(Decoder::u64), b.list(d -> new Extent(d.u64(), d.u64())), b.u64()));
-        }
+        private static final Codec<Clone> CODEC = Codec.struct(
+                1,
+                1,
+                (c, out) -> out.u64(c.id)
+                        .list(c.snaps, (s, l) -> l.u64(s))
+                        .list(c.overlap, (e, l) -> l.u64(e.offset).u64(e.length))
+                        .u64(c.size),
+                in -> new Clone(in.u64(), in.list(Decoder::u64), in.list(d -> new Extent(d.u64(), d.u64())), in.u64()));
     }
 
     /** A range of bytes in an object. */
@@ -41,8 +32,8 @@ public record ListSnapsResponse(List<Clone> clones, long sequence) {
     public static final Codec<ListSnapsResponse> CODEC = Codec.struct(
             2,
             1,
-            (r, out) -> out.list(r.clones, Clone::encode).u64(r.sequence),
-            (in, version) -> new ListSnapsResponse(in.list(Clone::decode), version >= 2 ? in.u64() : 0));
+            (r, out) -> out.list(r.clones, Clone.CODEC::encode).u64(r.sequence),
+            (in, version) -> new ListSnapsResponse(in.list(Clone.CODEC::decode), version >= 2 ? in.u64() : 0));
 
     public ListSnapsResponse {
         clones = List.copyOf(clones);

@@ -1,8 +1,6 @@
 package io.spirula.common.pg;
 
 import io.spirula.common.encoding.Codec;
-import io.spirula.common.encoding.Decoder;
-import io.spirula.common.encoding.Encoder;
 import io.spirula.common.types.EntityAddr;
 import io.spirula.common.types.EntityId;
 import java.util.List;
@@ -11,32 +9,25 @@ import java.util.List;
 public record ListWatchersResponse(List<Watcher> watchers) {
     /** One client's watch on the object. Ceph: watch_item_t. */
     public record Watcher(EntityId client, long cookie, int timeoutSeconds, EntityAddr addr) {
-        private void encode(Encoder out) {
-            out.struct(
-                    2,
-                    1,
-                    o -> o.put(EntityId.CODEC, client)
-                            .u64(cookie)
-                            .u32(timeoutSeconds)
-                            .put(EntityAddr.CODEC, addr));
-        }
-
-        private static Watcher decode(Decoder in) {
-            return in.struct(
-                    2,
-                    (b, v) -> new Watcher(
-                            b.get(EntityId.CODEC),
-                            b.u64(),
-                            b.i32(),
-                            v >= 2 ? b.get(EntityAddr.CODEC) : EntityAddr.NONE));
-        }
+        private static final Codec<Watcher> CODEC = Codec.struct(
+                2,
+                1,
+                (w, out) -> out.put(EntityId.CODEC, w.client)
+                        .u64(w.cookie)
+                        .u32(w.timeoutSeconds)
+                        .put(EntityAddr.CODEC, w.addr),
+                (in, v) -> new Watcher(
+                        in.get(EntityId.CODEC),
+                        in.u64(),
+                        in.i32(),
+                        v >= 2 ? in.get(EntityAddr.CODEC) : EntityAddr.NONE));
     }
 
     public static final Codec<ListWatchersResponse> CODEC = Codec.struct(
             1,
             1,
-            (r, out) -> out.list(r.watchers, Watcher::encode),
-            in -> new ListWatchersResponse(in.list(Watcher::decode)));
+            (r, out) -> out.list(r.watchers, Watcher.CODEC::encode),
+            in -> new ListWatchersResponse(in.list(Watcher.CODEC::decode)));
 
     public ListWatchersResponse {
         watchers = List.copyOf(watchers);

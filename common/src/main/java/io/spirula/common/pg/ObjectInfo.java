@@ -52,10 +52,8 @@ public record ObjectInfo(
     public static final int FLAG_OMAP = 1 << 3;
     public static final int FLAG_DATA_DIGEST = 1 << 4;
     public static final int FLAG_OMAP_DIGEST = 1 << 5;
-    public static final int FLAG_CACHE_PIN = 1 << 6;
     public static final int FLAG_MANIFEST = 1 << 7;
     public static final int FLAG_USES_TMAP = 1 << 8;
-    public static final int FLAG_REDIRECT_HAS_REFERENCE = 1 << 9;
 
     /** The names of the flags, lowest bit first. Source: object_info_t::get_flag_string. */
     private static final List<String> FLAG_NAMES = List.of(

@@ -77,7 +77,8 @@ public record PgLogEntry(
      * The rollback information of an entry that cannot be undone locally, which applies to all writes in replicated
      * pools.
      */
-    public static final Bytes NO_ROLLBACK = rollback(false, false, Bytes.EMPTY);
+    public static final Bytes NO_ROLLBACK =
+            new Encoder().struct(1, 1, o -> o.bool(false).bool(false).u32(0)).toBytes();
 
     public static final Codec<PgLogEntry> CODEC = Codec.struct(14, 4, PgLogEntry::encode, PgLogEntry::decode);
 
@@ -114,44 +115,21 @@ public record PgLogEntry(
 
     /** Returns this entry with the results that a repeated request gets. */
     public PgLogEntry withResults(int result, List<OpReturn> results) {
-        return new PgLogEntry(
-                op,
-                object,
-                version,
-                priorVersion,
-                revertingTo,
-                reqId,
-                mtime,
-                snaps,
-                userVersion,
-                rollback,
-                extraReqIds,
-                cleanRegions,
-                result,
-                results);
+        return with(snaps, rollback, result, results);
     }
 
     /** Returns this entry for a clone that stands for {@code ids}, newest first. */
     public PgLogEntry withSnaps(List<Long> ids) {
-        return new PgLogEntry(
-                op,
-                object,
-                version,
-                priorVersion,
-                revertingTo,
-                reqId,
-                mtime,
-                new Encoder(4 + 8 * ids.size()).list(ids, (id, o) -> o.u64(id)).toBytes(),
-                userVersion,
-                rollback,
-                extraReqIds,
-                cleanRegions,
-                returnCode,
-                opReturns);
+        Encoder encoded = new Encoder(4 + 8 * ids.size()).list(ids, (id, o) -> o.u64(id));
+        return with(encoded.toBytes(), rollback, returnCode, opReturns);
     }
 
     /** Returns this entry with another encoded ObjectModDesc. */
     public PgLogEntry withRollback(Bytes description) {
+        return with(snaps, description, returnCode, opReturns);
+    }
+
+    private PgLogEntry with(Bytes snaps, Bytes rollback, int returnCode, List<OpReturn> opReturns) {
         return new PgLogEntry(
                 op,
                 object,
@@ -162,7 +140,7 @@ public record PgLogEntry(
                 mtime,
                 snaps,
                 userVersion,
-                description,
+                rollback,
                 extraReqIds,
                 cleanRegions,
                 returnCode,
@@ -184,12 +162,6 @@ public record PgLogEntry(
 
     public boolean isClone() {
         return op == Op.CLONE;
-    }
-
-    private static Bytes rollback(boolean local, boolean completed, Bytes operations) {
-        Encoder out = new Encoder();
-        out.struct(1, 1, o -> o.bool(local).bool(completed).bytes(operations));
-        return out.toBytes();
     }
 
     private void encode(Encoder out) {

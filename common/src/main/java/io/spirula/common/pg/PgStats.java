@@ -1,5 +1,7 @@
 package io.spirula.common.pg;
 
+import static java.time.Instant.EPOCH;
+
 import io.spirula.common.encoding.Codec;
 import io.spirula.common.encoding.Decoder;
 import io.spirula.common.encoding.Encoder;
@@ -77,17 +79,8 @@ public record PgStats(
             Instant fullsized,
             Instant becameActive,
             Instant becamePeered) {
-        public static final Stamps NEVER = new Stamps(
-                Instant.EPOCH,
-                Instant.EPOCH,
-                Instant.EPOCH,
-                Instant.EPOCH,
-                Instant.EPOCH,
-                Instant.EPOCH,
-                Instant.EPOCH,
-                Instant.EPOCH,
-                Instant.EPOCH,
-                Instant.EPOCH);
+        public static final Stamps NEVER =
+                new Stamps(EPOCH, EPOCH, EPOCH, EPOCH, EPOCH, EPOCH, EPOCH, EPOCH, EPOCH, EPOCH);
     }
 
     /** Marks statistics that are invalid until a scrub has counted the objects again. */

@@ -144,24 +144,7 @@ public final class IntervalSet {
     }
 
     public IntervalSet intersect(IntervalSet other) {
-        TreeMap<Long, Long> common = new TreeMap<>(Long::compareUnsigned);
-        ranges.forEach((from, length) -> {
-            long end = from + length;
-            Long before = other.ranges.floorKey(from);
-            for (Map.Entry<Long, Long> e :
-                    other.ranges.tailMap(before == null ? from : before).entrySet()) {
-                if (Long.compareUnsigned(e.getKey(), end) >= 0) {
-                    break;
-                }
-                long itsEnd = e.getKey() + e.getValue();
-                long begin = Long.compareUnsigned(from, e.getKey()) > 0 ? from : e.getKey();
-                long until = Long.compareUnsigned(end, itsEnd) < 0 ? end : itsEnd;
-                if (Long.compareUnsigned(begin, until) < 0) {
-                    common.put(begin, until - begin);
-                }
-            }
-        });
-        return new IntervalSet(common);
+        return minus(minus(other));
     }
 
     @Override

@@ -36,7 +36,6 @@ public record ClientCaps(
 
     public static final int GRANT = 0;
     public static final int REVOKE = 1;
-    public static final int TRUNC = 2;
     public static final int EXPORT = 3;
     public static final int IMPORT = 4;
     public static final int UPDATE = 5;
@@ -47,9 +46,6 @@ public record ClientCaps(
 
     /** The client waits for the acknowledgement. */
     public static final int FLAG_SYNC = 1;
-
-    /** The client will still send a {@link #FLUSHSNAP} for this inode. */
-    public static final int FLAG_PENDING_CAPSNAP = 4;
 
     private static final int PEER_BYTES = 21;
 

@@ -13,7 +13,6 @@ public record ClientLease(int action, long directory, int seq, int durationMs, B
     public static final int REVOKE = 1;
     public static final int RELEASE = 2;
     public static final int RENEW = 3;
-    public static final int REVOKE_ACK = 4;
 
     private void encode(Payload.Out out) {
         out.u8(action).u16(LeaseStat.VALID).u64(directory).u64(2).u64(InodeStat.HEAD);

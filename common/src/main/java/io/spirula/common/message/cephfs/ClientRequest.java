@@ -46,9 +46,6 @@ public record ClientRequest(
     /** An earlier server has answered the request, but has not said that it is durable. */
     public static final int FLAG_REPLAY = 1;
 
-    /** The reply must describe the directory entry, too. */
-    public static final int FLAG_WANT_DENTRY = 2;
-
     /**
      * Capabilities, and the lease on a name, that the client gives up with its request.
      *

@@ -33,7 +33,6 @@ public record ClientSession(int op, long seq, Instant stamp, int maxCaps, Map<St
     public static final int RECALL_STATE = 7;
     public static final int FLUSHMSG = 8;
     public static final int FLUSHMSG_ACK = 9;
-    public static final int FORCE_RO = 10;
     public static final int REJECT = 11;
     public static final int REQUEST_FLUSH_MDLOG = 12;
 

@@ -30,7 +30,6 @@ public sealed interface RequestArgs {
         public static final int MTIME = 1 << 3;
         public static final int ATIME = 1 << 4;
         public static final int LENGTH = 1 << 5;
-        public static final int CTIME = 1 << 6;
         public static final int BTIME = 1 << 9;
         public static final int KILL_SGUID = 1 << 10;
 
@@ -55,7 +54,6 @@ public sealed interface RequestArgs {
         public static final int TRUNCATE = 0x200;
         public static final int LAZY = 0x2000;
         public static final int DIRECTORY = 0x10000;
-        public static final int NO_FOLLOW = 0x20000;
 
         public boolean has(int flag) {
             return (flags & flag) != 0;

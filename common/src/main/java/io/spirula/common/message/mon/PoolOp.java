@@ -14,7 +14,6 @@ public record PoolOp(
     public static final int CREATE = 0x01;
 
     public static final int DELETE = 0x02;
-    public static final int AUID_CHANGE = 0x03;
     public static final int CREATE_SNAP = 0x11;
     public static final int DELETE_SNAP = 0x12;
     public static final int CREATE_UNMANAGED_SNAP = 0x21;

@@ -52,29 +52,18 @@ public record OsdSuperblock(
         if (version < 9) {
             throw new MalformedInput("an OSD's superblock of version " + version + ", from before octopus");
         }
-        Uuid clusterFsid = in.get(Uuid.CODEC);
-        int whoami = in.i32();
-        int currentEpoch = in.i32();
-        int oldestMap = in.i32();
-        int newestMap = in.i32();
-        double weight = in.f64();
-        CompatSet features = in.get(CompatSet.CODEC);
-        int cleanThru = in.i32();
-        int mounted = in.i32();
-        Uuid osdFsid = in.get(Uuid.CODEC);
-        in.skip(4).map(Decoder::u64, Decoder::i32);
         return new OsdSuperblock(
-                clusterFsid,
-                whoami,
-                currentEpoch,
-                oldestMap,
-                newestMap,
-                weight,
-                features,
-                cleanThru,
-                mounted,
-                osdFsid,
+                in.get(Uuid.CODEC),
                 in.i32(),
+                in.i32(),
+                in.i32(),
+                in.i32(),
+                in.f64(),
+                in.get(CompatSet.CODEC),
+                in.i32(),
+                in.i32(),
+                in.get(Uuid.CODEC),
+                in.skip(4).skip(12 * in.count(12)).i32(),
                 in.time(),
                 version >= 10 ? in.i32() : 0);
     }

@@ -1,5 +1,6 @@
 package io.spirula.common.message.pg;
 
+import io.spirula.common.encoding.Decoder;
 import io.spirula.common.encoding.MalformedInput;
 import io.spirula.common.message.Message;
 import io.spirula.common.message.MessageType;
@@ -53,17 +54,18 @@ public record OsdEcSubOpRead(
         public static final Expected NOTHING = new Expected(EVersion.ZERO, EVersion.ZERO, 0);
     }
 
-    private record Range(long offset, long length) {}
+    private record Range(long offset, long length, int flags) {}
 
     private void encode(Payload.Out out) {
         out.put(ShardPgId.CODEC, pg).u32(epoch);
         out.struct(4, 4, body -> {
             body.put(PgShard.CODEC, from).u64(tid);
-            body.map(
-                    Map.of(object, List.of(new Range(offset, length))),
-                    (key, o) -> o.put(ObjectId.CODEC, key),
-                    (ranges, o) -> o.list(
-                            ranges, (r, one) -> one.u64(r.offset).u64(r.length).u32(0)));
+            body.u32(1)
+                    .put(ObjectId.CODEC, object)
+                    .u32(1)
+                    .u64(offset)
+                    .u64(length)
+                    .u32(0); // one object, one range
             body.list(attributes ? Set.of(object) : Set.of(), (key, o) -> o.put(ObjectId.CODEC, key));
             body.map(
                     subChunks.isEmpty() ? Map.<ObjectId, List<SubChunks>>of() : Map.of(object, subChunks),
@@ -80,16 +82,14 @@ public record OsdEcSubOpRead(
     private static OsdEcSubOpRead decode(Payload.In in) {
         ShardPgId pg = in.get(ShardPgId.CODEC);
         int epoch = in.i32();
-        OsdEcSubOpRead read = in.struct(4, (body, version) -> {
+        Decoder read = new Decoder(in.structBytes());
+        int minEpoch = in.i32();
+        TraceInfo.decode(in);
+        return read.struct(4, (body, version) -> {
             PgShard from = body.get(PgShard.CODEC);
             long tid = body.u64();
             Map<ObjectId, List<Range>> ranges = body.map(
-                    d -> d.get(ObjectId.CODEC),
-                    d -> d.list(one -> {
-                        Range range = new Range(one.u64(), one.u64());
-                        one.u32();
-                        return range;
-                    }));
+                    d -> d.get(ObjectId.CODEC), d -> d.list(one -> new Range(one.u64(), one.u64(), one.i32())));
             boolean attributes = !body.list(d -> d.get(ObjectId.CODEC)).isEmpty();
             Map<ObjectId, List<SubChunks>> subChunks =
                     body.map(d -> d.get(ObjectId.CODEC), d -> d.list(one -> new SubChunks(one.i32(), one.i32())));
@@ -102,7 +102,7 @@ public record OsdEcSubOpRead(
             return new OsdEcSubOpRead(
                     pg,
                     epoch,
-                    0,
+                    minEpoch,
                     from,
                     tid,
                     object,
@@ -112,19 +112,5 @@ public record OsdEcSubOpRead(
                     expected,
                     attributes);
         });
-        int minEpoch = in.i32();
-        TraceInfo.decode(in);
-        return new OsdEcSubOpRead(
-                pg,
-                epoch,
-                minEpoch,
-                read.from,
-                read.tid,
-                read.object,
-                read.offset,
-                read.length,
-                read.subChunks,
-                read.expected,
-                read.attributes);
     }
 }

@@ -81,7 +81,10 @@ public record OsdEcSubOpReadReply(
     private static OsdEcSubOpReadReply decode(Payload.In in) {
         ShardPgId pg = in.get(ShardPgId.CODEC);
         int epoch = in.i32();
-        OsdEcSubOpReadReply reply = in.struct(1, (body, version) -> {
+        Decoder reply = new Decoder(in.structBytes());
+        int minEpoch = in.i32();
+        TraceInfo.decode(in);
+        return reply.struct(1, (body, version) -> {
             PgShard from = body.get(PgShard.CODEC);
             long tid = body.u64();
             Map<ObjectId, List<Piece>> pieces =
@@ -95,14 +98,14 @@ public record OsdEcSubOpReadReply(
             if (!errors.isEmpty()) {
                 Map.Entry<ObjectId, Integer> e = errors.entrySet().iterator().next();
                 return new OsdEcSubOpReadReply(
-                        pg, epoch, 0, from, tid, e.getKey(), 0, e.getValue(), Bytes.EMPTY, new TreeMap<>());
+                        pg, epoch, minEpoch, from, tid, e.getKey(), 0, e.getValue(), Bytes.EMPTY, new TreeMap<>());
             }
             Map.Entry<ObjectId, List<Piece>> e = pieces.entrySet().iterator().next();
             Piece piece = e.getValue().getFirst();
             return new OsdEcSubOpReadReply(
                     pg,
                     epoch,
-                    0,
+                    minEpoch,
                     from,
                     tid,
                     e.getKey(),
@@ -111,18 +114,5 @@ public record OsdEcSubOpReadReply(
                     piece.data.isEmpty() ? in.data() : piece.data,
                     new TreeMap<>(attributes.getOrDefault(e.getKey(), Map.of())));
         });
-        int minEpoch = in.i32();
-        TraceInfo.decode(in);
-        return new OsdEcSubOpReadReply(
-                pg,
-                epoch,
-                minEpoch,
-                reply.from,
-                reply.tid,
-                reply.object,
-                reply.offset,
-                reply.result,
-                reply.data,
-                reply.attributes);
     }
 }

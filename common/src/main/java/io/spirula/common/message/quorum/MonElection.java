@@ -30,7 +30,6 @@ public record MonElection(
     public static final int PROPOSE = 1;
 
     public static final int ACK = 2;
-    public static final int NAK = 3;
     public static final int VICTORY = 4;
 
     public static final MessageType<MonElection> TYPE =

@@ -26,7 +26,6 @@ public record MonProbe(
     public static final int PROBE = 1;
 
     public static final int REPLY = 2;
-    public static final int MISSING_FEATURES = 6;
 
     public static final MessageType<MonProbe> TYPE =
             new MessageType<>(67, "MMonProbe", 8, 5, MonProbe::encode, MonProbe::decode);

@@ -4,6 +4,7 @@ import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Codec;
 import io.spirula.common.encoding.Decoder;
 import io.spirula.common.encoding.Encoder;
+import io.spirula.common.encoding.Sorted;
 import io.spirula.common.pg.PgShard;
 import io.spirula.common.types.ObjectId;
 import java.util.Collections;
@@ -129,16 +130,12 @@ public record InconsistentObject(
         out.u64(errors)
                 .put(NAME, object)
                 .u64(version)
-                .map(shards, (s, m) -> m.struct(1, 1, k -> k.u32(s.osd()).u8(s.shard())), (s, m) -> s.encode(m))
+                .map(shards, PgShard.CODEC::encode, Shard::encode)
                 .u64(shardErrors);
     }
 
     private static InconsistentObject decode(Decoder in) {
-        long errors = in.u64();
-        ObjectId object = in.get(NAME);
-        long version = in.u64();
-        SortedMap<PgShard, Shard> shards = new TreeMap<>(in.map(
-                d -> d.struct(1, (k, keyVersion) -> new PgShard(k.i32(), (byte) k.u8())), Shard::decode));
-        return new InconsistentObject(errors, object, version, shards, in.u64());
+        return new InconsistentObject(
+                in.u64(), in.get(NAME), in.u64(), Sorted.map(in, 1, PgShard.CODEC::decode, Shard::decode), in.u64());
     }
 }

@@ -14,11 +14,8 @@ import io.spirula.common.pg.ScrubHistory;
 import io.spirula.common.types.IntervalSet;
 import io.spirula.common.types.ObjectId;
 import io.spirula.common.types.ShardPgId;
-import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
-import java.util.Map;
 
 /**
  * Writes placement groups' infos and statistics in the JSON of {@code pg dump} and {@code pg query}. Source:
@@ -140,14 +137,13 @@ public final class PgDump {
     }
 
     private static List<Object> locations(PgStats s) {
-        List<Object> list = new ArrayList<>();
-        for (Map.Entry<? extends Collection<PgShard>, Integer> e :
-                s.objectLocationCounts().entrySet()) {
-            String shards =
-                    String.join(",", e.getKey().stream().map(PgShard::toString).toList());
-            list.add(Json.object().put("shards", shards).put("objects", e.getValue()));
-        }
-        return list;
+        return Json.list(
+                s.objectLocationCounts().entrySet(),
+                e -> Json.object().put("shards", joined(e.getKey())).put("objects", e.getValue()));
+    }
+
+    private static String joined(Collection<PgShard> shards) {
+        return String.join(",", shards.stream().map(PgShard::toString).toList());
     }
 
     /** Returns OSDs as text, with their shards if the group is erasure-coded. */
@@ -203,21 +199,15 @@ public final class PgDump {
                 .put("first", Integer.toUnsignedString(past.first()))
                 .put("last", Integer.toUnsignedString(past.last()))
                 .put("all_participants", Json.list(past.allParticipants(), PgDump::shard))
-                .put(
-                        "intervals",
-                        Json.list(
-                                past.intervals(),
-                                i -> Json.object()
-                                        .put("first", Integer.toUnsignedString(i.first()))
-                                        .put("last", Integer.toUnsignedString(i.last()))
-                                        .put(
-                                                "acting",
-                                                String.join(
-                                                        ",",
-                                                        i.acting().stream()
-                                                                .map(PgShard::toString)
-                                                                .toList()))));
+                .put("intervals", Json.list(past.intervals(), PgDump::interval));
         return List.of(all);
+    }
+
+    private static Json interval(PastIntervals.Interval i) {
+        return Json.object()
+                .put("first", Integer.toUnsignedString(i.first()))
+                .put("last", Integer.toUnsignedString(i.last()))
+                .put("acting", joined(i.acting()));
     }
 
     private static Json shard(PgShard shard) {
@@ -228,16 +218,12 @@ public final class PgDump {
     /** Returns the id of an object. Ceph: hobject_t::dump. */
     public static Json object(ObjectId id) {
         return Json.object()
-                .put("oid", text(id.name().toArray()))
-                .put("key", text(id.key().toArray()))
+                .put("oid", id.name().utf8())
+                .put("key", id.key().utf8())
                 .put("snapid", id.snap())
                 .put("hash", Integer.toUnsignedLong(id.hash()))
                 .put("max", id.max() ? 1 : 0)
                 .put("pool", id.pool())
-                .put("namespace", text(id.namespace().toArray()));
-    }
-
-    private static String text(byte[] bytes) {
-        return new String(bytes, StandardCharsets.UTF_8);
+                .put("namespace", id.namespace().utf8());
     }
 }
