@@ -12,10 +12,12 @@ import io.spirula.common.config.InvalidValue;
 import io.spirula.common.config.Option;
 import io.spirula.common.config.OptionDescription;
 import io.spirula.common.config.OptionTable;
+import io.spirula.common.config.OptionType;
 import io.spirula.common.metrics.PerfRegistry;
 import io.spirula.common.types.Errno;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 
 /**
  * The administration commands that every daemon has: options, performance counters, version. Their answers follow
@@ -24,12 +26,10 @@ import java.util.List;
 public final class AdminCommands {
     private final Config config;
     private final PerfRegistry counters;
-    private final ConfigDump view;
 
     public AdminCommands(Config config, PerfRegistry counters) {
         this.config = config;
         this.counters = counters;
-        view = new ConfigDump(config);
     }
 
     public void register(CommandTable table) {
@@ -82,7 +82,7 @@ public final class AdminCommands {
 
     private void options(CommandTable table) {
         String option = " name=var,type=CephString";
-        table.add("config show", "dump current config settings", "", "r", c -> answer(c, view.show()));
+        table.add("config show", "dump current config settings", "", "r", this::show);
         table.add(
                 "config help name=var,type=CephString,req=false",
                 "get config setting schema and descriptions",
@@ -97,24 +97,41 @@ public final class AdminCommands {
                 this::set);
         table.add("config unset" + option, "config unset <field>: unset a config variable", "", "rw", this::unset);
         table.add("config get" + option, "config get <field>: get the config value", "", "r", this::get);
-        table.add(
-                "config diff",
-                "dump diff of current config and default config",
-                "",
-                "r",
-                c -> answer(c, view.diff("")));
+        table.add("config diff", "dump diff of current config and default config", "", "r", c -> diff(c, ""));
         table.add(
                 "config diff get" + option,
                 "dump diff get <field>: dump diff of current and default config setting <field>",
                 "",
                 "r",
-                c -> answer(c, view.diff(known(c).name())));
+                c -> diff(c, known(c).name()));
         table.add(
                 "injectargs name=injected_args,type=CephString,n=N",
                 "inject configuration arguments into running daemon",
                 "",
                 "rw",
                 this::inject);
+    }
+
+    /** Lists all options. Ceph: md_config_t::show_config. */
+    private Outcome show(CommandCall call) {
+        Json all = Json.object().put("name", config.name().toString()).put("cluster", config.cluster());
+        OptionTable.sorted().forEach(option -> all.put(option.name(), config.value(option)));
+        return answer(call, all);
+    }
+
+    /** Lists the source of each value of the named option, or of all options that differ from their defaults. */
+    private Outcome diff(CommandCall call, String only) {
+        Json diff = Json.object();
+        for (Option option : OptionTable.sorted()) {
+            Map<Config.Source, String> sources = config.sources(option);
+            if (only.isEmpty() ? sources.size() > 1 : only.equals(option.name())) {
+                OptionType type = option.type();
+                Json one = Json.object();
+                sources.forEach((source, value) -> one.put(source.toString(), type.json(value)));
+                diff.put(option.name(), one.put("final", type.json(config.value(option))));
+            }
+        }
+        return answer(call, Json.object().put("diff", diff));
     }
 
     private static Option known(CommandCall call) {

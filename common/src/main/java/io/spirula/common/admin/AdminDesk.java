@@ -1,10 +1,15 @@
 package io.spirula.common.admin;
 
 import io.spirula.common.command.CommandTable;
+import io.spirula.common.command.Json;
 import io.spirula.common.config.Config;
+import io.spirula.common.config.Option;
+import io.spirula.common.config.OptionTable;
+import io.spirula.common.config.OptionType;
 import io.spirula.common.env.Reactor;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -27,9 +32,8 @@ public final class AdminDesk implements AutoCloseable {
      * and continues without it.
      */
     public static AdminDesk open(Config config, CommandTable commands, Reactor reactor, DaemonLog log) {
-        LogCommands logging = new LogCommands(log);
-        logging.register(commands);
-        logging.follow(config);
+        addLogCommands(commands, log);
+        followLevels(config, log);
         String path = config.string("admin_socket", "$run_dir/$cluster-$name.asok");
         if (path.isBlank()) {
             return new AdminDesk(null);
@@ -39,6 +43,30 @@ public final class AdminDesk implements AutoCloseable {
         } catch (IOException | IllegalArgumentException e) {
             LOG.warn("cannot create the admin socket {}: {}", path, e.toString());
             return new AdminDesk(null);
+        }
+    }
+
+    private static void addLogCommands(CommandTable table, DaemonLog log) {
+        // Lines are written immediately, so there is nothing to flush.
+        table.add("log flush", "flush log entries to log file", "", "rw", c -> Json.answer(c, Json.object()));
+        table.add("log dump", "dump recent log entries to log file", "", "rw", c -> Json.answer(c, Json.object()));
+        table.add("log reopen", "reopen log file", "", "rw", c -> {
+            log.reopen();
+            return Json.answer(c, Json.object());
+        });
+    }
+
+    /** Applies the log levels of options such as {@code debug_osd}, now and whenever they change. */
+    private static void followLevels(Config config, DaemonLog log) {
+        for (Option option : OptionTable.all()) {
+            if (option.type() == OptionType.LEVELS) {
+                Runnable apply = () -> log.level(
+                        option.name(), Integer.parseInt(config.value(option).split("/", 2)[0]));
+                config.observe(Set.of(option.name()), apply);
+                if (config.sources(option).size() > 1) {
+                    apply.run();
+                }
+            }
         }
     }
 

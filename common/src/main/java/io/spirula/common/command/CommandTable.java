@@ -1,12 +1,7 @@
 package io.spirula.common.command;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonGenerator;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.types.Errno;
-import java.io.ByteArrayOutputStream;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -113,37 +108,25 @@ public final class CommandTable {
      * JSON.
      */
     public static Bytes descriptions(List<CommandSpec> specs) {
-        ByteArrayOutputStream out = new ByteArrayOutputStream(1 << 16);
-        try (JsonGenerator json = new JsonFactory().createGenerator(out)) {
-            json.writeStartObject();
-            for (int i = 0; i < specs.size(); i++) {
-                json.writeObjectFieldStart(String.format("cmd%03d", i));
-                describe(specs.get(i), json);
-                json.writeEndObject();
-            }
-            json.writeEndObject();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
+        Json all = Json.object();
+        for (int i = 0; i < specs.size(); i++) {
+            all.put(String.format("cmd%03d", i), describe(specs.get(i)));
         }
-        return Bytes.wrap(out.toByteArray());
+        return Json.render(all, "json");
     }
 
-    private static void describe(CommandSpec spec, JsonGenerator json) throws IOException {
-        json.writeArrayFieldStart("sig");
-        for (String word : spec.words()) {
-            json.writeString(word);
-        }
+    private static Json describe(CommandSpec spec) {
+        List<Object> signature = new ArrayList<>(spec.words());
         for (Argument argument : spec.arguments()) {
-            json.writeStartObject();
-            for (Map.Entry<String, String> attribute : argument.attributes().entrySet()) {
-                json.writeStringField(attribute.getKey(), attribute.getValue());
-            }
-            json.writeEndObject();
+            Json attributes = Json.object();
+            argument.attributes().forEach(attributes::put);
+            signature.add(attributes);
         }
-        json.writeEndArray();
-        json.writeStringField("help", spec.help());
-        json.writeStringField("module", spec.module());
-        json.writeStringField("perm", spec.permission());
-        json.writeNumberField("flags", spec.flags());
+        return Json.object()
+                .put("sig", signature)
+                .put("help", spec.help())
+                .put("module", spec.module())
+                .put("perm", spec.permission())
+                .put("flags", spec.flags());
     }
 }

@@ -50,14 +50,11 @@ public final class Json {
     public static Bytes render(Object value, String format) {
         StringBuilder out = new StringBuilder(1024);
         boolean pretty = format.equals("json-pretty") || !format.startsWith("json");
-        write(value, pretty ? 0 : -1, out);
-        if (pretty) {
-            out.append('\n');
-        }
-        return Bytes.of(out.toString());
+        write(value, out);
+        return Bytes.of(pretty ? indented(out) + "\n" : out.toString());
     }
 
-    private static void write(@Nullable Object value, int depth, StringBuilder out) {
+    private static void write(@Nullable Object value, StringBuilder out) {
         switch (value) {
             case null -> out.append("null");
             case String s -> quote(s, out);
@@ -65,62 +62,32 @@ public final class Json {
             case Float f -> out.append(number((double) f));
             case Number n -> out.append(n.longValue());
             case Boolean b -> out.append(b.booleanValue());
-            case Json j -> writeObject(j, depth, out);
-            case Collection<?> list -> writeArray(list, depth, out);
-            case Raw r -> out.append(depth < 0 ? r.text : reindented(r.text, depth));
+            case Json j -> writeObject(j, out);
+            case Collection<?> list -> writeArray(list, out);
+            case Raw r -> out.append(r.text);
             default -> quote(value.toString(), out);
         }
     }
 
-    private static void writeObject(Json json, int depth, StringBuilder out) {
-        out.append('{');
-        boolean first = true;
-        for (Map.Entry<String, @Nullable Object> e : json.members.entrySet()) {
-            separate(first, depth, out);
-            first = false;
-            quote(e.getKey(), out);
-            out.append(depth < 0 ? ":" : ": ");
-            write(e.getValue(), deeper(depth), out);
-        }
-        close(first, depth, out);
+    private static void writeObject(Json json, StringBuilder out) {
+        int start = out.append('{').length();
+        json.members.forEach((name, value) -> {
+            quote(name, out.append(out.length() == start ? "" : ","));
+            write(value, out.append(':'));
+        });
         out.append('}');
     }
 
-    private static void writeArray(Collection<?> list, int depth, StringBuilder out) {
-        out.append('[');
-        boolean first = true;
-        for (Object o : list) {
-            separate(first, depth, out);
-            first = false;
-            write(o, deeper(depth), out);
-        }
-        close(first, depth, out);
+    private static void writeArray(Collection<?> list, StringBuilder out) {
+        int start = out.append('[').length();
+        list.forEach(element -> write(element, out.append(out.length() == start ? "" : ",")));
         out.append(']');
     }
 
-    private static int deeper(int depth) {
-        return depth < 0 ? depth : depth + 1;
-    }
-
-    private static void separate(boolean first, int depth, StringBuilder out) {
-        if (!first) {
-            out.append(',');
-        }
-        if (depth >= 0) {
-            out.append('\n').append("    ".repeat(depth + 1));
-        }
-    }
-
-    private static void close(boolean empty, int depth, StringBuilder out) {
-        if (!empty && depth >= 0) {
-            out.append('\n').append("    ".repeat(depth));
-        }
-    }
-
     /** Converts compact JSON to the pretty layout with four spaces. */
-    private static String reindented(String compact, int depth) {
+    private static String indented(StringBuilder compact) {
         StringBuilder out = new StringBuilder(compact.length() * 2);
-        int level = depth;
+        int level = 0;
         boolean inString = false;
         for (int i = 0; i < compact.length(); i++) {
             char c = compact.charAt(i);

@@ -2,6 +2,7 @@ package io.spirula.common.command;
 
 import java.util.List;
 import java.util.Map;
+import java.util.function.ToDoubleFunction;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -45,8 +46,8 @@ final class Mismatch {
         boolean isText = value instanceof String;
         String badType = badField(a.name());
         return switch (a.type()) {
-            case "CephInt" -> isNumber(a, value, Long.class, wholeOf(text)) ? outOfRange(a, text) : badType;
-            case "CephFloat" -> isNumber(a, value, Double.class, doubleOf(text)) ? outOfRange(a, text) : badType;
+            case "CephInt" -> isNumber(a, value, Long.class, Long::parseLong) ? outOfRange(a, text) : badType;
+            case "CephFloat" -> isNumber(a, value, Double.class, Double::parseDouble) ? outOfRange(a, text) : badType;
             case "CephChoices" ->
                 isText
                         ? a.choices().contains(text)
@@ -69,8 +70,13 @@ final class Mismatch {
      * Returns whether a value is a valid number for an argument. As in Ceph, a whole number is required only if the
      * type has no others. In a list, numbers may come as text.
      */
-    private static boolean isNumber(Argument a, Object value, Class<?> type, @Nullable Double number) {
-        return number != null && (type.isInstance(value) || a.many());
+    private static boolean isNumber(Argument a, Object value, Class<?> type, ToDoubleFunction<String> parser) {
+        try {
+            return (type.isInstance(value) || a.many())
+                    && Double.isFinite(parser.applyAsDouble(value.toString().strip()));
+        } catch (NumberFormatException e) {
+            return false;
+        }
     }
 
     private static @Nullable String badCharacter(Argument a, String text) {
@@ -104,22 +110,5 @@ final class Mismatch {
 
     static String switchOf(String name) {
         return "--" + name.replace('_', '-');
-    }
-
-    private static @Nullable Double wholeOf(String text) {
-        try {
-            return (double) Long.parseLong(text.strip());
-        } catch (NumberFormatException e) {
-            return null;
-        }
-    }
-
-    private static @Nullable Double doubleOf(String text) {
-        try {
-            double d = Double.parseDouble(text.strip());
-            return Double.isNaN(d) || Double.isInfinite(d) ? null : d;
-        } catch (NumberFormatException e) {
-            return null;
-        }
     }
 }

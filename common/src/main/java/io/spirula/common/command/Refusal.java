@@ -4,11 +4,7 @@ package io.spirula.common.command;
 public final class Refusal extends RuntimeException {
     private final int errno;
 
-    /**
-     * Creates the refusal of a command.
-     *
-     * @param errno the positive errno
-     */
+    /** @param errno the positive errno */
     public Refusal(int errno, String text) {
         super(text);
         this.errno = errno;

@@ -5,7 +5,6 @@ import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
 import java.nio.charset.CharsetDecoder;
-import java.nio.charset.CodingErrorAction;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
@@ -28,6 +27,7 @@ public final class CephConf {
 
     private static final int MAX_BYTES = 16 << 20;
     private static final String SUFFIX = ".conf";
+    private static final Pattern SPACES = Pattern.compile("\\s+");
     private static final Pattern SEPARATORS = Pattern.compile("[\\s_-]+");
 
     private final String source;
@@ -62,10 +62,7 @@ public final class CephConf {
     }
 
     private static String decode(byte[] bytes, String source) {
-        CharsetDecoder decoder = StandardCharsets.UTF_8
-                .newDecoder()
-                .onMalformedInput(CodingErrorAction.REPORT)
-                .onUnmappableCharacter(CodingErrorAction.REPORT);
+        CharsetDecoder decoder = StandardCharsets.UTF_8.newDecoder();
         CharBuffer text = CharBuffer.allocate(bytes.length);
         boolean isMalformed = decoder.decode(ByteBuffer.wrap(bytes), text, true).isError();
         text.flip();
@@ -109,15 +106,7 @@ public final class CephConf {
      * option. Ceph: ConfFile::normalize_key_name.
      */
     static String keyName(CharSequence key) {
-        StringBuilder name = new StringBuilder();
-        for (char c : ConfParser.trimmed(key).toCharArray()) {
-            if (!ConfParser.isSpace(c)) {
-                name.append(c);
-            } else if (!name.isEmpty() && name.charAt(name.length() - 1) != ' ') {
-                name.append(' ');
-            }
-        }
-        return name.toString().replace(' ', '_');
+        return SPACES.matcher(ConfParser.trimmed(key)).replaceAll("_");
     }
 
     /** Returns the normalized name of an option: lower case with underscores. */

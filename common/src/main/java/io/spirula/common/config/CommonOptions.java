@@ -3,7 +3,6 @@ package io.spirula.common.config;
 import io.spirula.common.types.EntityName;
 import io.spirula.common.types.EntityType;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -78,11 +77,8 @@ public record CommonOptions(Config config, List<String> rest) {
                     take(word);
                 }
             }
-            Map<String, String> variables = new LinkedHashMap<>();
             String keyring = environment.get("CEPH_KEYRING");
-            if (keyring != null) {
-                variables.put("keyring", keyring);
-            }
+            Map<String, String> variables = keyring == null ? Map.of() : Map.of("keyring", keyring);
             ConfFiles.Found found = new ConfFiles(cluster, environment).find(conf);
             Config config = new Config(
                     new EntityName(type, id),
@@ -117,22 +113,15 @@ public record CommonOptions(Config config, List<String> rest) {
                 // The monitors' options are not requested before the start; they arrive with the session.
                 case "--no-mon-config", "--no_mon_config", "--mon-config", "--mon_config" -> {}
                 default -> {
-                    if (!(kind == Kind.DAEMON && takeOfDaemon(word)) && !options.take(word, inline)) {
+                    if (kind == Kind.DAEMON && word.equals("-i")) {
+                        id = words.value(word, null);
+                    } else if (kind == Kind.DAEMON && word.equals("-M")) {
+                        options.set("monmap", words.value(word, null));
+                    } else if (!options.take(word, inline)) {
                         rest.add(argument);
                     }
                 }
             }
-        }
-
-        private boolean takeOfDaemon(String word) {
-            switch (word) {
-                case "-i" -> id = words.value(word, null);
-                case "-M" -> options.set("monmap", words.value(word, null));
-                default -> {
-                    return false;
-                }
-            }
-            return true;
         }
 
         private void be(String name) {

@@ -17,11 +17,7 @@ final class ConfFiles {
     /** A configuration file and the name of its cluster. */
     record Found(CephConf conf, String cluster) {}
 
-    /**
-     * Creates a search for the configuration file.
-     *
-     * @param cluster the cluster's name on the command line, if there is one
-     */
+    /** @param cluster the cluster's name on the command line, if there is one */
     ConfFiles(@Nullable String cluster, Map<String, String> environment) {
         this.cluster = cluster == null || cluster.isEmpty() ? null : cluster;
         this.environment = environment;

@@ -95,28 +95,12 @@ public final class Config {
             CephConf file,
             Map<String, String> overrides,
             Map<String, String> surroundings) {
-        this(name, cluster, file, Map.of(), overrides, surroundings);
+        this(name, cluster, file, Map.of(), Map.of(), overrides, surroundings);
     }
 
     /**
-     * Creates a configuration.
-     *
-     * @param environment the options from environment variables, by normalized name
-     */
-    public Config(
-            EntityName name,
-            String cluster,
-            CephConf file,
-            Map<String, String> environment,
-            Map<String, String> overrides,
-            Map<String, String> surroundings) {
-        this(name, cluster, file, Map.of(), environment, overrides, surroundings);
-    }
-
-    /**
-     * Creates a configuration.
-     *
      * @param defaults the values of options that no source sets, by normalized name
+     * @param environment the options from environment variables, by normalized name
      */
     Config(
             EntityName name,

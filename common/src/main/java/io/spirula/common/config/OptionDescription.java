@@ -55,21 +55,17 @@ public final class OptionDescription {
                 .put("level", o.level())
                 .put("desc", o.description())
                 .put("long_desc", "")
-                .put("default", value(o, o.defaultValue()))
-                .put("daemon_default", o.daemonDefault().isEmpty() ? "" : value(o, o.daemonDefault()))
+                .put("default", o.type().json(o.defaultValue()))
+                .put("daemon_default", o.type().json(o.daemonDefault()))
                 .put("tags", List.of())
                 .put("services", o.services())
                 .put("see_also", o.seeAlso());
         if (o.type().label().equals("str")) {
             json.put("enum_values", o.permitted());
         }
-        return json.put("min", value(o, o.min()))
-                .put("max", value(o, o.max()))
+        return json.put("min", o.type().json(o.min()))
+                .put("max", o.type().json(o.max()))
                 .put("can_update_at_runtime", o.canUpdateAtRuntime())
                 .put("flags", o.flags());
-    }
-
-    private static Object value(Option o, String text) {
-        return text.isEmpty() ? "" : o.type().json(text);
     }
 }

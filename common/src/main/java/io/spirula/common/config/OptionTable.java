@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
-import java.util.Arrays;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
@@ -83,27 +82,23 @@ public final class OptionTable {
     }
 
     private static Option option(String line) {
-        @Nullable String[] columns = Arrays.copyOf(line.split("\t", -1), COLUMNS);
+        String[] columns = (line + "\t".repeat(COLUMNS)).split("\t", -1); // A line omits its last empty columns.
         return new Option(
-                text(columns[0]),
-                OptionType.valueOf(text(columns[1]).toUpperCase(Locale.ROOT)),
-                text(columns[2]),
-                text(columns[3]),
-                text(columns[4]),
-                text(columns[5]),
-                text(columns[6]),
+                columns[0],
+                OptionType.valueOf(columns[1].toUpperCase(Locale.ROOT)),
+                columns[2],
+                columns[3],
+                columns[4],
+                columns[5],
+                columns[6],
                 list(columns[7]),
                 list(columns[8]),
                 list(columns[9]),
                 list(columns[10]),
-                text(columns[11]));
+                columns[11]);
     }
 
-    private static String text(@Nullable String column) {
-        return column == null ? "" : column;
-    }
-
-    private static List<String> list(@Nullable String column) {
-        return text(column).isEmpty() ? List.of() : List.of(text(column).split(","));
+    private static List<String> list(String column) {
+        return column.isEmpty() ? List.of() : List.of(column.split(","));
     }
 }

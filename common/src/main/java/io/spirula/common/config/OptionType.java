@@ -7,6 +7,7 @@ import io.spirula.common.types.Uuid;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.util.Locale;
+import java.util.function.IntPredicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -15,33 +16,27 @@ import java.util.regex.Pattern;
  * common/options.cc, common/strtol.cc and common/ceph_time.cc.
  */
 public enum OptionType {
-    STR("str"),
-    BOOL("bool"),
-    INT("int"),
-    UINT("uint"),
-    FLOAT("float"),
-    SIZE("size"),
-    SECS("secs"),
-    MILLISECS("millisecs"),
-    ADDR("addr"),
-    ADDRVEC("addrvec"),
-    UUID("uuid"),
+    STR,
+    BOOL,
+    INT,
+    UINT,
+    FLOAT,
+    SIZE,
+    SECS,
+    MILLISECS,
+    ADDR,
+    ADDRVEC,
+    UUID,
     /** The log level of a subsystem: {@code 1/5}, or one number for both parts. Descriptions show it as a string. */
-    LEVELS("str");
+    LEVELS;
 
     private static final Pattern LEVEL = Pattern.compile("^\\s*([+-]?\\d{1,9})(?:/\\s*([+-]?\\d{1,9}))?");
     private static final Pattern NUMBER_AND_REST = Pattern.compile("([\\d+-]*)(.*)", Pattern.DOTALL);
     private static final String SI = "KMGTPE";
 
-    private final String label;
-
-    OptionType(String label) {
-        this.label = label;
-    }
-
     /** Returns Ceph's name of this type of options. */
     public String label() {
-        return label;
+        return this == LEVELS ? "str" : name().toLowerCase(Locale.ROOT);
     }
 
     /** Returns the normalized form of a value. Throws InvalidValue if it is invalid. */
@@ -64,6 +59,9 @@ public enum OptionType {
 
     /** Converts a normalized value to JSON. Numbers become JSON numbers; sizes and time spans become strings. */
     public Object json(String value) {
+        if (value.isEmpty()) {
+            return value;
+        }
         return switch (this) {
             case BOOL -> value.equals("true");
             case INT, UINT -> Json.raw(value);
@@ -213,23 +211,18 @@ public enum OptionType {
         long total = 0;
         int at = 0;
         while (true) {
-            at = skipBlanks(text, at);
+            at = skip(text, at, Character::isWhitespace);
             if (at == text.length()) {
                 return Long.toString(total);
             }
             int from = at;
-            while (at < text.length() && Character.isDigit(text.charAt(at))) {
-                at++;
-            }
+            at = skip(text, from, Character::isDigit);
             if (at == from) {
                 throw new InvalidValue("expected digit");
             }
             long number = whole(text.substring(from, at)).longValue();
-            int unitFrom = skipBlanks(text, at);
-            at = unitFrom;
-            while (at < text.length() && Character.isLetter(text.charAt(at))) {
-                at++;
-            }
+            int unitFrom = skip(text, at, Character::isWhitespace);
+            at = skip(text, unitFrom, Character::isLetter);
             String unit = text.substring(unitFrom, at);
             if (unit.isEmpty() && at < text.length() && !Character.isDigit(text.charAt(at))) {
                 throw new InvalidValue("unexpected trailing '" + text.substring(at) + "'");
@@ -238,9 +231,9 @@ public enum OptionType {
         }
     }
 
-    private static int skipBlanks(String text, int from) {
+    private static int skip(String text, int from, IntPredicate skipped) {
         int at = from;
-        while (at < text.length() && Character.isWhitespace(text.charAt(at))) {
+        while (at < text.length() && skipped.test(text.charAt(at))) {
             at++;
         }
         return at;

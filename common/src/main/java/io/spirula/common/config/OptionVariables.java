@@ -22,8 +22,6 @@ final class OptionVariables {
     private final Function<Option, String> options;
 
     /**
-     * Creates the replacement for one process.
-     *
      * @param surroundings the values of {@code $pid}, {@code $home} and the like, and of {@code $host} if the option
      *     {@code host} is empty
      * @param options returns an option's value as written

@@ -42,8 +42,6 @@ public final class DaemonProgram {
     private volatile boolean signalled;
 
     /**
-     * Creates a program.
-     *
      * @param name the name of the command
      * @param mendable the daemon's exceptions whose message is meant for the user
      */

@@ -122,10 +122,7 @@ public final class JsonFormatter implements Formatter {
     }
 
     private void newLine(int depth) {
-        out.append('\n');
-        for (int i = 0; i < depth; i++) {
-            out.append(INDENT);
-        }
+        out.append('\n').repeat(INDENT, depth);
     }
 
     private static void quote(String text, StringBuilder out) {
@@ -139,9 +136,7 @@ public final class JsonFormatter implements Formatter {
                 case '\t' -> out.append("\\t");
                 default -> {
                     if (c < 0x20 || c == 0x7f) {
-                        out.append("\\u00")
-                                .append(Character.forDigit(c >> 4, 16))
-                                .append(Character.forDigit(c & 15, 16));
+                        out.append(String.format("\\u%04x", (int) c));
                     } else {
                         out.append(c);
                     }

@@ -12,12 +12,8 @@ public final class Average {
         sum += amount;
     }
 
-    public long count() {
-        return count;
-    }
-
-    public long sum() {
-        return sum;
+    PerfReading.Mean read() {
+        return new PerfReading.Mean(count, sum);
     }
 
     void reset() {

@@ -1,5 +1,6 @@
 package io.spirula.common.metrics;
 
+import java.util.Arrays;
 import java.util.List;
 
 /**
@@ -57,14 +58,13 @@ public final class Latency {
         return sum;
     }
 
-    /** Returns the number of times in each bucket, without those of the buckets before it. */
-    long[] buckets() {
-        return buckets.clone();
+    PerfReading.Times read() {
+        return new PerfReading.Times(count, sum, Arrays.stream(buckets).boxed().toList());
     }
 
     void reset() {
         count = 0;
         sum = 0;
-        java.util.Arrays.fill(buckets, 0);
+        Arrays.fill(buckets, 0);
     }
 }

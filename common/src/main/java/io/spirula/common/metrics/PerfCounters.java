@@ -1,11 +1,15 @@
 package io.spirula.common.metrics;
 
 import io.spirula.common.command.Json;
+import io.spirula.common.metrics.PerfReading.Count;
+import io.spirula.common.metrics.PerfReading.Gauge;
+import io.spirula.common.metrics.PerfReading.Mean;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 
 /** The performance counters of one part of a daemon, in the order of their declaration. Ceph: PerfCounters. */
 public final class PerfCounters {
@@ -33,29 +37,7 @@ public final class PerfCounters {
         }
     }
 
-    private sealed interface Value {
-        record Count(Counter counter) implements Value {}
-
-        record Total(LongSupplier now) implements Value {}
-
-        record Gauge(LongSupplier now) implements Value {}
-
-        record Time(Latency latency) implements Value {}
-
-        record Mean(Average average) implements Value {}
-    }
-
-    private record Entry(Value value, Description description) {
-        int type() {
-            return switch (value) {
-                case Value.Count c -> U64 | COUNTER;
-                case Value.Total t -> U64 | COUNTER;
-                case Value.Gauge g -> U64;
-                case Value.Time t -> TIME | LONGRUNAVG;
-                case Value.Mean m -> U64 | LONGRUNAVG;
-            };
-        }
-    }
+    private record Entry(int type, Description description, Supplier<PerfReading.Value> value, Runnable reset) {}
 
     private final String name;
     private final Map<String, Entry> entries = new LinkedHashMap<>();
@@ -70,62 +52,44 @@ public final class PerfCounters {
 
     public Counter counter(String counter, Description description) {
         Counter made = new Counter();
-        entries.put(counter, new Entry(new Value.Count(made), description));
+        entries.put(counter, new Entry(U64 | COUNTER, description, () -> new Count(made.value()), made::reset));
         return made;
     }
 
     /** Declares a counter that another object keeps. It is read whenever counters are shown, and cannot be reset. */
     public void total(String total, Description description, LongSupplier now) {
-        entries.put(total, new Entry(new Value.Total(now), description));
+        entries.put(total, new Entry(U64 | COUNTER, description, () -> new Count(now.getAsLong()), () -> {}));
     }
 
     /** Declares a gauge, whose value is read whenever counters are shown. */
     public void gauge(String gauge, Description description, LongSupplier now) {
-        entries.put(gauge, new Entry(new Value.Gauge(now), description));
+        entries.put(gauge, new Entry(U64, description, () -> new Gauge(now.getAsLong()), () -> {}));
     }
 
     /** Declares a performance counter for times in nanoseconds. */
     public Latency latency(String latency, Description description) {
         Latency made = new Latency();
-        entries.put(latency, new Entry(new Value.Time(made), description));
+        entries.put(latency, new Entry(TIME | LONGRUNAVG, description, made::read, made::reset));
         return made;
     }
 
     public Average average(String average, Description description) {
         Average made = new Average();
-        entries.put(average, new Entry(new Value.Mean(made), description));
+        entries.put(average, new Entry(U64 | LONGRUNAVG, description, made::read, made::reset));
         return made;
     }
 
     void reset() {
-        for (Entry e : entries.values()) {
-            switch (e.value) {
-                case Value.Count c -> c.counter.reset();
-                case Value.Total t -> {}
-                case Value.Gauge g -> {}
-                case Value.Time t -> t.latency.reset();
-                case Value.Mean m -> m.average.reset();
-            }
-        }
+        entries.values().forEach(e -> e.reset.run());
     }
 
     /** Adds the values of the counters with at least the given priority. */
     void read(int priority, List<PerfReading> into) {
         entries.forEach((counter, e) -> {
             if (e.description.priority >= priority) {
-                into.add(new PerfReading(name + "." + counter, e.description.text, reading(e.value)));
+                into.add(new PerfReading(name + "." + counter, e.description.text, e.value.get()));
             }
         });
-    }
-
-    private static PerfReading.Value reading(Value value) {
-        return switch (value) {
-            case Value.Count c -> new PerfReading.Count(c.counter.value());
-            case Value.Total t -> new PerfReading.Count(t.now.getAsLong());
-            case Value.Gauge g -> new PerfReading.Gauge(g.now.getAsLong());
-            case Value.Mean m -> new PerfReading.Mean(m.average.count(), m.average.sum());
-            case Value.Time t -> PerfReading.Times.of(t.latency);
-        };
     }
 
     /** Returns the values of all counters, or of the named one. */
@@ -133,24 +97,22 @@ public final class PerfCounters {
         Json json = Json.object();
         entries.forEach((counter, e) -> {
             if (only.isEmpty() || only.equals(counter)) {
-                json.put(counter, shown(e.value));
+                json.put(counter, shown(e.value.get()));
             }
         });
         return json;
     }
 
-    private static Object shown(Value value) {
+    private static Object shown(PerfReading.Value value) {
         return switch (value) {
-            case Value.Count c -> c.counter.value();
-            case Value.Total t -> t.now.getAsLong();
-            case Value.Gauge g -> g.now.getAsLong();
-            case Value.Mean m ->
-                Json.object().put("avgcount", m.average.count()).put("sum", m.average.sum());
-            case Value.Time t ->
+            case Count c -> c.value();
+            case Gauge g -> g.value();
+            case Mean m -> Json.object().put("avgcount", m.count()).put("sum", m.sum());
+            case PerfReading.Times t ->
                 Json.object()
-                        .put("avgcount", t.latency.count())
-                        .put("sum", seconds(t.latency.sum()))
-                        .put("avgtime", seconds(t.latency.count() == 0 ? 0 : t.latency.sum() / t.latency.count()));
+                        .put("avgcount", t.count())
+                        .put("sum", seconds(t.sum()))
+                        .put("avgtime", seconds(t.count() == 0 ? 0 : t.sum() / t.count()));
         };
     }
 

@@ -1,6 +1,5 @@
 package io.spirula.common.metrics;
 
-import java.util.Arrays;
 import java.util.List;
 
 /**
@@ -24,14 +23,7 @@ public record PerfReading(String name, String text, Value value) {
     /**
      * The count, the sum and the histogram of times in nanoseconds.
      *
-     * @param buckets the number of times in each bucket of {@link Latency#BOUNDS}
+     * @param buckets the number of times in each bucket of {@link Latency#BOUNDS}, without those before it
      */
-    public record Times(long count, long sum, List<Long> buckets) implements Value {
-        static Times of(Latency latency) {
-            return new Times(
-                    latency.count(),
-                    latency.sum(),
-                    Arrays.stream(latency.buckets()).boxed().toList());
-        }
-    }
+    public record Times(long count, long sum, List<Long> buckets) implements Value {}
 }

@@ -9,6 +9,7 @@ import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.PriorityQueue;
@@ -20,6 +21,8 @@ import java.util.Set;
  */
 public final class OpHistory {
     private static final double NANOS = 1e9;
+    private static final Comparator<Done> OLDEST_FIRST = Comparator.comparingLong(Done::startedNanos);
+    private static final Comparator<Done> LONGEST_FIRST = Comparator.comparingLong(op -> -op.nanos);
     private static final DateTimeFormatter STAMP =
             DateTimeFormatter.ofPattern("yyyy-MM-dd'T'HH:mm:ss.SSSSSS'+0000'").withZone(ZoneOffset.UTC);
 
@@ -31,10 +34,6 @@ public final class OpHistory {
 
         long startedNanos() {
             return events.getFirst().nanos();
-        }
-
-        Instant started(Clock clock) {
-            return clock.now().minusNanos(clock.nanoTime() - startedNanos());
         }
     }
 
@@ -50,11 +49,7 @@ public final class OpHistory {
     private int slowSize;
     private long slowNanos;
 
-    /**
-     * Creates the history of one daemon.
-     *
-     * @param daemon the prefix of the options' names: {@code osd} or {@code mon}
-     */
+    /** @param daemon the prefix of the options' names: {@code osd} or {@code mon} */
     public OpHistory(Config config, String daemon, Clock clock) {
         this.config = config;
         this.daemon = daemon;
@@ -80,7 +75,7 @@ public final class OpHistory {
     }
 
     public void finished(TrackedOp op, long nanos) {
-        if (size > 0 && (longest.size() < size || nanos > shortest())) {
+        if (size > 0 && (longest.size() < size || nanos > longest.element().nanos)) {
             Done done = Done.of(op, nanos);
             longest.add(done);
             forget();
@@ -91,11 +86,6 @@ public final class OpHistory {
                 slow.removeFirst();
             }
         }
-    }
-
-    private long shortest() {
-        Done done = longest.peek();
-        return done == null ? -1 : done.nanos;
     }
 
     private void forget() {
@@ -109,21 +99,19 @@ public final class OpHistory {
 
     /** Returns the longest of the recently finished operations, ordered by start time. */
     public Json recent(List<String> filter) {
-        forget();
-        return Json.object()
-                .put("size", size)
-                .put("duration", keptNanos / 1_000_000_000)
-                .put("ops", finished(longest, Comparator.comparingLong(Done::startedNanos), filter));
+        return longest(OLDEST_FIRST, filter);
     }
 
     public Json byDuration(List<String> filter) {
+        return longest(LONGEST_FIRST, filter);
+    }
+
+    private Json longest(Comparator<Done> order, List<String> filter) {
         forget();
         return Json.object()
                 .put("size", size)
                 .put("duration", keptNanos / 1_000_000_000)
-                .put(
-                        "ops",
-                        finished(longest, Comparator.comparingLong(Done::nanos).reversed(), filter));
+                .put("ops", shown(longest, order, filter, true));
     }
 
     public Json slow(List<String> filter) {
@@ -131,55 +119,43 @@ public final class OpHistory {
         return Json.object()
                 .put("num to keep", slowSize)
                 .put("threshold to keep", (long) (slowNanos / NANOS))
-                .put("Ops", finished(slow, Comparator.comparingLong(Done::nanos).reversed(), filter));
+                .put("Ops", shown(slow, LONGEST_FIRST, filter, true));
     }
 
-    private List<Object> finished(Iterable<Done> ops, Comparator<Done> order, List<String> filter) {
-        List<Done> sorted = new ArrayList<>();
-        ops.forEach(op -> {
-            if (passes(op.about, filter)) {
-                sorted.add(op);
-            }
-        });
-        sorted.sort(order);
-        return Json.list(sorted, op -> json(op, true));
-    }
-
-    private static boolean passes(TrackedOp.About about, List<String> filter) {
-        return filter.isEmpty() || filter.stream().anyMatch(f -> about.address().contains(f));
+    private List<Json> shown(Collection<Done> ops, Comparator<Done> order, List<String> filter, boolean finished) {
+        return ops.stream()
+                .filter(op -> filter.isEmpty() || filter.stream().anyMatch(op.about.address()::contains))
+                .sorted(order)
+                .map(op -> json(op, finished))
+                .toList();
     }
 
     /** Returns the operations in progress, the oldest first. */
     public Json inFlight(Iterable<? extends TrackedOp> ops, List<String> filter) {
-        List<Object> list = listed(ops, 0, filter);
+        List<Json> list = listed(ops, 0, filter);
         return Json.object().put("ops", list).put("num_ops", list.size());
     }
 
     /** Returns the operations in progress that are older than the complaint time. */
     public Json blocked(Iterable<? extends TrackedOp> ops, List<String> filter) {
         Duration complaint = config.span(daemon + "_op_complaint_time", Duration.ofSeconds(30));
-        List<Object> list = listed(ops, complaint.toNanos(), filter);
+        List<Json> list = listed(ops, complaint.toNanos(), filter);
         return Json.object()
                 .put("ops", list)
                 .put("complaint_time", complaint.toSeconds())
                 .put("num_blocked_ops", list.size());
     }
 
-    private List<Object> listed(Iterable<? extends TrackedOp> ops, long atLeastNanos, List<String> filter) {
-        List<Done> sorted = new ArrayList<>();
+    private List<Json> listed(Iterable<? extends TrackedOp> ops, long atLeastNanos, List<String> filter) {
+        List<Done> soFar = new ArrayList<>();
         long now = clock.nanoTime();
-        ops.forEach(op -> {
-            Done soFar = Done.of(op, now - op.timeline().startNanos());
-            if (soFar.nanos >= atLeastNanos && passes(soFar.about, filter)) {
-                sorted.add(soFar);
-            }
-        });
-        sorted.sort(Comparator.comparingLong(Done::startedNanos));
-        return Json.list(sorted, op -> json(op, false));
+        ops.forEach(op -> soFar.add(Done.of(op, now - op.timeline().startNanos())));
+        soFar.removeIf(op -> op.nanos < atLeastNanos);
+        return shown(soFar, OLDEST_FIRST, filter, false);
     }
 
     private Json json(Done op, boolean finished) {
-        Instant started = op.started(clock);
+        Instant started = clock.now().minusNanos(clock.nanoTime() - op.startedNanos());
         List<Object> events = new ArrayList<>();
         for (int i = 0; i < op.events.size(); i++) {
             OpTimeline.Event e = op.events.get(i);

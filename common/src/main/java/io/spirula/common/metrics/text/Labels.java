@@ -13,22 +13,11 @@ public record Labels(String text) {
         StringBuilder text = new StringBuilder();
         for (int i = 0; i < namesAndValues.length; i += 2) {
             text.append(i == 0 ? "" : ",").append(namesAndValues[i]).append("=\"");
-            escape(namesAndValues[i + 1], text);
+            String value = namesAndValues[i + 1];
+            text.append(value.replace("\\", "\\\\").replace("\"", "\\\"").replace("\n", "\\n"));
             text.append('"');
         }
         return new Labels(text.toString());
-    }
-
-    private static void escape(String value, StringBuilder out) {
-        for (int i = 0; i < value.length(); i++) {
-            char c = value.charAt(i);
-            switch (c) {
-                case '\\' -> out.append("\\\\");
-                case '"' -> out.append("\\\"");
-                case '\n' -> out.append("\\n");
-                default -> out.append(c);
-            }
-        }
     }
 
     /** Returns these labels and another one. */
