@@ -12,15 +12,16 @@ import java.util.List;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Parses the text form of a map, in which {@link CrushSource} has left no comments and only single spaces. Follows the
- * grammar of Ceph's src/crush/grammar.h. Each method consumes the input that it matches, or consumes nothing and
- * returns null. No space is required between words.
+ * grammar of Ceph's src/crush/grammar.h. Each method consumes the input that it matches, or throws {@link Mismatch};
+ * the combinators then go back. No space is required between words.
  */
 final class CrushGrammar {
-    private static final List<String> RULE_TYPES = List.of("replicated", "erasure", "msr_firstn", "msr_indep");
+    private static final Pattern RULE_TYPE = Pattern.compile("replicated|erasure|msr_firstn|msr_indep");
     /** The sizes of pools that a multi-step retry rule is for if the text does not give them, as in newer releases. */
     private static final String MSR_MIN_SIZE = "1";
 
@@ -30,12 +31,20 @@ final class CrushGrammar {
     private static final Pattern POSINT = Pattern.compile("[0-9]+");
     private static final Pattern NEGINT = Pattern.compile("-[0-9]+");
     private static final Pattern INTEGER = Pattern.compile("-?[0-9]+");
+    private static final Pattern HASH = Pattern.compile("-?[0-9]+|rjenkins1");
 
     /**
      * A real number: an optional sign, digits, a point and an exponent. There must be a digit before or after the
      * point, and in an exponent that has begun.
      */
     private static final Pattern REAL = Pattern.compile("[-+]?(?>\\d+\\.?\\d*|\\.\\d+)(?:[eE][-+]?\\d+|(?![eE]))");
+
+    /** Thrown if the text at the current position is not what a method parses. */
+    private static final class Mismatch extends RuntimeException {
+        Mismatch() {
+            super(null, null, false, false);
+        }
+    }
 
     private final String text;
     private int at;
@@ -63,205 +72,104 @@ final class CrushGrammar {
 
     // ---- statements
 
-    private @Nullable Statement tunable() {
-        String name = word("tunable") ? name() : null;
-        String value = name == null ? null : posint();
-        return name == null || value == null ? null : new Statement.Tunable(name, value);
+    private Statement tunable() {
+        return new Statement.Tunable(after("tunable", NAME), lexeme(POSINT));
     }
 
-    private @Nullable Statement device() {
-        String id = word("device") ? posint() : null;
-        String name = id == null ? null : name();
-        return id == null || name == null ? null : new Statement.Device(id, name, deviceClass());
+    private Statement device() {
+        return new Statement.Device(after("device", POSINT), lexeme(NAME), optional("class", NAME));
     }
 
-    private @Nullable Statement type() {
-        String id = word("type") ? posint() : null;
-        String name = id == null ? null : name();
-        return id == null || name == null ? null : new Statement.Type(id, name);
+    private Statement type() {
+        return new Statement.Type(after("type", POSINT), lexeme(NAME));
     }
 
-    private @Nullable Statement bucket() {
-        String type = name();
-        String name = type == null ? null : name();
-        if (type == null || name == null || !word("{")) {
-            return null;
-        }
-        List<BucketId> ids = many(this::bucketId);
-        String algorithm = word("alg") ? name() : null;
-        if (algorithm == null) {
-            return null;
-        }
-        List<String> hashes = many(this::bucketHash);
-        List<BucketItem> items = many(this::bucketItem);
-        return word("}") ? new BucketDefinition(type, name, ids, algorithm, hashes, items) : null;
+    private Statement bucket() {
+        String type = lexeme(NAME);
+        String name = lexeme(NAME);
+        expect("{");
+        List<BucketId> ids = many(() -> new BucketId(after("id", NEGINT), optional("class", NAME)));
+        String algorithm = after("alg", NAME);
+        List<String> hashes = many(() -> after("hash", HASH));
+        List<BucketItem> items =
+                many(() -> new BucketItem(after("item", NAME), optional("weight", REAL), optional("pos", POSINT)));
+        expect("}");
+        return new BucketDefinition(type, name, ids, algorithm, hashes, items);
     }
 
-    private @Nullable BucketId bucketId() {
-        String id = word("id") ? negint() : null;
-        return id == null ? null : new BucketId(id, deviceClass());
-    }
-
-    private @Nullable String bucketHash() {
-        if (!word("hash")) {
-            return null;
-        }
-        String number = integer();
-        if (number != null) {
-            return number;
-        }
-        return word("rjenkins1") ? "rjenkins1" : null;
-    }
-
-    private @Nullable BucketItem bucketItem() {
-        String name = word("item") ? name() : null;
-        if (name == null) {
-            return null;
-        }
-        String weight = attempt(() -> word("weight") ? real() : null);
-        String position = attempt(() -> word("pos") ? posint() : null);
-        return new BucketItem(name, weight, position);
-    }
-
-    private @Nullable String deviceClass() {
-        return attempt(() -> word("class") ? name() : null);
-    }
-
-    private @Nullable Statement rule() {
-        if (!word("rule")) {
-            return null;
-        }
-        String name = attempt(this::name);
-        if (!word("{") || !(word("id") || word("ruleset"))) {
-            return null;
-        }
-        String id = posint();
-        if (id == null || !word("type")) {
-            return null;
-        }
-        String type = RULE_TYPES.stream().filter(this::word).findFirst().orElse(null);
-        boolean msr = type != null && type.startsWith("msr");
-        String minSize = type == null ? null : size("min_size", msr ? MSR_MIN_SIZE : null);
-        String maxSize = minSize == null ? null : size("max_size", msr ? MSR_MAX_SIZE : null);
-        if (type == null || minSize == null || maxSize == null) {
-            return null;
-        }
+    private Statement rule() {
+        expect("rule");
+        String name = attempt(() -> lexeme(NAME));
+        expect("{");
+        expect("id", "ruleset");
+        String id = lexeme(POSINT);
+        String type = after("type", RULE_TYPE);
+        boolean msr = type.startsWith("msr");
+        String minSize = word("min_size") ? lexeme(POSINT) : onlyIf(msr, MSR_MIN_SIZE);
+        String maxSize = word("max_size") ? lexeme(POSINT) : onlyIf(msr, MSR_MAX_SIZE);
         List<Step> steps = many(this::step);
-        return steps.isEmpty() || !word("}")
-                ? null
-                : new RuleDefinition(name == null ? "" : name, id, type, minSize, maxSize, steps);
+        expect("}");
+        return onlyIf(
+                !steps.isEmpty(), new RuleDefinition(name == null ? "" : name, id, type, minSize, maxSize, steps));
     }
 
-    private @Nullable String size(String word, @Nullable String absent) {
-        return word(word) ? posint() : absent;
-    }
-
-    private @Nullable Step step() {
-        if (!word("step")) {
-            return null;
-        }
+    private Step step() {
+        expect("step");
         return first(
-                this::take,
-                this::set,
-                () -> choose("choose", false),
-                () -> choose("chooseleaf", true),
-                this::chooseMsr,
-                () -> word("emit") ? new Step.Emit() : null);
+                () -> new Step.Take(after("take", NAME), optional("class", NAME)),
+                () -> new Step.Set(expect(Step.Set.NAMES.toArray(String[]::new)), lexeme(POSINT)),
+                this::choose,
+                () -> new Step.ChooseMsr(after("choosemsr", INTEGER), after("type", NAME)),
+                () -> onlyIf(word("emit"), new Step.Emit()));
     }
 
-    private @Nullable Step take() {
-        String item = word("take") ? name() : null;
-        return item == null ? null : new Step.Take(item, deviceClass());
+    private Step choose() {
+        boolean leaf = expect("chooseleaf", "choose").equals("chooseleaf");
+        boolean firstn = expect("firstn", "indep").equals("firstn");
+        return new Step.Choose(leaf, firstn, lexeme(INTEGER), after("type", NAME));
     }
 
-    private @Nullable Step set() {
-        for (String setting : Step.Set.NAMES) {
-            String value = attempt(() -> word(setting) ? posint() : null);
-            if (value != null) {
-                return new Step.Set(setting, value);
-            }
-        }
-        return null;
+    private ChooseArgsDefinition chooseArgs() {
+        return new ChooseArgsDefinition(after("choose_args", POSINT), between("{", this::chooseArg, "}"));
     }
 
-    private @Nullable Step choose(String word, boolean leaf) {
-        if (!word(word)) {
-            return null;
-        }
-        boolean indep = word("indep");
-        if (!indep && !word("firstn")) {
-            return null;
-        }
-        String count = integer();
-        String type = count != null && word("type") ? name() : null;
-        return count == null || type == null ? null : new Step.Choose(leaf, !indep, count, type);
-    }
-
-    private @Nullable Step chooseMsr() {
-        String count = word("choosemsr") ? integer() : null;
-        String type = count != null && word("type") ? name() : null;
-        return count == null || type == null ? null : new Step.ChooseMsr(count, type);
-    }
-
-    private @Nullable ChooseArgsDefinition chooseArgs() {
-        String pool = word("choose_args") ? posint() : null;
-        if (pool == null || !word("{")) {
-            return null;
-        }
-        List<ChooseArgDefinition> args = many(this::chooseArg);
-        return word("}") ? new ChooseArgsDefinition(pool, args) : null;
-    }
-
-    private @Nullable ChooseArgDefinition chooseArg() {
-        String bucketId = word("{") && word("bucket_id") ? negint() : null;
-        if (bucketId == null) {
-            return null;
-        }
+    private ChooseArgDefinition chooseArg() {
+        expect("{");
+        String bucketId = after("bucket_id", NEGINT);
         List<List<String>> weightSet =
-                attempt(() -> word("weight_set") ? bracketed(() -> bracketed(this::real)) : null);
-        List<String> ids = attempt(() -> word("ids") ? bracketed(this::integer) : null);
-        return word("}") ? new ChooseArgDefinition(bucketId, weightSet, ids) : null;
-    }
-
-    private <T> @Nullable List<T> bracketed(Supplier<@Nullable T> element) {
-        if (!word("[")) {
-            return null;
-        }
-        List<T> elements = many(element);
-        return word("]") ? elements : null;
+                word("weight_set") ? between("[", () -> between("[", () -> lexeme(REAL), "]"), "]") : null;
+        List<String> ids = word("ids") ? between("[", () -> lexeme(INTEGER), "]") : null;
+        expect("}");
+        return new ChooseArgDefinition(bucketId, weightSet, ids);
     }
 
     // ---- words
 
-    private @Nullable String name() {
-        return lexeme(NAME);
+    /** Parses a keyword and its value, and returns the value. */
+    private String after(String keyword, Pattern value) {
+        expect(keyword);
+        return lexeme(value);
     }
 
-    private @Nullable String posint() {
-        return lexeme(POSINT);
+    private @Nullable String optional(String keyword, Pattern value) {
+        return attempt(() -> after(keyword, value));
     }
 
-    private @Nullable String negint() {
-        return lexeme(NEGINT);
-    }
-
-    private @Nullable String integer() {
-        return lexeme(INTEGER);
-    }
-
-    private @Nullable String real() {
-        return lexeme(REAL);
-    }
-
-    private @Nullable String lexeme(Pattern pattern) {
+    private String lexeme(Pattern pattern) {
         Matcher matcher = pattern.matcher(text).region(afterSpace(), text.length());
         if (!matcher.lookingAt()) {
-            return null;
+            throw new Mismatch();
         }
         at = matcher.end();
         return matcher.group();
     }
 
+    /** Consumes the first of some words that comes next, and returns it. */
+    private String expect(String... words) {
+        return Stream.of(words).filter(this::word).findFirst().orElseThrow(Mismatch::new);
+    }
+
+    /** Consumes a word if it comes next. */
     private boolean word(String word) {
         int start = afterSpace();
         if (!text.startsWith(word, start)) {
@@ -281,33 +189,47 @@ final class CrushGrammar {
 
     // ---- combinators
 
-    private <T> @Nullable T attempt(Supplier<@Nullable T> parser) {
-        int start = at;
-        T result = parser.get();
-        if (result == null) {
-            at = start;
+    private static <T> T onlyIf(boolean matches, T result) {
+        if (!matches) {
+            throw new Mismatch();
         }
         return result;
     }
 
+    /** Returns the result of a parser, or consumes nothing and returns null. */
+    private <T> @Nullable T attempt(Supplier<T> parser) {
+        int start = at;
+        try {
+            return parser.get();
+        } catch (Mismatch e) {
+            at = start;
+            return null;
+        }
+    }
+
     @SafeVarargs
-    private <T> @Nullable T first(Supplier<? extends @Nullable T>... alternatives) {
-        for (Supplier<? extends @Nullable T> alternative : alternatives) {
-            T result = attempt(alternative::get);
+    private <T> T first(Supplier<T>... alternatives) {
+        for (Supplier<T> alternative : alternatives) {
+            T result = attempt(alternative);
             if (result != null) {
                 return result;
             }
         }
-        return null;
+        throw new Mismatch();
     }
 
-    private <T> List<T> many(Supplier<@Nullable T> parser) {
+    private <T> List<T> many(Supplier<T> parser) {
         List<T> all = new ArrayList<>();
-        T next = attempt(parser);
-        while (next != null) {
+        for (T next = attempt(parser); next != null; next = attempt(parser)) {
             all.add(next);
-            next = attempt(parser);
         }
         return all;
+    }
+
+    private <T> List<T> between(String open, Supplier<T> element, String close) {
+        expect(open);
+        List<T> elements = many(element);
+        expect(close);
+        return elements;
     }
 }

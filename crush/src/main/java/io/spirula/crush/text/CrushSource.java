@@ -62,9 +62,6 @@ public final class CrushSource {
 
     private String errorAt(int position) {
         Map.Entry<Integer, Integer> start = lineAt.floorEntry(position);
-        if (start == null) {
-            start = lineAt.firstEntry();
-        }
         String line = lines.get(start.getValue() - 1);
         int column = Math.min(position - start.getKey(), line.length());
         return start.getValue() + " error: parse error at '" + line.substring(column) + "'";
