@@ -148,11 +148,7 @@ public abstract sealed class Bucket permits UniformBucket, ListBucket, TreeBucke
     }
 
     static int sum(int[] weights) {
-        int sum = 0;
-        for (int weight : weights) {
-            sum = sum(sum, weight);
-        }
-        return sum;
+        return Arrays.stream(weights).reduce(0, Bucket::sum);
     }
 
     final int[] childWeights(int[] weights, IntFunction<Bucket> child) {

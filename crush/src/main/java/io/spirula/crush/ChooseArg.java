@@ -21,9 +21,7 @@ public record ChooseArg(int[][] weightSets, int[] ids) {
     /** Returns alternative weights that are the same at each position of the result. */
     static ChooseArg uniform(int positions, int[] weights) {
         int[][] sets = new int[positions][];
-        for (int p = 0; p < positions; p++) {
-            sets[p] = weights.clone();
-        }
+        Arrays.setAll(sets, p -> weights.clone());
         return new ChooseArg(sets, new int[0]);
     }
 

@@ -22,6 +22,7 @@ import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Compiles the text form of a CRUSH map as {@code crushtool -c} does, with the same result and the same error messages.
@@ -36,7 +37,6 @@ public final class CrushCompiler {
     private final Map<String, Integer> itemIds = new HashMap<>();
     private final Set<Integer> usedIds = new HashSet<>();
     private final Map<String, Integer> typeIds = new HashMap<>();
-    private final Map<String, Integer> ruleIds = new HashMap<>();
     private final Map<Integer, Integer> bucketWeights = new HashMap<>();
     private final NavigableMap<Integer, NavigableMap<Integer, Integer>> shadowIds = new TreeMap<>();
 
@@ -177,7 +177,7 @@ public final class CrushCompiler {
         }
         usedIds.add(id);
         itemIds.put(bucket.name(), id);
-        bucketWeights.put(id, items.weight);
+        bucketWeights.put(id, Bucket.sum(items.weights));
         try {
             map.addBucket(id, algorithm, type & 0xffff, hash & 0xff, items.ids, items.weights);
         } catch (CrushEditException e) {
@@ -203,16 +203,7 @@ public final class CrushCompiler {
         return id;
     }
 
-    private static final class Items {
-        final int[] ids;
-        final int[] weights;
-        int weight;
-
-        Items(int size) {
-            ids = new int[size];
-            weights = new int[size];
-        }
-    }
+    private record Items(int[] ids, int[] weights) {}
 
     private Items items(BucketDefinition bucket, BucketAlgorithm algorithm) {
         TreeSet<Integer> taken = new TreeSet<>();
@@ -228,15 +219,14 @@ public final class CrushCompiler {
         }
         // The list may be shorter than the highest position. A position that no item can have is refused when its
         // item is placed.
-        Items items = new Items(Math.min(size, bucket.items().size() + 1));
+        int length = Math.min(size, bucket.items().size() + 1);
+        Items items = new Items(new int[length], new int[length]);
+        int sum = 0;
         int next = 0;
         Integer uniform = null;
         for (BucketItem item : bucket.items()) {
-            Integer id = itemIds.get(item.name());
             String where = "item '" + item.name() + "' in bucket '" + bucket.name() + "'";
-            if (id == null) {
-                throw new CrushCompileException(where + " is not defined");
-            }
+            int id = defined(itemIds.get(item.name()), where + " is not defined");
             int weight = weight(item, id);
             if (algorithm == BucketAlgorithm.UNIFORM) {
                 if (uniform != null && uniform != weight) {
@@ -260,11 +250,11 @@ public final class CrushCompiler {
             }
             items.ids[position] = id;
             items.weights[position] = weight;
-            if (Integer.compareUnsigned(-1 - weight, items.weight) < 0) {
+            if (Integer.compareUnsigned(-1 - weight, sum) < 0) {
                 throw new CrushCompileException(
                         "oh no! our bucket weights are overflowing all over the place, better lower the item weights");
             }
-            items.weight += weight;
+            sum += weight;
         }
         return items;
     }
@@ -291,7 +281,7 @@ public final class CrushCompiler {
     // ---- rules
 
     private void rule(RuleDefinition rule) {
-        if (!rule.name().isEmpty() && ruleIds.containsKey(rule.name())) {
+        if (map.ruleId(rule.name()) >= 0) {
             throw new CrushCompileException("rule name '" + rule.name() + "' already defined\n");
         }
         int number = number(rule.id());
@@ -301,10 +291,8 @@ public final class CrushCompiler {
         if (number < 0 || (number >= map.maxRules() && map.maxRules() + 1 > MAX_RULES) || number > 1_000_000) {
             throw new CrushCompileException("unable to add rule id " + number + " for rule '" + rule.name() + "'");
         }
-        List<RuleStep> steps = new ArrayList<>();
-        for (Step step : rule.steps()) {
-            steps.add(step(rule.name(), step));
-        }
+        List<RuleStep> steps =
+                rule.steps().stream().map(step -> step(rule.name(), step)).toList();
         int type = switch (rule.type()) {
             case "replicated" -> Rule.REPLICATED;
             case "msr_firstn" -> Rule.MSR_FIRSTN;
@@ -315,9 +303,6 @@ public final class CrushCompiler {
                 number,
                 rule.name().isEmpty() ? null : rule.name(),
                 new Rule(number, type, number(rule.minSize()), number(rule.maxSize()), steps));
-        if (!rule.name().isEmpty()) {
-            ruleIds.put(rule.name(), number);
-        }
     }
 
     private RuleStep step(String rule, Step step) {
@@ -336,18 +321,11 @@ public final class CrushCompiler {
     }
 
     private int typeId(String rule, String type) {
-        Integer id = typeIds.get(type);
-        if (id == null) {
-            throw new CrushCompileException("in rule '" + rule + "' type '" + type + "' not defined");
-        }
-        return id;
+        return defined(typeIds.get(type), "in rule '" + rule + "' type '" + type + "' not defined");
     }
 
     private int taken(String rule, Step.Take take) {
-        Integer id = itemIds.get(take.item());
-        if (id == null) {
-            throw new CrushCompileException("in rule '" + rule + "' item '" + take.item() + "' not defined");
-        }
+        int id = defined(itemIds.get(take.item()), "in rule '" + rule + "' item '" + take.item() + "' not defined");
         if (take.deviceClass() == null) {
             return id;
         }
@@ -355,17 +333,17 @@ public final class CrushCompiler {
         if (classId < 0) {
             throw new CrushCompileException(""); // crushtool prints no message here either.
         }
-        NavigableMap<Integer, Integer> shadows = map.classBuckets.get(id);
-        if (shadows == null) {
-            throw new CrushCompileException(
-                    "in rule '" + rule + "' step take " + take.item() + " has no class information");
+        String where = "in rule '" + rule + "' step take " + take.item();
+        Map<Integer, Integer> shadows = defined(map.classBuckets.get(id), where + " has no class information");
+        return defined(shadows.get(classId), where + " no matching bucket for class " + take.deviceClass());
+    }
+
+    /** Returns what a name or an id stands for. Fails with a message if that is null. */
+    private static <T> T defined(@Nullable T value, String message) {
+        if (value == null) {
+            throw new CrushCompileException(message);
         }
-        Integer shadow = shadows.get(classId);
-        if (shadow == null) {
-            throw new CrushCompileException("in rule '" + rule + "' step take " + take.item()
-                    + " no matching bucket for class " + take.deviceClass());
-        }
-        return shadow;
+        return value;
     }
 
     // ---- choose_args
@@ -381,10 +359,7 @@ public final class CrushCompiler {
             if (-1 - id < 0 || -1 - id >= map.maxBuckets()) {
                 throw new CrushCompileException(id + " is out of range");
             }
-            Bucket bucket = map.bucket(id);
-            if (bucket == null) {
-                throw new CrushCompileException(id + " does not exist");
-            }
+            Bucket bucket = defined(map.bucket(id), id + " does not exist");
             ChooseArg before = args.getOrDefault(-1 - id, ChooseArg.NONE);
             ChooseArg arg = new ChooseArg(
                     each.weightSet() == null ? before.weightSets() : weightSets(bucket, each.weightSet()),

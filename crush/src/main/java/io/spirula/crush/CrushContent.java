@@ -178,13 +178,7 @@ public abstract sealed class CrushContent permits CrushMap, CrushEditor {
      */
     public static boolean isValidName(String name) {
         return !name.isEmpty()
-                && name.chars()
-                        .allMatch(c -> c == '-'
-                                || c == '_'
-                                || c == '.'
-                                || (c >= '0' && c <= '9')
-                                || (c >= 'A' && c <= 'Z')
-                                || (c >= 'a' && c <= 'z'));
+                && name.chars().allMatch(c -> c < 128 && (Character.isLetterOrDigit(c) || "-_.".indexOf(c) >= 0));
     }
 
     // ---- rules

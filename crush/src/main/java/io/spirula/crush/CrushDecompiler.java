@@ -33,12 +33,8 @@ public final class CrushDecompiler {
         tunables();
         out.append("\n# devices\n");
         map.itemNames.subMap(0, map.maxDevices()).forEach((id, name) -> {
-            out.append("device ").append(id).append(' ').append(name);
             String deviceClass = map.itemClass(id);
-            if (deviceClass != null) {
-                out.append(" class ").append(deviceClass);
-            }
-            out.append('\n');
+            out.append("device " + id + " " + name + (deviceClass == null ? "" : " class " + deviceClass) + "\n");
         });
         types();
         out.append("\n# buckets\n");
@@ -89,10 +85,7 @@ public final class CrushDecompiler {
         if (map.typeName(0) == null && !map.typeNames.isEmpty()) {
             out.append("type 0 osd\n");
         }
-        map.typeNames
-                .tailMap(0, true)
-                .forEach((id, name) ->
-                        out.append("type ").append(id).append(' ').append(name).append('\n'));
+        map.typeNames.tailMap(0, true).forEach((id, name) -> out.append("type " + id + " " + name + "\n"));
     }
 
     /**
@@ -128,17 +121,10 @@ public final class CrushDecompiler {
         }
         out.append("\t# weight ").append(FixedPoint.text(bucket.weight()));
         out.append("\n\talg ").append(bucket.algorithm().label());
-        boolean positions = false;
         switch (bucket.algorithm()) {
-            case UNIFORM -> {
-                out.append("\t# do not change bucket size (" + bucket.size() + ") unnecessarily");
-                positions = true;
-            }
+            case UNIFORM -> out.append("\t# do not change bucket size (" + bucket.size() + ") unnecessarily");
             case LIST -> out.append("\t# add new items at the end; do not change order unnecessarily");
-            case TREE -> {
-                out.append("\t# do not change pos for existing items unnecessarily");
-                positions = true;
-            }
+            case TREE -> out.append("\t# do not change pos for existing items unnecessarily");
             case STRAW, STRAW2 -> {}
         }
         out.append("\n\thash ").append(bucket.hash()).append("\t# ");
@@ -146,7 +132,7 @@ public final class CrushDecompiler {
         for (int i = 0; i < bucket.size(); i++) {
             out.append("\titem ").append(itemName(bucket.item(i)));
             out.append(" weight ").append(FixedPoint.text(bucket.itemWeight(i)));
-            if (positions) {
+            if (bucket instanceof UniformBucket || bucket instanceof TreeBucket) {
                 out.append(" pos ").append(i);
             }
             out.append('\n');
@@ -155,19 +141,11 @@ public final class CrushDecompiler {
     }
 
     private String typeName(int type) {
-        String name = map.typeName(type);
-        if (name != null) {
-            return name;
-        }
-        return type == 0 ? "device" : "type" + type;
+        return map.typeNames.getOrDefault(type, type == 0 ? "device" : "type" + type);
     }
 
     private String itemName(int item) {
-        String name = map.itemName(item);
-        if (name != null) {
-            return name;
-        }
-        return item >= 0 ? "device" + item : "bucket" + (-1 - item);
+        return map.itemNames.getOrDefault(item, item >= 0 ? "device" + item : "bucket" + (-1 - item));
     }
 
     private boolean rule(int number, Rule rule) {

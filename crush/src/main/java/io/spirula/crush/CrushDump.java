@@ -1,6 +1,7 @@
 package io.spirula.crush;
 
 import io.spirula.crush.hash.CrushHash;
+import java.util.Arrays;
 import java.util.Objects;
 
 /** Writes the structured dump of a map, with Ceph's names in Ceph's order. Ceph: CrushWrapper::dump. */
@@ -20,24 +21,23 @@ public final class CrushDump {
             out.openObject("device");
             out.put("id", id);
             out.put("name", Objects.requireNonNullElse(map.itemName(id), "device" + id));
-            String deviceClass = map.itemClass(id);
-            if (deviceClass != null) {
-                out.put("class", deviceClass);
-            }
+            putIfNamed("class", map.itemClass(id));
             out.close();
         }
         out.close();
         types();
-        out.openArray("buckets");
-        map.buckets().forEach(this::bucket);
-        out.close();
-        out.openArray("rules");
-        rules();
-        out.close();
+        array("buckets", () -> map.buckets().forEach(this::bucket));
+        array("rules", this::rules);
         out.openObject("tunables");
         tunables();
         out.close();
         chooseArgs();
+    }
+
+    private void array(String name, Runnable elements) {
+        out.openArray(name);
+        elements.run();
+        out.close();
     }
 
     private void types() {
@@ -102,9 +102,7 @@ public final class CrushDump {
         out.put("type", rule.type());
         out.put("min_size", rule.minSize());
         out.put("max_size", rule.maxSize());
-        out.openArray("steps");
-        rule.steps().forEach(this::step);
-        out.close();
+        array("steps", () -> rule.steps().forEach(this::step));
         out.close();
     }
 
@@ -212,11 +210,7 @@ public final class CrushDump {
             out.close();
         }
         if (arg.ids().length > 0) {
-            out.openArray("ids");
-            for (int id : arg.ids()) {
-                out.put("id", id);
-            }
-            out.close();
+            array("ids", () -> Arrays.stream(arg.ids()).forEach(id -> out.put("id", id)));
         }
     }
 }

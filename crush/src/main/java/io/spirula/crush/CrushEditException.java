@@ -1,5 +1,7 @@
 package io.spirula.crush;
 
+import org.jspecify.annotations.Nullable;
+
 /**
  * Thrown when an edit of a CRUSH map is refused. The errno is the one that Ceph's CrushWrapper returns in the same
  * case. The editor may have applied a part of the edit, so discard it; the map that it was created from is unchanged.
@@ -39,6 +41,21 @@ public final class CrushEditException extends RuntimeException {
         Errno(int number, String text) {
             this.number = number;
             this.text = text;
+        }
+
+        /** Refuses an edit with this error if a condition holds. */
+        void refuseIf(boolean condition, String message) {
+            if (condition) {
+                throw new CrushEditException(this, message);
+            }
+        }
+
+        /** Returns the result of a search. Refuses the edit with this error if it is null. */
+        <T> T require(@Nullable T result, String message) {
+            if (result == null) {
+                throw new CrushEditException(this, message);
+            }
+            return result;
         }
 
         /** Returns the errno as a positive number. */

@@ -3,6 +3,7 @@ package io.spirula.crush;
 import io.spirula.crush.CrushEditException.Errno;
 import io.spirula.crush.hash.CrushHash;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
@@ -64,9 +65,7 @@ public final class CrushEditor extends CrushContent {
     }
 
     static void requireValid(String name) {
-        if (!isValidName(name)) {
-            throw new CrushEditException(Errno.EINVAL, "'" + name + "' does not match [-_.0-9a-zA-Z]+");
-        }
+        Errno.EINVAL.refuseIf(!isValidName(name), "'" + name + "' does not match [-_.0-9a-zA-Z]+");
     }
 
     static void requireValid(Map<String, String> location) {
@@ -85,12 +84,8 @@ public final class CrushEditor extends CrushContent {
                     "srcname = '" + from + "' does not exist"
                             + (taken ? " and dstname = '" + to + "' already exists" : ""));
         }
-        if (taken) {
-            throw new CrushEditException(Errno.EEXIST, "dstname = '" + to + "' already exists");
-        }
-        if (!isValidName(to)) {
-            throw new CrushEditException(Errno.EINVAL, "dstname = '" + to + "' does not match [-_.0-9a-zA-Z]+");
-        }
+        Errno.EEXIST.refuseIf(taken, "dstname = '" + to + "' already exists");
+        Errno.EINVAL.refuseIf(!isValidName(to), "dstname = '" + to + "' does not match [-_.0-9a-zA-Z]+");
         if (id >= 0) {
             throw new CrushEditException(
                     Errno.ENOTDIR, "srcname = '" + from + "' is not a bucket because its id = " + id + " is >= 0");
@@ -131,14 +126,9 @@ public final class CrushEditor extends CrushContent {
         int id = wantedId == 0 ? nextBucketId() : wantedId;
         int index = -1 - id;
         while (index >= buckets.size()) {
-            int room = buckets.isEmpty() ? 8 : buckets.size() * 2;
-            while (buckets.size() < room) {
-                buckets.add(null);
-            }
+            buckets.addAll(Collections.nCopies(buckets.isEmpty() ? 8 : buckets.size(), null));
         }
-        if (buckets.get(index) != null) {
-            throw new CrushEditException(Errno.EEXIST, "bucket " + id + " exists");
-        }
+        Errno.EEXIST.refuseIf(buckets.get(index) != null, "bucket " + id + " exists");
         buckets.set(index, bucket.renumbered(id, bucket.items));
         return id;
     }
@@ -336,9 +326,7 @@ public final class CrushEditor extends CrushContent {
             if (bucket(-1 - index) instanceof Straw2Bucket bucket) {
                 int[][] sets = arg.weightSets().clone();
                 for (int p = 0; sets.length == positions && p < positions; p++) {
-                    if (sets[p].length != bucket.size()) {
-                        sets[p] = Arrays.copyOf(sets[p], bucket.size());
-                    }
+                    sets[p] = Arrays.copyOf(sets[p], bucket.size());
                 }
                 kept.put(index, new ChooseArg(sets, arg.ids()));
             }
@@ -420,9 +408,7 @@ public final class CrushEditor extends CrushContent {
      */
     public int addRule(int number, @Nullable String name, Rule rule) {
         int actual = number < 0 ? (rules.contains(null) ? rules.indexOf(null) : rules.size()) : number;
-        if (rule(actual) != null) {
-            throw new CrushEditException(Errno.EEXIST, "rule " + actual + " exists");
-        }
+        Errno.EEXIST.refuseIf(rule(actual) != null, "rule " + actual + " exists");
         while (rules.size() <= actual) {
             rules.add(null);
         }
@@ -456,28 +442,19 @@ public final class CrushEditor extends CrushContent {
     }
 
     public void renameRule(String from, String to) {
-        if (ruleId(from) < 0) {
-            throw new CrushEditException(Errno.ENOENT, "source rule name '" + from + "' does not exist");
-        }
-        if (ruleId(to) >= 0) {
-            throw new CrushEditException(Errno.EEXIST, "destination rule name '" + to + "' already exists");
-        }
+        Errno.ENOENT.refuseIf(ruleId(from) < 0, "source rule name '" + from + "' does not exist");
+        Errno.EEXIST.refuseIf(ruleId(to) >= 0, "destination rule name '" + to + "' already exists");
         ruleNames.put(ruleId(from), to);
     }
 
     /** Sets the largest pool size that a rule is for. Ceph: set_rule_mask_max_size. */
     public void setRuleMaxSize(int number, int size) {
-        Rule rule = rule(number);
-        if (rule == null) {
-            throw new CrushEditException(Errno.ENOENT, "rule " + number + " does not exist");
-        }
+        Rule rule = Errno.ENOENT.require(rule(number), "rule " + number + " does not exist");
         rules.set(number, new Rule(rule.ruleset(), rule.type(), rule.minSize(), size, rule.steps()));
     }
 
     public void removeRule(int number) {
-        if (rule(number) == null) {
-            throw new CrushEditException(Errno.ENOENT, "rule " + number + " does not exist");
-        }
+        Errno.ENOENT.refuseIf(rule(number) == null, "rule " + number + " does not exist");
         rules.set(number, null);
         ruleNames.remove(number);
         rebuildShadowTrees();

@@ -4,9 +4,11 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,11 +45,9 @@ final class CrushMapDecoding {
         map.ruleNames.putAll(oldNames());
         tunables();
         if (in.hasRemaining()) {
-            map.itemClasses.putAll(ints());
-            map.classNames.putAll(names());
-            for (int n = count(8); n > 0; n--) {
-                map.classBuckets.put(i32(), ints());
-            }
+            map.itemClasses.putAll(table(this::i32));
+            map.classNames.putAll(table(() -> string(i32())));
+            map.classBuckets.putAll(table(() -> table(this::i32)));
         }
         if (in.hasRemaining()) {
             chooseArgs();
@@ -150,9 +150,7 @@ final class CrushMapDecoding {
                     throw new MalformedCrushMap("choose_args for bucket index " + index + ", which is out of range");
                 }
                 int[][] sets = new int[count(4)][];
-                for (int p = 0; p < sets.length; p++) {
-                    sets[p] = array(count(4));
-                }
+                Arrays.setAll(sets, p -> array(count(4)));
                 int[] ids = array(count(4));
                 Bucket bucket = map.buckets.get(index);
                 if (ids.length > 0 && (bucket == null || bucket.size() != ids.length)) {
@@ -172,24 +170,10 @@ final class CrushMapDecoding {
      * for names are never empty.
      */
     private NavigableMap<Integer, String> oldNames() {
-        NavigableMap<Integer, String> names = new TreeMap<>();
-        for (int n = count(8); n > 0; n--) {
-            int key = i32();
+        return table(() -> {
             int length = i32();
-            if (length == 0) {
-                length = i32();
-            }
-            names.put(key, string(length));
-        }
-        return names;
-    }
-
-    private NavigableMap<Integer, String> names() {
-        NavigableMap<Integer, String> names = new TreeMap<>();
-        for (int n = count(8); n > 0; n--) {
-            names.put(i32(), string(i32()));
-        }
-        return names;
+            return string(length == 0 ? i32() : length);
+        });
     }
 
     /** Decodes a string as one char for each byte, so that bytes which are not valid UTF-8 are kept. */
@@ -199,19 +183,18 @@ final class CrushMapDecoding {
         return new String(bytes, StandardCharsets.ISO_8859_1);
     }
 
-    private NavigableMap<Integer, Integer> ints() {
-        NavigableMap<Integer, Integer> ints = new TreeMap<>();
+    /** Decodes a table with numbers as its keys. */
+    private <V> NavigableMap<Integer, V> table(Supplier<V> value) {
+        NavigableMap<Integer, V> table = new TreeMap<>();
         for (int n = count(8); n > 0; n--) {
-            ints.put(i32(), i32());
+            table.put(i32(), value.get());
         }
-        return ints;
+        return table;
     }
 
     private int[] array(int length) {
         int[] values = new int[length];
-        for (int i = 0; i < length; i++) {
-            values[i] = i32();
-        }
+        Arrays.setAll(values, i -> i32());
         return values;
     }
 

@@ -3,8 +3,9 @@ package io.spirula.crush;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.Map;
-import java.util.NavigableMap;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Encodes the binary form of a CRUSH map, the reverse of {@link CrushMapDecoding}. Ceph: CrushWrapper::encode. */
@@ -14,10 +15,10 @@ final class CrushMapEncoding {
     private final CrushContent map;
     private final long features;
     /**
-     * The weight set whose weights replace the buckets' own for clients that do not support choose_args. Null for
+     * The weight set whose weights replace the buckets' own for clients that do not support choose_args. Empty for
      * others.
      */
-    private final @Nullable ChooseArgs shown;
+    private final ChooseArgs shown;
 
     private ByteBuffer out = ByteBuffer.allocate(4096).order(ByteOrder.LITTLE_ENDIAN);
 
@@ -25,7 +26,7 @@ final class CrushMapEncoding {
         this.map = map;
         this.features = features;
         boolean compat = !map.chooseArgs.isEmpty() && !CrushFeatures.has(features, CrushFeatures.SERVER_LUMINOUS);
-        this.shown = compat ? map.chooseArgs.firstEntry().getValue() : null;
+        this.shown = compat ? map.chooseArgs.firstEntry().getValue() : ChooseArgs.EMPTY;
     }
 
     byte[] encode() {
@@ -33,24 +34,16 @@ final class CrushMapEncoding {
         i32(map.maxBuckets());
         i32(map.maxRules());
         i32(map.maxDevices());
-        for (Bucket bucket : map.buckets) {
-            bucket(bucket);
-        }
-        for (Rule rule : map.rules) {
-            rule(rule);
-        }
-        names(map.typeNames);
-        names(map.itemNames);
-        names(map.ruleNames);
+        map.buckets.forEach(this::bucket);
+        map.rules.forEach(this::rule);
+        table(map.typeNames, this::name);
+        table(map.itemNames, this::name);
+        table(map.ruleNames, this::name);
         tunables(map.tunables());
         if (CrushFeatures.has(features, CrushFeatures.SERVER_LUMINOUS)) {
-            ints(map.itemClasses);
-            names(map.classNames);
-            i32(map.classBuckets.size());
-            map.classBuckets.forEach((bucket, byClass) -> {
-                i32(bucket);
-                ints(byClass);
-            });
+            table(map.itemClasses, this::i32);
+            table(map.classNames, this::name);
+            table(map.classBuckets, byClass -> table(byClass, this::i32));
             chooseArgs();
         }
         // Absent values mean the defaults. Without them, the encoding is the one that older releases know.
@@ -58,9 +51,7 @@ final class CrushMapEncoding {
             i32(map.tunables().msrDescents());
             i32(map.tunables().msrCollisionTries());
         }
-        byte[] bytes = new byte[out.position()];
-        out.get(0, bytes);
-        return bytes;
+        return Arrays.copyOf(out.array(), out.position());
     }
 
     private void bucket(@Nullable Bucket bucket) {
@@ -90,13 +81,8 @@ final class CrushMapEncoding {
     }
 
     private int[] weightsShown(Straw2Bucket bucket) {
-        if (shown != null) {
-            int[][] sets = shown.of(bucket.id()).weightSets();
-            if (sets.length > 0) {
-                return sets[0];
-            }
-        }
-        return bucket.itemWeights;
+        int[][] sets = shown.of(bucket.id()).weightSets();
+        return sets.length > 0 ? sets[0] : bucket.itemWeights;
     }
 
     private void rule(@Nullable Rule rule) {
@@ -134,9 +120,7 @@ final class CrushMapEncoding {
         i32(map.chooseArgs.size());
         map.chooseArgs.forEach((pool, args) -> {
             i64(pool);
-            i32(args.byIndex().size());
-            args.byIndex().forEach((index, arg) -> {
-                i32(index);
+            table(args.byIndex(), arg -> {
                 i32(arg.weightSets().length);
                 for (int[] weights : arg.weightSets()) {
                     i32(weights.length);
@@ -148,21 +132,17 @@ final class CrushMapEncoding {
         });
     }
 
-    private void names(NavigableMap<Integer, String> names) {
-        i32(names.size());
-        for (Map.Entry<Integer, String> entry : names.entrySet()) {
-            byte[] name = entry.getValue().getBytes(StandardCharsets.ISO_8859_1);
-            i32(entry.getKey());
-            i32(name.length);
-            room(name.length).put(name);
-        }
+    private void name(String name) {
+        byte[] bytes = name.getBytes(StandardCharsets.ISO_8859_1);
+        i32(bytes.length);
+        room(bytes.length).put(bytes);
     }
 
-    private void ints(NavigableMap<Integer, Integer> map) {
-        i32(map.size());
-        map.forEach((key, value) -> {
+    private <V> void table(Map<Integer, V> table, Consumer<V> encoder) {
+        i32(table.size());
+        table.forEach((key, value) -> {
             i32(key);
-            i32(value);
+            encoder.accept(value);
         });
     }
 

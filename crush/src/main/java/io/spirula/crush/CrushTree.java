@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Deque;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
@@ -44,12 +45,8 @@ public final class CrushTree {
             while (!pending.isEmpty()) {
                 Node node = pending.pop();
                 NavigableMap<String, Node> sorted = children(map, node);
-                nodes.add(new Node(
-                        node.id,
-                        node.parent,
-                        node.depth,
-                        node.weight,
-                        sorted.values().stream().map(Node::id).toList()));
+                List<Integer> children = sorted.values().stream().map(Node::id).toList();
+                nodes.add(new Node(node.id, node.parent, node.depth, node.weight, children));
                 if (node.depth <= map.maxBuckets()) {
                     sorted.descendingMap().values().forEach(pending::push);
                 }
@@ -75,12 +72,7 @@ public final class CrushTree {
         if (item < 0) {
             return "_" + Objects.requireNonNullElse(map.itemName(item), "");
         }
-        return Objects.requireNonNullElse(map.itemClass(item), "") + "_osd." + padded(item);
-    }
-
-    private static String padded(int id) {
-        String digits = Integer.toString(id);
-        return "0".repeat(Math.max(0, 8 - digits.length())) + digits;
+        return String.format(Locale.ROOT, "%s_osd.%08d", Objects.requireNonNullElse(map.itemClass(item), ""), item);
     }
 
     /**
@@ -117,9 +109,7 @@ public final class CrushTree {
         if (node.isBucket()) {
             out.openArray("children");
             // Ceph collects the children from the last to the first.
-            for (int i = node.children.size() - 1; i >= 0; i--) {
-                out.put("child", node.children.get(i));
-            }
+            node.children.reversed().forEach(child -> out.put("child", child));
             out.close();
         }
         out.close();

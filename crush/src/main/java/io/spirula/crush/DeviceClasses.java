@@ -37,9 +37,7 @@ record DeviceClasses(CrushEditor map) {
                             + "'; use 'ceph osd crush rm-device-class <id>' to remove old class first");
         }
         int id = idOf(name);
-        if (device < 0) {
-            throw new CrushEditException(Errno.EINVAL, map.itemName(device) + " id " + device + " is negative");
-        }
+        Errno.EINVAL.refuseIf(device < 0, map.itemName(device) + " id " + device + " is negative");
         if (Objects.equals(map.itemClasses.get(device), id)) {
             return false;
         }
@@ -49,9 +47,7 @@ record DeviceClasses(CrushEditor map) {
     }
 
     boolean remove(int device) {
-        if (map.itemName(device) == null) {
-            throw new CrushEditException(Errno.ENOENT, "osd." + device + " does not have a name");
-        }
+        Errno.ENOENT.refuseIf(map.itemName(device) == null, "osd." + device + " does not have a name");
         if (map.itemClass(device) == null) {
             return false;
         }
@@ -62,9 +58,7 @@ record DeviceClasses(CrushEditor map) {
 
     void removeClass(String name) {
         int id = map.classId(name);
-        if (id < 0) {
-            throw new CrushEditException(Errno.ENOENT, "class '" + name + "' does not exist");
-        }
+        Errno.ENOENT.refuseIf(id < 0, "class '" + name + "' does not exist");
         List<Integer> devices = List.copyOf(map.devicesOfClass(name));
         devices.forEach(this::remove);
         if (devices.isEmpty()) {
@@ -74,12 +68,8 @@ record DeviceClasses(CrushEditor map) {
 
     void rename(String from, String to) {
         int id = map.classId(from);
-        if (id < 0) {
-            throw new CrushEditException(Errno.ENOENT, "class '" + from + "' does not exist");
-        }
-        if (map.classId(to) >= 0) {
-            throw new CrushEditException(Errno.EEXIST, "class '" + to + "' already exists");
-        }
+        Errno.ENOENT.refuseIf(id < 0, "class '" + from + "' does not exist");
+        Errno.EEXIST.refuseIf(map.classId(to) >= 0, "class '" + to + "' already exists");
         map.itemClasses.headMap(0).forEach((shadow, itemClass) -> {
             String name = map.itemName(shadow);
             if (itemClass == id && name != null) {
@@ -90,10 +80,7 @@ record DeviceClasses(CrushEditor map) {
     }
 
     void setSubtree(String bucket, String name) {
-        Integer root = map.itemId(bucket);
-        if (root == null) {
-            throw new CrushEditException(Errno.ENOENT, "bucket " + bucket + " does not exist");
-        }
+        int root = Errno.ENOENT.require(map.itemId(bucket), "bucket " + bucket + " does not exist");
         int id = idOf(name);
         Deque<Integer> queue = new ArrayDeque<>(List.of(root));
         while (!queue.isEmpty()) {
@@ -128,14 +115,9 @@ record DeviceClasses(CrushEditor map) {
         NavigableMap<Integer, NavigableMap<Integer, Integer>> old = new TreeMap<>();
         map.classBuckets.forEach((bucket, byClass) -> old.put(bucket, new TreeMap<>(byClass)));
         map.classNames.keySet().removeIf(this::isDead);
-        boolean removed = false;
-        for (int root : map.roots()) {
-            if (map.isShadow(root)) {
-                removeTree(root);
-                removed = true;
-            }
-        }
-        if (removed) {
+        List<Integer> shadowRoots = map.roots().stream().filter(map::isShadow).toList();
+        shadowRoots.forEach(this::removeTree);
+        if (!shadowRoots.isEmpty()) {
             map.repairChooseArgs();
         }
         map.classBuckets.clear();
@@ -169,9 +151,7 @@ record DeviceClasses(CrushEditor map) {
      * Builds the shadow trees of all device classes. Shadow buckets that existed before keep the ids in {@code old}.
      */
     void populate(NavigableMap<Integer, NavigableMap<Integer, Integer>> old) {
-        Set<Integer> usedIds = new HashSet<>();
-        old.values().forEach(byClass -> usedIds.addAll(byClass.values()));
-        ShadowBuilder builder = new ShadowBuilder(old, usedIds);
+        ShadowBuilder builder = new ShadowBuilder(old);
         for (int root : map.nonShadowRoots()) {
             for (int classId : map.classNames.keySet().toArray(new Integer[0])) {
                 builder.copy(root, classId);
@@ -182,13 +162,13 @@ record DeviceClasses(CrushEditor map) {
     /** Copies the hierarchy once for each device class during a rebuild. */
     private final class ShadowBuilder {
         private final NavigableMap<Integer, NavigableMap<Integer, Integer>> oldShadows;
-        private final Set<Integer> usedIds;
+        private final Set<Integer> usedIds = new HashSet<>();
         /** The weights of each shadow bucket in each pool's weight set, one for each position in the result. */
         private final Map<Long, Map<Integer, int[]>> weightsInSets = new HashMap<>();
 
-        ShadowBuilder(NavigableMap<Integer, NavigableMap<Integer, Integer>> oldShadows, Set<Integer> usedIds) {
+        ShadowBuilder(NavigableMap<Integer, NavigableMap<Integer, Integer>> oldShadows) {
             this.oldShadows = oldShadows;
-            this.usedIds = usedIds;
+            oldShadows.values().forEach(byClass -> usedIds.addAll(byClass.values()));
         }
 
         /**
@@ -196,10 +176,7 @@ record DeviceClasses(CrushEditor map) {
          * Ceph: device_class_clone.
          */
         int copy(int original, int classId) {
-            String name = map.itemName(original);
-            if (name == null) {
-                throw new CrushEditException(Errno.ECHILD, "bucket " + original + " has no name");
-            }
+            String name = Errno.ECHILD.require(map.itemName(original), "bucket " + original + " has no name");
             String shadowName = name + "~" + map.className(classId);
             Integer existing = map.itemId(shadowName);
             if (existing != null) {

@@ -240,7 +240,7 @@ final class MultiStepRetry {
         return UNDEFINED;
     }
 
-    private static boolean contains(int[] items, int from, int to, int item) {
+    static boolean contains(int[] items, int from, int to, int item) {
         for (int i = from; i < to; i++) {
             if (items[i] == item) {
                 return true;

@@ -46,19 +46,12 @@ record Placement(CrushEditor map, Weights weights) {
                 current = created;
                 continue;
             }
-            Bucket bucket = map.bucket(id);
-            if (bucket == null) {
-                throw new CrushEditException(Errno.EINVAL, "there is no bucket " + id);
-            }
-            if (map.subtreeContains(id, current)) {
-                throw new CrushEditException(Errno.EINVAL, "item " + current + " already exists beneath " + id);
-            }
-            if (bucket.type() != type.getKey()) {
-                throw new CrushEditException(Errno.EINVAL, "bucket " + bucketName + " has another type");
-            }
-            if (map.subtreeContains(current, id)) {
-                throw new CrushEditException(Errno.ELOOP, current + " already contains " + id + "; cannot form loop");
-            }
+            Bucket bucket = Errno.EINVAL.require(map.bucket(id), "there is no bucket " + id);
+            Errno.EINVAL.refuseIf(
+                    map.subtreeContains(id, current), "item " + current + " already exists beneath " + id);
+            Errno.EINVAL.refuseIf(bucket.type() != type.getKey(), "bucket " + bucketName + " has another type");
+            Errno.ELOOP.refuseIf(
+                    map.subtreeContains(current, id), current + " already contains " + id + "; cannot form loop");
             map.addItem(id, current, 0);
             return;
         }
@@ -136,14 +129,8 @@ record Placement(CrushEditor map, Weights weights) {
     }
 
     private String requireBucketName(int id) {
-        if (id >= 0) {
-            throw new CrushEditException(Errno.EINVAL, "item " + id + " is not a bucket");
-        }
-        String name = map.itemName(id);
-        if (name == null) {
-            throw new CrushEditException(Errno.ENOENT, "bucket " + id + " does not exist");
-        }
-        return name;
+        Errno.EINVAL.refuseIf(id >= 0, "item " + id + " is not a bucket");
+        return Errno.ENOENT.require(map.itemName(id), "bucket " + id + " does not exist");
     }
 
     /** Removes a bucket from the first bucket that contains it, and returns its weight. */
@@ -161,9 +148,8 @@ record Placement(CrushEditor map, Weights weights) {
         if (source >= 0 || target >= 0 || map.itemName(source) == null || map.itemName(target) == null) {
             throw new CrushEditException(Errno.EINVAL, "only buckets can be swapped");
         }
-        if (isAncestor(source, target) || isAncestor(target, source)) {
-            throw new CrushEditException(Errno.EINVAL, "one of the buckets contains the other");
-        }
+        Errno.EINVAL.refuseIf(
+                isAncestor(source, target) || isAncestor(target, source), "one of the buckets contains the other");
         Bucket a = map.existing(source);
         Bucket b = map.existing(target);
         adjustWherePlaced(source, b.weight());
@@ -219,9 +205,7 @@ record Placement(CrushEditor map, Weights weights) {
     void remove(int item, boolean unlinkOnly) {
         if (item < 0 && !unlinkOnly) {
             requireEmpty(item);
-            if (isInUse(item)) {
-                throw new CrushEditException(Errno.EBUSY, "bucket " + item + " is in use");
-            }
+            Errno.EBUSY.refuseIf(isInUse(item), "bucket " + item + " is in use");
         }
         boolean removed = false;
         for (Bucket bucket : map.buckets()) {
@@ -239,12 +223,8 @@ record Placement(CrushEditor map, Weights weights) {
     }
 
     void removeUnder(int item, int ancestor, boolean unlinkOnly) {
-        if (!unlinkOnly && isInUse(item)) {
-            throw new CrushEditException(Errno.EBUSY, "item " + item + " is in use");
-        }
-        if (map.bucket(ancestor) == null) {
-            throw new CrushEditException(Errno.EINVAL, "there is no bucket " + ancestor);
-        }
+        Errno.EBUSY.refuseIf(!unlinkOnly && isInUse(item), "item " + item + " is in use");
+        Errno.EINVAL.refuseIf(map.bucket(ancestor) == null, "there is no bucket " + ancestor);
         boolean removed = false;
         for (int i = 0; i < map.existing(ancestor).size(); i++) {
             int child = map.existing(ancestor).item(i);
@@ -256,9 +236,7 @@ record Placement(CrushEditor map, Weights weights) {
                 removed |= removedBelow(item, child, unlinkOnly);
             }
         }
-        if (!removed) {
-            throw new CrushEditException(Errno.ENOENT, "item " + item + " is not beneath " + ancestor);
-        }
+        Errno.ENOENT.refuseIf(!removed, "item " + item + " is not beneath " + ancestor);
         if (item < 0 && !unlinkOnly) {
             requireEmpty(item);
         }
@@ -275,17 +253,13 @@ record Placement(CrushEditor map, Weights weights) {
     }
 
     private void requireEmpty(int id) {
-        if (map.existing(id).size() > 0) {
-            throw new CrushEditException(Errno.ENOTEMPTY, "bucket " + id + " is not empty");
-        }
+        Errno.ENOTEMPTY.refuseIf(map.existing(id).size() > 0, "bucket " + id + " is not empty");
     }
 
     /** Returns whether a bucket is a shadow bucket, or a rule takes it. Ceph: _bucket_is_in_use. */
     private boolean isInUse(int item) {
-        for (NavigableMap<Integer, Integer> byClass : map.classBuckets.values()) {
-            if (byClass.containsValue(item)) {
-                return true;
-            }
+        if (map.classBuckets.values().stream().anyMatch(byClass -> byClass.containsValue(item))) {
+            return true;
         }
         for (Rule rule : map.rules) {
             if (rule == null) {

@@ -34,22 +34,13 @@ public record SimpleRule(
      * add_simple_rule_at, add_multi_osd_per_failure_domain_rule_at.
      */
     int addTo(CrushEditor map, int wanted) {
-        if (map.ruleId(name) >= 0) {
-            throw new CrushEditException(Errno.EEXIST, "rule " + name + " exists");
-        }
+        Errno.EEXIST.refuseIf(map.ruleId(name) >= 0, "rule " + name + " exists");
         int number = number(map, wanted);
-        Integer root = map.itemId(this.root);
-        if (root == null) {
-            throw new CrushEditException(Errno.ENOENT, "root item " + this.root + " does not exist");
-        }
+        int root = Errno.ENOENT.require(map.itemId(this.root), "root item " + this.root + " does not exist");
         int typeId = type.isEmpty() ? 0 : map.typeId(type);
-        if (typeId < 0) {
-            throw new CrushEditException(Errno.EINVAL, "unknown type " + type);
-        }
+        Errno.EINVAL.refuseIf(typeId < 0, "unknown type " + type);
         int start = deviceClass.isEmpty() ? root : shadowOf(map, root);
-        if (!mode.equals("firstn") && !mode.equals("indep")) {
-            throw new CrushEditException(Errno.EINVAL, "unknown mode " + mode);
-        }
+        Errno.EINVAL.refuseIf(!mode.equals("firstn") && !mode.equals("indep"), "unknown mode " + mode);
         boolean firstn = mode.equals("firstn");
         Rule rule = devicesPerDomain > 1
                 ? multiStepRule(number, start, typeId, firstn)
@@ -65,26 +56,18 @@ public record SimpleRule(
             }
             return free;
         }
-        if (map.rule(wanted) != null) {
-            throw new CrushEditException(Errno.EEXIST, "rule with ruleno " + wanted + " exists");
-        }
-        if (map.rulesetExists(wanted)) {
-            throw new CrushEditException(Errno.EEXIST, "ruleset " + wanted + " exists");
-        }
+        Errno.EEXIST.refuseIf(map.rule(wanted) != null, "rule with ruleno " + wanted + " exists");
+        Errno.EEXIST.refuseIf(map.rulesetExists(wanted), "ruleset " + wanted + " exists");
         return wanted;
     }
 
     private int shadowOf(CrushEditor map, int bucket) {
         int classId = map.classId(deviceClass);
-        if (classId < 0) {
-            throw new CrushEditException(Errno.EINVAL, "device class " + deviceClass + " does not exist");
-        }
+        Errno.EINVAL.refuseIf(classId < 0, "device class " + deviceClass + " does not exist");
         NavigableMap<Integer, Integer> byClass = map.classBuckets.get(bucket);
-        Integer shadow = byClass == null ? null : byClass.get(classId);
-        if (shadow == null) {
-            throw new CrushEditException(Errno.EINVAL, "root " + root + " has no devices with class " + deviceClass);
-        }
-        return shadow;
+        return Errno.EINVAL.require(
+                byClass == null ? null : byClass.get(classId),
+                "root " + root + " has no devices with class " + deviceClass);
     }
 
     private Rule multiStepRule(int number, int start, int typeId, boolean firstn) {

@@ -76,6 +76,10 @@ public final class TreeBucket extends Bucket {
         return new TreeBucket(id, type(), hash(), weight(), items, nodeWeights);
     }
 
+    private TreeBucket with(int weight, int[] items, int[] nodes) {
+        return new TreeBucket(id(), type(), hash(), weight, items, nodes);
+    }
+
     @Override
     Bucket withAdded(int item, int weight, int strawCalcVersion) {
         int size = items.length + 1;
@@ -88,7 +92,7 @@ public final class TreeBucket extends Bucket {
             nodes[root] = nodes[root / 2];
         }
         addToPath(nodes, leaf, depth, weight, false);
-        return new TreeBucket(id(), type(), hash(), sum(weight(), weight), plus(items, item), nodes);
+        return with(sum(weight(), weight), plus(items, item), nodes);
     }
 
     /** Replaces the item by an empty position (item 0, weight 0), and removes the empty positions at the end. */
@@ -104,10 +108,7 @@ public final class TreeBucket extends Bucket {
         }
         int depth = depth(size);
         int count = depth == depth(items.length) ? nodes.length : 1 << depth;
-        return new TreeBucket(
-                id(),
-                type(),
-                hash(),
+        return with(
                 lessened(weight(), weight),
                 Arrays.copyOf(replaced(items, position, 0), size),
                 Arrays.copyOf(nodes, count));
@@ -119,20 +120,17 @@ public final class TreeBucket extends Bucket {
         int difference = weight - itemWeight(position);
         int[] nodes = nodeWeights.clone();
         addToPath(nodes, leaf(position), depth(items.length), difference, true);
-        return new TreeBucket(id(), type(), hash(), weight() + difference, items, nodes);
+        return with(weight() + difference, items, nodes);
     }
 
     /** Returns a reweighted copy in which the inner nodes keep their weights, as in Ceph. */
     @Override
     Bucket reweighted(IntFunction<Bucket> child, int strawCalcVersion) {
         int[] nodes = nodeWeights.clone();
-        int sum = 0;
+        int[] weights = childWeights(itemWeights(), child);
         for (int i = 0; i < items.length; i++) {
-            if (items[i] < 0) {
-                nodes[leaf(i)] = child.apply(items[i]).weight();
-            }
-            sum = sum(sum, nodes[leaf(i)]);
+            nodes[leaf(i)] = weights[i];
         }
-        return new TreeBucket(id(), type(), hash(), sum, items, nodes);
+        return with(sum(weights), items, nodes);
     }
 }

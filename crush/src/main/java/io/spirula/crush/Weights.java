@@ -22,9 +22,7 @@ record Weights(CrushEditor map) {
     /** Sets an item's weight in all buckets that contain it. Returns the number of changed places. */
     int adjust(int item, int weight, boolean updateWeightSets) {
         int changed = adjustEverywhere(item, weight, updateWeightSets);
-        if (changed == 0) {
-            throw new CrushEditException(Errno.ENOENT, "item " + item + " is in no bucket");
-        }
+        Errno.ENOENT.refuseIf(changed == 0, "item " + item + " is in no bucket");
         return changed;
     }
 

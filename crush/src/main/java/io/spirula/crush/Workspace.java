@@ -139,6 +139,9 @@ public final class Workspace {
     private int choose(RuleStep step, int takenCount, int size) {
         boolean firstn = step.op() == RuleStep.CHOOSE_FIRSTN || step.op() == RuleStep.CHOOSELEAF_FIRSTN;
         boolean toLeaf = step.op() == RuleStep.CHOOSELEAF_FIRSTN || step.op() == RuleStep.CHOOSELEAF_INDEP;
+        int[] leafOut = toLeaf ? leaves : null;
+        int defaultLeafTries = firstn && flat.tunables.chooseleafDescendOnce() == 0 ? tries : 1;
+        int recurseTries = leafTries != 0 ? leafTries : defaultLeafTries;
         int count = 0;
         for (int i = 0; i < takenCount; i++) {
             int wanted = step.arg1() > 0 ? step.arg1() : step.arg1() + size;
@@ -148,28 +151,10 @@ public final class Workspace {
             }
             int room = size - count;
             if (firstn) {
-                int recurseTries;
-                if (leafTries != 0) {
-                    recurseTries = leafTries;
-                } else {
-                    recurseTries = flat.tunables.chooseleafDescendOnce() != 0 ? 1 : tries;
-                }
-                count += firstn(
-                        b, wanted, step.arg2(), chosen, count, 0, room, tries, recurseTries, toLeaf ? leaves : null, 0);
+                count += firstn(b, wanted, step.arg2(), chosen, count, 0, room, tries, recurseTries, leafOut, 0);
             } else {
                 int outSize = Math.min(wanted, room);
-                indep(
-                        b,
-                        outSize,
-                        wanted,
-                        step.arg2(),
-                        chosen,
-                        count,
-                        tries,
-                        leafTries != 0 ? leafTries : 1,
-                        toLeaf ? leaves : null,
-                        0,
-                        0);
+                indep(b, outSize, wanted, step.arg2(), chosen, count, tries, recurseTries, leafOut, 0, 0);
                 count += outSize;
             }
         }
@@ -255,12 +240,7 @@ public final class Workspace {
                         in = -1 - item;
                         continue;
                     }
-                    for (int i = 0; i < outpos; i++) {
-                        if (out[base + i] == item) {
-                            collide = true;
-                            break;
-                        }
-                    }
+                    collide = MultiStepRetry.contains(out, base, base + outpos, item);
                     reject = !collide
                             && (!leafFound(item, leafOut, base, outpos, count, recurseTries, r)
                                     || (itemType == 0 && isOut(item)));
@@ -347,21 +327,8 @@ public final class Workspace {
                 if (out[at] != UNDEFINED) {
                     continue;
                 }
-                int rep = at - base;
                 if (tryPosition(
-                        bucket,
-                        wanted,
-                        type,
-                        out,
-                        from,
-                        to,
-                        at,
-                        rep,
-                        position,
-                        recurseTries,
-                        leafOut,
-                        parentR,
-                        failures)) {
+                        bucket, wanted, type, out, from, to, at, position, recurseTries, leafOut, parentR, failures)) {
                     left--;
                 }
             }
@@ -389,12 +356,12 @@ public final class Workspace {
             int from,
             int to,
             int at,
-            int rep,
             int position,
             int recurseTries,
             int @Nullable [] leafOut,
             int parentR,
             int failures) {
+        int rep = position + at - from;
         int in = bucket;
         for (int descents = 0; ; descents++) {
             int size = flat.size[in];
@@ -418,10 +385,8 @@ public final class Workspace {
                 in = -1 - item;
                 continue;
             }
-            for (int i = from; i < to; i++) {
-                if (out[i] == item) {
-                    return false;
-                }
+            if (MultiStepRetry.contains(out, from, to, item)) {
+                return false;
             }
             if (leafOut != null) {
                 if (item < 0) {
