@@ -16,16 +16,7 @@ import org.jspecify.annotations.Nullable;
  * coupled and two uncoupled ones together are a code of four chunks, of which any two determine the others. Source:
  * ErasureCodeClay.cc.
  */
-final class ClayCode implements ErasureCode {
-    private final CoupledGrid grid;
-    private final ErasureCode planeCode;
-    private final ErasureCode pairCode;
-
-    ClayCode(CoupledGrid grid, ErasureCode planeCode, ErasureCode pairCode) {
-        this.grid = grid;
-        this.planeCode = planeCode;
-        this.pairCode = pairCode;
-    }
+record ClayCode(CoupledGrid grid, ErasureCode planeCode, ErasureCode pairCode) implements ErasureCode {
 
     @Override
     public int dataChunks() {

@@ -23,16 +23,14 @@ final class ClayPlugin {
     static ErasureCode create(Profile profile) {
         int k = profile.number("k", 4);
         int m = profile.number("m", 2);
-        profile.checkMapping(k + m);
         profile.checkCounts(k, m);
         int d = profile.number("d", k + m - 1);
         Map<String, String> inner = innerProfile(profile);
         if (inner.isEmpty()) {
             profile.check();
         }
-        if (d < k || d > k + m - 1) {
-            profile.complain("value of d " + d + " must be within [ " + k + "," + (k + m - 1) + "]");
-        }
+        profile.require(
+                d >= k && d <= k + m - 1, "value of d " + d + " must be within [ " + k + "," + (k + m - 1) + "]");
         profile.check();
         CoupledGrid grid = new CoupledGrid(k, m, d);
         if (grid.nodes() > MAX_CHUNKS) {

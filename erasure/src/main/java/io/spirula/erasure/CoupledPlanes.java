@@ -144,29 +144,21 @@ final class CoupledPlanes {
     private void uncouple(int node, int plane) {
         int marked = grid.marked(plane, node);
         int other = grid.planeMarking(plane, node);
+        byte[] partner = coupled[marked][other];
+        byte[] substitute = partner == null ? uncoupled[marked][other] : null;
         uncoupled[node][plane] = marked == node
                 ? coupled[node][plane]
-                : pair(
-                        marked < node,
-                        2,
-                        coupled[node][plane],
-                        coupled[marked][other],
-                        null,
-                        coupled[marked][other] == null ? uncoupled[marked][other] : null);
+                : pair(marked < node, 2, coupled[node][plane], partner, null, substitute);
     }
 
     private void couple(int node, int plane) {
         int marked = grid.marked(plane, node);
         int other = grid.planeMarking(plane, node);
+        byte[] partner = coupled[marked][other];
+        byte[] substitute = partner == null ? uncoupled[marked][other] : null;
         coupled[node][plane] = marked == node
                 ? uncoupled[node][plane]
-                : pair(
-                        marked < node,
-                        0,
-                        null,
-                        coupled[marked][other],
-                        uncoupled[node][plane],
-                        coupled[marked][other] == null ? uncoupled[marked][other] : null);
+                : pair(marked < node, 0, null, partner, uncoupled[node][plane], substitute);
     }
 
     /**

@@ -3,26 +3,19 @@ package io.spirula.erasure;
 /**
  * Arithmetic of the finite field with 2^w elements, which are polynomials over the bits 0 and 1. The polynomials that
  * define the fields are those of the library gf-complete; ISA-L has the same for w = 8.
+ *
+ * @param bits w: the number of bits of an element
  */
-final class GaloisField {
+record GaloisField(int bits, int polynomial) {
     /** The polynomials for w = 1 to 32, without the highest term x^w. Source: the defaults of gf-complete. */
     private static final int[] POLYNOMIALS = {
         0x1, 0x3, 0x3, 0x3, 0x5, 0x3, 0x9, 0x1d, 0x11, 0x9, 0x5, 0x53, 0x1b, 0x443, 0x3, 0x100b, 0x9, 0x81, 0x27, 0x9,
         0x5, 0x3, 0x21, 0x87, 0x9, 0x47, 0x27, 0x9, 0x5, 0x800007, 0x9, 0x400007
     };
 
-    private final int bits;
-    private final int polynomial;
-
     /** Creates the field with 2^{@code bits} elements; {@code bits} is 1 to 32. */
     GaloisField(int bits) {
-        this.bits = bits;
-        this.polynomial = POLYNOMIALS[bits - 1];
-    }
-
-    /** Returns w: the number of bits of an element. */
-    int bits() {
-        return bits;
+        this(bits, POLYNOMIALS[bits - 1]);
     }
 
     /** Returns the product of an element and the polynomial x. */

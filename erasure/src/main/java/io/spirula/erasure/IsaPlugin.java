@@ -20,7 +20,6 @@ final class IsaPlugin {
         }
         int k = profile.number("k", 7);
         int m = profile.number("m", 3);
-        profile.checkMapping(k + m);
         profile.checkCounts(k, m);
         if (powers) {
             checkPowers(profile, k, m);
@@ -33,14 +32,10 @@ final class IsaPlugin {
 
     /** Checks that any k chunks restore the others, which is not so for each matrix of powers. */
     private static void checkPowers(Profile profile, int k, int m) {
-        int checked = k;
-        if (k > 32) {
-            profile.complain("Vandermonde: m=" + m + " should be less/equal than 32 : revert to k=32");
-            checked = 32;
-        }
-        if (m > 4) {
-            profile.complain("Vandermonde: m=" + m + " should be less than 5 to guarantee an MDS codec: revert to m=4");
-        }
+        int checked = Math.min(k, 32);
+        profile.require(k <= 32, "Vandermonde: m=" + m + " should be less/equal than 32 : revert to k=32");
+        profile.require(
+                m <= 4, "Vandermonde: m=" + m + " should be less than 5 to guarantee an MDS codec: revert to m=4");
         if (m >= 4 && checked > 21) {
             profile.complain("Vandermonde: k=" + checked
                     + " should be less than 22 to guarantee an MDS codec with m=4: revert to k=21");

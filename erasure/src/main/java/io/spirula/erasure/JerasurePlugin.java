@@ -2,22 +2,15 @@ package io.spirula.erasure;
 
 import java.util.List;
 import java.util.function.IntUnaryOperator;
+import java.util.stream.IntStream;
 
 /** The codes of the library jerasure. Source: ErasureCodeJerasure.cc. */
-final class JerasurePlugin {
+record JerasurePlugin(Profile profile, String technique) {
     private static final List<String> TECHNIQUES = List.of(
             "reed_sol_van", "reed_sol_r6_op", "cauchy_orig", "cauchy_good", "liberation", "blaum_roth", "liber8tion");
 
     /** The alignment in bytes that the widest vector instructions of jerasure need. */
     private static final int VECTOR = 16;
-
-    private final Profile profile;
-    private final String technique;
-
-    private JerasurePlugin(Profile profile, String technique) {
-        this.profile = profile;
-        this.technique = technique;
-    }
 
     static ErasureCode create(Profile profile) {
         String technique = profile.technique("");
@@ -42,12 +35,10 @@ final class JerasurePlugin {
         Counts counts = counts(7, defaultM, 8);
         int w = counts.w;
         boolean raid6 = technique.equals("reed_sol_r6_op");
-        if (raid6 && counts.m != 2) {
-            profile.complain(name + ": m=" + counts.m + " must be 2 for RAID6: revert to 2");
-        }
-        if (w != 8 && w != 16 && w != 32) {
-            profile.complain(name + ": w=" + w + " must be one of {8, 16, 32} : revert to " + shownDefault);
-        }
+        profile.require(!raid6 || counts.m == 2, name + ": m=" + counts.m + " must be 2 for RAID6: revert to 2");
+        profile.require(
+                w == 8 || w == 16 || w == 32,
+                name + ": w=" + w + " must be one of {8, 16, 32} : revert to " + shownDefault);
         boolean perChunk = !raid6 && profile.flag("jerasure-per-chunk-alignment");
         profile.check();
         counts.checkField();
@@ -85,20 +76,13 @@ final class JerasurePlugin {
         int w = counts.w;
         boolean blaumRoth = technique.equals("blaum_roth");
         boolean valid = checkDataChunks(counts);
-        if (!blaumRoth && !(w > 2 && isPrime(w))) {
-            profile.complain("w=" + w + " must be greater than two and be prime");
-            valid = false;
-        }
-        // The value 7 was once the default and remains valid, although 8 is not a prime number.
-        if (blaumRoth && w != 7 && !(w > 2 && isPrime(w + 1))) {
-            profile.complain("w=" + w + " must be greater than two and w+1 must be prime");
-            valid = false;
-        }
+        // The value 7 was once the default of blaum_roth and remains valid, although 8 is not a prime number.
+        boolean isUsable = w > 2 && (blaumRoth ? w == 7 || isPrime(w + 1) : isPrime(w));
+        String rule = blaumRoth ? "w+1 must be prime" : "be prime";
+        valid &= profile.require(isUsable, "w=" + w + " must be greater than two and " + rule);
         valid &= checkPacketSize(packetSize);
-        if (packetSize % Integer.BYTES != 0) {
-            profile.complain("packetsize=" + packetSize + " must be a multiple of sizeof(int) = 4");
-            valid = false;
-        }
+        valid &= profile.require(
+                packetSize % Integer.BYTES == 0, "packetsize=" + packetSize + " must be a multiple of sizeof(int) = 4");
         check(valid, 7);
         if (counts.m > 2) {
             throw new InvalidProfileException(Profile.EINVAL, "m=" + counts.m + " must be <= 2 for " + technique);
@@ -111,12 +95,8 @@ final class JerasurePlugin {
 
     private ErasureCode liber8tion() {
         Counts counts = counts(2, 2, 8);
-        if (counts.m != 2) {
-            profile.complain("liber8tion: m=" + counts.m + " must be 2 for liber8tion: revert to 2");
-        }
-        if (counts.w != 8) {
-            profile.complain("liber8tion: w=" + counts.w + " must be 8 for liber8tion: revert to 8");
-        }
+        profile.require(counts.m == 2, "liber8tion: m=" + counts.m + " must be 2 for liber8tion: revert to 2");
+        profile.require(counts.w == 8, "liber8tion: w=" + counts.w + " must be 8 for liber8tion: revert to 8");
         int packetSize = profile.number("packetsize", 2048);
         boolean valid = checkDataChunks(counts);
         valid &= checkPacketSize(packetSize);
@@ -128,33 +108,20 @@ final class JerasurePlugin {
     }
 
     private boolean checkDataChunks(Counts counts) {
-        if (counts.k > counts.w) {
-            profile.complain("k=" + counts.k + " must be less than or equal to w=" + counts.w);
-        }
-        return counts.k <= counts.w;
+        return profile.require(counts.k <= counts.w, "k=" + counts.k + " must be less than or equal to w=" + counts.w);
     }
 
     private boolean checkPacketSize(int packetSize) {
-        if (packetSize == 0) {
-            profile.complain("packetsize=" + packetSize + " must be set");
-        }
-        return packetSize != 0;
+        return profile.require(packetSize != 0, "packetsize=0 must be set");
     }
 
     private void check(boolean valid, int defaultW) {
-        if (!valid) {
-            profile.complain("reverting to k=2, w=" + defaultW + ", packetsize=2048");
-        }
+        profile.require(valid, "reverting to k=2, w=" + defaultW + ", packetsize=2048");
         profile.check();
     }
 
     private static boolean isPrime(int number) {
-        for (int i = 2; i * i <= number; i++) {
-            if (number % i == 0) {
-                return false;
-            }
-        }
-        return number > 1;
+        return number > 1 && IntStream.rangeClosed(2, (int) Math.sqrt(number)).noneMatch(i -> number % i == 0);
     }
 
     private record Counts(int k, int m, int w) {
@@ -169,7 +136,6 @@ final class JerasurePlugin {
     private Counts counts(int defaultK, int defaultM, int defaultW) {
         Counts counts =
                 new Counts(profile.number("k", defaultK), profile.number("m", defaultM), profile.number("w", defaultW));
-        profile.checkMapping(counts.k + counts.m);
         profile.checkCounts(counts.k, counts.m);
         return counts;
     }

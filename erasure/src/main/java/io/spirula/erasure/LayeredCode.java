@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * A code of several layers, each a code for some of the chunks. The data chunks of a layer may be coding chunks of
  * earlier layers. A layer of few chunks restores one of them without reading all others. Source: ErasureCodeLrc.cc.
  */
-final class LayeredCode implements ErasureCode {
+record LayeredCode(List<Integer> dataPositions, int chunks, List<Layer> layers) implements ErasureCode {
     /**
      * A layer.
      *
@@ -30,24 +30,9 @@ final class LayeredCode implements ErasureCode {
         }
     }
 
-    private final List<Integer> dataPositions;
-    private final int chunks;
-    private final List<Layer> layers;
-
-    LayeredCode(List<Integer> dataPositions, int chunks, List<Layer> layers) {
-        this.dataPositions = List.copyOf(dataPositions);
-        this.chunks = chunks;
-        this.layers = List.copyOf(layers);
-    }
-
     @Override
     public int dataChunks() {
         return dataPositions.size();
-    }
-
-    @Override
-    public int chunks() {
-        return chunks;
     }
 
     @Override
@@ -125,12 +110,8 @@ final class LayeredCode implements ErasureCode {
     @Override
     public void encode(byte[][] chunks, int length) {
         for (Layer layer : layers) {
-            layer.code.encode(select(layer, chunks), length);
+            layer.code.encode(LinearCode.select(chunks, layer.chunks), length);
         }
-    }
-
-    private static byte[][] select(Layer layer, byte[][] chunks) {
-        return layer.chunks.stream().map(i -> chunks[i]).toArray(byte[][]::new);
     }
 
     @Override
@@ -177,6 +158,6 @@ final class LayeredCode implements ErasureCode {
                 available.add(i);
             }
         }
-        layer.code.decode(select(layer, chunks), wanted, available, length);
+        layer.code.decode(LinearCode.select(chunks, layer.chunks), wanted, available, length);
     }
 }

@@ -81,27 +81,19 @@ final class LenientJson {
     private List<@Nullable Object> array() throws SyntaxException {
         List<@Nullable Object> elements = new ArrayList<>();
         at++;
-        while (next() != ']') {
-            if (isComma(elements.isEmpty(), "not an array")) {
-                continue;
-            }
+        while (hasElement(elements.isEmpty(), ']', "not an array")) {
             if (!isValue()) {
                 throw error("not an array");
             }
             elements.add(value());
-            checkSeparated(']', "not an array");
         }
-        at++;
         return elements;
     }
 
     private Map<String, @Nullable Object> object() throws SyntaxException {
         Map<String, @Nullable Object> members = new TreeMap<>();
         at++;
-        while (next() != '}') {
-            if (isComma(members.isEmpty(), "not an object")) {
-                continue;
-            }
+        while (hasElement(members.isEmpty(), '}', "not an object")) {
             if (next() != '"') {
                 throw error("not an object");
             }
@@ -111,28 +103,23 @@ final class LenientJson {
             }
             at++;
             members.put(name, value());
-            checkSeparated('}', "not an object");
         }
-        at++;
         return members;
     }
 
-    /** Skips a comma. The first element must come before the first comma. */
-    private boolean isComma(boolean first, String reason) throws SyntaxException {
-        if (next() != ',') {
-            return false;
-        }
-        if (first) {
+    /** Skips the commas before an element, of which only the first has none. Skips the end if no element follows. */
+    private boolean hasElement(boolean first, char end, String reason) throws SyntaxException {
+        if (next() != end && first == (next() == ',')) {
             throw error(reason);
+        }
+        while (next() == ',') {
+            at++;
+        }
+        if (next() != end) {
+            return true;
         }
         at++;
-        return true;
-    }
-
-    private void checkSeparated(char end, String reason) throws SyntaxException {
-        if (next() != ',' && next() != end) {
-            throw error(reason);
-        }
+        return false;
     }
 
     private String string() throws SyntaxException {
@@ -176,12 +163,8 @@ final class LenientJson {
 
     private @Nullable Object literal() throws SyntaxException {
         int start = at;
-        int end = at;
-        while (end < text.length() && ("+-.".indexOf(text.charAt(end)) >= 0 || isWord(text.charAt(end)))) {
-            end++;
-        }
-        String word = text.substring(start, end);
-        at = end;
+        String word = text.substring(at).split("[^-+.0-9a-zA-Z]", 2)[0];
+        at += word.length();
         return switch (word) {
             case "true", "false" -> Boolean.valueOf(word);
             case "null" -> null;
@@ -196,10 +179,6 @@ final class LenientJson {
             at = start;
             throw error("not a value");
         }
-    }
-
-    private static boolean isWord(char c) {
-        return c < 128 && Character.isLetterOrDigit(c);
     }
 
     /** Skips white space. Returns the next character, or 0 at the end. */

@@ -1,6 +1,7 @@
 package io.spirula.erasure;
 
 import io.spirula.erasure.Arithmetic.Multiplication;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
 import java.util.SortedSet;
@@ -121,11 +122,7 @@ class LinearCode implements ErasureCode {
 
     @Override
     public void encode(byte[][] chunks, int length) {
-        byte[][] data = new byte[dataChunks][];
-        byte[][] codes = new byte[this.chunks - dataChunks][];
-        System.arraycopy(chunks, 0, data, 0, data.length);
-        System.arraycopy(chunks, dataChunks, codes, 0, codes.length);
-        coding.apply(data, codes, length);
+        coding.apply(Arrays.copyOf(chunks, dataChunks), Arrays.copyOfRange(chunks, dataChunks, this.chunks), length);
     }
 
     @Override
@@ -146,14 +143,13 @@ class LinearCode implements ErasureCode {
         return Matrix.of(rows.field(), positions.size() * elements, rows.columns(), element);
     }
 
-    private static byte[][] select(byte[][] chunks, List<Integer> positions) {
+    static byte[][] select(byte[][] chunks, List<Integer> positions) {
         return positions.stream().map(i -> chunks[i]).toArray(byte[][]::new);
     }
 
     @Override
     public void encodeDifference(int position, byte[] difference, byte[][] differences, int length) {
-        byte[][] targets = new byte[chunks - dataChunks][];
-        System.arraycopy(differences, dataChunks, targets, 0, targets.length);
+        byte[][] targets = Arrays.copyOfRange(differences, dataChunks, chunks);
         columns[position].apply(new byte[][] {difference}, targets, length);
     }
 }

@@ -18,15 +18,7 @@ final class LongMultiplication implements Arithmetic.Multiplication {
     private static final int MOST_ADDED = 3;
 
     /** One loop over a block: it doubles the result so far or not, and then adds these sources. */
-    private static final class Pass {
-        final boolean doubles;
-        final int[] added;
-
-        Pass(boolean doubles, int[] added) {
-            this.doubles = doubles;
-            this.added = added;
-        }
-    }
+    private record Pass(boolean doubles, int[] added) {}
 
     /**
      * The computation of one target.

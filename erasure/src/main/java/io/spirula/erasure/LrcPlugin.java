@@ -67,19 +67,12 @@ final class LrcPlugin {
      * chunks.
      */
     private static String layers(String data, int coding, int groups) {
-        StringBuilder layers = new StringBuilder("[[\"")
-                .append((data + "c".repeat(coding) + "_").repeat(groups))
-                .append("\",\"\"]");
-        int local = data.length() + coding;
+        List<String> maps = new ArrayList<>(List.of((data + "c".repeat(coding) + "_").repeat(groups)));
+        String local = "D".repeat(data.length() + coding) + "c";
         for (int i = 0; i < groups; i++) {
-            layers.append(",[\"")
-                    .append("_".repeat(i * (local + 1)))
-                    .append("D".repeat(local))
-                    .append('c')
-                    .append("_".repeat((groups - 1 - i) * (local + 1)))
-                    .append("\",\"\"]");
+            maps.add("_".repeat(i * local.length()) + local + "_".repeat((groups - 1 - i) * local.length()));
         }
-        return layers.append(']').toString();
+        return LenientJson.write(maps.stream().map(map -> List.of(map, "")).toList());
     }
 
     private static ErasureCode create(Profile profile, String description, @Nullable String mapping) {

@@ -5,21 +5,11 @@ import java.util.Arrays;
 /**
  * Arithmetic of chunks that consist of packets, the elements of the field {0, 1}: each packet of a coding chunk is the
  * XOR of some packets of the data chunks.
+ *
+ * @param packets the number of packets of a chunk that are coded together. Ceph: w.
+ * @param packetSize the size of a packet in bytes
  */
-final class PacketArithmetic implements Arithmetic {
-    private final int packets;
-    private final int packetSize;
-
-    /**
-     * Creates the arithmetic.
-     *
-     * @param packets the number of packets of a chunk that are coded together. Ceph: w.
-     * @param packetSize the size of a packet in bytes
-     */
-    PacketArithmetic(int packets, int packetSize) {
-        this.packets = packets;
-        this.packetSize = packetSize;
-    }
+record PacketArithmetic(int packets, int packetSize) implements Arithmetic {
 
     @Override
     public int elementsPerChunk() {

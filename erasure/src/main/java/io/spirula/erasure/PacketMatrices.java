@@ -1,5 +1,7 @@
 package io.spirula.erasure;
 
+import java.util.function.IntBinaryOperator;
+
 /**
  * The matrices of zeros and ones that compute the packets of coding chunks: w rows for each coding chunk, w columns for
  * each data chunk. The first coding chunk is the XOR of the data chunks in all matrices but {@link #of}. Source:
@@ -22,19 +24,9 @@ final class PacketMatrices {
     static Matrix of(Matrix matrix) {
         GaloisField field = matrix.field();
         int w = field.bits();
-        Matrix bits = new Matrix(BITS, matrix.rows() * w, matrix.columns() * w);
-        for (int r = 0; r < matrix.rows(); r++) {
-            for (int c = 0; c < matrix.columns(); c++) {
-                int element = matrix.get(r, c);
-                for (int x = 0; x < w; x++) {
-                    for (int y = 0; y < w; y++) {
-                        bits.set(r * w + y, c * w + x, element >>> y & 1);
-                    }
-                    element = field.twice(element);
-                }
-            }
-        }
-        return bits;
+        // Column x of the square for an element has the bits of its product with 2^x.
+        IntBinaryOperator bit = (r, c) -> field.multiply(matrix.get(r / w, c / w), 1 << c % w) >>> r % w & 1;
+        return Matrix.of(BITS, matrix.rows() * w, matrix.columns() * w, bit);
     }
 
     static Matrix liberation(int dataChunks, int codingChunks, int w) {

@@ -73,6 +73,14 @@ final class Profile {
         complaints.append(line).append('\n');
     }
 
+    /** Complains unless a condition holds, and returns whether it does. */
+    boolean require(boolean holds, String complaint) {
+        if (!holds) {
+            complain(complaint);
+        }
+        return holds;
+    }
+
     /** Returns all complaints, each as a line. */
     String complaints() {
         return complaints.toString();
@@ -89,7 +97,7 @@ final class Profile {
      * Checks the setting {@code mapping}, which only the lrc plugin needs. Stock Ceph accepts any mapping with other
      * plugins, and then loses the data of chunks whose positions are not the first ones.
      */
-    void checkMapping(int chunks) {
+    private void checkMapping(int chunks) {
         String mapping = values.getOrDefault("mapping", "");
         if (!mapping.isEmpty() && mapping.length() != chunks) {
             complain("mapping " + mapping + " maps " + mapping.length() + " chunks instead of the expected " + chunks
@@ -100,6 +108,7 @@ final class Profile {
     }
 
     void checkCounts(int dataChunks, int codingChunks) {
+        checkMapping(dataChunks + codingChunks);
         if (dataChunks < 2) {
             complain("k=" + dataChunks + " must be >= 2");
         } else if (codingChunks < 1) {
