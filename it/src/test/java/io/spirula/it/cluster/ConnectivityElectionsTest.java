@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.librados.Rados;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
@@ -35,8 +36,8 @@ class ConnectivityElectionsTest {
                 .toList();
     }
 
-    private static void await(String what, InProcessCluster.Condition condition) {
-        InProcessCluster.await(what, condition, new String[] {""});
+    private static void await(String what, BooleanSupplier condition) {
+        InProcessCluster.await(what, condition, () -> "");
     }
 
     /**

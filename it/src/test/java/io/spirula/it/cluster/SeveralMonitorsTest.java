@@ -82,7 +82,7 @@ class SeveralMonitorsTest {
                                 .matcher(said[0]);
                         return clients.find() && Integer.parseInt(clients.group(1)) >= 3;
                     },
-                    said);
+                    () -> said[0]);
             assertThat(said[0]).containsPattern("\"mon\":\\[\\{[^}]*\"num\":3\\}");
         }
     }

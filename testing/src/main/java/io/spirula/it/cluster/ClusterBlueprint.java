@@ -53,14 +53,10 @@ public record ClusterBlueprint(Uuid fsid, Keyring keyring, List<EntityAddr> moni
             RandomGenerator random,
             Instant now) {
         Uuid fsid = Uuid.random(random);
+        Map<String, String> all = Map.of("mds", "allow *", "mgr", "allow *", "mon", "allow *", "osd", "allow *");
         Keyring keyring = Keyring.EMPTY
                 .with(EntityName.parse("mon."), entity(Map.of("mon", "allow *"), random, now))
-                .with(
-                        ADMIN,
-                        entity(
-                                Map.of("mds", "allow *", "mgr", "allow *", "mon", "allow *", "osd", "allow *"),
-                                random,
-                                now));
+                .with(ADMIN, entity(all, random, now));
         for (int osd = 0; osd < osds; osd++) {
             Map<String, String> caps = Map.of("mgr", "allow profile osd", "mon", "allow profile osd", "osd", "allow *");
             keyring = keyring.with(osdName(osd), entity(caps, random, now));

@@ -22,6 +22,14 @@ record ClusterReactor(NettyReactor reactor) implements AutoCloseable {
         return await(done -> done.complete(task.get()));
     }
 
+    /** Runs a task without a result, like {@link #call}. */
+    void run(Runnable task) {
+        call(() -> {
+            task.run();
+            return true;
+        });
+    }
+
     /** Starts a task on the thread and waits until it reports its completion. */
     <T> T await(Consumer<CompletableFuture<T>> start) {
         CompletableFuture<T> done = new CompletableFuture<>();

@@ -16,12 +16,15 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -127,30 +130,19 @@ public final class InProcessCluster implements AutoCloseable {
             RandomGenerator random = new SecureRandom();
             UncheckedIOException trouble = new UncheckedIOException(new IOException("no free port"));
             for (int i = 0; i < PORT_TRIES; i++) {
-                ClusterBlueprint blueprint = ClusterBlueprint.of(
-                        osds,
-                        auth,
-                        addresses(),
-                        options,
-                        random,
-                        thread.reactor().clock().now());
+                Instant now = thread.reactor().clock().now();
+                ClusterBlueprint blueprint = ClusterBlueprint.of(osds, auth, addresses(), options, random, now);
                 List<InProcessMonitor> started = new ArrayList<>();
                 try {
                     for (int rank = 0; rank < monitors; rank++) {
                         InProcessMonitor monitor = new InProcessMonitor(rank, blueprint, thread.reactor(), random);
-                        thread.call(() -> {
-                            monitor.start();
-                            return true;
-                        });
+                        thread.run(monitor::start);
                         started.add(monitor);
                     }
                     return new InProcessCluster(blueprint, thread, List.copyOf(started));
                 } catch (UncheckedIOException e) {
                     trouble = e;
-                    thread.call(() -> {
-                        started.forEach(InProcessMonitor::stop);
-                        return true;
-                    });
+                    thread.run(() -> started.forEach(InProcessMonitor::stop));
                 }
             }
             throw trouble;
@@ -237,42 +229,29 @@ public final class InProcessCluster implements AutoCloseable {
 
     /** Returns the leading monitor's rank, or -1 while there is none. */
     public int leader() {
-        return thread.call(() -> {
-            for (int rank = 0; rank < monitors.size(); rank++) {
-                if (monitors.get(rank).isLeader()) {
-                    return rank;
-                }
-            }
-            return -1;
-        });
+        return thread.call(() -> IntStream.range(0, monitors.size())
+                .filter(rank -> monitors.get(rank).isLeader())
+                .findFirst()
+                .orElse(-1));
     }
 
     /** Stops a monitor abruptly, as if its process had crashed. Its store remains. */
     public void stopMonitor(int rank) {
-        thread.call(() -> {
-            monitors.get(rank).stop();
-            return rank;
-        });
+        thread.run(monitors.get(rank)::stop);
     }
 
     /** Starts a stopped monitor with its store. Returns once it is in the quorum. */
     public void startMonitor(int rank) {
-        thread.call(() -> {
-            monitors.get(rank).start();
-            return rank;
-        });
+        thread.run(monitors.get(rank)::start);
         await(
                 "mon." + ClusterBlueprint.monitorName(rank) + " is in the quorum",
                 () -> thread.call(monitors.get(rank)::isInQuorum),
-                new String[] {""});
+                () -> "");
     }
 
     /** Replaces a stopped monitor's store by a new one, which contains only the monitor map and the monitors' key. */
     public void remakeMonitor(int rank) {
-        thread.call(() -> {
-            monitors.get(rank).remake();
-            return rank;
-        });
+        thread.run(monitors.get(rank)::remake);
     }
 
     public int osds() {
@@ -291,12 +270,7 @@ public final class InProcessCluster implements AutoCloseable {
 
     /** Starts a stopped OSD with its disk. Returns once it is up in the cluster's map. */
     public void startOsd(int osd) {
-        thread.call(() -> {
-            if (!osds.get(osd).isRunning()) {
-                osds.get(osd).start();
-            }
-            return osd;
-        });
+        thread.run(osds.get(osd)::start);
         awaitMap("osd." + osd + " is up", map -> map.isUp(osd));
     }
 
@@ -306,23 +280,8 @@ public final class InProcessCluster implements AutoCloseable {
      * minute.
      */
     public void awaitHealthy() {
-        awaitMap("every OSD is up", map -> {
-            for (int osd = 0; osd < osds.size(); osd++) {
-                if (!map.isUp(osd) || !map.isIn(osd)) {
-                    return false;
-                }
-            }
-            return true;
-        });
-        String[] complaints = {""};
-        await(
-                "the cluster is healthy",
-                () -> {
-                    List<String> found = complaints();
-                    complaints[0] = String.join(", ", found);
-                    return found.isEmpty();
-                },
-                complaints);
+        awaitMap("every OSD is up", map -> IntStream.range(0, osds.size()).allMatch(i -> map.isUp(i) && map.isIn(i)));
+        await("the cluster is healthy", () -> complaints().isEmpty(), () -> String.join(", ", complaints()));
     }
 
     private List<String> complaints() {
@@ -344,31 +303,27 @@ public final class InProcessCluster implements AutoCloseable {
     }
 
     private void awaitMap(String what, Predicate<OsdMap> condition) {
-        await(what, () -> condition.test(RadosInternals.latestOsdMap(probe())), new String[] {""});
+        await(what, () -> condition.test(RadosInternals.latestOsdMap(probe())), () -> "");
     }
 
-    interface Condition {
-        boolean holds();
-    }
-
-    static void await(String what, Condition condition, String[] instead) {
+    /** @param instead describes the state for the error after the deadline; may be empty */
+    static void await(String what, BooleanSupplier condition, Supplier<String> instead) {
         long deadline = System.nanoTime() + PATIENCE.toNanos();
-        while (!condition.holds()) {
+        while (!condition.getAsBoolean()) {
             if (System.nanoTime() > deadline) {
+                String state = instead.get();
                 throw new IllegalStateException("after " + PATIENCE.toSeconds() + " s it is still not so that " + what
-                        + (instead[0].isEmpty() ? "" : ": " + instead[0]));
+                        + (state.isEmpty() ? "" : ": " + state));
             }
             LockSupport.parkNanos(PAUSE_NANOS);
         }
     }
 
     private Rados probe() {
-        Rados known = probe;
-        if (known == null) {
-            known = connect();
-            probe = known;
+        if (probe == null) {
+            probe = connect();
         }
-        return known;
+        return probe;
     }
 
     @Override
@@ -384,10 +339,7 @@ public final class InProcessCluster implements AutoCloseable {
         for (InProcessOsd osd : osds) {
             thread.await(done -> osd.stop(() -> done.complete(osd)));
         }
-        thread.call(() -> {
-            monitors.forEach(InProcessMonitor::stop);
-            return true;
-        });
+        thread.run(() -> monitors.forEach(InProcessMonitor::stop));
         thread.close();
     }
 }

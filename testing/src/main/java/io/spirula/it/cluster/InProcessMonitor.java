@@ -49,6 +49,8 @@ final class InProcessMonitor {
         }
         String name = ClusterBlueprint.monitorName(rank);
         MemoryKeyValueStore current = store;
+        Map<String, String> metadata = MonMain.metadata();
+        metadata.put("hostname", "localhost"); // The host is the same for all daemons.
         MonDaemon started = new MonDaemon(
                 name,
                 new MonDaemon.Env(
@@ -61,16 +63,9 @@ final class InProcessMonitor {
                         },
                         new Messengers(reactor, random),
                         blueprint.config(new EntityName(EntityType.MON, name)),
-                        metadata()));
+                        metadata));
         started.start();
         daemon = started;
-    }
-
-    /** Returns the metadata that a monitor in a separate process would have. The host is the same for all daemons. */
-    private static Map<String, String> metadata() {
-        Map<String, String> facts = MonMain.metadata();
-        facts.put("hostname", "localhost");
-        return facts;
     }
 
     /** Stops the monitor. Called on the reactor. */

@@ -59,8 +59,11 @@ final class InProcessOsd {
         return daemon != null;
     }
 
-    /** Starts a daemon with the stored data. The OSD boots in the background. */
+    /** Starts a daemon with the stored data, unless one runs. The OSD boots in the background. */
     void start() {
+        if (isRunning()) {
+            return;
+        }
         EntityName name = ClusterBlueprint.osdName(id);
         Config config = blueprint.config(name).with(Map.of("public_addr", "127.0.0.1"));
         MemoryStore opened = open();

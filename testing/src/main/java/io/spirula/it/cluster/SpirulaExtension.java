@@ -1,9 +1,7 @@
 package io.spirula.it.cluster;
 
 import io.spirula.librados.Rados;
-import java.lang.reflect.AnnotatedElement;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.ParameterContext;
 import org.junit.jupiter.api.extension.ParameterResolutionException;
@@ -35,11 +33,13 @@ public final class SpirulaExtension implements ParameterResolver {
 
     @Override
     public Object resolveParameter(ParameterContext parameter, ExtensionContext context) {
-        ExtensionContext owner = owner(context);
-        SpirulaCluster wanted = owner == null ? null : annotation(owner).orElse(null);
-        if (owner == null || wanted == null) {
-            throw new ParameterResolutionException("neither the test nor its class has @SpirulaCluster");
+        ExtensionContext owner = context;
+        while (annotation(owner).isEmpty()) {
+            owner = owner.getParent()
+                    .orElseThrow(() ->
+                            new ParameterResolutionException("neither the test nor its class has @SpirulaCluster"));
         }
+        SpirulaCluster wanted = annotation(owner).orElseThrow();
         // The store belongs to the annotated element's context. The cluster of a method therefore ends with the
         // method, and that of a class with the class.
         Running running =
@@ -47,30 +47,19 @@ public final class SpirulaExtension implements ParameterResolver {
         return parameter.getParameter().getType() == Rados.class ? running.client() : running.cluster();
     }
 
-    private static @Nullable ExtensionContext owner(ExtensionContext context) {
-        ExtensionContext at = context;
-        while (at != null && annotation(at).isEmpty()) {
-            at = at.getParent().orElse(null);
-        }
-        return at;
-    }
-
     private static Optional<SpirulaCluster> annotation(ExtensionContext context) {
-        AnnotatedElement element = context.getElement().orElse(null);
-        return AnnotationSupport.findAnnotation(element, SpirulaCluster.class);
+        return AnnotationSupport.findAnnotation(context.getElement(), SpirulaCluster.class);
     }
 
     private static Running start(SpirulaCluster wanted) {
         InProcessCluster.Builder builder =
                 InProcessCluster.builder().osds(wanted.osds()).auth(wanted.auth());
         for (String option : wanted.options()) {
-            int equals = option.indexOf('=');
-            if (equals < 0) {
+            String[] parts = option.split("=", 2);
+            if (parts.length < 2) {
                 throw new ParameterResolutionException("not 'name = value': " + option);
             }
-            builder.option(
-                    option.substring(0, equals).strip(),
-                    option.substring(equals + 1).strip());
+            builder.option(parts[0].strip(), parts[1].strip());
         }
         InProcessCluster cluster = builder.start();
         try {

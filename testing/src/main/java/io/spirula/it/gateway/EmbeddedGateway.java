@@ -31,22 +31,15 @@ public final class EmbeddedGateway implements AutoCloseable {
     private static final long PATIENCE_SECONDS = 30;
     private static final String USER = "test";
 
-    private final NettyReactor reactor;
-    private final GatewayStore store;
+    private final NettyReactor reactor = NettyReactor.start("s3-gateway");
+    private final GatewayStore store = new MemoryStore();
     private final Gateway gateway;
     private final S3Endpoint endpoint;
 
-    private EmbeddedGateway(NettyReactor reactor, GatewayStore store) {
-        this.reactor = reactor;
-        this.store = store;
+    private EmbeddedGateway() {
         gateway = await(Gateway.open(reactor, store, GatewaySettings.LOCAL));
-        User user = await(gateway.objects().users().find(USER));
-        if (user == null) {
-            User.AccessKey key = new User.AccessKey("test-access-key", "test-secret-key", "", true);
-            user = new User(USER, "Test").withKey(key);
-            await(gateway.objects().users().replace(null, user));
-        }
-        User.AccessKey key = user.keys().getFirst();
+        User.AccessKey key = new User.AccessKey("test-access-key", "test-secret-key", "", true);
+        await(gateway.objects().users().replace(null, new User(USER, "Test").withKey(key)));
         try {
             int port = gateway.listen(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), null);
             endpoint = new S3Endpoint(URI.create("http://127.0.0.1:" + port), key.accessKey(), key.secretKey());
@@ -57,7 +50,7 @@ public final class EmbeddedGateway implements AutoCloseable {
 
     /** Starts a gateway whose objects are in memory, and are gone when it is closed. */
     public static EmbeddedGateway inMemory() {
-        return new EmbeddedGateway(NettyReactor.start("s3-gateway"), new MemoryStore());
+        return new EmbeddedGateway();
     }
 
     public S3Endpoint endpoint() {
