@@ -1,6 +1,7 @@
 package io.spirula.tools;
 
 import java.io.PrintStream;
+import org.jspecify.annotations.Nullable;
 
 /** Ends a command with an exit code and, usually, an error message. */
 public final class CommandFailed extends RuntimeException {
@@ -21,6 +22,14 @@ public final class CommandFailed extends RuntimeException {
     /** Creates a failure without a message, because the command has printed all that there is to say. */
     public CommandFailed(int exitCode) {
         this.exitCode = exitCode;
+    }
+
+    /** Returns a value. If it is null, ends the command with a message and exit code 1. */
+    public static <T> T required(@Nullable T value, String message) {
+        if (value == null) {
+            throw new CommandFailed(message);
+        }
+        return value;
     }
 
     /** Prints the message, and returns the low byte of the exit code, which is all that a process can return. */

@@ -1,37 +1,26 @@
 package io.spirula.tools.crush;
 
 import io.spirula.tools.CommandFailed;
+import io.spirula.tools.CommandLine;
 import java.math.BigInteger;
-import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A command line from which options are consumed one after the other. The remaining words are the arguments. Dashes and
  * underscores in options are equivalent. Ceph: src/common/ceph_argparse.cc.
  */
 final class Arguments {
-    private final ArrayDeque<String> words;
-
-    /** The option that is being parsed, as it was given. */
-    private String option = "";
+    private final CommandLine line;
 
     /** The error messages about invalid numbers so far. As in Ceph, only some options check them. */
     private final StringBuilder complaints = new StringBuilder();
 
     Arguments(String[] args) {
-        words = new ArrayDeque<>(List.of(args));
-    }
-
-    boolean needsUsage() {
-        return words.stream()
-                .takeWhile(word -> !word.equals("--"))
-                .anyMatch(word -> word.equals("-h") || word.equals("--help"));
+        line = new CommandLine(List.of(args), option -> new CommandFailed(missingValue(option)));
     }
 
     /**
@@ -42,42 +31,24 @@ final class Arguments {
      * @param valued gets the word up to its equals sign, and takes the value from this object
      */
     List<String> parse(Predicate<String> flags, Predicate<String> valued) {
-        List<String> others = new ArrayList<>();
-        while (!words.isEmpty()) {
-            option = words.remove();
-            if (option.equals("--")) {
-                break;
-            }
-            String normal = option.startsWith("--") ? option.replace('_', '-') : option;
-            if (!flags.test(normal) && !valued.test(normal.split("=", 2)[0])) {
-                others.add(option);
-            }
-        }
-        others.addAll(words);
-        return others;
+        return line.parse(word -> {
+            String normal = word.startsWith("--") ? word.replace('_', '-') : word;
+            return flags.test(normal) || valued.test(normal.split("=", 2)[0]);
+        });
     }
 
     /** Returns the option's value. Exits if it is missing. */
     String value() {
-        String value = valueIfAny();
-        if (value == null) {
-            throw new CommandFailed(missingValue());
-        }
-        return value;
+        return line.value();
     }
 
-    private @Nullable String valueIfAny() {
-        int equals = option.indexOf('=');
-        return equals < 0 ? words.poll() : option.substring(equals + 1);
-    }
-
-    private String missingValue() {
+    private static String missingValue(String option) {
         return "Option " + option + " requires an argument.";
     }
 
     /** Returns the option's number: 0 if it is invalid, and {@code missing} if there is none. */
     int numberOr(int missing) {
-        String text = valueIfAny();
+        String text = line.valueIf(next -> true);
         return text == null ? missing : (int) parseNumber(text, Integer.SIZE);
     }
 
@@ -95,9 +66,9 @@ final class Arguments {
     }
 
     private <T> T checked(Function<String, T> parser) {
-        String text = valueIfAny();
+        String text = line.valueIf(next -> true);
         if (text == null) {
-            throw new CommandFailed(complaints + missingValue() + "\n");
+            throw new CommandFailed(complaints + missingValue(line.name()) + "\n");
         }
         T number = parser.apply(text);
         if (!complaints.isEmpty()) {
@@ -117,10 +88,10 @@ final class Arguments {
 
     /** Returns the next word, which is a further value of an option. */
     String next(String name) {
-        if (words.isEmpty()) {
+        if (!line.hasNext()) {
             throw new CommandFailed("expecting additional argument" + (name.isEmpty() ? "" : " to " + name));
         }
-        return words.remove();
+        return line.next();
     }
 
     /** Parses the number at the beginning of a text, or returns 0, as C's atof does. */

@@ -1,5 +1,6 @@
 package io.spirula.tools.crush;
 
+import io.spirula.crush.Bucket;
 import io.spirula.crush.CrushMap;
 import io.spirula.crush.CrushMapper;
 import io.spirula.crush.Rule;
@@ -127,7 +128,7 @@ final class CrushTester {
             return;
         }
         int objects = maxX - minX + 1;
-        float expectedObjects = Math.min(size, mostAffected(map, rule)) * objects;
+        float[] expected = expected(totalWeight, Math.min(size, mostAffected(map, rule)) * objects);
         StringBuilder lines = new StringBuilder();
         try (CsvFiles csv = options.csvPrefix == null
                 ? null
@@ -143,25 +144,18 @@ final class CrushTester {
                 }
             }
             if (csv != null) {
-                csv.finish(stored, weights, expected(totalWeight, expectedObjects));
+                csv.finish(stored, weights, expected);
             }
         } catch (IOException e) {
             throw new CommandFailed("crushtool: error writing CSV files: " + e);
         }
-        if (options.utilization && !options.statistics) {
-            for (int device = 0; device < stored.length; device++) {
-                lines.append("  device " + device + ":\t" + stored[device] + "\n");
-            }
-        }
         if (options.statistics) {
             sizes.forEach((length, count) -> lines.append("rule " + number + " (" + ruleName(number) + ") num_rep "
                     + size + " result size == " + length + ":\t" + count + "/" + objects + "\n"));
-            float[] all = expected(totalWeight, expectedObjects);
             for (int device = 0; device < stored.length; device++) {
-                float expected = all[device];
-                if (options.utilization ? expected > 0 && stored[device] > 0 : options.utilizationAll) {
+                if (options.utilization ? expected[device] > 0 && stored[device] > 0 : options.utilizationAll) {
                     lines.append("  device " + device + ":\t\t stored : " + stored[device] + "\t expected : "
-                            + CppFloat.text(expected) + "\n");
+                            + CppFloat.text(expected[device]) + "\n");
                 }
             }
         }
@@ -182,9 +176,8 @@ final class CrushTester {
             int number, int size, int x, int[] stored, SortedMap<Integer, Integer> sizes, StringBuilder lines) {
         int length;
         if (options.simulate) {
-            int[] placed = random.place(number, size, weights);
-            length = placed.length;
-            result = placed;
+            result = random.place(number, size, weights);
+            length = result.length;
         } else {
             int input = options.pool == -1 ? x : CrushHash.hash(x, (int) options.pool);
             length = run(mapper, workspace, number, input, size);
@@ -233,37 +226,25 @@ final class CrushTester {
      * get_maximum_affected_by_rule.
      */
     static int mostAffected(CrushMap map, Rule rule) {
-        List<Integer> types = new ArrayList<>();
         Map<Integer, Integer> wanted = new HashMap<>();
-        for (RuleStep step : rule.steps()) {
-            if (step.op() >= RuleStep.CHOOSE_FIRSTN && step.op() != RuleStep.EMIT) {
-                types.add(step.arg2());
-                wanted.put(step.arg2(), step.arg1());
+        Map<Integer, Integer> named = new HashMap<>();
+        for (RuleStep step : choices(rule)) {
+            wanted.put(step.arg2(), step.arg1());
+            for (Bucket bucket : map.buckets()) {
+                if (bucket.type() == step.arg2() && map.itemName(bucket.id()) != null) {
+                    named.merge(bucket.type(), 1, Integer::sum);
+                }
             }
         }
-        Map<Integer, Integer> most = new HashMap<>();
-        for (int type : types) {
-            int named = (int) map.buckets().stream()
-                    .filter(b -> b.type() == type && map.itemName(b.id()) != null)
-                    .count();
-            most.merge(type, named, Integer::sum);
-        }
-        int least = Math.max(map.maxBuckets(), map.maxDevices());
-        for (int type : types) {
-            int count = most.getOrDefault(type, 0);
-            int asked = wanted.getOrDefault(type, 0);
-            if (asked > 0 && asked < count) {
-                count = asked;
-                most.put(type, asked);
-            }
-        }
-        for (int type : types) {
-            int count = most.getOrDefault(type, 0);
-            if (count > 0 && count < least) {
-                least = count;
-            }
-        }
-        return least;
+        wanted.forEach((type, asked) -> named.computeIfPresent(type, (t, n) -> asked > 0 ? Math.min(asked, n) : n));
+        return named.values().stream().reduce(Math.max(map.maxBuckets(), map.maxDevices()), Math::min);
+    }
+
+    /** Returns the steps that Ceph's tester takes for choices. They include those that change a setting. */
+    static List<RuleStep> choices(Rule rule) {
+        return rule.steps().stream()
+                .filter(step -> step.op() >= RuleStep.CHOOSE_FIRSTN && step.op() != RuleStep.EMIT)
+                .toList();
     }
 
     // ---- --compare

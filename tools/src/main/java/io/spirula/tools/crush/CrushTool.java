@@ -15,6 +15,7 @@ import io.spirula.crush.Reclassification;
 import io.spirula.crush.Rule;
 import io.spirula.crush.text.CrushCompileException;
 import io.spirula.tools.CommandFailed;
+import io.spirula.tools.Tool;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -24,6 +25,7 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * The {@code crushtool} command, which builds, compiles, edits, prints and tests CRUSH maps. Ceph:
@@ -37,7 +39,6 @@ public final class CrushTool {
     private final PrintStream out;
     private final PrintStream err;
     private CrushMap map = CrushMap.empty();
-    private boolean modified;
 
     private CrushTool(Options options, InputStream in, PrintStream out, PrintStream err) {
         this.options = options;
@@ -61,8 +62,8 @@ public final class CrushTool {
             return 1;
         }
         try {
-            Arguments arguments = new Arguments(args);
-            if (arguments.needsUsage()) {
+            if (Tool.wantsHelp(
+                    Stream.of(args).takeWhile(word -> !word.equals("--")).toList())) {
                 out.print(resource("usage.txt"));
                 return 0;
             }
@@ -70,7 +71,7 @@ public final class CrushTool {
                 out.print(resource("help-output.txt"));
                 return 0;
             }
-            return new CrushTool(new Options(arguments, out), in, out, err).run();
+            return new CrushTool(new Options(new Arguments(args), out), in, out, err).run();
         } catch (CommandFailed failure) {
             return failure.report(err);
         } catch (IOException e) {
@@ -90,7 +91,7 @@ public final class CrushTool {
         input();
         edit();
         display();
-        if (modified) {
+        if (options.modifies()) {
             output();
         }
         return 0;
@@ -132,19 +133,14 @@ public final class CrushTool {
         }
         if (options.build) {
             map = new MapBuilder(options, err).build();
-            modified = true;
         }
     }
 
     private byte[] read(String file) throws IOException {
         Path path = Path.of(file);
-        if (!Files.exists(path)) {
-            throw new CommandFailed(
-                    ME + ": error reading '" + file + "': can't open " + file + ": (2) No such file or directory");
-        }
         if (!Files.isReadable(path)) {
-            throw new CommandFailed(
-                    ME + ": error reading '" + file + "': can't open " + file + ": (13) Permission denied");
+            String reason = Files.exists(path) ? "(13) Permission denied" : Errno.ENOENT.text();
+            throw new CommandFailed(ME + ": error reading '" + file + "': can't open " + file + ": " + reason);
         }
         return Files.readAllBytes(path);
     }
@@ -165,7 +161,6 @@ public final class CrushTool {
         try {
             String text = Files.readString(path, StandardCharsets.ISO_8859_1);
             map = CrushCompiler.compile(text, options.source);
-            modified = true;
         } catch (CrushCompileException e) {
             throw e.getMessage().isEmpty() ? new CommandFailed(1) : new CommandFailed(e.getMessage());
         }
@@ -178,7 +173,6 @@ public final class CrushTool {
         options.tunables.forEach((name, value) -> {
             if (value >= 0) {
                 editor.setTunables(editor.tunables().with(name, value));
-                modified = true;
             }
         });
         try {
@@ -186,7 +180,6 @@ public final class CrushTool {
             rules(editor);
             if (options.reweight) {
                 editor.reweight();
-                modified = true;
             }
             if (options.rebuildClassRoots) {
                 try {
@@ -194,13 +187,11 @@ public final class CrushTool {
                 } catch (CrushEditException e) {
                     throw new CommandFailed("failed to rebuidl roots with classes"); // The spelling is stock's.
                 }
-                modified = true;
             }
             options.subtreeClasses.forEach((bucket, name) -> {
                 if (editor.itemId(bucket) != null) { // Like stock, ignores a missing name.
                     editor.setSubtreeClass(bucket, name);
                 }
-                modified = true;
             });
             if (options.reclassify) {
                 reclassify(editor);
@@ -208,8 +199,7 @@ public final class CrushTool {
         } catch (CrushEditException e) {
             throw new CommandFailed(-e.errno().number(), ME + " " + e.errno().text());
         }
-        modified |= options.changesItems();
-        if (modified) {
+        if (options.modifies()) {
             map = editor.build();
         }
     }
@@ -225,7 +215,6 @@ public final class CrushTool {
             }
             throw new CommandFailed("failed to reclassify map");
         }
-        modified = true;
     }
 
     private void rules(CrushEditor editor) {
@@ -244,7 +233,6 @@ public final class CrushTool {
             } catch (CrushEditException e) {
                 throw new CommandFailed(String.valueOf(e.getMessage()));
             }
-            modified = true;
         }
         if (options.removeRule) {
             int number = editor.ruleId(options.ruleName);
@@ -252,7 +240,6 @@ public final class CrushTool {
                 throw new CommandFailed(0, "rule " + options.ruleName + " does not exist");
             }
             editor.removeRule(number);
-            modified = true;
         }
     }
 
@@ -284,9 +271,7 @@ public final class CrushTool {
             check();
         }
         if (options.test) {
-            if (options.testing.utilization || options.testing.utilizationAll) {
-                options.testing.statistics = true;
-            }
+            options.testing.statistics |= options.testing.utilization || options.testing.utilizationAll;
             options.testing.csvPrefix = options.csv ? options.csvName : null;
             new CrushTester(map, options.testing, out, err).test();
         }

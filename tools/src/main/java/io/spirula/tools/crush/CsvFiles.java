@@ -10,6 +10,9 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * Writes the files of {@code --output-csv} for one rule: the devices of each input, the number of inputs on each
@@ -38,12 +41,12 @@ final class CsvFiles implements AutoCloseable {
         this.firstX = firstX;
         this.devices = devices;
         inputsPerBatch = inputs / Math.max(1, options.batches);
-        StringBuilder header = new StringBuilder("Input");
-        for (int i = 0; i < options.replicas; i++) {
-            header.append(", OSD").append(i);
-        }
         placements = Files.newBufferedWriter(file("placement_information"), StandardCharsets.ISO_8859_1);
-        placements.append(header).append('\n');
+        placements.append("Input" + numbered(", OSD", options.replicas)).append('\n');
+    }
+
+    private static String numbered(String column, int count) {
+        return IntStream.range(0, count).mapToObj(i -> column + i).collect(Collectors.joining());
     }
 
     private Path file(String name) {
@@ -111,27 +114,18 @@ final class CsvFiles implements AutoCloseable {
      * for each device with any input.
      */
     private void writeBatches(String name, String column, int columns) throws IOException {
-        StringBuilder header = new StringBuilder("Batch Round");
-        for (int i = 0; i < columns; i++) {
-            header.append(column).append(i);
-        }
         batch(options.batches - 1);
         List<String> lines = new ArrayList<>();
         for (int[] counts : batches) {
-            StringBuilder line = new StringBuilder().append(lines.size());
-            for (int count : counts) {
-                line.append(',').append(count);
-            }
-            lines.add(line.toString());
+            String cells = Arrays.stream(counts).mapToObj(count -> "," + count).collect(Collectors.joining());
+            lines.add(lines.size() + cells);
         }
-        write(name, header.toString(), lines);
+        write(name, "Batch Round" + numbered(column, columns), lines);
     }
 
     private void write(String name, String header, List<String> lines) throws IOException {
-        Files.writeString(
-                file(name),
-                header + "\n" + String.join("\n", lines) + (lines.isEmpty() ? "" : "\n"),
-                StandardCharsets.ISO_8859_1);
+        List<String> all = Stream.concat(Stream.of(header), lines.stream()).toList();
+        Files.write(file(name), all, StandardCharsets.ISO_8859_1);
     }
 
     @Override

@@ -34,10 +34,7 @@ record MapCheck(CrushMap map) {
                     }
                 }
                 if (names.size() > 1 && !names.equals(before)) {
-                    lines.append("overlapped rules in ruleset ")
-                            .append(kind >> 8)
-                            .append(": ");
-                    lines.append(String.join(", ", names)).append('\n');
+                    lines.append("overlapped rules in ruleset " + (kind >> 8) + ": " + String.join(", ", names) + "\n");
                 }
                 before = names;
             }

@@ -184,30 +184,21 @@ final class Options {
     }
 
     boolean hasAction() {
-        return check
-                || compile
-                || decompile
-                || build
-                || test
-                || reweight
-                || !tunables.isEmpty()
-                || tree
-                || dump
-                || item >= 0
-                || addBucket
-                || move != null
-                || addRule
-                || removeRule
-                || location >= 0
-                || bucketTree
-                || reclassify
-                || rebuildClassRoots
-                || !compare.isEmpty()
-                || !remove.isEmpty()
-                || !reweightItem.isEmpty();
+        boolean shows = decompile || tree || dump || location >= 0 || bucketTree;
+        boolean examines = check || test || !compare.isEmpty();
+        return shows || examines || createsOrEdits() || !tunables.isEmpty();
     }
 
-    boolean changesItems() {
-        return item >= 0 || addBucket || move != null || !remove.isEmpty() || !reweightItem.isEmpty();
+    /** Returns whether there is a new map to write. */
+    boolean modifies() {
+        return createsOrEdits()
+                || !subtreeClasses.isEmpty()
+                || tunables.values().stream().anyMatch(n -> n >= 0);
+    }
+
+    private boolean createsOrEdits() {
+        boolean editsItems = item >= 0 || addBucket || move != null || !remove.isEmpty() || !reweightItem.isEmpty();
+        boolean editsRules = addRule || removeRule;
+        return compile || build || editsItems || editsRules || reweight || reclassify || rebuildClassRoots;
     }
 }

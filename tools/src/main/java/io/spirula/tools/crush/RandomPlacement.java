@@ -4,8 +4,8 @@ import io.spirula.crush.Bucket;
 import io.spirula.crush.CrushContent;
 import io.spirula.crush.CrushMap;
 import io.spirula.crush.Rule;
-import io.spirula.crush.RuleStep;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -43,9 +43,7 @@ final class RandomPlacement {
         int wanted = Math.min(size, most);
         for (int attempt = 0; attempt < TRIES; attempt++) {
             int[] trial = new int[wanted];
-            for (int i = 0; i < wanted; i++) {
-                trial[i] = next(map.maxDevices());
-            }
+            Arrays.setAll(trial, i -> next(map.maxDevices()));
             if (isValid(rule, trial, weights)) {
                 return trial;
             }
@@ -60,12 +58,9 @@ final class RandomPlacement {
                 return false;
             }
         }
-        List<String> types = new ArrayList<>();
-        for (RuleStep step : rule.steps()) {
-            if (step.op() >= RuleStep.CHOOSE_FIRSTN && step.op() != RuleStep.EMIT) {
-                types.add(Objects.requireNonNullElse(map.typeName(step.arg2()), ""));
-            }
-        }
+        List<String> types = CrushTester.choices(rule).stream()
+                .map(step -> Objects.requireNonNullElse(map.typeName(step.arg2()), ""))
+                .toList();
         if (types.equals(List.of("osd")) && "osd".equals(map.typeName(0))) {
             return true;
         }
@@ -86,12 +81,8 @@ final class RandomPlacement {
 
     /** Marks a share of the devices in a share of the lowest buckets as down. */
     void markDown(int[] weights, float deviceRatio, float bucketRatio) {
-        List<Bucket> lowest = new ArrayList<>();
-        for (Bucket bucket : map.buckets()) {
-            if (bucket.weight() > 0 && bucket.size() > 0 && bucket.item(0) >= 0) {
-                lowest.add(bucket);
-            }
-        }
+        List<Bucket> lowest = new ArrayList<>(map.buckets());
+        lowest.removeIf(bucket -> bucket.weight() <= 0 || bucket.size() == 0 || bucket.item(0) < 0);
         for (int i = 0; i < lowest.size() && lowest.size() > 1; i++) {
             Collections.swap(lowest, i, next(lowest.size() - 1));
         }

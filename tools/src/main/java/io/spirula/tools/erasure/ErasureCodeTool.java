@@ -1,13 +1,12 @@
 package io.spirula.tools.erasure;
 
-import io.spirula.common.config.CommonOptions;
 import io.spirula.common.config.ConfigException;
-import io.spirula.common.types.EntityType;
 import io.spirula.common.types.Errno;
 import io.spirula.erasure.CheckedProfile;
 import io.spirula.erasure.ErasureCode;
 import io.spirula.erasure.InvalidProfileException;
 import io.spirula.tools.CommandFailed;
+import io.spirula.tools.Tool;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;
@@ -48,39 +47,30 @@ public final class ErasureCodeTool {
                                           result is stored in {fname} file
         """;
 
-    private final PrintStream out;
-    private final PrintStream err;
-
-    private ErasureCodeTool(PrintStream out, PrintStream err) {
-        this.out = out;
-        this.err = err;
-    }
+    private ErasureCodeTool() {}
 
     public static void main(String[] args) {
-        int code = run(List.of(args), System.getenv(), System.out, System.err);
-        System.out.flush();
-        System.exit(code);
+        Tool.exit(out -> run(List.of(args), System.getenv(), out, System.err));
     }
 
     /** Runs the command and returns its exit code. */
     public static int run(List<String> args, Map<String, String> environment, PrintStream out, PrintStream err) {
         try {
-            List<String> words = CommonOptions.parse(args, EntityType.CLIENT, CommonOptions.Kind.CLIENT, environment)
-                    .rest();
+            List<String> words = Tool.clientOptions(args, environment).rest();
             if (words.isEmpty()
                     || words.getFirst().equals("-h")
                     || words.getFirst().equals("--help")) {
                 out.print(USAGE);
                 return 0;
             }
-            return new ErasureCodeTool(out, err).run(words.getFirst(), words.subList(1, words.size()));
+            return run(words.getFirst(), words.subList(1, words.size()), out, err);
         } catch (CommandFailed | ConfigException | IOException e) {
             err.println(e.getMessage());
             return 1;
         }
     }
 
-    private int run(String command, List<String> args) throws IOException {
+    private static int run(String command, List<String> args, PrintStream out, PrintStream err) throws IOException {
         int needed = switch (command) {
             case "test-plugin-exists", "validate-profile" -> 1;
             case "calc-chunk-size" -> 2;
@@ -91,11 +81,11 @@ public final class ErasureCodeTool {
             throw misuse("not enought arguments");
         }
         if (command.equals("test-plugin-exists")) {
-            return testPlugin(args.getFirst());
+            return testPlugin(args.getFirst(), err);
         }
         ErasureCode code = code(args.getFirst());
         switch (command) {
-            case "validate-profile" -> show(code, args.subList(1, args.size()));
+            case "validate-profile" -> show(code, args.subList(1, args.size()), out);
             case "calc-chunk-size" -> out.println(code.chunkSize(positive(args.get(1), "invalid object size")));
             case "encode" -> encode(stripes(code, args.get(1)), numbers(args.get(2)), args.get(3));
             default -> decode(stripes(code, args.get(1)), numbers(args.get(2)), args.get(3));
@@ -106,7 +96,7 @@ public final class ErasureCodeTool {
     /**
      * Prints whether a plugin exists. The exit code is the low byte of the negative error number, as from stock's tool.
      */
-    private int testPlugin(String plugin) {
+    private static int testPlugin(String plugin, PrintStream err) {
         boolean exists = PLUGINS.contains(plugin);
         err.println(exists ? "load: " + plugin + " " : "there is no erasure code plugin '" + plugin + "'");
         return exists ? 0 : -Errno.EIO & 0xff;
@@ -138,7 +128,7 @@ public final class ErasureCodeTool {
         }
     }
 
-    private void show(ErasureCode code, List<String> wanted) {
+    private static void show(ErasureCode code, List<String> wanted, PrintStream out) {
         for (String parameter : wanted) {
             if (!PARAMETERS.contains(parameter)) {
                 throw misuse("invalid display param: " + parameter);

@@ -10,20 +10,18 @@ import io.spirula.common.encoding.MalformedInput;
 import io.spirula.common.maps.mon.MonInfo;
 import io.spirula.common.maps.mon.MonMap;
 import io.spirula.common.types.EntityAddrs;
-import io.spirula.common.types.EntityType;
 import io.spirula.common.types.Uuid;
 import io.spirula.tools.CommandFailed;
-import java.io.FileDescriptor;
-import java.io.FileOutputStream;
+import io.spirula.tools.Tool;
 import java.io.IOException;
 import java.io.PrintStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -61,10 +59,7 @@ public final class MonMapTool {
     }
 
     public static void main(String[] args) {
-        PrintStream out = new PrintStream(new FileOutputStream(FileDescriptor.out), false, StandardCharsets.UTF_8);
-        int code = run(List.of(args), System.getenv(), Instant.now(), new SecureRandom(), out, System.err);
-        out.flush();
-        System.exit(code);
+        Tool.exit(out -> run(List.of(args), System.getenv(), Instant.now(), new SecureRandom(), out, System.err));
     }
 
     /** Runs the command and returns its exit code. */
@@ -78,15 +73,15 @@ public final class MonMapTool {
         if (args.isEmpty()) {
             err.println(ME + "-h or --help for usage");
             return 1;
-        } else if (args.contains("-h") || args.contains("--help")) {
+        } else if (Tool.wantsHelp(args)) {
             out.print(USAGE);
             return 0;
         }
         try {
-            CommonOptions common = CommonOptions.parse(args, EntityType.CLIENT, CommonOptions.Kind.CLIENT, environment);
+            CommonOptions common = Tool.clientOptions(args, environment);
             boolean isFsidGiven = args.stream().anyMatch(a -> a.equals("--fsid") || a.startsWith("--fsid="));
             MonMapTool tool = new MonMapTool(out, isFsidGiven);
-            Path file = tool.parse(new ArrayList<>(common.rest()));
+            Path file = tool.parse(new ArrayDeque<>(common.rest()));
             out.println(ME + "monmap file " + file);
             tool.edit(file, DaemonOptions.uuid("fsid", common.config().string("fsid", "")), now, random);
             return 0;
@@ -99,7 +94,7 @@ public final class MonMapTool {
         }
     }
 
-    private Path parse(List<String> words) {
+    private Path parse(ArrayDeque<String> words) {
         List<String> files = new ArrayList<>();
         while (!words.isEmpty()) {
             String word = words.removeFirst();
@@ -123,11 +118,8 @@ public final class MonMapTool {
         return new CommandFailed(line + "\nmonmaptool -h for usage");
     }
 
-    private static String next(List<String> words) {
-        if (words.isEmpty()) {
-            throw new CommandFailed("monmaptool -h for usage");
-        }
-        return words.removeFirst();
+    private static String next(ArrayDeque<String> words) {
+        return CommandFailed.required(words.poll(), "monmaptool -h for usage");
     }
 
     /** Parses all addresses of one monitor, with or without brackets around them. */

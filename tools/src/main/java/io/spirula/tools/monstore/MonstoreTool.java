@@ -14,11 +14,9 @@ import io.spirula.librados.RadosException;
 import io.spirula.mon.daemon.RebuiltStore;
 import io.spirula.mon.store.RocksKeyValueStore;
 import io.spirula.mon.store.StoreFailure;
-import java.io.FileDescriptor;
-import java.io.FileOutputStream;
+import io.spirula.tools.Tool;
 import java.io.IOException;
 import java.io.PrintStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -57,10 +55,7 @@ public final class MonstoreTool {
     }
 
     public static void main(String[] args) {
-        PrintStream out = new PrintStream(new FileOutputStream(FileDescriptor.out), false, StandardCharsets.UTF_8);
-        int code = run(List.of(args), System.getenv(), out, System.err);
-        out.flush();
-        System.exit(code);
+        Tool.exit(out -> run(List.of(args), System.getenv(), out, System.err));
     }
 
     /** Runs the command and returns its exit code. */
@@ -76,7 +71,7 @@ public final class MonstoreTool {
             if (dashes >= 0) {
                 words.addAll(args.subList(dashes + 1, args.size()));
             }
-            if (words.size() < 2 || words.contains("--help") || words.contains("-h")) {
+            if (words.size() < 2 || Tool.wantsHelp(words)) {
                 err.print(USAGE);
                 return 1;
             }

@@ -68,10 +68,7 @@ record ObjectActions(
     }
 
     private static String required(Iterator<String> words, String verb) {
-        if (!words.hasNext()) {
-            throw new CommandFailed("Missing key for " + verb);
-        }
-        return words.next();
+        return CommandFailed.required(next(words), "Missing key for " + verb);
     }
 
     private void change(ObjectChange change) {
@@ -154,10 +151,7 @@ record ObjectActions(
 
     private Bytes attribute(String name) {
         Bytes value = store.ask(s -> s.attributes(collection, object)).get(Bytes.of(name));
-        if (value == null) {
-            throw new CommandFailed("getattr: (61) No data available");
-        }
-        return value;
+        return CommandFailed.required(value, "getattr: (61) No data available");
     }
 
     private void setAttribute(String name, Bytes value) {
@@ -169,26 +163,19 @@ record ObjectActions(
     }
 
     private SortedMap<Bytes, Bytes> pairs() {
-        return store.ask(s -> {
-            TreeMap<Bytes, Bytes> all = new TreeMap<>();
-            Bytes after = null;
-            for (SortedMap<Bytes, Bytes> page = s.omap(collection, object, null, PAIRS_AT_ONCE);
-                    !page.isEmpty();
-                    page = s.omap(collection, object, after, PAIRS_AT_ONCE)) {
-                all.putAll(page);
-                after = page.lastKey();
-            }
-            return all;
-        });
+        SortedMap<Bytes, Bytes> all = new TreeMap<>();
+        SortedMap<Bytes, Bytes> page;
+        do {
+            page = store.ask(s -> s.omap(collection, object, all.isEmpty() ? null : all.lastKey(), PAIRS_AT_ONCE));
+            all.putAll(page);
+        } while (!page.isEmpty());
+        return all;
     }
 
     private Bytes pair(String key) {
         Bytes value = store.ask(s -> s.omapValues(collection, object, List.of(Bytes.of(key))))
                 .get(Bytes.of(key));
-        if (value == null) {
-            throw new CommandFailed("Key not found");
-        }
-        return value;
+        return CommandFailed.required(value, "Key not found");
     }
 
     /** Reads a file, or standard input if {@code file} is null or {@code -}. */

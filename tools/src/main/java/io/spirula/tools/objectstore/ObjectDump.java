@@ -7,6 +7,7 @@ import io.spirula.common.pg.SnapSet;
 import io.spirula.common.types.IntervalSet;
 import io.spirula.common.types.ObjectId;
 import java.util.StringJoiner;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** The output of the action {@code dump}. Source: object_info_t::dump and SnapSet::dump. */
@@ -58,17 +59,12 @@ final class ObjectDump {
     }
 
     private static Json snapSet(SnapSet set) {
-        return Json.object()
-                .put("seq", set.sequence())
-                .put(
-                        "clones",
-                        Json.list(
-                                set.clones(),
-                                clone -> Json.object()
-                                        .put("snap", clone)
-                                        .put("size", set.cloneSize().getOrDefault(clone, 0L))
-                                        .put("overlap", text(set.cloneOverlap().get(clone)))
-                                        .put("snaps", set.snapsOf(clone))));
+        Function<Long, Object> describe = clone -> Json.object()
+                .put("snap", clone)
+                .put("size", set.cloneSize().getOrDefault(clone, 0L))
+                .put("overlap", text(set.cloneOverlap().get(clone)))
+                .put("snaps", set.snapsOf(clone));
+        return Json.object().put("seq", set.sequence()).put("clones", Json.list(set.clones(), describe));
     }
 
     private static String text(@Nullable IntervalSet ranges) {

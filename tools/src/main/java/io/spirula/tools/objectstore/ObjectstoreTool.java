@@ -17,12 +17,11 @@ import io.spirula.osd.store.StoreException;
 import io.spirula.osd.store.Transaction;
 import io.spirula.osd.store.rocks.StoreCheck;
 import io.spirula.tools.CommandFailed;
-import java.io.FileDescriptor;
-import java.io.FileOutputStream;
+import io.spirula.tools.CommandLine;
+import io.spirula.tools.Tool;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -74,17 +73,14 @@ public final class ObjectstoreTool {
     }
 
     public static void main(String[] args) {
-        PrintStream out = new PrintStream(new FileOutputStream(FileDescriptor.out), false, StandardCharsets.UTF_8);
-        int code = run(List.of(args), System.in, out, System.err);
-        out.flush();
-        System.exit(code);
+        Tool.exit(out -> run(List.of(args), System.in, out, System.err));
     }
 
     /** Runs the command and returns its exit code. */
     public static int run(List<String> args, InputStream in, PrintStream out, PrintStream err) {
         ObjectstoreTool tool = new ObjectstoreTool(in, out);
         try {
-            if (args.isEmpty() || args.contains("--help") || args.contains("-h")) {
+            if (args.isEmpty() || Tool.wantsHelp(args)) {
                 out.print(USAGE);
                 return args.isEmpty() ? 1 : 0;
             }
@@ -107,38 +103,23 @@ public final class ObjectstoreTool {
     }
 
     private void parse(List<String> args) {
-        for (int i = 0; i < args.size(); i++) {
-            String arg = args.get(i);
-            int equals = arg.startsWith("--") ? arg.indexOf('=') : -1;
-            String name = equals < 0 ? arg : arg.substring(0, equals);
-            switch (name) {
+        CommandLine line = new CommandLine(
+                args, name -> new CommandFailed("the required argument for option '" + name + "' is missing"));
+        while (line.hasNext()) {
+            String word = line.next();
+            switch (line.name()) {
                 case "--force" -> force = true;
                 case "--head" -> headsOnly = true;
+                case "--data-path" -> data = Path.of(line.value());
+                case "--pgid" -> group = StoredObjectName.collection(line.value());
+                case "--op" -> operation = line.value();
+                case "--mon-store-path" -> monStore = Path.of(line.value());
+                case "--type", "--format" -> line.value(); // The store's type is detected, and there is one format.
                 case "--no-mon-config" -> {} // The command does not contact the monitors.
-                case "--data-path", "--pgid", "--op", "--type", "--format", "--mon-store-path" -> {
-                    if (equals < 0 && i + 1 == args.size()) {
-                        throw new CommandFailed("the required argument for option '" + name + "' is missing");
-                    }
-                    set(name, equals < 0 ? args.get(++i) : arg.substring(equals + 1));
-                }
-                default -> {
-                    if (name.startsWith("--")) {
-                        throw new CommandFailed("unrecognised option '" + arg + "'");
-                    }
-                    words.add(arg);
-                }
+                case String name
+                when name.startsWith("--") -> throw new CommandFailed("unrecognised option '" + word + "'");
+                default -> words.add(word);
             }
-        }
-    }
-
-    private void set(String name, String value) {
-        switch (name) {
-            case "--data-path" -> data = Path.of(value);
-            case "--pgid" -> group = StoredObjectName.collection(value);
-            case "--op" -> operation = value;
-            case "--mon-store-path" -> monStore = Path.of(value);
-            // These options are not needed, because the store's type is detected and there is only one format.
-            default -> {}
         }
     }
 
@@ -171,10 +152,8 @@ public final class ObjectstoreTool {
 
     private void operate(OfflineStore store, String name) throws IOException {
         switch (name) {
-            case "list" -> {
-                String wanted = words.isEmpty() ? null : words.getFirst();
-                find(store, wanted).forEach(out::println);
-            }
+            case "list" ->
+                find(store, words.isEmpty() ? null : words.getFirst()).forEach(out::println);
             case "list-pgs" -> groups(store).forEach(id -> out.println(StoredObjectName.text(id)));
             case "info" -> {
                 CollectionId id = required(store);
@@ -197,10 +176,8 @@ public final class ObjectstoreTool {
                 out.println("Marking complete succeeded");
             }
             case "update-mon-db" -> {
-                if (monStore == null) {
-                    throw new CommandFailed("Please specify the path to monitor db to update");
-                }
-                new MonStoreUpdate(store, Objects.requireNonNull(data), out).run(monStore);
+                Path target = CommandFailed.required(monStore, "Please specify the path to monitor db to update");
+                new MonStoreUpdate(store, Objects.requireNonNull(data), out).run(target);
             }
             default ->
                 throw new CommandFailed(
@@ -214,10 +191,13 @@ public final class ObjectstoreTool {
     }
 
     private CollectionId required(OfflineStore store) {
-        CollectionId id = group;
-        if (id == null || id.pg() == null) {
+        if (group == null || group.pg() == null) {
             throw new CommandFailed("Must provide pgid");
         }
+        return existing(store, group);
+    }
+
+    private static CollectionId existing(OfflineStore store, CollectionId id) {
         if (!store.ask(s -> s.exists(id))) {
             throw new CommandFailed("PG '" + StoredObjectName.text(id) + "' not found");
         }
@@ -284,10 +264,7 @@ public final class ObjectstoreTool {
             }
             named = found.getFirst();
         }
-        CollectionId collection = named.collection() == null ? required(store) : named.collection();
-        if (!store.ask(s -> s.exists(collection))) {
-            throw new CommandFailed("PG '" + StoredObjectName.text(collection) + "' not found");
-        }
+        CollectionId collection = named.collection() == null ? required(store) : existing(store, named.collection());
         List<String> action = words.subList(1, words.size());
         if (!action.getFirst().equals("set-bytes") && !ObjectActions.exists(store, collection, named.object())) {
             throw new CommandFailed(named + " No such file or directory");

@@ -46,10 +46,7 @@ final class OfflineStore implements AutoCloseable {
         try {
             return result.orTimeout(DEADLINE_MINUTES, TimeUnit.MINUTES).join();
         } catch (CompletionException e) {
-            if (e.getCause() instanceof RuntimeException cause) {
-                throw cause;
-            }
-            throw e;
+            throw e.getCause() instanceof RuntimeException cause ? cause : e;
         }
     }
 
@@ -76,19 +73,13 @@ final class OfflineStore implements AutoCloseable {
     /** Submits a transaction and waits until it is durable. */
     void submit(Transaction transaction) {
         CompletableFuture<Boolean> durable = new CompletableFuture<>();
-        onReactor(() -> {
-            store.submit(transaction, () -> durable.complete(true));
-            return true;
-        });
+        await(CompletableFuture.runAsync(() -> store.submit(transaction, () -> durable.complete(true)), reactor));
         await(durable);
     }
 
     @Override
     public void close() {
-        onReactor(() -> {
-            store.close();
-            return true;
-        });
+        await(CompletableFuture.runAsync(store::close, reactor));
         reactor.close();
     }
 }

@@ -16,7 +16,6 @@ import java.time.Instant;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -38,16 +37,14 @@ record MapCreation(Config config, Instant now) {
      * sections name.
      */
     OsdMap ofSections() {
-        SortedMap<Integer, String> osds = new TreeMap<>();
         Map<String, Integer> bySection = new TreeMap<>(); // The order of the OSDs determines the ids of the buckets.
         for (String section : config.file().sectionNames()) {
             Matcher m = OSD_SECTION.matcher(section);
             if (m.matches()) {
                 bySection.put(section, Integer.parseInt(m.group(1)));
-                osds.put(Integer.parseInt(m.group(1)), section);
             }
         }
-        int last = osds.isEmpty() ? 0 : osds.lastKey();
+        int last = bySection.values().stream().reduce(0, Math::max);
         long most = config.integer("mon_max_osd", 10_000);
         if (last > most) {
             throw new ConfigException("[osd." + last + "] in the configuration is above mon_max_osd " + most);

@@ -1,16 +1,17 @@
 package io.spirula.tools.osdmaptool;
 
 import io.spirula.tools.CommandFailed;
-import java.util.ArrayList;
+import io.spirula.tools.CommandLine;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
+import java.util.Objects;
+import java.util.stream.Stream;
 
 /**
  * The parsed command line of osdmaptool. Options may appear in any place, and dashes in their names may be underscores.
  * Source: tools/osdmaptool.cc and common/ceph_argparse.cc.
  */
 final class Options {
-    final List<String> files = new ArrayList<>();
+    final List<String> files;
     boolean help;
     boolean print;
     String dumpFormat = "";
@@ -52,35 +53,13 @@ final class Options {
     /** An option of stock's tool that this one does not support, or an empty text. */
     String unsupported = "";
 
-    private final List<String> words;
-
-    private Options(List<String> words) {
-        this.words = new ArrayList<>(words);
+    Options(List<String> words) {
+        CommandLine line = new CommandLine(
+                words, option -> new CommandFailed("Option " + option.replace('_', '-') + " requires an argument.\n"));
+        files = line.parse(word -> take(line.name().replace('_', '-'), line));
     }
 
-    static Options parse(List<String> words) {
-        Options options = new Options(words);
-        while (!options.words.isEmpty()) {
-            String word = options.words.remove(0);
-            if (word.equals("--")) { // The remaining words are files, even if they look like options.
-                options.files.addAll(options.words);
-                break;
-            }
-            if (!options.take(word)) {
-                options.files.add(word);
-            }
-        }
-        return options;
-    }
-
-    private boolean take(String word) {
-        int equals = word.startsWith("--") ? word.indexOf('=') : -1;
-        String name = (equals < 0 ? word : word.substring(0, equals)).replace('_', '-');
-        String attached = equals < 0 ? null : word.substring(equals + 1);
-        return takeFlag(name) || takeValue(name, attached);
-    }
-
-    private boolean takeFlag(String name) {
+    private boolean take(String name, CommandLine line) {
         switch (name) {
             case "-h", "--help" -> help = true;
             case "-p", "--print" -> print = true;
@@ -98,45 +77,36 @@ final class Options {
             case "--test-crush" -> testCrush = true;
             case "--save" -> save = true;
             case "--upmap-active" -> unsupported = name;
-            default -> {
-                return false;
-            }
-        }
-        return true;
-    }
-
-    private boolean takeValue(String name, @Nullable String attached) {
-        switch (name) {
             case "--dump" -> {
                 print = true;
-                dumpFormat = optional(attached);
+                dumpFormat = Objects.requireNonNullElse(line.valueIf(next -> true), "");
             }
             case "--tree" -> {
                 tree = true;
-                treeFormat = optional(attached);
+                treeFormat = Objects.requireNonNullElse(line.valueIf(next -> true), "");
             }
             case "--createsimple" -> {
                 createSimple = true;
-                numOsds = number(name, attached);
+                numOsds = number(line.value());
             }
-            case "--pg-bits", "--osd-pg-bits" -> pgBits = number(name, attached);
-            case "--pgp-bits", "--osd-pgp-bits" -> pgpBits = number(name, attached);
-            case "--export-crush" -> exportCrush = value(name, attached);
-            case "--import-crush" -> importCrush = value(name, attached);
-            case "--test-map-pg" -> testMapPg = value(name, attached);
-            case "--test-map-object" -> testMapObject = value(name, attached);
-            case "--pool" -> pool = number(name, attached);
-            case "--pg-num" -> pgNum = number(name, attached);
-            case "--mark-out" -> markOut = number(name, attached);
-            case "--mark-up" -> markUp = number(name, attached);
-            case "--mark-in" -> markIn = number(name, attached) >= 0;
-            case "--apply-incremental" -> applyIncremental = value(name, attached);
-            case "-o", "--output" -> output = value(name, attached);
-            case "--adjust-crush-weight" -> adjustCrushWeight = value(name, attached);
-            case "--range-first" -> rangeFirst = number(name, attached);
-            case "--range-last" -> rangeLast = number(name, attached);
+            case "--pg-bits", "--osd-pg-bits" -> pgBits = number(line.value());
+            case "--pgp-bits", "--osd-pgp-bits" -> pgpBits = number(line.value());
+            case "--export-crush" -> exportCrush = line.value();
+            case "--import-crush" -> importCrush = line.value();
+            case "--test-map-pg" -> testMapPg = line.value();
+            case "--test-map-object" -> testMapObject = line.value();
+            case "--pool" -> pool = number(line.value());
+            case "--pg-num" -> pgNum = number(line.value());
+            case "--mark-out" -> markOut = number(line.value());
+            case "--mark-up" -> markUp = number(line.value());
+            case "--mark-in" -> markIn = number(line.value()) >= 0;
+            case "--apply-incremental" -> applyIncremental = line.value();
+            case "-o", "--output" -> output = line.value();
+            case "--adjust-crush-weight" -> adjustCrushWeight = line.value();
+            case "--range-first" -> rangeFirst = number(line.value());
+            case "--range-last" -> rangeLast = number(line.value());
             case "--upmap", "--upmap-cleanup", "--upmap-max", "--upmap-deviation", "--upmap-pool" -> {
-                value(name, attached);
+                line.value();
                 unsupported = name;
             }
             default -> {
@@ -146,23 +116,7 @@ final class Options {
         return true;
     }
 
-    /** Returns the value of an option, or an empty text at the end of the command line. */
-    private String optional(@Nullable String attached) {
-        if (attached != null) {
-            return attached;
-        }
-        return words.isEmpty() ? "" : words.remove(0);
-    }
-
-    private String value(String name, @Nullable String attached) {
-        if (attached == null && words.isEmpty()) {
-            throw new CommandFailed("Option " + name + " requires an argument.\n");
-        }
-        return optional(attached);
-    }
-
-    private int number(String name, @Nullable String attached) {
-        String text = value(name, attached);
+    private static int number(String text) {
         try {
             return Integer.decode(text);
         } catch (NumberFormatException e) {
@@ -180,16 +134,9 @@ final class Options {
 
     /** Returns whether the command line requests anything beyond reading the map. */
     boolean hasAction() {
-        return print
-                || tree
-                || health
-                || creates()
-                || testsPgs()
-                || !exportCrush.isEmpty()
-                || !importCrush.isEmpty()
-                || !adjustCrushWeight.isEmpty()
-                || !testMapPg.isEmpty()
-                || !testMapObject.isEmpty()
-                || !applyIncremental.isEmpty();
+        boolean namesAny = Stream.of(
+                        exportCrush, importCrush, adjustCrushWeight, testMapPg, testMapObject, applyIncremental)
+                .anyMatch(value -> !value.isEmpty());
+        return print || tree || health || creates() || testsPgs() || namesAny;
     }
 }

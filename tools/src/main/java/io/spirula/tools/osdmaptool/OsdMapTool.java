@@ -14,17 +14,16 @@ import io.spirula.common.maps.OsdMapIncremental;
 import io.spirula.common.maps.OsdState;
 import io.spirula.common.maps.OsdTree;
 import io.spirula.common.maps.pool.PgPool;
-import io.spirula.common.types.EntityType;
 import io.spirula.common.types.PgId;
 import io.spirula.common.types.Uuid;
 import io.spirula.crush.CrushEditor;
 import io.spirula.crush.CrushMap;
 import io.spirula.crush.MalformedCrushMap;
 import io.spirula.tools.CommandFailed;
+import io.spirula.tools.Tool;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -34,6 +33,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 
 /** The {@code osdmaptool} command. Source of its behaviour: tools/osdmaptool.cc. */
 public final class OsdMapTool {
@@ -57,11 +57,7 @@ public final class OsdMapTool {
     }
 
     public static void main(String[] args) {
-        PrintStream out = new PrintStream(
-                new java.io.FileOutputStream(java.io.FileDescriptor.out), false, StandardCharsets.UTF_8);
-        int code = run(args, System.in, out, System.err);
-        out.flush();
-        System.exit(code);
+        Tool.exit(out -> run(args, System.in, out, System.err));
     }
 
     /** Runs the command and returns its exit code. */
@@ -71,9 +67,8 @@ public final class OsdMapTool {
             return FAILURE;
         }
         try {
-            CommonOptions common = CommonOptions.parse(
-                    List.of(args), EntityType.CLIENT, CommonOptions.Kind.CLIENT, environment(System.getenv()));
-            Options options = Options.parse(common.rest());
+            CommonOptions common = Tool.clientOptions(List.of(args), environment(System.getenv()));
+            Options options = new Options(common.rest());
             options.pgBits = options.pgBits < 0 ? (int) common.config().integer("osd_pg_bits", 6) : options.pgBits;
             options.pgpBits = options.pgpBits < 0 ? (int) common.config().integer("osd_pgp_bits", 6) : options.pgpBits;
             new OsdMapTool(options, common.config(), out, err).run();
@@ -385,33 +380,25 @@ public final class OsdMapTool {
 
     private void show() {
         if (options.health) {
-            JsonFormatter f = JsonFormatter.pretty();
-            f.object("checks", () -> OsdMapHealth.dump(OsdMapHealth.of(map).values(), f));
-            out.print(f);
+            out.print(json(
+                    "json-pretty", f -> OsdMapHealth.dump(OsdMapHealth.of(map).values(), f)));
         }
         if (options.print) {
-            if (options.dumpFormat.isEmpty() || options.dumpFormat.equals("plain")) {
-                out.print(map.print());
-            } else {
-                JsonFormatter f = formatter(options.dumpFormat);
-                f.object("osdmap", () -> map.dump(f));
-                out.print(f);
-            }
+            out.print(isPlain(options.dumpFormat) ? map.print() : json(options.dumpFormat, map::dump));
         }
         if (options.tree) {
             OsdTree tree = OsdTree.of(map);
-            if (options.treeFormat.isEmpty() || options.treeFormat.equals("plain")) {
-                out.print(tree.print());
-            } else {
-                JsonFormatter f = formatter(options.treeFormat);
-                f.object("tree", () -> tree.dump(f));
-                out.println(f);
-            }
+            out.print(isPlain(options.treeFormat) ? tree.print() : json(options.treeFormat, tree::dump) + "\n");
         }
     }
 
-    /** Returns a JSON formatter, also for unknown formats. */
-    private static JsonFormatter formatter(String name) {
-        return name.equals("json-pretty") ? JsonFormatter.pretty() : JsonFormatter.compact();
+    private static boolean isPlain(String format) {
+        return format.isEmpty() || format.equals("plain");
+    }
+
+    /** Returns an object as JSON, also for unknown formats. */
+    private static String json(String format, Consumer<JsonFormatter> members) {
+        JsonFormatter f = format.equals("json-pretty") ? JsonFormatter.pretty() : JsonFormatter.compact();
+        return f.object("", () -> members.accept(f)).toString();
     }
 }

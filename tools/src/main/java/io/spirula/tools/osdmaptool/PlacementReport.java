@@ -100,16 +100,10 @@ final class PlacementReport {
 
     private void byOsd() {
         out.println("#osd\tcount\tfirst\tprimary\tc wt\twt");
-        int in = 0;
-        long total = 0;
+        int[] osds = IntStream.range(0, count.length).filter(this::counts).toArray();
         int least = -1;
         int most = -1;
-        for (int i = 0; i < count.length; i++) {
-            if (!counts(i)) {
-                continue;
-            }
-            in++;
-            total += count[i];
+        for (int i : osds) {
             out.println("osd." + i + "\t" + count[i] + "\t" + first[i] + "\t" + primary[i] + "\t"
                     + share(java.util.Objects.requireNonNullElse(map.crushMap().itemWeight(i), 0)) + "\t"
                     + share(map.osd(i).weight()));
@@ -118,20 +112,20 @@ final class PlacementReport {
                 most = most < 0 || count[i] > count[most] ? i : most;
             }
         }
-        deviation(in, total);
+        deviation(osds);
         if (least >= 0) {
             out.println(" min osd." + least + " " + count[least]);
             out.println(" max osd." + most + " " + count[most]);
         }
     }
 
-    private void deviation(int in, long total) {
+    private void deviation(int[] osds) {
+        int in = osds.length;
+        long total = IntStream.of(osds).mapToLong(i -> count[i]).sum();
         long average = in == 0 ? 0 : total / in;
         double squares = 0;
-        for (int i = 0; i < count.length; i++) {
-            if (counts(i)) {
-                squares += (double) (average - count[i]) * (average - count[i]);
-            }
+        for (int i : osds) {
+            squares += (double) (average - count[i]) * (average - count[i]);
         }
         double deviation = Math.sqrt(squares / in);
         double expected = Math.sqrt((double) total / in * (1.0 - 1.0 / in));

@@ -18,23 +18,13 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /** Creates the folder of a new cluster, with its configuration, its keys and the stores of all daemons. */
-final class ClusterCreation {
+record ClusterCreation(ClusterFolder folder, ClusterPlan plan, Path bin) {
     private static final long MKFS_SECONDS = 60;
-
-    private final ClusterFolder folder;
-    private final ClusterPlan plan;
-    private final Path bin;
-    private final SecureRandom random = new SecureRandom();
-
-    ClusterCreation(ClusterFolder folder, ClusterPlan plan, Path bin) {
-        this.folder = folder;
-        this.plan = plan;
-        this.bin = bin;
-    }
+    private static final SecureRandom RANDOM = new SecureRandom();
 
     void make() throws IOException, InterruptedException {
         folder.createFolders(plan);
-        folder.writeConf(plan, Uuid.random(random).toString());
+        folder.writeConf(plan, Uuid.random(RANDOM).toString());
         if (plan.gatewayPort() > 0) {
             folder.writeGatewayConf(plan.gatewayPort(), secret(10), secret(20));
         }
@@ -52,7 +42,7 @@ final class ClusterCreation {
 
     private String secret(int bytes) {
         byte[] secret = new byte[bytes];
-        random.nextBytes(secret);
+        RANDOM.nextBytes(secret);
         return HexFormat.of().withUpperCase().formatHex(secret);
     }
 
@@ -82,7 +72,7 @@ final class ClusterCreation {
     }
 
     private EntityAuth auth(Map<String, String> caps) {
-        return new EntityAuth(CryptoKey.generate(random, Instant.now()), caps);
+        return new EntityAuth(CryptoKey.generate(RANDOM, Instant.now()), caps);
     }
 
     private record Mkfs(DaemonProcess daemon, Process process) {}

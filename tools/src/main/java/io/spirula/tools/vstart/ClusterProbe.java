@@ -15,20 +15,12 @@ import java.util.List;
 import java.util.Map;
 
 /** Waits until the started daemons have joined the cluster and the cluster is healthy. */
-final class ClusterProbe {
+record ClusterProbe(ClusterFolder folder, List<DaemonProcess> daemons) {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     /** The time without changes after which the cluster's remaining problems are considered permanent. */
     private static final Duration STEADY = Duration.ofSeconds(10);
 
     private static final long PAUSE_MILLIS = 100;
-
-    private final ClusterFolder folder;
-    private final List<DaemonProcess> daemons;
-
-    ClusterProbe(ClusterFolder folder, List<DaemonProcess> daemons) {
-        this.folder = folder;
-        this.daemons = daemons;
-    }
 
     /**
      * Waits until the given daemons have joined the cluster. If these are all daemons, also waits until the cluster is
@@ -48,10 +40,9 @@ final class ClusterProbe {
         long deadline = System.nanoTime() + PATIENCE.toNanos();
         while (System.nanoTime() - deadline < 0) {
             requireRunning(chosen);
-            try (Socket probe = new Socket(InetAddress.getLoopbackAddress(), folder.gatewayPort())) {
-                if (probe.isConnected()) {
-                    return;
-                }
+            try {
+                new Socket(InetAddress.getLoopbackAddress(), folder.gatewayPort()).close();
+                return;
             } catch (IOException e) {
                 Thread.sleep(PAUSE_MILLIS); // It does not listen yet.
             }

@@ -35,8 +35,8 @@ public final class Vstart {
      * @return the exit code
      */
     public static int run(String[] args, Path home, PrintStream out, PrintStream err) {
-        try {
-            return new Vstart(VstartArguments.parse(args), home.resolve("bin"), out).run();
+        try (FreePorts ports = new FreePorts()) {
+            return new Vstart(VstartArguments.parse(args), home.resolve("bin"), out).run(ports);
         } catch (VstartException | ConfigException e) {
             err.println(e.getMessage());
             return 1;
@@ -49,27 +49,21 @@ public final class Vstart {
         }
     }
 
-    private int run() throws IOException, InterruptedException {
+    private int run(FreePorts ports) throws IOException, InterruptedException {
         if (!arguments.verb().equals("start") && !folder.exists()) {
             throw new VstartException("vstart: no cluster in " + folder.root());
         }
         return switch (arguments.verb()) {
-            case "start" -> start();
+            case "start" -> start(ports);
             case "stop" -> stop();
             case "restart" -> {
                 stop();
-                yield start();
+                yield start(ports);
             }
             case "status" -> status();
             case "destroy" -> destroy();
             default -> throw new IllegalStateException(arguments.verb());
         };
-    }
-
-    private int start() throws IOException, InterruptedException {
-        try (FreePorts ports = new FreePorts()) {
-            return start(ports);
-        }
     }
 
     private int start(FreePorts ports) throws IOException, InterruptedException {

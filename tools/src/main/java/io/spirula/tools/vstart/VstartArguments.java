@@ -1,5 +1,6 @@
 package io.spirula.tools.vstart;
 
+import io.spirula.tools.CommandLine;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -30,20 +31,19 @@ record VstartArguments(String verb, ClusterFolder folder, List<String> daemons, 
             throw new VstartException(USAGE.stripTrailing());
         }
         String dir = null;
+        CommandLine line = new CommandLine(
+                List.of(args).subList(1, args.length),
+                name -> new VstartException("vstart: " + name + " needs a value"));
         List<String> daemons = new ArrayList<>();
         Map<String, String> options = new LinkedHashMap<>();
-        for (int i = 1; i < args.length; i++) {
-            String word = args[i];
+        while (line.hasNext()) {
+            String word = line.next();
             if (!word.startsWith("--")) {
                 daemons.add(word);
                 continue;
             }
-            int equals = word.indexOf('=');
-            String name = word.substring(2, equals < 0 ? word.length() : equals);
-            if (equals < 0 && i + 1 == args.length) {
-                throw new VstartException("vstart: --" + name + " needs a value");
-            }
-            String value = equals < 0 ? args[++i] : word.substring(equals + 1);
+            String name = line.name().substring("--".length());
+            String value = line.value();
             if (name.equals("dir")) {
                 dir = value;
             } else if (OPTIONS.contains(name) && args[0].equals("start")) {

@@ -1,0 +1,65 @@
+package io.spirula.tools;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/** Reads a command line word by word. An option has its value after an equals sign, or in the next word. */
+public final class CommandLine {
+    private final ArrayDeque<String> words;
+    private final Function<String, RuntimeException> missingValue;
+    private String word = "";
+
+    /** @param missingValue returns the program's error for an option that lacks its value */
+    public CommandLine(List<String> words, Function<String, RuntimeException> missingValue) {
+        this.words = new ArrayDeque<>(words);
+        this.missingValue = missingValue;
+    }
+
+    /** Offers each word before {@code --} to a parser, which says whether it is an option. Returns the other words. */
+    public List<String> parse(Predicate<String> isOption) {
+        List<String> others = new ArrayList<>();
+        while (hasNext() && !next().equals("--")) {
+            if (!isOption.test(word)) {
+                others.add(word);
+            }
+        }
+        others.addAll(words);
+        return others;
+    }
+
+    public boolean hasNext() {
+        return !words.isEmpty();
+    }
+
+    /** Makes the next word the current one, and returns it. */
+    public String next() {
+        word = words.remove();
+        return word;
+    }
+
+    /** Returns the current word, without the value if it is a long option. */
+    public String name() {
+        return word.startsWith("--") ? word.split("=", 2)[0] : word;
+    }
+
+    /** Takes the value of the current option. */
+    public String value() {
+        String value = valueIf(next -> true);
+        if (value == null) {
+            throw missingValue.apply(word);
+        }
+        return value;
+    }
+
+    /** Takes the value of the current option, or returns null. The next word counts only if it passes a test. */
+    public @Nullable String valueIf(Predicate<String> isValue) {
+        if (word.contains("=")) {
+            return word.split("=", 2)[1];
+        }
+        return hasNext() && isValue.test(words.getFirst()) ? words.remove() : null;
+    }
+}

@@ -1,0 +1,34 @@
+package io.spirula.tools;
+
+import io.spirula.common.config.CommonOptions;
+import io.spirula.common.types.EntityType;
+import java.io.FileDescriptor;
+import java.io.FileOutputStream;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Map;
+import java.util.function.ToIntFunction;
+
+/** What the programs for the command line have in common. */
+public final class Tool {
+    private Tool() {}
+
+    /** Runs a program with standard output in UTF-8, and ends the process with its exit code. */
+    public static void exit(ToIntFunction<PrintStream> program) {
+        PrintStream out = new PrintStream(new FileOutputStream(FileDescriptor.out), false, StandardCharsets.UTF_8);
+        int code = program.applyAsInt(out);
+        out.flush();
+        // Exit explicitly, because threads of a client could keep the process running.
+        System.exit(code);
+    }
+
+    /** Takes the options of a client's configuration from a command line. Throws ConfigException if they are wrong. */
+    public static CommonOptions clientOptions(List<String> args, Map<String, String> environment) {
+        return CommonOptions.parse(args, EntityType.CLIENT, CommonOptions.Kind.CLIENT, environment);
+    }
+
+    public static boolean wantsHelp(List<String> words) {
+        return words.contains("--help") || words.contains("-h");
+    }
+}
