@@ -11,6 +11,7 @@ import java.util.UUID;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.regex.PatternSyntaxException;
+import java.util.stream.Collectors;
 
 /** The types of arguments: Ceph's CephInt, CephString and so on. */
 enum ArgumentType {
@@ -94,6 +95,12 @@ enum ArgumentType {
         return new ArgumentError(Kind.INVALID, message);
     }
 
+    private static void refuseIf(boolean isInvalid, String message) throws ArgumentError {
+        if (isInvalid) {
+            throw invalid(message);
+        }
+    }
+
     private static String prefix(String word, String literal, boolean partial) throws ArgumentError {
         if (partial ? literal.startsWith(word) : literal.equals(word)) {
             return word;
@@ -114,9 +121,7 @@ enum ArgumentType {
         }
         boolean below = !range.isEmpty() && value.compareTo(new BigInteger(range.get(0))) < 0;
         boolean above = range.size() > 1 && value.compareTo(new BigInteger(range.get(1))) > 0;
-        if (below || above) {
-            throw invalid(value + " not in range [" + String.join(", ", range) + "]");
-        }
+        refuseIf(below || above, value + " not in range [" + String.join(", ", range) + "]");
         return value;
     }
 
@@ -140,15 +145,12 @@ enum ArgumentType {
         }
         try {
             Pattern good = Pattern.compile(goodChars.replaceFirst("\\[(.*)\\[", "[$1\\\\["));
-            StringBuilder bad = new StringBuilder();
-            word.codePoints().distinct().mapToObj(Character::toString).forEach(c -> {
-                if (!good.matcher(c).matches()) {
-                    bad.append(c);
-                }
-            });
-            if (!bad.isEmpty()) {
-                throw invalid("invalid chars " + bad + " in " + word);
-            }
+            String bad = word.codePoints()
+                    .distinct()
+                    .mapToObj(Character::toString)
+                    .filter(good.asMatchPredicate().negate())
+                    .collect(Collectors.joining());
+            refuseIf(!bad.isEmpty(), "invalid chars " + bad + " in " + word);
         } catch (PatternSyntaxException e) {
             return word; // Java does not support this class of characters. The cluster checks the argument again.
         }
@@ -160,13 +162,11 @@ enum ArgumentType {
         Matcher v4 = IPV4.matcher(bare);
         Matcher v6 = IPV6.matcher(bare);
         boolean isV4 = v4.matches();
-        if (!isV4 && !v6.matches()) {
-            throw invalid(word + (bare.indexOf('.') >= 0 ? ": invalid IPv4 address" : " not valid IPv6 address"));
-        }
+        refuseIf(
+                !isV4 && !v6.matches(),
+                word + (bare.indexOf('.') >= 0 ? ": invalid IPv4 address" : " not valid IPv6 address"));
         String port = isV4 ? v4.group(4) : v6.group(2);
-        if (port != null && Integer.parseInt(port) > 65535) {
-            throw invalid(port + ": invalid IPv4 port");
-        }
+        refuseIf(port != null && Integer.parseInt(port) > 65535, port + ": invalid IPv4 port");
         return word;
     }
 
@@ -176,35 +176,27 @@ enum ArgumentType {
             return address(word);
         }
         String nonce = word.substring(slash + 1).replace("]", "");
-        if (!nonce.matches("\\d+")) {
-            throw invalid(word + ": invalid entity, nonce " + nonce + " not integer > 0");
-        }
+        refuseIf(!nonce.matches("\\d+"), word + ": invalid entity, nonce " + nonce + " not integer > 0");
         address(word.substring(0, slash) + (word.endsWith("]") ? "]" : ""));
         return word;
     }
 
     private static String socket(String word) throws ArgumentError {
-        if (!Files.exists(Path.of(word)) || Files.isRegularFile(Path.of(word))) {
-            throw invalid("socket path " + word + " is not a socket");
-        }
+        refuseIf(
+                !Files.exists(Path.of(word)) || Files.isRegularFile(Path.of(word)),
+                "socket path " + word + " is not a socket");
         return word;
     }
 
     private static String pgId(String word) throws ArgumentError {
         int dot = word.indexOf('.');
-        if (dot < 0) {
-            throw invalid("pgid has no .");
-        }
+        refuseIf(dot < 0, "pgid has no .");
         String pool = word.substring(0, dot);
-        if (!pool.matches("[+-]?\\d+")) {
-            throw invalid("pool " + pool + " not integer");
-        }
-        if (pool.startsWith("-")) {
-            throw invalid("pool " + pool + " < 0");
-        }
-        if (!word.substring(dot + 1).matches("(0x)?[0-9a-fA-F]+")) {
-            throw invalid("pgnum " + word.substring(dot + 1) + " not hex integer");
-        }
+        refuseIf(!pool.matches("[+-]?\\d+"), "pool " + pool + " not integer");
+        refuseIf(pool.startsWith("-"), "pool " + pool + " < 0");
+        refuseIf(
+                !word.substring(dot + 1).matches("(0x)?[0-9a-fA-F]+"),
+                "pgnum " + word.substring(dot + 1) + " not hex integer");
         return word;
     }
 
@@ -213,17 +205,11 @@ enum ArgumentType {
             return word;
         }
         int dot = word.indexOf('.');
-        if (dot < 0) {
-            throw invalid("CephName: no . in " + word);
-        }
+        refuseIf(dot < 0, "CephName: no . in " + word);
         String type = word.substring(0, dot);
-        if (!List.of("osd", "mon", "client", "mds", "mgr").contains(type)) {
-            throw invalid("unknown type " + type);
-        }
+        refuseIf(!List.of("osd", "mon", "client", "mds", "mgr").contains(type), "unknown type " + type);
         String id = word.substring(dot + 1);
-        if (type.equals("osd") && !id.equals("*") && !id.matches("[+-]?\\d+")) {
-            throw invalid("osd id " + id + " not integer");
-        }
+        refuseIf(type.equals("osd") && !id.equals("*") && !id.matches("[+-]?\\d+"), "osd id " + id + " not integer");
         return word;
     }
 
@@ -232,27 +218,19 @@ enum ArgumentType {
             return word;
         }
         int dot = word.indexOf('.');
-        if (dot >= 0 && !word.substring(0, dot).equals("osd")) {
-            throw invalid("unknown type " + word.substring(0, dot));
-        }
+        String type = dot < 0 ? "osd" : word.substring(0, dot);
+        refuseIf(!type.equals("osd"), "unknown type " + type);
         String id = word.substring(dot + 1);
-        if (!id.matches("[+-]?\\d{1,18}")) {
-            throw invalid("osd id " + id + " not integer");
-        }
+        refuseIf(!id.matches("[+-]?\\d{1,18}"), "osd id " + id + " not integer");
         long number = Long.parseLong(id);
-        if (number < 0) {
-            throw invalid("osd id " + number + " is less than 0");
-        }
+        refuseIf(number < 0, "osd id " + number + " is less than 0");
         return number;
     }
 
     private static String choice(String word, List<String> choices, boolean partial) throws ArgumentError {
-        for (String choice : choices) {
-            if (partial ? choice.startsWith(word) : choice.equals(word)) {
-                return word;
-            }
-        }
-        throw invalid(word + " not in " + String.join("|", choices));
+        boolean isKnown = partial ? choices.stream().anyMatch(c -> c.startsWith(word)) : choices.contains(word);
+        refuseIf(!isKnown, word + " not in " + String.join("|", choices));
+        return word;
     }
 
     private static Boolean bool(String word) throws ArgumentError {
@@ -264,9 +242,7 @@ enum ArgumentType {
     }
 
     private static String fragment(String word) throws ArgumentError {
-        if (!word.matches("0x[0-9a-fA-F]+/\\d+")) {
-            throw invalid(word + ": not of the form 0xvvv/bbb");
-        }
+        refuseIf(!word.matches("0x[0-9a-fA-F]+/\\d+"), word + ": not of the form 0xvvv/bbb");
         return word;
     }
 

@@ -9,6 +9,9 @@ import io.spirula.librados.CommandResult;
 import io.spirula.librados.Rados;
 import io.spirula.librados.RadosException;
 import io.spirula.librados.RadosInternals;
+import io.spirula.tools.CommandFailed;
+import io.spirula.tools.Requests;
+import io.spirula.tools.Tool;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintStream;
@@ -18,7 +21,6 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -34,6 +36,7 @@ public final class CephCommand {
     private static final char REPLACEMENT = '\ufffd';
 
     private static final int LOG_LINES = 10_000;
+    private static final Map<String, Object> DESCRIBE = Map.of("prefix", "get_command_descriptions");
     private static final DateTimeFormatter STAMP =
             DateTimeFormatter.ofPattern("yyyy-MM-dd'T'HH:mm:ss.SSSSSS'+0000'").withZone(ZoneOffset.UTC);
 
@@ -50,11 +53,7 @@ public final class CephCommand {
     }
 
     public static void main(String[] args) {
-        PrintStream out = new PrintStream(new java.io.FileOutputStream(java.io.FileDescriptor.out), false);
-        int code = run(args, System.getenv(), System.in, out, System.err);
-        out.flush();
-        // Exit explicitly, because threads of the client could keep the process running.
-        System.exit(code);
+        Tool.exit(out -> run(args, System.getenv(), System.in, out, System.err));
     }
 
     /**
@@ -71,14 +70,9 @@ public final class CephCommand {
             }
         }
         try {
-            return new CephCommand(CephOptions.parse(List.of(args), environment), in, out, err).run();
-        } catch (CephOptions.UsageError e) {
-            err.print(CephHelp.USAGE);
-            err.println("ceph: error: " + e.getMessage());
-            return 2;
-        } catch (Failure e) {
-            err.println(e.getMessage());
-            return e.code;
+            return new CephCommand(new CephOptions(List.of(args), environment), in, out, err).run();
+        } catch (CommandFailed e) {
+            return e.report(err);
         } catch (ConfigException e) {
             err.println(e.getMessage());
             return 1;
@@ -91,67 +85,49 @@ public final class CephCommand {
         }
     }
 
-    /** Ends the program with an error message. */
-    private static final class Failure extends RuntimeException {
-        private final int code;
-
-        Failure(int code, String message) {
-            super(message, null, false, false);
-            this.code = code;
-        }
-    }
-
     private int run() throws IOException {
-        if (options.version()) {
+        if (options.version) {
             out.println(CephRelease.OF_COMMANDS);
             return 0;
         }
-        if (options.adminDaemon() != null) {
-            return daemon(AdminClient.of(options.adminDaemon(), options.config()), options.words());
+        if (options.adminDaemon != null) {
+            return daemon(AdminClient.of(options.adminDaemon, options.config), options.words);
         }
-        List<String> first = options.words();
-        if (!first.isEmpty() && first.get(0).equals("daemon")) {
-            if (first.size() < 3) {
-                err.println("daemon requires at least 3 arguments");
-                return Errno.EINVAL;
+        List<String> words = options.words;
+        if (!words.isEmpty() && words.get(0).equals("daemon")) {
+            if (words.size() < 3) {
+                throw new CommandFailed(Errno.EINVAL, "daemon requires at least 3 arguments");
             }
-            return daemon(AdminClient.of(first.get(1), options.config()), first.subList(2, first.size()));
+            return daemon(AdminClient.of(words.get(1), options.config), words.subList(2, words.size()));
         }
-        if (first.size() >= 2 && first.get(0).equals("daemonperf")) {
-            return daemonPerf(first.subList(1, first.size()));
+        if (words.size() >= 2 && words.get(0).equals("daemonperf")) {
+            return daemonPerf(words.subList(1, words.size()));
         }
-        if (options.help()) {
+        if (options.help) {
             CephHelp.basic(out);
         }
-        CommandTarget target;
-        try {
-            target = CommandTarget.of(options.words());
-        } catch (ArgumentError e) {
-            err.println("error handling command target: " + e.getMessage());
-            return 1;
-        }
-        List<String> words = options.words();
+        CommandTarget target = CommandTarget.of(words);
         if (!words.isEmpty() && words.get(0).equals("tell")) {
             words = words.subList(Math.min(2, words.size()), words.size());
-            if (words.isEmpty() && !options.help()) {
+            if (words.isEmpty() && !options.help) {
                 err.println("\"ceph tell\" requires additional arguments."
                         + " Try \"ceph tell <name> <command> [options...]\" instead.");
                 return Errno.EINVAL;
             }
         }
         try (Rados rados = connect()) {
-            if (RbdHolders.isCommand(words) && !options.help()) {
-                return RbdHolders.run(rados, words, "json".equals(options.format()), out, err);
+            if (RbdHolders.isCommand(words) && !options.help) {
+                return RbdHolders.run(rados, words, "json".equals(options.format), out, err);
             }
-            CommandLink link = new CommandLink(rados, options.config());
-            if (options.watch() != null && !options.help()) {
-                return watch(rados, link, options.watch());
+            CommandLink link = new CommandLink(rados, options.config);
+            if (options.watch != null && !options.help) {
+                return watch(rados, link, options.watch);
             }
             boolean told = !target.equals(CommandTarget.MONITORS);
             boolean asks = told && words.equals(List.of("help"));
-            if (options.help() || asks) {
+            if (options.help || asks) {
                 String whose =
-                        !told ? "Monitor commands:" : "Tell " + link.kind(target) + " commands" + (asks ? "" : ":");
+                        !told ? "Monitor commands:" : "Tell " + target.service() + " commands" + (asks ? "" : ":");
                 CephHelp.heading(whose, out);
                 return CephHelp.extended(descriptions(link, target), asks ? List.of() : words, out);
             }
@@ -168,7 +144,7 @@ public final class CephCommand {
     /** Connects to the cluster. The error message begins like stock's. */
     private Rados connect() {
         try {
-            return RadosInternals.connect(options.config());
+            return RadosInternals.connect(options.config);
         } catch (RadosException e) {
             String known = switch (e.errno()) {
                 case Errno.EACCES -> "[errno 13] RADOS permission denied (error connecting to the cluster)";
@@ -177,25 +153,23 @@ public final class CephCommand {
                 case Errno.ETIMEDOUT -> "timed out";
                 default -> "[errno " + e.errno() + "] error connecting to the cluster";
             };
-            throw new Failure(e.errno() == Errno.EACCES ? Errno.EACCES : 1, known + ": " + e.detail());
+            throw new CommandFailed(e.errno() == Errno.EACCES ? Errno.EACCES : 1, known + ": " + e.detail());
         }
     }
 
     /** Runs a command at the admin socket of a daemon on this host. */
     private int daemon(AdminClient daemon, List<String> words) throws IOException {
         try {
-            List<CommandSignature> commands =
-                    CommandDescriptions.parse(daemon.ask(Map.of("prefix", "get_command_descriptions")));
+            List<CommandSignature> commands = CommandDescriptions.parse(daemon.ask(DESCRIBE));
             if (words.isEmpty()) {
                 return CephHelp.extended(commands, words, out);
             }
             CommandSearch.@Nullable Found found = new CommandSearch(commands, err).find(words);
             if (found == null) {
-                err.println("admin_socket: invalid command");
-                return Errno.EINVAL;
+                throw new CommandFailed(Errno.EINVAL, "admin_socket: invalid command");
             }
             Map<String, Object> arguments = new LinkedHashMap<>(found.arguments());
-            arguments.put("format", options.format() == null ? "json-pretty" : options.format());
+            arguments.put("format", options.format == null ? "json-pretty" : options.format);
             byte[] answer = daemon.ask(arguments);
             out.write(answer);
             if (answer.length > 0 && answer[answer.length - 1] != '\n') {
@@ -218,14 +192,12 @@ public final class CephCommand {
             interval = words.size() > 1 ? Long.parseLong(words.get(1)) : 1;
             count = words.size() > 2 ? Long.parseLong(words.get(2)) : -1;
         } catch (NumberFormatException e) {
-            err.println("daemonperf: the interval and the count are whole numbers");
-            return Errno.EINVAL;
+            throw new CommandFailed(Errno.EINVAL, "daemonperf: the interval and the count are whole numbers");
         }
         if (interval < 1) {
-            err.println("daemonperf: interval should be a positive number");
-            return Errno.EINVAL;
+            throw new CommandFailed(Errno.EINVAL, "daemonperf: interval should be a positive number");
         }
-        new DaemonPerf(AdminClient.of(words.get(0), options.config()), out).run(interval, count);
+        new DaemonPerf(AdminClient.of(words.get(0), options.config), out).run(interval, count);
         return 0;
     }
 
@@ -240,7 +212,7 @@ public final class CephCommand {
                 lines.offer(line);
             }
         });
-        String channel = options.watchChannel();
+        String channel = options.watchChannel;
         try {
             while (!out.checkError()) {
                 LogEntry line = lines.poll(1, TimeUnit.SECONDS);
@@ -258,33 +230,23 @@ public final class CephCommand {
 
     private int run(CommandLink link, CommandTarget target, List<String> words, boolean several) throws IOException {
         List<CommandSignature> commands = descriptions(link, target);
-        if (options.completion()) {
+        if (options.completion) {
             CephHelp.complete(commands, words, out);
             return 0;
         }
         if (words.isEmpty()) {
-            return new Interpreter(line -> answer(execute(link, CommandTarget.MONITORS, commands, line)), in, out)
-                    .run();
+            return Interpreter.run(line -> answer(execute(link, CommandTarget.MONITORS, commands, line)), in, out);
         }
         CommandResult result = execute(link, target, commands, words);
-        return print(result, several ? link.name(target) + ": " : "", several);
+        return print(result, several ? target + ": " : "", several);
     }
 
     private static List<CommandSignature> descriptions(CommandLink link, CommandTarget target) throws IOException {
-        CommandResult answer;
-        try {
-            answer = link.send(target, Map.of("prefix", "get_command_descriptions"), Bytes.EMPTY);
-        } catch (RadosException e) {
-            if (e.errno() != Errno.ENOENT) {
-                throw e;
-            }
-            answer = new CommandResult(-Errno.ENOENT, "", Bytes.EMPTY);
-        }
-        if (answer.code() < 0) {
-            throw new Failure(
-                    -answer.code(),
-                    "Error " + Errno.nameOf(-answer.code()) + ": problem getting command descriptions from "
-                            + link.name(target));
+        CommandResult answer = Requests.orNull(() -> link.send(target, DESCRIBE, Bytes.EMPTY));
+        if (answer == null || answer.code() < 0) {
+            int errno = answer == null ? Errno.ENOENT : -answer.code();
+            throw new CommandFailed(
+                    errno, "Error " + Errno.nameOf(errno) + ": problem getting command descriptions from " + target);
         }
         return CommandDescriptions.parse(answer.output().toReadOnlyArray());
     }
@@ -297,25 +259,26 @@ public final class CephCommand {
             return new CommandResult(-Errno.EINVAL, "invalid command", Bytes.EMPTY);
         }
         Map<String, Object> arguments = new LinkedHashMap<>(found.arguments());
-        if (options.format() != null) {
-            arguments.put("format", options.format());
+        if (options.format != null) {
+            arguments.put("format", options.format);
         }
-        if (options.verbose()) {
+        if (options.verbose) {
             err.println("Submitting command: " + arguments);
         }
-        boolean managers = found.signature().has(CommandSignature.MGR) && target instanceof CommandTarget.Monitor;
-        return link.send(managers ? new CommandTarget.Mgr() : target, arguments, input());
+        boolean managers =
+                found.signature().has(CommandSignature.MGR) && target.service().equals("mon");
+        return link.send(managers ? CommandTarget.MANAGER : target, arguments, input());
     }
 
     private Bytes input() throws IOException {
-        String file = options.inputFile();
+        String file = options.inputFile;
         if (file == null) {
             return Bytes.EMPTY;
         }
         try {
             return Bytes.wrap(file.equals("-") ? in.readAllBytes() : Files.readAllBytes(Path.of(file)));
         } catch (IOException e) {
-            throw new Failure(1, "Can't open input file " + file + ": " + reason(e, file));
+            throw new CommandFailed("Can't open input file " + file + ": " + reason(e, file));
         }
     }
 
@@ -349,29 +312,27 @@ public final class CephCommand {
     }
 
     private static int errnoOf(IOException e) {
-        return switch (e) {
-            case NoSuchFileException f -> Errno.ENOENT;
-            case AccessDeniedException f -> Errno.EACCES;
-            default -> {
-                String text = String.valueOf(e.getMessage());
-                yield text.contains(Errno.textOf(Errno.ENOENT))
-                        ? Errno.ENOENT
-                        : text.contains("Connection refused") ? Errno.ECONNREFUSED : 0;
-            }
-        };
+        String text = String.valueOf(e.getMessage());
+        if (e instanceof AccessDeniedException) {
+            return Errno.EACCES;
+        }
+        if (e instanceof NoSuchFileException || text.contains(Errno.textOf(Errno.ENOENT))) {
+            return Errno.ENOENT;
+        }
+        return text.contains("Connection refused") ? Errno.ECONNREFUSED : 0;
     }
 
     private int print(CommandResult result, String prefix, boolean several) throws IOException {
         Bytes output = result.output();
-        String file = options.outputFile();
+        String file = options.outputFile;
         if (file != null && !file.equals("-")) {
             try {
                 Files.write(Path.of(file), output.toReadOnlyArray());
             } catch (IOException e) {
-                throw new Failure(1, "Can't open output file " + file + ": " + reason(e, file));
+                throw new CommandFailed("Can't open output file " + file + ": " + reason(e, file));
             }
         } else {
-            if (options.format() != null && options.format().startsWith("json")) {
+            if (options.format != null && options.format.startsWith("json")) {
                 out.println(); // Stock's command prints an empty line there, which some programs expect.
             }
             if (!output.isEmpty()) {
@@ -383,42 +344,5 @@ public final class CephCommand {
             }
         }
         return printStatus(result, prefix);
-    }
-
-    /** Splits a line of the interactive mode into words as a shell does, with quotes and backslashes. */
-    static List<String> words(String line) {
-        List<String> words = new ArrayList<>();
-        StringBuilder word = new StringBuilder();
-        boolean begun = false;
-        char quote = 0;
-        for (int i = 0; i < line.length(); i++) {
-            char c = line.charAt(i);
-            if (c == '\\' && quote != '\'' && i + 1 < line.length()) {
-                word.append(line.charAt(++i));
-                begun = true;
-            } else if (quote != 0) {
-                if (c == quote) {
-                    quote = 0;
-                } else {
-                    word.append(c);
-                }
-            } else if (c == '"' || c == '\'') {
-                quote = c;
-                begun = true;
-            } else if (Character.isWhitespace(c)) {
-                if (begun) {
-                    words.add(word.toString());
-                    word.setLength(0);
-                    begun = false;
-                }
-            } else {
-                word.append(c);
-                begun = true;
-            }
-        }
-        if (begun) {
-            words.add(word.toString());
-        }
-        return words;
     }
 }

@@ -93,11 +93,7 @@ final class CephHelp {
     static int extended(List<CommandSignature> commands, List<String> words, PrintStream out) {
         String beginning = String.join(" ", words);
         commands.stream()
-                .filter(c -> !c.help().isEmpty()
-                        && !c.has(CommandSignature.OBSOLETE)
-                        && !c.has(CommandSignature.DEPRECATED)
-                        && !c.has(CommandSignature.HIDDEN))
-                .filter(c -> c.usage().startsWith(beginning))
+                .filter(c -> !c.help().isEmpty() && c.isShown() && c.usage().startsWith(beginning))
                 .sorted(Comparator.comparing(CommandSignature::usage))
                 .forEach(c -> describe(c, out));
         return 0;

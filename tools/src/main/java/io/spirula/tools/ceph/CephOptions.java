@@ -2,124 +2,100 @@ package io.spirula.tools.ceph;
 
 import io.spirula.common.config.CommonOptions;
 import io.spirula.common.config.Config;
-import io.spirula.common.types.EntityType;
+import io.spirula.tools.CommandFailed;
+import io.spirula.tools.CommandLine;
+import io.spirula.tools.Tool;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The parsed command line: the options of the {@code ceph} program itself, and the words of the command.
- *
- * @param format {@code json}, {@code json-pretty}, {@code plain}, …, or null for the command's default format
- * @param watch the lowest level of the cluster log's entries to print, or null
- */
-record CephOptions(
-        Config config,
-        List<String> words,
-        @Nullable String format,
-        @Nullable String inputFile,
-        @Nullable String outputFile,
-        @Nullable String watch,
-        String watchChannel,
-        @Nullable String adminDaemon,
-        boolean help,
-        boolean version,
-        boolean verbose,
-        boolean completion) {
-
-    private static final String FORMAT = "-f/--format";
-    private static final String INPUT = "-i/--in-file";
-    private static final String OUTPUT = "-o/--out-file";
-    private static final String CHANNEL = "-W/--watch-channel";
-    private static final String DAEMON = "--admin-daemon";
+/** The parsed command line: the options of the {@code ceph} program itself, and the words of the command. */
+final class CephOptions {
     private static final List<String> FORMATS = List.of("json", "json-pretty", "xml", "xml-pretty", "plain", "yaml");
 
-    /** The options with a value, each with all its forms as error messages show them. */
-    private static final List<String> VALUED = List.of(FORMAT, INPUT, OUTPUT, CHANNEL, DAEMON);
+    final Config config;
+    final List<String> words = new ArrayList<>();
 
-    private static final String INJECTED = "injectargs";
+    /** One of {@link #FORMATS}, or null for the command's default format. */
+    @Nullable
+    String format;
 
-    /** Thrown if an option is used incorrectly. */
-    static final class UsageError extends RuntimeException {
-        UsageError(String message) {
-            super(message);
-        }
-    }
+    /** The lowest level of the cluster log's entries to print, or null. */
+    @Nullable
+    String watch;
 
-    /**
-     * Parses the command line. Throws UsageError if an option is used incorrectly, and ConfigException with a message
-     * for the user.
-     */
-    static CephOptions parse(List<String> arguments, Map<String, String> environment) {
+    @Nullable
+    String inputFile;
+
+    @Nullable
+    String outputFile;
+
+    @Nullable
+    String adminDaemon;
+
+    String watchChannel = "cluster";
+    boolean help;
+    boolean version;
+    boolean verbose;
+    boolean completion;
+
+    /** Parses the command line. Throws CommandFailed or ConfigException with a message for the user. */
+    CephOptions(List<String> arguments, Map<String, String> environment) {
         // The remaining options are for the daemon that the command addresses.
-        int injected = arguments.indexOf(INJECTED);
+        int injected = arguments.indexOf("injectargs");
         int own = injected < 0 ? arguments.size() : injected;
-        CommonOptions common = CommonOptions.parse(
-                arguments.subList(0, own), EntityType.CLIENT, CommonOptions.Kind.CLIENT, environment);
-        Map<String, String> given = new LinkedHashMap<>();
-        List<String> words = new ArrayList<>();
+        CommonOptions common = Tool.clientOptions(arguments.subList(0, own), environment);
+        config = common.config();
         List<String> rest = new ArrayList<>(common.rest());
         rest.addAll(arguments.subList(own, arguments.size()));
-        for (int i = 0; i < rest.size(); i++) {
-            String word = rest.get(i);
-            int equals = word.startsWith("--") ? word.indexOf('=') : -1;
-            String valued = valued(equals < 0 ? word : word.substring(0, equals));
-            if (word.equals("--")) {
-                words.addAll(rest.subList(i + 1, rest.size()));
-                break;
-            } else if (valued != null) {
-                if (equals < 0 && i + 1 == rest.size()) {
-                    throw new UsageError("argument " + valued + ": expected one argument");
-                }
-                given.put(valued, equals < 0 ? rest.get(++i) : word.substring(equals + 1));
-            } else if (!takeFlag(word, given, words)) {
-                words.add(word);
+        CommandLine line = new CommandLine(rest, option -> misuse(option, "expected one argument"));
+        words.addAll(line.parse(word -> flag(word) || valued(line)));
+        if (format != null && !FORMATS.contains(format)) {
+            throw misuse("-f", "invalid choice: '" + format + "' (choose from '" + String.join("', '", FORMATS) + "')");
+        }
+    }
+
+    /** Returns the error about an option, which shows all its forms. */
+    private static CommandFailed misuse(String option, String problem) {
+        String shown = Stream.of("-f/--format", "-i/--in-file", "-o/--out-file", "-W/--watch-channel")
+                .filter(forms -> List.of(forms.split("/")).contains(option))
+                .findFirst()
+                .orElse(option);
+        return new CommandFailed(2, CephHelp.USAGE + "ceph: error: argument " + shown + ": " + problem);
+    }
+
+    private boolean valued(CommandLine line) {
+        switch (line.name()) {
+            case "-f", "--format" -> format = line.value();
+            case "-i", "--in-file" -> inputFile = line.value();
+            case "-o", "--out-file" -> outputFile = line.value();
+            case "--admin-daemon" -> adminDaemon = line.value();
+            case "-W", "--watch-channel" -> {
+                watchChannel = line.value();
+                watch = watch == null ? "info" : watch;
+            }
+            default -> {
+                return false;
             }
         }
-        String format = given.get(FORMAT);
-        if (format != null && !FORMATS.contains(format)) {
-            throw new UsageError("argument -f/--format: invalid choice: '" + format + "' (choose from "
-                    + FORMATS.stream().map(f -> "'" + f + "'").collect(Collectors.joining(", ")) + ")");
-        }
-        String watch = given.get("watch");
-        return new CephOptions(
-                common.config(),
-                List.copyOf(words),
-                format,
-                given.get(INPUT),
-                given.get(OUTPUT),
-                watch == null && given.containsKey(CHANNEL) ? "info" : watch,
-                given.getOrDefault(CHANNEL, "cluster"),
-                given.get(DAEMON),
-                given.containsKey("help"),
-                given.containsKey("version"),
-                given.containsKey("verbose"),
-                given.containsKey("completion"));
+        return true;
     }
 
-    private static @Nullable String valued(String form) {
-        return VALUED.stream()
-                .filter(forms -> List.of(forms.split("/")).contains(form))
-                .findFirst()
-                .orElse(null);
-    }
-
-    private static boolean takeFlag(String word, Map<String, String> given, List<String> words) {
+    private boolean flag(String word) {
         switch (word) {
-            case "-h", "--help" -> given.put("help", "");
-            case "-v", "--version" -> given.put("version", "");
-            case "--verbose" -> given.put("verbose", "");
-            case "--concise" -> given.remove("verbose");
-            case "--completion" -> given.put("completion", "");
-            case "-s", "--status" -> words.add(0, "status");
-            case "-w", "--watch", "--watch-info" -> given.put("watch", "info");
-            case "--watch-debug" -> given.put("watch", "debug");
-            case "--watch-sec" -> given.put("watch", "sec");
-            case "--watch-warn" -> given.put("watch", "warn");
-            case "--watch-error" -> given.put("watch", "error");
+            case "-h", "--help" -> help = true;
+            case "-v", "--version" -> version = true;
+            case "--verbose" -> verbose = true;
+            case "--concise" -> verbose = false;
+            case "--completion" -> completion = true;
+            case "-s", "--status" -> words.add("status");
+            case "-w", "--watch", "--watch-info" -> watch = "info";
+            case "--watch-debug" -> watch = "debug";
+            case "--watch-sec" -> watch = "sec";
+            case "--watch-warn" -> watch = "warn";
+            case "--watch-error" -> watch = "error";
             default -> {
                 return false;
             }

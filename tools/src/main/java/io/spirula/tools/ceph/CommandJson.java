@@ -5,7 +5,6 @@ import com.fasterxml.jackson.core.JsonGenerator;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.io.UncheckedIOException;
-import java.math.BigInteger;
 import java.util.List;
 import java.util.Map;
 
@@ -29,21 +28,14 @@ final class CommandJson {
     }
 
     private static void write(JsonGenerator out, Object value) throws IOException {
-        switch (value) {
-            case String s -> out.writeString(s);
-            case Boolean b -> out.writeBoolean(b);
-            case Long l -> out.writeNumber(l);
-            case Integer i -> out.writeNumber(i);
-            case BigInteger i -> out.writeNumber(i);
-            case Double d -> out.writeNumber(d);
-            case List<?> list -> {
-                out.writeStartArray();
-                for (Object element : list) {
-                    write(out, element);
-                }
-                out.writeEndArray();
+        if (value instanceof List<?> list) {
+            out.writeStartArray();
+            for (Object element : list) {
+                out.writeObject(element);
             }
-            default -> throw new IllegalArgumentException("no JSON for " + value.getClass());
+            out.writeEndArray();
+        } else {
+            out.writeObject(value);
         }
     }
 }

@@ -24,27 +24,28 @@ import java.util.Map;
 record CommandLink(Rados rados, Config config) {
     CommandResult send(CommandTarget target, Map<String, Object> arguments, Bytes input) {
         String json = CommandJson.write(arguments);
-        return switch (target) {
-            case CommandTarget.Monitor m ->
-                m.name().isEmpty() ? rados.monCommand(json, input) : rados.tellMonitor(m.name(), json, input);
-            case CommandTarget.Mgr mgr -> rados.mgrCommand(json, input);
-            case CommandTarget.Osd osd -> rados.osdCommand(osd.id(), json, input);
-            case CommandTarget.Mds mds -> tell(mds, json, input);
-            case CommandTarget.PlacementGroup pg -> {
-                PgId id = PgId.parse(pg.pgId());
+        String id = target.id();
+        if (id.equals("*")) {
+            throw new IllegalStateException("expand " + target + " first");
+        }
+        return switch (target.service()) {
+            case "mon" -> id.isEmpty() ? rados.monCommand(json, input) : rados.tellMonitor(id, json, input);
+            case "mgr" -> rados.mgrCommand(json, input);
+            case "osd" -> rados.osdCommand(Integer.parseInt(id), json, input);
+            case "mds" -> tell(target, json, input);
+            default -> {
                 Map<String, Object> withPg = new LinkedHashMap<>(arguments);
-                withPg.put("pgid", pg.pgId());
-                yield rados.pgCommand(id, CommandJson.write(withPg), input);
+                withPg.put("pgid", id);
+                yield rados.pgCommand(PgId.parse(id), CommandJson.write(withPg), input);
             }
-            case CommandTarget.All all -> throw new IllegalStateException("expand " + all + " first");
         };
     }
 
-    private CommandResult tell(CommandTarget.Mds target, String json, Bytes input) {
+    private CommandResult tell(CommandTarget target, String json, Bytes input) {
         try (MdsClient client = MdsClient.connect(config, FsMap.NONE)) {
-            MdsInfo daemon = FsLookup.daemon(client.map(), target.who());
+            MdsInfo daemon = FsLookup.daemon(client.map(), target.id());
             Outcome outcome = daemon == null
-                    ? Outcome.refused(Errno.ENOENT, "there is no " + name(target))
+                    ? Outcome.refused(Errno.ENOENT, "there is no " + target)
                     : client.tell(daemon, json, input);
             return new CommandResult(outcome.result(), outcome.text(), outcome.output());
         } catch (Refusal r) {
@@ -54,9 +55,10 @@ record CommandLink(Rados rados, Config config) {
 
     /** Replaces a target that stands for all daemons of a type by the single daemons. */
     List<CommandTarget> expand(CommandTarget target) throws IOException {
-        if (!(target instanceof CommandTarget.All(String service))) {
+        if (!target.id().equals("*")) {
             return List.of(target);
         }
+        String service = target.service();
         List<CommandTarget> each = new ArrayList<>();
         String prefix = Map.of("osd", "osd ls", "mon", "mon dump").getOrDefault(service, "mds metadata");
         Map<String, Object> question = Map.of("prefix", prefix, "format", "json");
@@ -64,31 +66,8 @@ record CommandLink(Rados rados, Config config) {
                 send(CommandTarget.MONITORS, question, Bytes.EMPTY).orThrow();
         JsonNode json = new ObjectMapper().readTree(answer.output().toReadOnlyArray());
         for (JsonNode daemon : service.equals("mon") ? json.path("mons") : json) {
-            each.add(
-                    switch (service) {
-                        case "osd" -> new CommandTarget.Osd(daemon.asInt());
-                        case "mon" ->
-                            new CommandTarget.Monitor(daemon.path("name").asText());
-                        default -> new CommandTarget.Mds(daemon.path("name").asText());
-                    });
+            each.add(new CommandTarget(service, (service.equals("osd") ? daemon : daemon.path("name")).asText()));
         }
         return each;
-    }
-
-    /** Returns the type of daemon that a target addresses. */
-    String kind(CommandTarget target) {
-        String name = name(target);
-        return name.substring(0, name.indexOf('.'));
-    }
-
-    String name(CommandTarget target) {
-        return switch (target) {
-            case CommandTarget.Monitor m -> "mon." + m.name();
-            case CommandTarget.Mgr mgr -> "mgr.";
-            case CommandTarget.Osd osd -> "osd." + osd.id();
-            case CommandTarget.Mds mds -> "mds." + mds.who();
-            case CommandTarget.PlacementGroup pg -> "pg." + pg.pgId();
-            case CommandTarget.All all -> all.service() + ".*";
-        };
     }
 }

@@ -28,7 +28,7 @@ final class CommandMatcher {
     private final Map<String, Object> values = new LinkedHashMap<>();
     private final boolean injectArgs;
     private int matched;
-    private @Nullable String rejected;
+    private String rejected = "";
 
     private CommandMatcher(CommandSignature signature, List<String> words) {
         this.signature = signature;
@@ -73,11 +73,8 @@ final class CommandMatcher {
             throw new ArgumentError(Kind.TOO_FEW, "not enough arguments given");
         }
         if (!words.isEmpty()) {
-            throw new ArgumentError(
-                    Kind.INVALID,
-                    "unused arguments: "
-                            + words.stream().map(CommandMatcher::quoted).collect(Collectors.joining(", ", "[", "]")),
-                    rejected == null ? "" : rejected);
+            String unused = words.stream().map(CommandMatcher::quoted).collect(Collectors.joining(", ", "[", "]"));
+            throw new ArgumentError(Kind.INVALID, "unused arguments: " + unused, rejected);
         }
         return values;
     }
@@ -90,8 +87,7 @@ final class CommandMatcher {
 
     private void fill(Argument argument) throws ArgumentError {
         int seen = 0;
-        int limit = argument.count();
-        while (seen < limit) {
+        while (argument.many() || seen < argument.count()) {
             String word = words.peek();
             if (word == null) {
                 if (!argument.required() || values.containsKey(argument.name()) && !argument.isPrefix()) {
@@ -108,7 +104,7 @@ final class CommandMatcher {
                 words.remove();
                 store(argument, found);
                 matched++;
-                rejected = null;
+                rejected = "";
             } catch (ArgumentError e) {
                 if (argument.required() && !(argument.many() && seen > 0)) {
                     throw e;
@@ -117,22 +113,15 @@ final class CommandMatcher {
                 return;
             }
             seen++;
-            limit = argument.many() ? seen + 1 : limit;
-            if (argument.many() && words.isEmpty()) {
-                return;
-            }
         }
     }
 
     private static ArgumentError absent(Argument argument, int seen) {
-        if (argument.many()) {
-            return new ArgumentError(
-                    Kind.INVALID, "saw " + seen + " of " + argument.describe() + ", expected at least 1");
+        if (!argument.many() && argument.count() == 1) {
+            return new ArgumentError(Kind.MISSING, "missing required parameter " + argument.describe());
         }
-        return argument.count() == 1
-                ? new ArgumentError(Kind.MISSING, "missing required parameter " + argument.describe())
-                : new ArgumentError(
-                        Kind.INVALID, "saw " + seen + " of " + argument.describe() + ", expected " + argument.count());
+        String expected = argument.many() ? "at least 1" : Integer.toString(argument.count());
+        return new ArgumentError(Kind.INVALID, "saw " + seen + " of " + argument.describe() + ", expected " + expected);
     }
 
     /** Consumes {@code --name=value}, {@code --name value} or a flag, if it is one of the command's arguments. */

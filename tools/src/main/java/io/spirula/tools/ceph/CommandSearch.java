@@ -71,7 +71,7 @@ record CommandSearch(List<CommandSignature> commands, PrintStream err) {
 
     private void suggest(List<CommandSignature> best) {
         List<CommandSignature> shown = best.stream()
-                .filter(c -> !c.has(CommandSignature.DEPRECATED) && !c.has(CommandSignature.HIDDEN))
+                .filter(CommandSignature::isShown)
                 .limit(MOST_SUGGESTIONS)
                 .toList();
         err.println("no valid command found; " + shown.size() + " closest matches:");

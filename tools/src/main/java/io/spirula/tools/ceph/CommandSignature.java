@@ -21,4 +21,9 @@ record CommandSignature(List<Argument> arguments, String help, String permission
     long requiredCount() {
         return arguments.stream().filter(Argument::required).count();
     }
+
+    /** Returns whether the help and the suggestions show the command. */
+    boolean isShown() {
+        return !has(OBSOLETE | DEPRECATED | HIDDEN);
+    }
 }

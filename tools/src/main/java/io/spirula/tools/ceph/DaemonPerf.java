@@ -13,22 +13,14 @@ import java.util.concurrent.locks.LockSupport;
  * Implements {@code ceph daemonperf}: prints the changes of a daemon's performance counters, one line per interval.
  * Shows the counters with a short heading. Source: pybind/ceph_daemon.py, DaemonWatcher.
  */
-final class DaemonPerf {
+record DaemonPerf(AdminClient daemon, PrintStream out) {
     private static final int WIDTH = 5;
     private static final int SHOWN = 8;
     private static final int COUNTER = 8;
     private static final int LONGRUNAVG = 4;
+    private static final ObjectMapper JSON = new ObjectMapper();
 
     private record Column(String group, String counter, String heading, int type) {}
-
-    private final AdminClient daemon;
-    private final PrintStream out;
-    private final ObjectMapper json = new ObjectMapper();
-
-    DaemonPerf(AdminClient daemon, PrintStream out) {
-        this.daemon = daemon;
-        this.out = out;
-    }
 
     /**
      * Prints the lines.
@@ -51,11 +43,11 @@ final class DaemonPerf {
         }
         out.println(groups.toString().stripTrailing());
         out.println(headings.toString().stripTrailing());
-        JsonNode before = dump();
+        JsonNode before = ask("perf dump");
         for (long line = 0; count < 0 || line < count; line++) {
             out.flush();
             LockSupport.parkNanos(intervalSeconds * 1_000_000_000L);
-            JsonNode now = dump();
+            JsonNode now = ask("perf dump");
             StringBuilder values = new StringBuilder();
             for (Column c : columns) {
                 values.append(String.format("%" + (WIDTH - 1) + "s ", value(c, before, now, intervalSeconds)));
@@ -70,25 +62,21 @@ final class DaemonPerf {
         return "-".repeat(left) + text + "-".repeat(Math.max(0, width - text.length() - left));
     }
 
-    private JsonNode dump() throws IOException {
-        return json.readTree(daemon.ask(Map.of("prefix", "perf dump", "format", "json")));
+    private JsonNode ask(String prefix) throws IOException {
+        return JSON.readTree(daemon.ask(Map.of("prefix", prefix, "format", "json")));
     }
 
     private List<Column> columns() throws IOException {
         List<Column> columns = new ArrayList<>();
-        JsonNode schema = json.readTree(daemon.ask(Map.of("prefix", "perf schema", "format", "json")));
-        schema.properties()
-                .forEach(group -> group.getValue().properties().forEach(counter -> {
-                    JsonNode about = counter.getValue();
-                    String nick = about.path("nick").asText();
-                    if (!nick.isEmpty() && about.path("priority").asInt() >= SHOWN) {
-                        columns.add(new Column(
-                                group.getKey(),
-                                counter.getKey(),
-                                nick,
-                                about.path("type").asInt()));
-                    }
-                }));
+        for (Map.Entry<String, JsonNode> group : ask("perf schema").properties()) {
+            group.getValue().forEachEntry((counter, about) -> {
+                String nick = about.path("nick").asText();
+                int type = about.path("type").asInt();
+                if (!nick.isEmpty() && about.path("priority").asInt() >= SHOWN) {
+                    columns.add(new Column(group.getKey(), counter, nick, type));
+                }
+            });
+        }
         return columns;
     }
 

@@ -7,6 +7,7 @@ import java.io.InputStream;
 import java.io.InputStreamReader;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -19,16 +20,7 @@ final class Interpreter {
         void run(List<String> words) throws IOException;
     }
 
-    private final Line line;
-    private final InputStream in;
-    private final PrintStream out;
-    private final boolean interactive = isTerminal();
-
-    Interpreter(Line line, InputStream in, PrintStream out) {
-        this.line = line;
-        this.in = in;
-        this.out = out;
-    }
+    private Interpreter() {}
 
     /** Returns whether input and output are a terminal. Since JDK 22, a console exists without one, too. */
     @SuppressWarnings("SystemConsoleNull")
@@ -37,10 +29,10 @@ final class Interpreter {
         return console != null && console.isTerminal();
     }
 
-    int run() throws IOException {
+    static int run(Line line, InputStream in, PrintStream out) throws IOException {
         BufferedReader reader = new BufferedReader(new InputStreamReader(in, StandardCharsets.UTF_8));
         while (true) {
-            if (interactive) {
+            if (isTerminal()) {
                 out.print("ceph> ");
                 out.flush();
             }
@@ -48,10 +40,47 @@ final class Interpreter {
             if (text == null || List.of("q", "quit", "exit").contains(text.strip())) {
                 return 0;
             }
-            List<String> words = CephCommand.words(text);
+            List<String> words = words(text);
             if (!words.isEmpty()) {
                 line.run(words);
             }
         }
+    }
+
+    /** Splits a line of the interactive mode into words as a shell does, with quotes and backslashes. */
+    static List<String> words(String line) {
+        List<String> words = new ArrayList<>();
+        StringBuilder word = new StringBuilder();
+        boolean begun = false;
+        char quote = 0;
+        for (int i = 0; i < line.length(); i++) {
+            char c = line.charAt(i);
+            if (c == '\\' && quote != '\'' && i + 1 < line.length()) {
+                word.append(line.charAt(++i));
+                begun = true;
+            } else if (quote != 0) {
+                if (c == quote) {
+                    quote = 0;
+                } else {
+                    word.append(c);
+                }
+            } else if (c == '"' || c == '\'') {
+                quote = c;
+                begun = true;
+            } else if (Character.isWhitespace(c)) {
+                if (begun) {
+                    words.add(word.toString());
+                    word.setLength(0);
+                    begun = false;
+                }
+            } else {
+                word.append(c);
+                begun = true;
+            }
+        }
+        if (begun) {
+            words.add(word.toString());
+        }
+        return words;
     }
 }

@@ -7,6 +7,8 @@ import io.spirula.common.encoding.Encoder;
 import io.spirula.common.pg.ListWatchersResponse.Watcher;
 import io.spirula.common.pg.LockInfo;
 import io.spirula.common.pg.NotifyReplies;
+import io.spirula.common.types.EntityAddr;
+import io.spirula.common.types.EntityId;
 import io.spirula.common.types.Errno;
 import io.spirula.librados.IoCtx;
 import io.spirula.librados.Rados;
@@ -99,15 +101,11 @@ final class RbdHolders {
     /**
      * A client that has the image open, or its lock, or both.
      *
-     * @param locker the client's entry in the lock, or null if it has only opened the image
+     * @param holdsLock false if the client has only opened the image
      * @param watcher the client's watch, or null if that has ended, which means that the client is gone
      */
     private record Client(
-            LockInfo.@Nullable LockerId locker,
-            @Nullable Watcher watcher,
-            String name,
-            String address,
-            boolean answers) {
+            boolean holdsLock, @Nullable Watcher watcher, EntityId name, EntityAddr address, boolean answers) {
         String describe() {
             String state = answers
                     ? "it answers"
@@ -130,13 +128,11 @@ final class RbdHolders {
                     .filter(w -> w.client().equals(id.client()))
                     .findFirst()
                     .orElse(null);
-            all.add(new Client(
-                    id, watch, id.client().toString(), locker.address().toString(), answers(replies, watch)));
+            all.add(new Client(true, watch, id.client(), locker.address(), answers(replies, watch)));
         });
         for (Watcher watch : watchers) {
             if (lock.lockers().keySet().stream().noneMatch(id -> id.client().equals(watch.client()))) {
-                all.add(new Client(
-                        null, watch, watch.client().toString(), watch.addr().toString(), answers(replies, watch)));
+                all.add(new Client(false, watch, watch.client(), watch.addr(), answers(replies, watch)));
             }
         }
         return all;
@@ -155,12 +151,10 @@ final class RbdHolders {
             out.println(Json.render(answer, "json").utf8());
             return;
         }
-        boolean isHeld = false;
         for (Client client : all) {
-            isHeld |= client.locker != null;
-            out.println(client.describe() + (client.locker == null ? " has " + image + " open" : " holds " + image));
+            out.println(client.describe() + (client.holdsLock ? " holds " + image : " has " + image + " open"));
         }
-        if (!isHeld) {
+        if (all.stream().noneMatch(Client::holdsLock)) {
             out.println("nobody holds the lock of " + image);
         }
     }
@@ -169,7 +163,7 @@ final class RbdHolders {
         Json json = Json.object()
                 .put("client", client.name)
                 .put("address", client.address)
-                .put("holds_lock", client.locker != null)
+                .put("holds_lock", client.holdsLock)
                 .put("answers", client.answers);
         return client.watcher == null ? json : json.put("watch_seconds", client.watcher.timeoutSeconds());
     }
@@ -186,7 +180,7 @@ final class RbdHolders {
             out.println("nobody holds the lock of " + image);
             return;
         }
-        if (!isSure && clients().stream().anyMatch(client -> client.locker != null && client.answers)) {
+        if (!isSure && clients().stream().anyMatch(client -> client.holdsLock && client.answers)) {
             throw new RadosException(
                     Errno.EBUSY,
                     "the client that holds " + image + " is alive; " + SURE

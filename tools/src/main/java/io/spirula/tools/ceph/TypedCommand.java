@@ -17,20 +17,15 @@ import java.util.function.Function;
 public record TypedCommand(String json, boolean forManager, boolean changes) {
     /** Splits a line into words as a shell does, with quotes and backslashes. */
     public static List<String> words(String line) {
-        return CephCommand.words(line);
+        return Interpreter.words(line);
     }
 
     /**
-     * Parses words by the descriptions of a cluster's commands.
+     * Returns a parser for command lines. If no command matches, it throws IllegalArgumentException with the message
+     * that {@code ceph} prints.
      *
      * @param descriptions the answer to {@code get_command_descriptions}
-     * @throws IllegalArgumentException if no command matches; the message is the one that {@code ceph} prints
      */
-    public static TypedCommand of(byte[] descriptions, List<String> words) throws IOException {
-        return fitting(descriptions).apply(words);
-    }
-
-    /** Returns a parser for many command lines, which reads the descriptions only once. */
     public static Function<List<String>, TypedCommand> fitting(byte[] descriptions) throws IOException {
         List<CommandSignature> signatures = CommandDescriptions.parse(descriptions);
         return words -> of(signatures, words);
