@@ -1,5 +1,6 @@
 package io.spirula.tools.rados;
 
+import io.spirula.common.config.HostName;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.format.Numbers;
 import io.spirula.common.types.Errno;
@@ -8,10 +9,8 @@ import io.spirula.librados.IoCtx;
 import io.spirula.librados.ListedObject;
 import io.spirula.librados.RadosException;
 import io.spirula.tools.CommandFailed;
-import java.io.IOException;
+import io.spirula.tools.Requests;
 import java.io.PrintStream;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
@@ -53,7 +52,7 @@ final class BenchCommand {
         }
         long maxObjects = s.arguments().size("max-objects", 0);
         int pid = (int) ProcessHandle.current().pid();
-        BenchObjects plan = new BenchObjects(BenchObjects.prefix(hostname(), pid), objectSize, 0, pid, size);
+        BenchObjects plan = new BenchObjects(BenchObjects.prefix(HostName.full(), pid), objectSize, 0, pid, size);
         out.println("Maintaining " + slots + " concurrent writes of " + size + " bytes to objects of size " + objectSize
                 + " for up to " + seconds + " seconds or " + maxObjects + " objects");
         out.println("Object prefix: " + plan.prefix());
@@ -124,14 +123,7 @@ final class BenchCommand {
     }
 
     private static @Nullable BenchObjects find(IoCtx io, String runName) {
-        try {
-            return BenchObjects.of(io.read(Bytes.of(runName), 0, 24), hostname());
-        } catch (RadosException e) {
-            if (e.is(Errno.ENOENT)) {
-                return null;
-            }
-            throw e;
-        }
+        return Requests.orNull(() -> BenchObjects.of(io.read(Bytes.of(runName), 0, 24), HostName.full()));
     }
 
     static void cleanup(Session s) {
@@ -153,13 +145,5 @@ final class BenchCommand {
         String report = PoolCommands.removeAll(all, s.io());
         s.io().remove(runName);
         s.out().println(report);
-    }
-
-    private static String hostname() {
-        try {
-            return Files.readString(Path.of("/proc/sys/kernel/hostname")).strip();
-        } catch (IOException e) {
-            return "localhost";
-        }
     }
 }

@@ -2,6 +2,7 @@ package io.spirula.tools.rados;
 
 import io.spirula.librados.RadosException;
 import io.spirula.tools.CommandFailed;
+import java.util.DoubleSummaryStatistics;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -40,12 +41,9 @@ final class BenchEngine {
     private final long endNanos;
     private final long startNanos = System.nanoTime();
     private int started;
-    private int finished;
     private int idle;
     private double last;
-    private double min = Double.MAX_VALUE;
-    private double max;
-    private double sum;
+    private final DoubleSummaryStatistics latencies = new DoubleSummaryStatistics();
     private double squares;
     private @Nullable RadosException error;
 
@@ -91,24 +89,17 @@ final class BenchEngine {
             error = RadosException.of(failure);
             return;
         }
-        finished++;
         last = seconds;
-        min = Math.min(min, seconds);
-        max = Math.max(max, seconds);
-        sum += seconds;
+        latencies.accept(seconds);
         squares += seconds * seconds;
     }
 
     synchronized Snapshot snapshot() {
-        return new Snapshot(
-                (System.nanoTime() - startNanos) / 1e9,
-                started,
-                finished,
-                last,
-                finished == 0 ? 0 : min,
-                max,
-                sum,
-                squares);
+        double elapsed = (System.nanoTime() - startNanos) / 1e9;
+        int finished = (int) latencies.getCount();
+        double min = finished == 0 ? 0 : latencies.getMin();
+        double max = finished == 0 ? 0 : latencies.getMax();
+        return new Snapshot(elapsed, started, finished, last, min, max, latencies.getSum(), squares);
     }
 
     /** Waits for the end or for a time after the start, whichever is first. Returns true at the end. */

@@ -17,6 +17,7 @@ import io.spirula.librados.ReadOperation;
 import io.spirula.librados.Step;
 import io.spirula.librados.WriteOperation;
 import io.spirula.tools.CommandFailed;
+import io.spirula.tools.Requests;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -28,7 +29,6 @@ import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 
 /** The commands that read and write an object's data. */
 final class DataCommands {
@@ -37,18 +37,6 @@ final class DataCommands {
     private static final int BLOCKS_AT_ONCE = 4;
 
     private DataCommands() {}
-
-    /** Waits for a future, which has its own deadline. Throws its RadosException. */
-    static <T> T await(CompletableFuture<T> future) {
-        try {
-            return future.join();
-        } catch (CompletionException e) {
-            if (e.getCause() instanceof RadosException r) {
-                throw r;
-            }
-            throw e;
-        }
-    }
 
     static Bytes readAll(InputStream in) {
         try {
@@ -81,7 +69,7 @@ final class DataCommands {
         int block = blockSize(s);
         ArrayDeque<CompletableFuture<Void>> underWay = new ArrayDeque<>();
         long offset = start;
-        try (Progress progress = Progress.on(s.err(), "put", size)) {
+        try (Progress progress = new Progress(s.err(), "put", size)) {
             while (true) {
                 byte[] data = in.readNBytes(block);
                 if (data.length == 0 && offset > start) {
@@ -89,7 +77,7 @@ final class DataCommands {
                 }
                 Bytes bytes = Bytes.wrap(data);
                 if (underWay.size() == BLOCKS_AT_ONCE) {
-                    await(underWay.removeFirst());
+                    Requests.await(underWay.removeFirst());
                 }
                 // As in Ceph, the first block replaces the object.
                 underWay.addLast(offset == 0 ? io.writeFull(s.object(), bytes) : io.write(s.object(), offset, bytes));
@@ -99,7 +87,7 @@ final class DataCommands {
                     break;
                 }
             }
-            underWay.forEach(DataCommands::await);
+            underWay.forEach(Requests::await);
         }
     }
 
@@ -156,7 +144,7 @@ final class DataCommands {
         ArrayDeque<CompletableFuture<Bytes>> underWay = new ArrayDeque<>();
         long asked = 0;
         long got = 0;
-        try (Progress progress = Progress.on(s.err(), "get", size)) {
+        try (Progress progress = new Progress(s.err(), "get", size)) {
             boolean more = true;
             while (more) {
                 // Reads at most one block beyond the known size, because the object may have grown.
@@ -164,7 +152,7 @@ final class DataCommands {
                     underWay.addLast(io.read(s.object(), asked, block));
                     asked += block;
                 }
-                Bytes data = await(underWay.removeFirst());
+                Bytes data = Requests.await(underWay.removeFirst());
                 out.write(data.backingArray(), data.backingOffset(), data.size());
                 got += data.size();
                 progress.at(got);
@@ -198,15 +186,7 @@ final class DataCommands {
         attempt("error truncating oid " + s.object() + " to " + size, () -> s.io().truncate(s.object(), size));
     }
 
-    static void stat(Session s) {
-        stat(s, true);
-    }
-
-    static void stat2(Session s) {
-        stat(s, false);
-    }
-
-    private static void stat(Session s, boolean wholeSeconds) {
+    static void stat(Session s, boolean wholeSeconds) {
         ObjectStat stat = fetch(" error stat-ing " + s.path(), () -> s.io().stat(s.object()));
         Instant modified = wholeSeconds ? Instant.ofEpochSecond(stat.modified().getEpochSecond()) : stat.modified();
         s.out().println(s.path() + " mtime " + Texts.time(modified) + ", size " + stat.size());

@@ -41,11 +41,9 @@ final class DumpFile {
     private DumpFile() {}
 
     /** Writes the sections of a dump. */
-    static final class Writer {
-        private final OutputStream out;
-
-        Writer(OutputStream out) throws IOException {
-            this.out = out;
+    record Writer(OutputStream out) {
+        /** Writes the header of the file. */
+        void begin() throws IOException {
             write(new Encoder().u32(MAGIC).u32(VERSION).u32(HEADER).u32(FOOTER));
         }
 
@@ -63,12 +61,8 @@ final class DumpFile {
         }
 
         private static Encoder header(int type, int size) {
-            return new Encoder()
-                    .struct(
-                            1,
-                            1,
-                            out -> out.u32(type << 24 | type << 16 | SECTION_MAGIC)
-                                    .u64(size));
+            int magic = type << 24 | type << 16 | SECTION_MAGIC;
+            return new Encoder().struct(1, 1, out -> out.u32(magic).u64(size));
         }
 
         private void write(Encoder encoded) throws IOException {

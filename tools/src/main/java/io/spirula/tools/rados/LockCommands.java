@@ -1,7 +1,6 @@
 package io.spirula.tools.rados;
 
 import static io.spirula.tools.rados.Session.attempt;
-import static io.spirula.tools.rados.Session.failed;
 import static io.spirula.tools.rados.Session.fetch;
 
 import io.spirula.common.command.Json;
@@ -12,7 +11,6 @@ import io.spirula.common.types.EntityId;
 import io.spirula.common.types.EntityType;
 import io.spirula.common.types.Errno;
 import io.spirula.librados.LockRequest;
-import io.spirula.librados.RadosException;
 import io.spirula.tools.CommandFailed;
 import java.time.Duration;
 import java.time.Instant;
@@ -78,15 +76,13 @@ final class LockCommands {
                 .withTag(options.get("lock-tag", ""))
                 .withDescription(options.get("lock-description", ""))
                 .withDuration(duration);
-        try {
+        attempt("ERROR: failed locking", () -> {
             switch (options.get("lock-type", "exclusive")) {
                 case "exclusive" -> s.io().lockExclusive(object, request);
                 case "shared" -> s.io().lockShared(object, request);
                 default -> throw new CommandFailed("unknown lock type was specified, aborting");
             }
-        } catch (RadosException e) {
-            throw failed("ERROR: failed locking", e);
-        }
+        });
     }
 
     private static void release(Session s, Bytes object, String name, String locker) {

@@ -4,11 +4,10 @@ import static io.spirula.tools.rados.Session.attempt;
 import static io.spirula.tools.rados.Session.fetch;
 
 import io.spirula.common.encoding.Bytes;
-import io.spirula.common.types.Errno;
 import io.spirula.librados.IoCtx;
 import io.spirula.librados.ListedObject;
-import io.spirula.librados.RadosException;
 import io.spirula.tools.CommandFailed;
+import io.spirula.tools.Requests;
 import java.io.PrintStream;
 import java.util.ArrayDeque;
 import java.util.Iterator;
@@ -50,10 +49,8 @@ final class PoolCommands {
     }
 
     static void ls(Session s) {
-        String pool = s.arguments().find("pool");
-        if (pool == null) {
-            throw new CommandFailed("either pool name or pg id needs to be specified");
-        }
+        String pool =
+                CommandFailed.required(s.arguments().find("pool"), "either pool name or pg id needs to be specified");
         IoCtx io = fetch("error opening pool " + pool, () -> s.rados().ioCtx(pool));
         boolean all = s.arguments().has("--all") && !s.arguments().has("--default");
         String namespace = s.arguments().find("namespace");
@@ -127,7 +124,7 @@ final class PoolCommands {
         while (objects.hasNext()) {
             ListedObject o = objects.next();
             if (underWay.size() == REMOVALS_AT_ONCE) {
-                DataCommands.await(underWay.removeFirst());
+                Requests.await(underWay.removeFirst());
             }
             underWay.addLast(io.withNamespace(o.namespace())
                     .withLocatorKey(o.locatorKey())
@@ -135,7 +132,7 @@ final class PoolCommands {
                     .remove(o.name()));
             removed++;
         }
-        underWay.forEach(DataCommands::await);
+        underWay.forEach(Requests::await);
         return "Removed " + removed + (removed == 1 ? " object" : " objects");
     }
 
@@ -147,13 +144,8 @@ final class PoolCommands {
             IoCtx target = to.withNamespace(o.namespace()).withLocatorKey(o.locatorKey());
             Bytes name = o.name();
             s.out().println(from.poolName() + ":" + name + " => " + to.poolName() + ":" + name);
-            try {
-                DataCommands.copy(source, name, target, name);
-            } catch (RadosException e) {
-                if (!e.is(Errno.ENOENT)) { // Lists contain deleted objects that have snapshots.
-                    throw e;
-                }
-            }
+            // Lists contain deleted objects that have snapshots.
+            Requests.ifExists(() -> DataCommands.copy(source, name, target, name));
         });
     }
 }

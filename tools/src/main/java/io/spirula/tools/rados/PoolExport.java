@@ -1,7 +1,5 @@
 package io.spirula.tools.rados;
 
-import static io.spirula.tools.rados.Session.failed;
-
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.pg.ObjectInfo;
 import io.spirula.common.types.Errno;
@@ -9,10 +7,10 @@ import io.spirula.common.types.ObjectId;
 import io.spirula.librados.IoCtx;
 import io.spirula.librados.ListedObject;
 import io.spirula.librados.OperationResult;
-import io.spirula.librados.RadosException;
 import io.spirula.librados.ReadOperation;
 import io.spirula.librados.Step;
 import io.spirula.tools.CommandFailed;
+import io.spirula.tools.Requests;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
@@ -52,6 +50,7 @@ final class PoolExport {
 
     private static void export(IoCtx pool, OutputStream out) throws IOException {
         DumpFile.Writer dump = new DumpFile.Writer(out);
+        dump.begin();
         dump.mark(DumpFile.POOL_BEGIN);
         for (Iterator<ListedObject> all = pool.withAllNamespaces().objects().iterator(); all.hasNext(); ) {
             export(pool, all.next(), dump);
@@ -67,14 +66,10 @@ final class PoolExport {
         Step<Map<Bytes, Bytes>> xattrs = start.xattrs();
         Step<Bytes> omapHeader = start.omapHeader();
         Step<ReadOperation.OmapPage> firstPage = start.omap(Bytes.EMPTY, Bytes.EMPTY, OMAP_PAGE);
-        OperationResult found;
-        try {
-            found = io.operate(object.name(), start);
-        } catch (RadosException e) {
-            if (e.is(Errno.ENOENT)) {
-                return;
-            }
-            throw failed("error reading " + object.name(), e);
+        OperationResult found = Session.fetch(
+                "error reading " + object.name(), () -> Requests.orNull(() -> io.operate(object.name(), start)));
+        if (found == null) {
+            return;
         }
         ObjectId id = new ObjectId(
                 Long.MIN_VALUE, object.namespace(), object.locatorKey(), object.name(), ObjectId.HEAD, 0, false);
@@ -110,7 +105,7 @@ final class PoolExport {
                 break;
             }
             Bytes last = Collections.max(entries.keySet());
-            page = DataCommands.await(io.async().omap(object.name(), last, OMAP_PAGE));
+            page = Requests.await(io.async().omap(object.name(), last, OMAP_PAGE));
         }
         dump.mark(DumpFile.OBJECT_END);
     }

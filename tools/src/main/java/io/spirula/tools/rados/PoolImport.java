@@ -12,6 +12,7 @@ import io.spirula.librados.IoCtx;
 import io.spirula.librados.RadosException;
 import io.spirula.librados.WriteOperation;
 import io.spirula.tools.CommandFailed;
+import io.spirula.tools.Requests;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -108,7 +109,7 @@ final class PoolImport {
             done = "Skipping internal object";
         } else if (id.snap() != ObjectId.HEAD) {
             done = "Skipping non-head for";
-        } else if (!exists(io, id.name())) {
+        } else if (Requests.orNull(() -> io.stat(id.name())) == null) {
             done = "Write";
             isWanted = true;
             start.create(true);
@@ -124,18 +125,6 @@ final class PoolImport {
             contents(io, id.name(), start, isWanted && !isDryRun);
         } catch (RadosException e) {
             throw failed("error writing " + id.name(), e);
-        }
-    }
-
-    private static boolean exists(IoCtx io, Bytes object) {
-        try {
-            io.stat(object);
-            return true;
-        } catch (RadosException e) {
-            if (e.is(Errno.ENOENT)) {
-                return false;
-            }
-            throw e;
         }
     }
 

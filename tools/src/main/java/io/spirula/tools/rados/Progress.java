@@ -15,24 +15,19 @@ final class Progress implements AutoCloseable {
     private final PrintStream out;
     private final String what;
     private final long total;
-    private final boolean visible;
+    private final boolean visible = isTerminal();
     private final long started = System.nanoTime();
     private long shown;
-
-    private Progress(PrintStream out, String what, long total, boolean visible) {
-        this.out = out;
-        this.what = what;
-        this.total = total;
-        this.visible = visible;
-    }
 
     /**
      * Starts to show the progress of a transfer.
      *
      * @param total the size in bytes; negative if unknown
      */
-    static Progress on(PrintStream err, String what, long total) {
-        return new Progress(err, what, total, isTerminal());
+    Progress(PrintStream out, String what, long total) {
+        this.out = out;
+        this.what = what;
+        this.total = total;
     }
 
     private static boolean isTerminal() {

@@ -3,7 +3,7 @@ package io.spirula.tools.rados;
 import io.spirula.common.config.ConfigException;
 import io.spirula.common.config.ConfigValues;
 import io.spirula.tools.CommandFailed;
-import java.util.ArrayList;
+import io.spirula.tools.CommandLine;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -12,98 +12,53 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** The parsed options and words of the {@code rados} command, which may be in any order. */
-final class RadosArguments {
-    /** The options with a value: every spelling, and the name that the commands use. */
-    private static final Map<String, String> VALUED = Map.ofEntries(
-            Map.entry("-p", "pool"),
-            Map.entry("--pool", "pool"),
-            Map.entry("-N", "namespace"),
-            Map.entry("--namespace", "namespace"),
-            Map.entry("--object-locator", "object-locator"),
-            Map.entry("--object_locator", "object-locator"),
-            Map.entry("-s", "snap"),
-            Map.entry("--snap", "snap"),
-            Map.entry("-S", "snapid"),
-            Map.entry("--snapid", "snapid"),
-            Map.entry("-f", "format"),
-            Map.entry("--format", "format"),
-            Map.entry("-b", "block-size"),
-            Map.entry("--block-size", "block-size"),
-            Map.entry("-O", "object-size"),
-            Map.entry("--object-size", "object-size"),
-            Map.entry("-t", "concurrent-ios"),
-            Map.entry("--concurrent-ios", "concurrent-ios"),
-            Map.entry("--max-objects", "max-objects"),
-            Map.entry("--run-name", "run-name"),
-            Map.entry("--prefix", "prefix"),
-            Map.entry("--offset", "offset"),
-            Map.entry("--input-file", "input-file"),
-            Map.entry("--omap-key-file", "omap-key-file"),
-            Map.entry("--target-pool", "target-pool"),
-            Map.entry("--target-locator", "target-locator"),
-            Map.entry("--target-nspace", "target-nspace"),
-            Map.entry("--lock-type", "lock-type"),
-            Map.entry("--lock-cookie", "lock-cookie"),
-            Map.entry("--lock-tag", "lock-tag"),
-            Map.entry("--lock-description", "lock-description"),
-            Map.entry("--lock-duration", "lock-duration"),
-            Map.entry("--pgid", "pgid"),
-            Map.entry("--obj-name-file", "obj-name-file"));
+record RadosArguments(List<String> words, Map<String, String> values, Set<String> flags) {
 
-    private static final Set<String> FLAGS = Set.of(
-            "--all",
-            "--default",
-            "--create",
-            "--force-full",
-            "--no-cleanup",
-            "--no-hints",
-            "--no-verify",
-            "--show-time",
-            "--reuse-bench",
-            "--write-object",
-            "--yes-i-really-really-mean-it",
-            "--yes-i-really-mean-it",
-            "--no-mon-config",
-            "--dry-run",
-            "--no-overwrite",
-            "--help",
-            "-h",
-            "--version",
-            "-v");
+    private static final Set<String> VALUED = Set.of("""
+            --block-size --concurrent-ios --format --input-file --lock-cookie --lock-description --lock-duration
+            --lock-tag --lock-type --max-objects --namespace --obj-name-file --object-locator --object-size --offset
+            --omap-key-file --pgid --pool --prefix --run-name --snap --snapid --target-locator --target-nspace
+            --target-pool
+            """.split("\\s+"));
 
-    private final List<String> words = new ArrayList<>();
-    private final Map<String, String> values = new HashMap<>();
-    private final Set<String> flags = new HashSet<>();
-
-    private RadosArguments() {}
+    private static final Set<String> FLAGS = Set.of("""
+            --all --create --default --dry-run --force-full --help -h --no-cleanup --no-hints --no-mon-config
+            --no-overwrite --no-verify --reuse-bench --show-time --version -v --write-object --yes-i-really-mean-it
+            --yes-i-really-really-mean-it
+            """.split("\\s+"));
 
     static RadosArguments parse(List<String> arguments) {
-        RadosArguments parsed = new RadosArguments();
-        int i = 0;
-        while (i < arguments.size()) {
-            String word = arguments.get(i++);
-            int equals = word.startsWith("--") ? word.indexOf('=') : -1;
-            String option = equals < 0 ? word : word.substring(0, equals);
-            String name = VALUED.get(option);
-            if (word.equals("--")) {
-                parsed.words.addAll(arguments.subList(i, arguments.size()));
-                break;
-            } else if (name != null) {
-                if (equals < 0 && i == arguments.size()) {
-                    throw new CommandFailed("Option " + option + " requires an argument.");
-                }
-                parsed.values.put(name, equals < 0 ? arguments.get(i++) : word.substring(equals + 1));
+        Map<String, String> values = new HashMap<>();
+        Set<String> flags = new HashSet<>();
+        CommandLine line =
+                new CommandLine(arguments, option -> new CommandFailed("Option " + option + " requires an argument."));
+        List<String> words = line.parse(word -> {
+            String option = usualSpelling(line.name());
+            if (VALUED.contains(option)) {
+                values.put(option.substring("--".length()), line.value());
             } else if (FLAGS.contains(word)) {
-                parsed.flags.add(word);
-            } else { // As in stock's command, an unknown option counts as a word.
-                parsed.words.add(word);
+                flags.add(word);
+            } else {
+                return false; // As in stock's command, an unknown option counts as a word.
             }
-        }
-        return parsed;
+            return true;
+        });
+        return new RadosArguments(words, values, flags);
     }
 
-    List<String> words() {
-        return words;
+    private static String usualSpelling(String option) {
+        return switch (option) {
+            case "-p" -> "--pool";
+            case "-N" -> "--namespace";
+            case "-s" -> "--snap";
+            case "-S" -> "--snapid";
+            case "-f" -> "--format";
+            case "-b" -> "--block-size";
+            case "-O" -> "--object-size";
+            case "-t" -> "--concurrent-ios";
+            case "--object_locator" -> "--object-locator";
+            default -> option;
+        };
     }
 
     boolean has(String flag) {

@@ -6,12 +6,12 @@ import io.spirula.common.admin.CephRelease;
 import io.spirula.common.config.CommonOptions;
 import io.spirula.common.config.ConfigException;
 import io.spirula.common.encoding.Bytes;
-import io.spirula.common.types.EntityType;
 import io.spirula.librados.IoCtx;
 import io.spirula.librados.Rados;
 import io.spirula.librados.RadosException;
 import io.spirula.librados.RadosInternals;
 import io.spirula.tools.CommandFailed;
+import io.spirula.tools.Tool;
 import java.io.BufferedOutputStream;
 import java.io.FileDescriptor;
 import java.io.FileInputStream;
@@ -21,12 +21,17 @@ import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
 
 /**
  * The {@code rados} command: parses its arguments, connects to the cluster and runs the requested operation. Source of
  * options, texts and exit codes: Ceph's tools/rados/rados.cc.
  */
 public final class RadosCommand {
+
+    private static final Set<String> WITHOUT_POOL =
+            Set.of("lspools", "mkpool", "rmpool", "df", "ls", "purge", "cppool");
 
     private RadosCommand() {}
 
@@ -44,8 +49,7 @@ public final class RadosCommand {
     public static int run(
             String[] args, Map<String, String> environment, InputStream in, PrintStream out, PrintStream err) {
         try {
-            CommonOptions common =
-                    CommonOptions.parse(List.of(args), EntityType.CLIENT, CommonOptions.Kind.CLIENT, environment);
+            CommonOptions common = Tool.clientOptions(List.of(args), environment);
             RadosArguments arguments = RadosArguments.parse(common.rest());
             if (arguments.has("--help") || arguments.has("-h")) {
                 out.print(Usage.TEXT);
@@ -58,13 +62,14 @@ public final class RadosCommand {
             if (arguments.words().isEmpty()) {
                 throw new CommandFailed("rados: -h or --help for usage");
             }
-            Command command = Command.named(arguments.words().get(0));
-            if (command.needsPool() && arguments.find("pool") == null) {
+            Consumer<Session> command = command(arguments.words().getFirst());
+            boolean needsPool = !WITHOUT_POOL.contains(arguments.words().getFirst());
+            if (needsPool && arguments.find("pool") == null) {
                 throw new CommandFailed("pool name was not specified");
             }
             try (Rados rados = connect(common)) {
-                IoCtx pool = command.needsPool() ? openPool(rados, arguments, err) : null;
-                command.run(new Session(rados, pool, arguments, in, out, err));
+                IoCtx pool = needsPool ? openPool(rados, arguments, err) : null;
+                command.accept(new Session(rados, pool, arguments, in, out, err));
             }
             return 0;
         } catch (CommandFailed e) {
@@ -78,6 +83,55 @@ public final class RadosCommand {
             err.println(e.getMessage());
             return 1;
         }
+    }
+
+    private static Consumer<Session> command(String name) {
+        return switch (name) {
+            case "lspools" -> PoolCommands::lspools;
+            case "mkpool" -> PoolCommands::mkpool;
+            case "rmpool" -> PoolCommands::rmpool;
+            case "df" -> UsageReport::df;
+            case "ls" -> PoolCommands::ls;
+            case "purge" -> PoolCommands::purge;
+            case "cppool" -> PoolCommands::cppool;
+            case "lssnap" -> SnapCommands::lssnap;
+            case "mksnap" -> SnapCommands::mksnap;
+            case "rmsnap" -> SnapCommands::rmsnap;
+            case "rollback" -> SnapCommands::rollback;
+            case "listsnaps" -> SnapCommands::listsnaps;
+            case "put" -> DataCommands::put;
+            case "get" -> DataCommands::get;
+            case "append" -> DataCommands::append;
+            case "truncate" -> DataCommands::truncate;
+            case "stat" -> s -> DataCommands.stat(s, true);
+            case "stat2" -> s -> DataCommands.stat(s, false);
+            case "rm" -> DataCommands::rm;
+            case "create" -> DataCommands::create;
+            case "touch" -> DataCommands::touch;
+            case "cp" -> DataCommands::cp;
+            case "setxattr" -> XattrCommands::set;
+            case "getxattr" -> XattrCommands::get;
+            case "rmxattr" -> XattrCommands::remove;
+            case "listxattr" -> XattrCommands::list;
+            case "setomapval" -> OmapCommands::set;
+            case "getomapval" -> OmapCommands::get;
+            case "rmomapkey" -> OmapCommands::remove;
+            case "listomapkeys" -> OmapCommands::listKeys;
+            case "listomapvals" -> OmapCommands::listValues;
+            case "clearomap" -> OmapCommands::clear;
+            case "getomapheader" -> OmapCommands::getHeader;
+            case "setomapheader" -> OmapCommands::setHeader;
+            case "watch" -> WatchCommands::watch;
+            case "notify" -> WatchCommands::notifyWatchers;
+            case "listwatchers" -> WatchCommands::listWatchers;
+            case "lock" -> LockCommands::run;
+            case "export" -> PoolExport::run;
+            case "import" -> PoolImport::run;
+            case "set-alloc-hint" -> DataCommands::setAllocHint;
+            case "bench" -> BenchCommand::run;
+            case "cleanup" -> BenchCommand::cleanup;
+            default -> throw new CommandFailed("unrecognized command " + name + "; -h or --help for usage");
+        };
     }
 
     private static Rados connect(CommonOptions common) {
@@ -98,8 +152,6 @@ public final class RadosCommand {
 
     /** Returns the details in the message of an error, in addition to its errno. */
     private static String detail(RadosException e) {
-        String text = e.getMessage();
-        String[] parts = text == null ? new String[0] : text.split(": ", 3);
-        return parts.length == 3 ? ": " + parts[2] : "";
+        return e.detail().isEmpty() ? "" : ": " + e.detail();
     }
 }

@@ -22,7 +22,7 @@ record Session(
     /**
      * Makes a call to the cluster and returns its result. A failure ends the command with {@code what} and the error.
      */
-    static <T> T fetch(String what, Supplier<T> call) {
+    static <T extends @Nullable Object> T fetch(String what, Supplier<T> call) {
         try {
             return call.get();
         } catch (RadosException e) {
@@ -44,10 +44,7 @@ record Session(
     }
 
     IoCtx io() {
-        if (pool == null) {
-            throw new CommandFailed("pool name was not specified");
-        }
-        return pool;
+        return CommandFailed.required(pool, "pool name was not specified");
     }
 
     /** Returns the words after the name of the operation. */

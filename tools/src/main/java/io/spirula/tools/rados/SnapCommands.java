@@ -42,11 +42,7 @@ final class SnapCommands {
     private static @Nullable PoolSnap select(IoCtx io, RadosArguments arguments) {
         String name = arguments.find("snap");
         if (name != null) {
-            try {
-                return io.snapshot(name);
-            } catch (RadosException e) {
-                throw new CommandFailed("error looking up snap '" + name + "': " + Texts.error(e));
-            }
+            return fetch("error looking up snap '" + name + "'", () -> io.snapshot(name));
         }
         if (arguments.find("snapid") == null) {
             return null;
@@ -135,13 +131,9 @@ final class SnapCommands {
                 .put("id", isHead ? "head" : clone.id())
                 .put("snapshots", Json.list(clone.snaps(), id -> snapshot(id, named)))
                 .put("size", clone.size());
-        return isHead
-                ? json
-                : json.put(
-                        "overlaps",
-                        Json.list(
-                                clone.overlap(),
-                                e -> Json.object().put("start", e.offset()).put("length", e.length())));
+        List<Object> overlaps = Json.list(
+                clone.overlap(), e -> Json.object().put("start", e.offset()).put("length", e.length()));
+        return isHead ? json : json.put("overlaps", overlaps);
     }
 
     /** Returns a snapshot's id, and its name if it is one of the whole pool. */

@@ -12,42 +12,17 @@ import io.spirula.librados.ClusterStat;
 import io.spirula.librados.PoolUsage;
 import io.spirula.librados.RadosInternals;
 import java.io.PrintStream;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** The command {@code rados df}, which prints the space usage of pools and of the cluster. */
 final class UsageReport {
-    private static final List<String> HEADINGS = List.of(
-            "POOL_NAME",
-            "USED",
-            "OBJECTS",
-            "CLONES",
-            "COPIES",
-            "MISSING_ON_PRIMARY",
-            "UNFOUND",
-            "DEGRADED",
-            "RD_OPS",
-            "RD",
-            "WR_OPS",
-            "WR",
-            "USED COMPR",
-            "UNDER COMPR");
-    private static final List<String> JSON_NAMES = List.of(
-            "size_bytes",
-            "size_kb",
-            "num_objects",
-            "num_object_clones",
-            "num_object_copies",
-            "num_objects_missing_on_primary",
-            "num_objects_unfound",
-            "num_objects_degraded",
-            "read_ops",
-            "read_bytes",
-            "write_ops",
-            "write_bytes",
-            "compress_bytes_used",
-            "compress_under_bytes");
+    /** A number about a pool, with its name in JSON and its heading in the table, which omits it if that is empty. */
+    private record Figure(String name, String heading, long value) {
+        String text() {
+            return name.contains("bytes") ? Numbers.bytes(value) : Long.toString(value);
+        }
+    }
 
     private UsageReport() {}
 
@@ -67,39 +42,39 @@ final class UsageReport {
         }
     }
 
-    /** Returns the statistics of a pool in the order of {@link #JSON_NAMES}. */
-    private static List<Long> numbers(String pool, PoolUsage usage) {
-        PoolStats all = RadosInternals.statistics(usage, pool);
+    private static List<Figure> figures(PoolStats all, long used) {
         ObjectStats sum = all.stats();
-        long used = usage.usedBytes(pool);
+        var store = all.storeStats();
         return List.of(
-                used,
-                (used + 1023) / 1024,
-                sum.get(Counter.OBJECTS),
-                sum.get(Counter.OBJECT_CLONES),
-                sum.get(Counter.OBJECT_COPIES),
-                sum.get(Counter.OBJECTS_MISSING_ON_PRIMARY),
-                sum.get(Counter.OBJECTS_UNFOUND),
-                sum.get(Counter.OBJECTS_DEGRADED),
-                sum.get(Counter.READS),
-                sum.get(Counter.READ_KIB) * 1024,
-                sum.get(Counter.WRITES),
-                sum.get(Counter.WRITE_KIB) * 1024,
-                all.storeStats().dataCompressedAllocated(),
-                all.storeStats().dataCompressedOriginal());
+                new Figure("size_bytes", "USED", used),
+                new Figure("size_kb", "", (used + 1023) / 1024),
+                new Figure("num_objects", "OBJECTS", sum.get(Counter.OBJECTS)),
+                new Figure("num_object_clones", "CLONES", sum.get(Counter.OBJECT_CLONES)),
+                new Figure("num_object_copies", "COPIES", sum.get(Counter.OBJECT_COPIES)),
+                new Figure(
+                        "num_objects_missing_on_primary",
+                        "MISSING_ON_PRIMARY",
+                        sum.get(Counter.OBJECTS_MISSING_ON_PRIMARY)),
+                new Figure("num_objects_unfound", "UNFOUND", sum.get(Counter.OBJECTS_UNFOUND)),
+                new Figure("num_objects_degraded", "DEGRADED", sum.get(Counter.OBJECTS_DEGRADED)),
+                new Figure("read_ops", "RD_OPS", sum.get(Counter.READS)),
+                new Figure("read_bytes", "RD", sum.get(Counter.READ_KIB) * 1024),
+                new Figure("write_ops", "WR_OPS", sum.get(Counter.WRITES)),
+                new Figure("write_bytes", "WR", sum.get(Counter.WRITE_KIB) * 1024),
+                new Figure("compress_bytes_used", "USED COMPR", store.dataCompressedAllocated()),
+                new Figure("compress_under_bytes", "UNDER COMPR", store.dataCompressedOriginal()));
+    }
+
+    private static Stream<Figure> columns(PoolStats all, long used) {
+        return figures(all, used).stream().filter(figure -> !figure.heading.isEmpty());
     }
 
     private static void plain(PrintStream out, List<String> pools, PoolUsage usage, ClusterStat cluster) {
-        TextTable table = new TextTable(HEADINGS.toArray(String[]::new))
-                .right(IntStream.range(1, HEADINGS.size()).toArray());
+        TextTable table = new TextTable("POOL_NAME");
+        columns(PoolStats.ZERO, 0).forEach(c -> table.column(c.heading, TextTable.Align.RIGHT, TextTable.Align.RIGHT));
         for (String pool : pools) {
-            List<Long> n = numbers(pool, usage);
-            List<String> row = new ArrayList<>(List.of(pool, Numbers.bytes(n.get(0))));
-            for (int i = 2; i < n.size(); i++) {
-                boolean bytes = i == 9 || i >= 11;
-                row.add(bytes ? Numbers.bytes(n.get(i)) : Long.toString(n.get(i)));
-            }
-            table.row(row);
+            Stream<Figure> cells = columns(RadosInternals.statistics(usage, pool), usage.usedBytes(pool));
+            table.row(Stream.concat(Stream.of(pool), cells.map(Figure::text)).toList());
         }
         out.println(table);
         out.println("total_objects    " + cluster.objects());
@@ -113,10 +88,8 @@ final class UsageReport {
         f.openObject("stats").openArray("pools");
         for (String pool : pools) {
             f.openObject("pool").put("name", pool).put("id", s.rados().poolId(pool));
-            List<Long> n = numbers(pool, usage);
-            for (int i = 0; i < n.size(); i++) {
-                f.put(JSON_NAMES.get(i), n.get(i).longValue());
-            }
+            figures(RadosInternals.statistics(usage, pool), usage.usedBytes(pool))
+                    .forEach(n -> f.put(n.name, n.value));
             f.close();
         }
         f.close()

@@ -16,6 +16,7 @@ import java.io.IOException;
 import java.io.PrintStream;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.Supplier;
 
 /** The commands that watch objects, notify watchers and list them. */
 final class WatchCommands {
@@ -27,25 +28,18 @@ final class WatchCommands {
     static void watch(Session s) {
         PrintStream out = s.out();
         Bytes object = s.object();
-        Watch watch;
-        try {
-            watch = s.io().watch(object, new Shown(out));
-        } catch (RadosException e) {
-            throw callFailed("watch", e.errno());
-        }
+        Watch watch = call("watch", () -> s.io().watch(object, new Shown(out)));
         synchronized (out) {
             out.println("press enter to exit...");
             out.flush();
         }
-        try {
+        try (watch) {
             int c = s.in().read();
             while (c >= 0 && c != '\n') {
                 c = s.in().read();
             }
         } catch (IOException e) {
             throw new CommandFailed("error reading input: " + e.getMessage());
-        } finally {
-            watch.close();
         }
     }
 
@@ -73,14 +67,8 @@ final class WatchCommands {
     }
 
     static void notifyWatchers(Session s) {
-        String message = s.word(1);
-        NotifyReplies replies;
-        try {
-            replies = s.io().notify(
-                            s.object(), new Encoder().bytes(Bytes.of(message)).toBytes(), PATIENCE);
-        } catch (RadosException e) {
-            throw callFailed("notify", e.errno());
-        }
+        Bytes message = new Encoder().bytes(Bytes.of(s.word(1))).toBytes();
+        NotifyReplies replies = call("notify", () -> s.io().notify(s.object(), message, PATIENCE));
         PrintStream out = s.out();
         for (NotifyReplies.Reply reply : replies.replies()) {
             out.println(
@@ -92,6 +80,14 @@ final class WatchCommands {
         }
         if (!replies.missed().isEmpty()) {
             throw callFailed("notify", Errno.ETIMEDOUT);
+        }
+    }
+
+    private static <T> T call(String name, Supplier<T> call) {
+        try {
+            return call.get();
+        } catch (RadosException e) {
+            throw callFailed(name, e.errno());
         }
     }
 

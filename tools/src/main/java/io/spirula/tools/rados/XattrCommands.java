@@ -18,16 +18,12 @@ final class XattrCommands {
     }
 
     static void get(Session s) {
-        Bytes value = fetch(
-                "error getting xattr " + path(s),
-                () -> s.io().xattr(s.object(), s.words().get(1)));
+        Bytes value = fetch("error getting xattr " + path(s), () -> s.io().xattr(s.object(), s.word(1)));
         s.out().writeBytes(value.toArray());
     }
 
     static void remove(Session s) {
-        attempt(
-                "error removing xattr " + path(s),
-                () -> s.io().removeXattr(s.object(), s.words().get(1)));
+        attempt("error removing xattr " + path(s), () -> s.io().removeXattr(s.object(), s.word(1)));
     }
 
     static void list(Session s) {

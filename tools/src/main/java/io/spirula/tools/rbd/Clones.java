@@ -3,6 +3,7 @@ package io.spirula.tools.rbd;
 import io.spirula.common.encoding.Decoder;
 import io.spirula.common.encoding.Encoder;
 import io.spirula.librados.IoCtx;
+import io.spirula.tools.Requests;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -39,7 +40,7 @@ final class Clones {
                     .string(link.image())
                     .u64(link.snapshot())
                     .string(child.id());
-            RbdPool.ifExists(() -> child.pool().change("rbd_children", "remove_child", entry));
+            Requests.ifExists(() -> child.pool().change("rbd_children", "remove_child", entry));
             return;
         }
         RbdPool pool = child.pool().other(link.pool(), link.namespace());
@@ -48,16 +49,16 @@ final class Clones {
         }
         Image parent = new Image(pool, link.image());
         Consumer<Encoder> spec = in -> in.u64(io.poolId()).string(child.id()).bytes(io.namespace());
-        RbdPool.ifExists(() -> pool.change(
-                parent.header(), "child_detach", in -> in.u64(link.snapshot()).struct(2, 1, spec)));
+        Requests.ifExists(() ->
+                parent.change("child_detach", in -> in.u64(link.snapshot()).struct(2, 1, spec)));
         Image.Snapshot snapshot = parent.snapshot(link.snapshot());
         if (generation++ >= GENERATIONS_MAX) {
             return;
         }
         if (snapshot != null && snapshot.isLeftOver()) {
-            RbdPool.ifExists(() -> release(parent, snapshot));
+            Requests.ifExists(() -> release(parent, snapshot));
         }
-        List<Long> remaining = RbdPool.orNull(parent::snapshotIds);
+        List<Long> remaining = Requests.orNull(parent::snapshotIds);
         if (remaining == null || remaining.isEmpty()) {
             whenChildless.accept(parent);
         }
@@ -99,8 +100,8 @@ final class Clones {
             passOnChanges(image, snapshot, next);
         }
         image.pool().remove(image.objectMap(snapshot));
-        RbdPool.ifExists(() -> data.io().removeSelfManagedSnapshot(snapshot));
-        RbdPool.ifExists(() -> image.pool().change(image.header(), "snapshot_remove", in -> in.u64(snapshot)));
+        Requests.ifExists(() -> data.io().removeSelfManagedSnapshot(snapshot));
+        Requests.ifExists(() -> image.change("snapshot_remove", in -> in.u64(snapshot)));
     }
 
     /** Marks the objects that changed before a snapshot as changed in the next object map, or marks that as invalid. */

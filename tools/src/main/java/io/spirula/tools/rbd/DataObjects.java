@@ -8,13 +8,13 @@ import io.spirula.librados.IoCtx;
 import io.spirula.librados.PoolUsage;
 import io.spirula.librados.RadosException;
 import io.spirula.librados.RadosInternals;
+import io.spirula.tools.Requests;
 import java.util.ArrayDeque;
 import java.util.HexFormat;
 import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.function.BooleanSupplier;
 import java.util.function.DoubleConsumer;
 import java.util.function.Function;
@@ -124,14 +124,8 @@ record DataObjects(BooleanSupplier canceled) {
 
     /** Returns an encoded object map, or null if it is missing or damaged. */
     static @Nullable Decoder loadMap(Image image, long snapshot) {
-        try {
-            return image.pool().find(image.objectMap(snapshot), "object_map_load", RbdPool.NO_INPUT);
-        } catch (RadosException e) {
-            if (e.is(Errno.EINVAL)) {
-                return null;
-            }
-            throw e;
-        }
+        String object = image.objectMap(snapshot);
+        return Requests.unless(Errno.EINVAL, () -> image.pool().find(object, "object_map_load", RbdPool.NO_INPUT));
     }
 
     /** Removes an image's journal, if it has one. Ceph: journal/JournalTrimmer.cc. */
@@ -172,13 +166,6 @@ record DataObjects(BooleanSupplier canceled) {
     }
 
     private static void await(CompletableFuture<Void> removal) {
-        try {
-            removal.join(); // The request has a deadline.
-        } catch (CompletionException e) {
-            RadosException failure = RadosException.of(e);
-            if (!failure.is(Errno.ENOENT)) {
-                throw failure;
-            }
-        }
+        Requests.ifExists(() -> Requests.await(removal));
     }
 }

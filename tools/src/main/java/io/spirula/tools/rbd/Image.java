@@ -5,6 +5,7 @@ import io.spirula.common.encoding.Decoder;
 import io.spirula.common.encoding.Encoder;
 import io.spirula.common.maps.pool.SnapContext;
 import io.spirula.common.pg.NotifyReplies;
+import io.spirula.tools.Requests;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -82,7 +83,7 @@ record Image(RbdPool pool, String id) {
     }
 
     boolean hasObject(String name) {
-        return RbdPool.orNull(() -> pool.io().stat(name)) != null;
+        return Requests.orNull(() -> pool.io().stat(name)) != null;
     }
 
     Decoder query(String method) {
@@ -91,6 +92,16 @@ record Image(RbdPool pool, String id) {
 
     Decoder query(String method, long snapshot) {
         return pool.query(header(), method, in -> in.u64(snapshot));
+    }
+
+    /** Calls a method that changes the header. */
+    void change(String method, Consumer<Encoder> input) {
+        pool.change(header(), method, input);
+    }
+
+    /** Returns the name of the image, or an empty text if it has none. */
+    String name() {
+        return pool.lookUp(RbdPool.DIRECTORY, "dir_get_name", id);
     }
 
     /** Returns whether the image has any of some features. */
@@ -116,7 +127,7 @@ record Image(RbdPool pool, String id) {
 
     void invalidateObjectMap(long snapshot) {
         long invalid = FLAG_OBJECT_MAP_INVALID | FLAG_FAST_DIFF_INVALID;
-        pool.change(header(), "set_flags", in -> in.u64(invalid).u64(invalid).u64(snapshot));
+        change("set_flags", in -> in.u64(invalid).u64(invalid).u64(snapshot));
     }
 
     SnapContext snapContext() {
@@ -139,7 +150,7 @@ record Image(RbdPool pool, String id) {
 
     @Nullable
     Snapshot snapshot(long snapshot) {
-        return RbdPool.orNull(() -> query("snapshot_get", snapshot).struct(1, (in, version) -> Snapshot.decode(in)));
+        return Requests.orNull(() -> query("snapshot_get", snapshot).struct(1, (in, version) -> Snapshot.decode(in)));
     }
 
     /** Returns the parent of the image or of any of its snapshots, or null. */

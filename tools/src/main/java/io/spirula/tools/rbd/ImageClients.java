@@ -4,7 +4,6 @@ import io.spirula.common.command.Refusal;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Decoder;
 import io.spirula.common.encoding.Encoder;
-import io.spirula.common.pg.NotifyReplies;
 import io.spirula.common.types.Errno;
 import java.time.Duration;
 import java.util.concurrent.ThreadLocalRandom;
@@ -35,7 +34,7 @@ record ImageClients(Image image) {
 
     /** Asks the holder of the lock for a snapshot. Returns its negative errno, or 0 if none is known. */
     int createSnapshot(Bytes name, Bytes namespace) {
-        return error(request(SNAP_CREATE, out -> out.bytes(name).raw(namespace)));
+        return request(SNAP_CREATE, out -> out.bytes(name).raw(namespace));
     }
 
     /** Asks the holder of the lock to remove a snapshot. */
@@ -54,7 +53,7 @@ record ImageClients(Image image) {
         long number = ThreadLocalRandom.current().nextLong();
         Consumer<Encoder> id = out -> out.u64(self()).u64(1).u64(number);
         try {
-            int result = error(request(QUIESCE, id));
+            int result = request(QUIESCE, id);
             if (result < 0 && result != -Errno.EOPNOTSUPP) {
                 throw new Refusal(-result, "a client fails to quiesce it, with error " + -result);
             }
@@ -68,12 +67,9 @@ record ImageClients(Image image) {
         return image.pool().rados().instanceId();
     }
 
-    private NotifyReplies request(int operation, Consumer<Encoder> payload) {
-        return image.announce(operation, payload, WORK_PATIENCE);
-    }
-
-    private static int error(NotifyReplies answers) {
-        return answers.replies().stream()
+    /** Returns the first negative errno among the replies, or 0. */
+    private int request(int operation, Consumer<Encoder> payload) {
+        return image.announce(operation, payload, WORK_PATIENCE).replies().stream()
                 .filter(reply -> !reply.payload().isEmpty())
                 .mapToInt(reply -> new Decoder(reply.payload()).struct(1, (in, version) -> in.i32()))
                 .filter(result -> result < 0)

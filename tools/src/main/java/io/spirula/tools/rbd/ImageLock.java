@@ -10,6 +10,7 @@ import io.spirula.librados.LockRequest;
 import io.spirula.librados.Rados;
 import io.spirula.librados.RadosException;
 import io.spirula.librados.Watch;
+import io.spirula.tools.Requests;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -19,7 +20,7 @@ import org.slf4j.LoggerFactory;
  * The exclusive lock of an image, held as librbd holds it: together with a watch on the header, by which other clients
  * see that the holder is alive. Ceph: librbd/ManagedLock.cc, managed_lock/BreakRequest.cc.
  */
-final class ImageLock implements AutoCloseable {
+record ImageLock(Image image, Watch watch) implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ImageLock.class);
     private static final String NAME = "rbd_lock";
     private static final String TAG = "internal";
@@ -28,14 +29,6 @@ final class ImageLock implements AutoCloseable {
     private static final String DESCRIPTION = "rbd task";
 
     private static final int RELEASED_LOCK = 1;
-
-    private final Image image;
-    private final Watch watch;
-
-    private ImageLock(Image image, Watch watch) {
-        this.image = image;
-        this.watch = watch;
-    }
 
     /** Takes the lock. Returns null if a client that is alive holds it, or a user has taken it by hand. */
     static @Nullable ImageLock tryTake(Image image) {
@@ -94,7 +87,7 @@ final class ImageLock implements AutoCloseable {
                         && holder.cookie().utf8().equals(COOKIE + w.cookie()))) {
             return false; // This manager holds the lock for other work: a removal, or a scheduled snapshot.
         }
-        RbdPool.ifExists(() -> io.breakLock(header, NAME, holder));
+        Requests.ifExists(() -> io.breakLock(header, NAME, holder));
         return true;
     }
 

@@ -5,6 +5,7 @@ import io.spirula.common.encoding.Bytes;
 import io.spirula.common.env.Clock;
 import io.spirula.common.pg.ListWatchersResponse;
 import io.spirula.common.types.Errno;
+import io.spirula.tools.Requests;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.function.BooleanSupplier;
@@ -39,7 +40,7 @@ final class ImageRemoval {
      */
     boolean removeNamed(Image image, String name, DoubleConsumer progress) {
         TrashEntry entry = TrashEntry.of(image);
-        if (entry == null ? !nameOf(image).equals(name) : entry.source() != TrashEntry.SOURCE_REMOVING) {
+        if (entry == null ? !image.name().equals(name) : entry.source() != TrashEntry.SOURCE_REMOVING) {
             return false;
         }
         remove(image, () -> moveToTrash(image, name, entry), progress);
@@ -87,8 +88,8 @@ final class ImageRemoval {
         }
         objects.removeJournal(image);
         pool.remove(image.objectMap(Image.HEAD));
-        RbdPool.ifExists(() -> pool.change(TrashEntry.OBJECT, "trash_remove", in -> in.string(image.id())));
-        pool.announce(TrashEntry.OBJECT, 1, out -> out.u32(IMAGE_REMOVED).string(image.id()));
+        Requests.ifExists(() -> pool.change(TrashEntry.OBJECT, "trash_remove", in -> in.string(image.id())));
+        pool.announce(TrashEntry.OBJECT, 1, out -> out.u32(IMAGE_REMOVED).string(image.id()), RbdPool.NOTIFY_PATIENCE);
     }
 
     private void removeLeftOver(Image image, long id) {
@@ -140,10 +141,6 @@ final class ImageRemoval {
         }
     }
 
-    private static String nameOf(Image image) {
-        return image.pool().lookUp(RbdPool.DIRECTORY, "dir_get_name", image.id());
-    }
-
     /**
      * Takes an image's name away. Ceph: librbd's trash/MoveRequest.cc.
      *
@@ -156,7 +153,7 @@ final class ImageRemoval {
             TrashEntry entry = new TrashEntry(TrashEntry.SOURCE_REMOVING, name, now, now, TrashEntry.MOVING);
             pool.change(TrashEntry.OBJECT, "trash_add", in -> entry.encode(in.string(image.id())));
         }
-        String current = nameOf(image);
+        String current = image.name();
         if (current.equals(name)) {
             // The name may belong to a new image as soon as its object is gone.
             if (pool.lookUp("rbd_id." + name, "get_id", "").equals(image.id())) {

@@ -4,6 +4,7 @@ import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Decoder;
 import io.spirula.common.encoding.Encoder;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,31 +18,20 @@ record MirrorMark(Image.Snapshot snapshot, int state, boolean complete, List<Str
 
     /** Returns null if the snapshot is not for mirroring. */
     static @Nullable MirrorMark of(Image.Snapshot snapshot) {
-        return snapshot.type() != TYPE
-                ? null
-                : new Decoder(snapshot.namespace())
-                        .struct(
-                                1,
-                                (in, version) ->
-                                        new MirrorMark(snapshot, in.skip(4).u8(), in.bool(), in.list(Decoder::string)));
+        if (snapshot.type() != TYPE) {
+            return null;
+        }
+        return new Decoder(snapshot.namespace())
+                .struct(1, (in, v) -> new MirrorMark(snapshot, in.skip(4).u8(), in.bool(), in.list(Decoder::string)));
     }
 
     /** Returns the namespace of a new snapshot of a primary image, which is not complete yet. */
     static Bytes fresh(List<String> peers) {
-        return new Encoder()
-                .struct(
-                        1,
-                        1,
-                        out -> out.u32(TYPE)
-                                .u8(PRIMARY)
-                                .bool(false)
-                                .list(peers, (peer, o) -> o.string(peer))
-                                // The other fields are for copies.
-                                .string("")
-                                .u64(Image.HEAD)
-                                .u64(0)
-                                .u32(0))
-                .toBytes();
+        Consumer<Encoder> fields = out -> {
+            out.u32(TYPE).u8(PRIMARY).bool(false).list(peers, (peer, o) -> o.string(peer));
+            out.string("").u64(Image.HEAD).u64(0).u32(0); // These fields are for copies.
+        };
+        return new Encoder().struct(1, 1, fields).toBytes();
     }
 
     /** Returns whether the image was primary, and was not being demoted, when it got this snapshot. */

@@ -6,6 +6,7 @@ import io.spirula.common.encoding.Decoder;
 import io.spirula.common.encoding.Encoder;
 import io.spirula.common.types.Errno;
 import io.spirula.librados.RadosException;
+import io.spirula.tools.Requests;
 import java.security.GeneralSecurityException;
 import java.util.List;
 import java.util.Map;
@@ -119,8 +120,7 @@ final class MirrorSnapshot {
         }
         long id = clients.whileQuiesced(() -> add(data));
         pool.io().writeFull(Bytes.of(stateObject(id, 0)), state());
-        pool.change(
-                image.header(),
+        image.change(
                 "mirror_image_snapshot_set_copy_progress",
                 in -> in.u64(id).bool(true).u64(0));
         clients.headerChanged();
@@ -144,10 +144,8 @@ final class MirrorSnapshot {
             pool.change(image.objectMap(id), "object_map_save", in -> in.raw(map.rest()));
         }
         try {
-            pool.change(
-                    image.header(),
-                    "snapshot_add",
-                    in -> in.bytes(signedName(data, id)).u64(id).raw(MirrorMark.fresh(peers)));
+            image.change(
+                    "snapshot_add", in -> in.bytes(signedName(data, id)).u64(id).raw(MirrorMark.fresh(peers)));
         } catch (RadosException e) {
             if (e.is(Errno.ESTALE) || e.is(Errno.EDQUOT) || e.is(Errno.ENOENT)) {
                 pool.remove(image.objectMap(id));
@@ -185,7 +183,7 @@ final class MirrorSnapshot {
     private Bytes state() {
         List<Image.Snapshot> ofUser =
                 image.snapshots().stream().filter(Image.Snapshot::isOfUser).toList();
-        Consumer<Encoder> state = out -> out.string(pool.lookUp(RbdPool.DIRECTORY, "dir_get_name", image.id()))
+        Consumer<Encoder> state = out -> out.string(image.name())
                 .u64(image.query("get_features", Image.HEAD).u64() & ~LOCAL_FEATURES)
                 .u64(image.query("snapshot_get_limit").u64())
                 .list(ofUser, this::encodeState)
@@ -233,8 +231,7 @@ final class MirrorSnapshot {
                 if (!mark.isPrimary()) {
                     waiting = 0; // Only the snapshots since the last promotion count.
                 } else if (mark.peers().contains(peer) && (!mark.complete() || ++waiting >= kept)) {
-                    RbdPool.ifExists(() -> pool.change(
-                            image.header(),
+                    Requests.ifExists(() -> image.change(
                             "mirror_image_snapshot_unlink_peer",
                             in -> in.u64(mark.snapshot().id()).string(peer)));
                 }

@@ -1,7 +1,6 @@
 package io.spirula.tools.rbd;
 
 import io.spirula.common.encoding.Decoder;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -13,7 +12,6 @@ record Mirroring(RbdPool pool) {
     private static final int ENABLED = 1;
     private static final int BY_SNAPSHOTS = 1;
     private static final int RECEIVE_ONLY = 0;
-    private static final int IMAGES_A_PAGE = 1024;
     private static final int IMAGES_MAX = 100_000;
 
     /** Returns whether mirroring is enabled for each image separately. */
@@ -24,19 +22,11 @@ record Mirroring(RbdPool pool) {
 
     /** Returns the ids of the mirrored images of both modes. */
     List<String> images() {
-        List<String> all = new ArrayList<>();
-        for (boolean more = true; more && all.size() < IMAGES_MAX; ) {
-            Decoder page = pool.find(
-                    OBJECT,
-                    "mirror_image_list",
-                    in -> in.string(all.isEmpty() ? "" : all.getLast()).u64(IMAGES_A_PAGE));
-            List<String> ids = page == null
-                    ? List.of()
-                    : List.copyOf(page.map(Decoder::string, Decoder::string).keySet());
-            all.addAll(ids);
-            more = ids.size() == IMAGES_A_PAGE;
-        }
-        return all;
+        return pool.names(
+                OBJECT,
+                "mirror_image_list",
+                IMAGES_MAX,
+                in -> in.map(Decoder::string, Decoder::string).keySet());
     }
 
     /** Returns the id that an image has at all sites, or null unless the image is mirrored by snapshots. */

@@ -16,6 +16,7 @@ import io.spirula.librados.WriteOperation;
 import io.spirula.mon.rbd.ImageSpec;
 import io.spirula.mon.rbd.Images;
 import io.spirula.mon.rbd.Task;
+import io.spirula.tools.Requests;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -36,7 +37,6 @@ import org.slf4j.LoggerFactory;
 public final class RadosImages implements Images {
     private static final Logger LOG = LoggerFactory.getLogger(RadosImages.class);
     private static final Bytes TASKS = Bytes.of("rbd_task");
-    private static final int NAMESPACES_A_PAGE = 1024;
     private static final int IMAGES_A_PAGE = 1024;
 
     /** The length of an image's name, id and namespace above which it gets no metrics. Clients choose all three. */
@@ -91,7 +91,7 @@ public final class RadosImages implements Images {
     private static Map.@Nullable Entry<Bytes, Bytes> next(IoCtx io, Bytes after) {
         ReadOperation operation = new ReadOperation();
         var page = operation.omap(after, Bytes.EMPTY, 1);
-        var found = RbdPool.orNull(() -> io.operate(TASKS, operation).get(page));
+        var found = Requests.orNull(() -> io.operate(TASKS, operation).get(page));
         return found == null
                 ? null
                 : found.entries().entrySet().stream().findFirst().orElse(null);
@@ -100,15 +100,7 @@ public final class RadosImages implements Images {
     /** Returns the namespaces of a pool that may have images, including the default one. */
     private static List<String> namespaces(RbdPool pool) {
         List<String> all = new ArrayList<>(List.of(""));
-        List<String> page;
-        do {
-            Decoder names = pool.find(
-                    "rbd_namespace",
-                    "namespace_list",
-                    in -> in.string(all.getLast()).u64(NAMESPACES_A_PAGE));
-            page = names == null ? List.of() : names.list(Decoder::string);
-            all.addAll(page);
-        } while (page.size() == NAMESPACES_A_PAGE);
+        all.addAll(pool.names("rbd_namespace", "namespace_list", Integer.MAX_VALUE, in -> in.list(Decoder::string)));
         return all;
     }
 
@@ -171,7 +163,7 @@ public final class RadosImages implements Images {
                             : asPython(Errno.ENOENT, "Image " + spec + " does not exist"));
         }
         Refusal refusal = null;
-        List<Long> snapshots = RbdPool.orNull(image::snapshotIds);
+        List<Long> snapshots = Requests.orNull(image::snapshotIds);
         if (image.isMirrored()) {
             refusal = unsupported("mirrored images");
         } else if (snapshots != null && !snapshots.isEmpty()) {
@@ -215,13 +207,13 @@ public final class RadosImages implements Images {
     @Override
     public CompletableFuture<Void> forget(Task task) {
         WriteOperation removal = new WriteOperation().removeOmap(List.of(task.key()));
-        return run(client -> RbdPool.ifExists(() -> open(client, task).io().operate(TASKS, removal)));
+        return run(client -> Requests.ifExists(() -> open(client, task).io().operate(TASKS, removal)));
     }
 
     @Override
     public CompletableFuture<End> remove(Task task, BooleanSupplier canceled, DoubleConsumer progress) {
         return call(client -> {
-            RbdPool pool = RbdPool.orNull(() -> open(client, task));
+            RbdPool pool = Requests.orNull(() -> open(client, task));
             if (pool == null) {
                 return End.NO_IMAGE;
             }
@@ -252,8 +244,8 @@ public final class RadosImages implements Images {
                     if (mirroring.globalId(id) == null) {
                         continue;
                     }
-                    String name = here.lookUp(RbdPool.DIRECTORY, "dir_get_name", id);
-                    Boolean isCopy = RbdPool.orNull(() -> new Image(here, id).has(Image.NON_PRIMARY));
+                    String name = new Image(here, id).name();
+                    Boolean isCopy = Requests.orNull(() -> new Image(here, id).has(Image.NON_PRIMARY));
                     if (isCopy != null && !name.isEmpty()) {
                         all.add(new Mirrored(new ImageSpec(pool, namespace, name), id, !isCopy));
                     }

@@ -4,14 +4,16 @@ import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Decoder;
 import io.spirula.common.encoding.Encoder;
 import io.spirula.common.pg.NotifyReplies;
-import io.spirula.common.types.Errno;
 import io.spirula.librados.IoCtx;
 import io.spirula.librados.Rados;
-import io.spirula.librados.RadosException;
 import io.spirula.librados.WriteOperation;
+import io.spirula.tools.Requests;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** One namespace of a pool, with the calls of the object class {@code rbd}. All methods throw RadosException. */
@@ -19,11 +21,12 @@ record RbdPool(Rados rados, IoCtx io) {
     static final String DIRECTORY = "rbd_directory";
     static final Consumer<Encoder> NO_INPUT = in -> {};
     static final Duration NOTIFY_PATIENCE = Duration.ofSeconds(5);
+    private static final int NAMES_A_PAGE = 1024;
 
     /** Returns a namespace of another pool, or null if that pool has been deleted. */
     @Nullable
     RbdPool other(long pool, Bytes namespace) {
-        return orNull(() -> new RbdPool(rados, within(rados.ioCtx(pool), namespace)));
+        return Requests.orNull(() -> new RbdPool(rados, within(rados.ioCtx(pool), namespace)));
     }
 
     /** Returns a namespace in which every request has a deadline. */
@@ -38,7 +41,20 @@ record RbdPool(Rados rados, IoCtx io) {
     /** Returns the answer to a query, or null if the object or the entry does not exist. */
     @Nullable
     Decoder find(String object, String method, Consumer<Encoder> input) {
-        return orNull(() -> query(object, method, input));
+        return Requests.orNull(() -> query(object, method, input));
+    }
+
+    /** Reads a listing of names page by page, until it ends or has at least {@code most}. */
+    List<String> names(String object, String method, int most, Function<Decoder, Collection<String>> decoder) {
+        List<String> all = new ArrayList<>();
+        Collection<String> page;
+        do {
+            String after = all.isEmpty() ? "" : all.getLast();
+            Decoder found = find(object, method, in -> in.string(after).u64(NAMES_A_PAGE));
+            page = found == null ? List.of() : decoder.apply(found);
+            all.addAll(page);
+        } while (page.size() == NAMES_A_PAGE && all.size() < most);
+        return all;
     }
 
     /** Returns the text that a key stands for, or an empty text if there is none. */
@@ -54,14 +70,10 @@ record RbdPool(Rados rados, IoCtx io) {
     }
 
     void remove(String object) {
-        ifExists(() -> io.remove(object));
+        Requests.ifExists(() -> io.remove(object));
     }
 
     /** Sends one of librbd's notifications to an object's watchers. Ceph: librbd's NotifyMessage. */
-    NotifyReplies announce(String object, int version, Consumer<Encoder> message) {
-        return announce(object, version, message, NOTIFY_PATIENCE);
-    }
-
     NotifyReplies announce(String object, int version, Consumer<Encoder> message, Duration patience) {
         return io.notify(Bytes.of(object), encode(out -> out.struct(version, 1, message)), patience);
     }
@@ -70,28 +82,5 @@ record RbdPool(Rados rados, IoCtx io) {
         Encoder out = new Encoder();
         input.accept(out);
         return out.toBytes();
-    }
-
-    /** Returns the result of a request, or null if it fails with ENOENT. */
-    static <T> @Nullable T orNull(Supplier<T> request) {
-        try {
-            return request.get();
-        } catch (RadosException e) {
-            if (e.is(Errno.ENOENT)) {
-                return null;
-            }
-            throw e;
-        }
-    }
-
-    /** Runs a request for which ENOENT means that nothing is left to do. */
-    static void ifExists(Runnable request) {
-        try {
-            request.run();
-        } catch (RadosException e) {
-            if (!e.is(Errno.ENOENT)) {
-                throw e;
-            }
-        }
     }
 }
