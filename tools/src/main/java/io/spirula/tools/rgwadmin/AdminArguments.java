@@ -1,10 +1,12 @@
 package io.spirula.tools.rgwadmin;
 
 import io.spirula.rgw.admin.Parameters;
+import io.spirula.tools.CommandLine;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -45,29 +47,19 @@ record AdminArguments(List<String> words, Parameters parameters) {
     static AdminArguments parse(List<String> arguments) {
         List<String> words = new ArrayList<>();
         Map<String, String> values = new HashMap<>();
-        for (int i = 0; i < arguments.size(); i++) {
-            String word = arguments.get(i);
+        CommandLine line =
+                new CommandLine(arguments, word -> new Failure(1, "Option --" + name(word) + " requires an argument."));
+        while (line.hasNext()) {
+            String word = line.next();
             if (!word.startsWith("-")) {
                 words.add(word);
                 continue;
             }
-            int equals = word.indexOf('=');
-            String name = (equals < 0 ? word : word.substring(0, equals))
-                    .replaceFirst("^--", "")
-                    .replace('_', '-');
-            if (word.equals("-i")) {
-                name = "uid";
-            }
+            String name = name(line.name());
             if (SWITCHES.contains(name)) {
-                boolean valueFollows = equals < 0
-                        && i + 1 < arguments.size()
-                        && arguments.get(i + 1).matches("true|false|0|1");
-                values.put(name, equals >= 0 ? word.substring(equals + 1) : valueFollows ? arguments.get(++i) : "");
+                values.put(name, Objects.requireNonNullElse(line.valueIf(next -> next.matches("true|false|0|1")), ""));
             } else if (VALUED.contains(name)) {
-                if (equals < 0 && i + 1 == arguments.size()) {
-                    throw new Failure(1, "Option --" + name + " requires an argument.");
-                }
-                String value = equals < 0 ? arguments.get(++i) : word.substring(equals + 1);
+                String value = line.value();
                 if (name.equals("uid") && value.isEmpty()) {
                     throw new Failure(1, "no value for uid");
                 }
@@ -83,5 +75,9 @@ record AdminArguments(List<String> words, Parameters parameters) {
             throw Failure.invalid("ERROR: key parameter conflict, --secret & --gen-secret");
         }
         return new AdminArguments(words, new Parameters(values));
+    }
+
+    private static String name(String option) {
+        return option.equals("-i") ? "uid" : option.replaceFirst("^--", "").replace('_', '-');
     }
 }

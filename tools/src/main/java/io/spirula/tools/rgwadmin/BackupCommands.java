@@ -22,11 +22,8 @@ final class BackupCommands {
     private static GatewayBackup read(Session session) {
         String file = session.required("infile");
         try {
-            GatewayBackup backup = BackupFile.read(Path.of(file)).gateway();
-            if (backup == null) {
-                throw Failure.notFound("ERROR: " + file + " has only the monitors' data");
-            }
-            return backup;
+            return Failure.found(
+                    BackupFile.read(Path.of(file)).gateway(), "ERROR: " + file + " has only the monitors' data");
         } catch (IOException e) {
             throw new Failure(Errno.EIO, "ERROR: cannot read " + file + ": " + e);
         }
@@ -35,10 +32,7 @@ final class BackupCommands {
     private static void restoreUser(Session session) {
         session.required("uid");
         String id = session.parameters().user();
-        User user = read(session).user(id);
-        if (user == null) {
-            throw Failure.notFound("ERROR: the backup has no user " + id);
-        }
+        User user = Failure.found(read(session).user(id), "ERROR: the backup has no user " + id);
         if (!Session.await(session.gateway().users().replace(null, user))) {
             throw new Failure(
                     Errno.EEXIST,

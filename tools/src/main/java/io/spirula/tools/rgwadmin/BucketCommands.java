@@ -98,10 +98,7 @@ final class BucketCommands {
         out.openObject("object")
                 .put("name", entry.key().utf8())
                 .put("instance", version.isNull() ? "" : version.id())
-                .openObject("ver")
-                .put("pool", 0)
-                .put("epoch", 0)
-                .close()
+                .object("ver", () -> out.put("pool", 0).put("epoch", 0))
                 .put("locator", "")
                 .put("exists", "true")
                 .openObject("meta")
@@ -119,31 +116,24 @@ final class BucketCommands {
                 .close()
                 .put("tag", version.order())
                 .put("flags", 0)
-                .openArray("pending_map")
-                .close()
+                .array("pending_map", () -> {})
                 .put("versioned_epoch", 0)
                 .close();
     }
 
     private static void statistics(Session session) {
+        BucketAdmin buckets = session.buckets();
         Formatter out = session.formatter();
         if (!session.text("bucket").isEmpty()) {
             AdminException missing = AdminError.NO_SUCH_BUCKET.exception("failure: (2002) Unknown error 2002: ");
             try {
-                Session.await(session.buckets()
-                        .find(session.parameters(), missing)
-                        .thenCompose(bucket -> session.buckets().statistics(bucket, out)));
+                Session.await(buckets.find(session.parameters(), missing).thenCompose(b -> buckets.statistics(b, out)));
             } catch (AdminException e) {
                 throw new Failure(2002 & 0xff, String.valueOf(e.getMessage()));
             }
         } else {
             out.openArray("buckets");
-            session.await(
-                    "ERROR: ",
-                    () -> session.buckets()
-                            .each(
-                                    session.parameters(),
-                                    bucket -> session.buckets().statistics(bucket, out)));
+            session.await("ERROR: ", () -> buckets.each(session.parameters(), b -> buckets.statistics(b, out)));
             out.close();
         }
         session.print(out);
@@ -203,9 +193,7 @@ final class BucketCommands {
     }
 
     private static void changeOwner(Session session) {
-        if (session.text("bucket").isEmpty()) {
-            throw Failure.invalid("ERROR: bucket name not specified");
-        }
+        session.required("bucket", "ERROR: bucket name not specified");
         long count = session.await(FAILURE, () -> session.buckets().changeOwner(session.parameters()));
         session.err().println(count + " objects processed in " + session.text("bucket"));
     }

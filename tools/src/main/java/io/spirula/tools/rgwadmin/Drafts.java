@@ -6,6 +6,7 @@ import io.spirula.rgw.sync.SyncException;
 import io.spirula.rgw.zone.Membership;
 import io.spirula.rgw.zone.Period;
 import io.spirula.rgw.zone.ZoneStore;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.regex.Matcher;
@@ -69,15 +70,13 @@ final class Drafts {
     static Period.Group group(Session session, String failure) {
         Period draft = draft(session);
         String name = named(session, "zonegroup");
-        Stream<Period.Group> candidates = name.isEmpty()
-                ? Stream.of(
-                                Stream.of(draft.groupOf(self(session).id())),
-                                draft.groups().stream()
-                                        .filter(group -> group.zones().isEmpty()),
-                                Stream.of(draft.masterGroup()))
-                        .flatMap(groups -> groups)
-                : Stream.of(draft.group(name));
-        return candidates
+        List<Period.Group> candidates = new ArrayList<>();
+        if (name.isEmpty()) {
+            candidates.add(draft.groupOf(self(session).id()));
+            draft.groups().stream().filter(group -> group.zones().isEmpty()).forEach(candidates::add);
+        }
+        candidates.add(name.isEmpty() ? draft.masterGroup() : draft.group(name));
+        return candidates.stream()
                 .filter(group -> !group.id().isEmpty())
                 .findFirst()
                 .orElseThrow(() -> Failure.notFound(failure + NOT_FOUND));
@@ -90,11 +89,7 @@ final class Drafts {
     /** Returns the zone that the options name, or this one. */
     static Period.Member zone(Session session, String failure) {
         String name = named(session, "zone");
-        Period.Member zone = draft(session).zone(name.isEmpty() ? self(session).id() : name);
-        if (zone == null) {
-            throw Failure.notFound(failure + NOT_FOUND);
-        }
-        return zone;
+        return Failure.found(draft(session).zone(name.isEmpty() ? self(session).id() : name), failure + NOT_FOUND);
     }
 
     /**

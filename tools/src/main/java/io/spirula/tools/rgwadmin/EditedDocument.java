@@ -11,7 +11,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 
@@ -31,9 +30,7 @@ record EditedDocument(JsonNode root) {
     }
 
     static List<String> texts(JsonNode array) {
-        List<String> texts = new ArrayList<>();
-        array.forEach(element -> texts.add(element.asText()));
-        return texts;
+        return array.valueStream().map(JsonNode::asText).toList();
     }
 
     /** Fails if this document asks for something that the resulting one does not have. */
@@ -45,8 +42,7 @@ record EditedDocument(JsonNode root) {
 
     private static void requireSame(String path, JsonNode wanted, JsonNode result) {
         if (wanted.isObject()) {
-            wanted.properties()
-                    .forEach(m -> requireSame(path + "/" + m.getKey(), m.getValue(), result.path(m.getKey())));
+            wanted.forEachEntry((name, value) -> requireSame(path + "/" + name, value, result.path(name)));
         } else if (wanted.isArray() && wanted.size() == result.size()) {
             for (int i = 0; i < wanted.size(); i++) {
                 requireSame(path + "/" + i, wanted.get(i), result.path(i));

@@ -1,6 +1,7 @@
 package io.spirula.tools.rgwadmin;
 
 import io.spirula.common.types.Errno;
+import org.jspecify.annotations.Nullable;
 
 /** Ends the command with an exit code, and a message on standard error unless it is empty. */
 final class Failure extends RuntimeException {
@@ -21,6 +22,14 @@ final class Failure extends RuntimeException {
     /** Returns the failure with the exit code ENOENT. */
     static Failure notFound(String message) {
         return new Failure(Errno.ENOENT, message);
+    }
+
+    /** Returns the result of a search. Fails with the exit code ENOENT if it is null. */
+    static <T> T found(@Nullable T result, String message) {
+        if (result == null) {
+            throw notFound(message);
+        }
+        return result;
     }
 
     int code() {

@@ -179,10 +179,8 @@ final class GroupCommands {
         Period.Group own = draft(session).groupOf(name);
         Period.Group group =
                 Drafts.named(session, "zonegroup").isEmpty() && !own.id().isEmpty() ? own : group(session);
-        Period.Member zone = group.zone(name);
-        if (zone == null) {
-            throw Failure.notFound("zone name " + name + " not found in zonegroup " + group.name());
-        }
+        Period.Member zone =
+                Failure.found(group.zone(name), "zone name " + name + " not found in zonegroup " + group.name());
         print(session, remove(session, zone));
     }
 

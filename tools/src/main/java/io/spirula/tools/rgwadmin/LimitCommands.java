@@ -46,16 +46,15 @@ final class LimitCommands {
 
     /** Parses a size such as 10M. Ceph: strict_iecstrtoll. */
     private static long size(String text) {
-        int end = text.length();
-        while (end > 0 && !Character.isDigit(text.charAt(end - 1))) {
-            end--;
+        String unit = text.replaceFirst("(?s).*\\p{javaDigit}", "");
+        int end = text.length() - unit.length();
+        if (unit.length() > 2) {
+            throw sizeFailure("illegal prefix (length > 2)");
         }
-        String unit = text.substring(end);
-        int power =
-                unit.isEmpty() || unit.equals("B") ? 0 : unit.length() > 2 ? -1 : "KMGTPE".indexOf(unit.charAt(0)) + 1;
-        if (power < 0 || power == 0 && !unit.isEmpty() && !unit.equals("B") || end == 0) {
-            throw sizeFailure(unit.length() > 2 ? "illegal prefix (length > 2)" : "unit prefix not recognized");
+        if (end == 0 || !unit.matches("(?s)B?|[KMGTPE].?")) {
+            throw sizeFailure("unit prefix not recognized");
         }
+        int power = unit.isEmpty() ? 0 : "BKMGTPE".indexOf(unit.charAt(0));
         try {
             return Math.multiplyExact(Long.parseLong(text.substring(0, end)), 1L << 10 * power);
         } catch (NumberFormatException | ArithmeticException e) {

@@ -23,6 +23,10 @@ import org.jspecify.annotations.Nullable;
 /** The commands for garbage, lifecycles, usage, metadata and storage classes. */
 final class OtherCommands {
 
+    private static final String TRIMS_ALL =
+            "usage trim without user/date/bucket specified will remove *all* users data";
+    private static final String CLEARS_ALL = "usage clear would remove *all* users usage data for all time";
+
     private OtherCommands() {}
 
     static void addTo(Map<String, Command> commands) {
@@ -34,8 +38,8 @@ final class OtherCommands {
         commands.put("lc list", OtherCommands::listLifecycles);
         commands.put("lc process", OtherCommands::processLifecycles);
         commands.put("usage show", OtherCommands::showUsage);
-        commands.put("usage trim", OtherCommands::trimUsage);
-        commands.put("usage clear", OtherCommands::clearUsage);
+        commands.put("usage trim", s -> trimUsage(s, filter(s), TRIMS_ALL));
+        commands.put("usage clear", s -> trimUsage(s, UsageFilter.ALL, CLEARS_ALL));
         commands.put("metadata list", s -> listNames(s, s.text("metadata-key"), "ERROR: can't get key: "));
         commands.put("metadata get", OtherCommands::showMetadata);
 
@@ -135,37 +139,21 @@ final class OtherCommands {
                 parameters.categories(),
                 parameters.isOn("show-log-entries", true),
                 parameters.isOn("show-log-sum", true));
-        Formatter out = session.formatter();
-        Session.await(document.write(session.gateway().usageLog(), out));
-        session.print(out);
+        session.show(out -> Session.await(document.write(session.gateway().usageLog(), out)));
     }
 
-    private static void trimUsage(Session session) {
-        UsageFilter filter = filter(session);
+    /** @param warning the message if the filter selects everything and the operator has not confirmed that */
+    private static void trimUsage(Session session, UsageFilter filter, String warning) {
         if (filter.equals(UsageFilter.ALL) && !session.isForced()) {
-            throw new Failure(
-                    1,
-                    "usage trim without user/date/bucket specified will remove *all* users data\n"
-                            + "do you really mean it? (requires --yes-i-really-mean-it)");
+            throw new Failure(1, warning + "\ndo you really mean it? (requires --yes-i-really-mean-it)");
         }
         Session.await(session.gateway().usageLog().trim(filter));
     }
 
-    private static void clearUsage(Session session) {
-        if (!session.isForced()) {
-            throw new Failure(
-                    1,
-                    "usage clear would remove *all* users usage data for all time\n"
-                            + "do you really mean it? (requires --yes-i-really-mean-it)");
-        }
-        Session.await(session.gateway().usageLog().trim(UsageFilter.ALL));
-    }
-
     /** Lists the names in a section of the metadata. */
     static void listNames(Session session, String section, String failure) {
-        Formatter out = session.formatter();
-        session.await(failure, () -> new Metadata(session.gateway()).list(section, session.parameters(), out));
-        session.print(out);
+        session.show(out ->
+                session.await(failure, () -> new Metadata(session.gateway()).list(section, session.parameters(), out)));
     }
 
     private static void showMetadata(Session session) {
@@ -173,8 +161,7 @@ final class OtherCommands {
         if (key.isEmpty()) {
             throw new Failure(Errno.EOPNOTSUPP, "ERROR: can't get key: (95) Operation not supported");
         }
-        Formatter out = session.formatter();
-        session.await("ERROR: can't get key: ", () -> new Metadata(session.gateway()).write(key, out));
-        session.print(out);
+        session.show(
+                out -> session.await("ERROR: can't get key: ", () -> new Metadata(session.gateway()).write(key, out)));
     }
 }

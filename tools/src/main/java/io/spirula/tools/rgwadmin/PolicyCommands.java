@@ -104,9 +104,7 @@ final class PolicyCommands {
 
     private static void removeGroup(Session session) {
         change(session, id(session, "group"), old -> null);
-        Formatter out = session.formatter().openObject("result");
-        Zone.policy(out, policy(session), draft(session));
-        session.print(out.close());
+        session.showObject("result", out -> Zone.policy(out, policy(session), draft(session)));
     }
 
     private static void changeFlow(Session session, boolean adds) {
@@ -138,13 +136,7 @@ final class PolicyCommands {
             }
             default -> throw Failure.invalid("ERROR: --flow-type invalid" + FLOWS);
         }
-        changeGroup(
-                session,
-                group -> new SyncPolicy.Group(
-                        group.id(),
-                        group.status(),
-                        with(group.flows(), flow -> flow.id().equals(key), edit),
-                        group.pipes()));
+        changeGroup(session, flows -> with(flows, flow -> flow.id().equals(key), edit), pipes -> pipes);
     }
 
     private static void setPipe(Session session, boolean creates) {
@@ -191,16 +183,12 @@ final class PolicyCommands {
             if (old == null) {
                 throw missing("pipe", id);
             }
-            return sources.isEmpty() && destinations.isEmpty()
-                    ? null
-                    : new SyncPolicy.Pipe(
-                            id,
-                            minus(old.sources(), sources),
-                            minus(old.destinations(), destinations),
-                            old.bucket(),
-                            old.destBucket(),
-                            old.prefix(),
-                            old.priority());
+            if (sources.isEmpty() && destinations.isEmpty()) {
+                return null;
+            }
+            List<String> from = minus(old.sources(), sources);
+            List<String> to = minus(old.destinations(), destinations);
+            return new SyncPolicy.Pipe(id, from, to, old.bucket(), old.destBucket(), old.prefix(), old.priority());
         });
     }
 
@@ -261,21 +249,17 @@ final class PolicyCommands {
     private static void changePipe(
             Session session, String id, Function<SyncPolicy.@Nullable Pipe, SyncPolicy.@Nullable Pipe> edit) {
         changeGroup(
-                session,
-                group -> new SyncPolicy.Group(
-                        group.id(),
-                        group.status(),
-                        group.flows(),
-                        with(group.pipes(), pipe -> pipe.id().equals(id), edit)));
+                session, flows -> flows, pipes -> with(pipes, pipe -> pipe.id().equals(id), edit));
     }
 
-    private static void changeGroup(Session session, UnaryOperator<SyncPolicy.Group> edit) {
+    private static void changeGroup(
+            Session session, UnaryOperator<List<SyncPolicy.Flow>> flows, UnaryOperator<List<SyncPolicy.Pipe>> pipes) {
         String id = id(session, "group");
         change(session, id, old -> {
             if (old == null) {
                 throw missing("group", id);
             }
-            return edit.apply(old);
+            return new SyncPolicy.Group(id, old.status(), flows.apply(old.flows()), pipes.apply(old.pipes()));
         });
         print(session);
     }
@@ -307,12 +291,9 @@ final class PolicyCommands {
     private static void changeBucket(
             Session session, Bucket bucket, String document, UnaryOperator<@Nullable String> edit) {
         String revision = session.gateway().uniqueName();
-        Session.await(session.gateway()
-                .buckets()
-                .update(
-                        bucket,
-                        old -> old.withDocument(document, edit.apply(old.document(document)))
-                                .withDocument(SyncPolicy.REVISION, revision)));
+        UnaryOperator<Bucket> change = old -> old.withDocument(document, edit.apply(old.document(document)))
+                .withDocument(SyncPolicy.REVISION, revision);
+        Session.await(session.gateway().buckets().update(bucket, change));
     }
 
     private static void showGroups(Session session) {
@@ -347,14 +328,9 @@ final class PolicyCommands {
                 String to = inward ? membership.self().id() : other.id();
                 for (SyncPolicy.Pipe pipe : period.pipes(name, documents, from, to)) {
                     out.openObject("pipe").put("id", pipe.id());
-                    out.openObject("source")
-                            .put("zone", period.nameOf(from))
-                            .put("bucket", shown)
-                            .close();
-                    out.openObject("dest")
-                            .put("zone", period.nameOf(to))
-                            .put("bucket", shown)
-                            .close();
+                    out.object(
+                            "source", () -> out.put("zone", period.nameOf(from)).put("bucket", shown));
+                    out.object("dest", () -> out.put("zone", period.nameOf(to)).put("bucket", shown));
                     Zone.pipeParameters(out, pipe);
                     out.close();
                 }
@@ -362,12 +338,7 @@ final class PolicyCommands {
             out.close();
         }
         for (String hints : List.of("hints", "resolved-hints-1", "resolved-hints")) { // pipes between two buckets
-            out.openObject(hints)
-                    .openArray("sources")
-                    .close()
-                    .openArray("dests")
-                    .close()
-                    .close();
+            out.object(hints, () -> out.array("sources", () -> {}).array("dests", () -> {}));
         }
         session.print(out.close());
     }

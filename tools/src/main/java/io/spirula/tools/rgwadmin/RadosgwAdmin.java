@@ -5,7 +5,6 @@ import io.spirula.common.config.CommonOptions;
 import io.spirula.common.config.Config;
 import io.spirula.common.config.ConfigException;
 import io.spirula.common.msgr.netty.NettyReactor;
-import io.spirula.common.types.EntityType;
 import io.spirula.librados.Rados;
 import io.spirula.librados.RadosEnvironment;
 import io.spirula.librados.RadosException;
@@ -23,10 +22,8 @@ import io.spirula.rgw.store.rados.RadosStore;
 import io.spirula.rgw.store.rados.StoreSettings;
 import io.spirula.rgw.sync.Site;
 import io.spirula.rgw.sync.SyncLimits;
-import java.io.FileDescriptor;
-import java.io.FileOutputStream;
+import io.spirula.tools.Tool;
 import java.io.PrintStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -78,10 +75,7 @@ public final class RadosgwAdmin {
     }
 
     public static void main(String[] args) {
-        PrintStream out = new PrintStream(new FileOutputStream(FileDescriptor.out), false, StandardCharsets.UTF_8);
-        int code = run(List.of(args), System.getenv(), out, System.err);
-        out.flush();
-        System.exit(code);
+        Tool.exit(out -> run(List.of(args), System.getenv(), out, System.err));
     }
 
     /** Runs the command and returns its exit code. */
@@ -92,10 +86,8 @@ public final class RadosgwAdmin {
     static int run(
             List<String> args, Map<String, String> environment, PrintStream out, PrintStream err, Stores stores) {
         try {
-            CommonOptions common = CommonOptions.parse(args, EntityType.CLIENT, CommonOptions.Kind.CLIENT, environment);
-            if (common.rest().isEmpty()
-                    || common.rest().contains("--help")
-                    || common.rest().contains("-h")) {
+            CommonOptions common = Tool.clientOptions(args, environment);
+            if (common.rest().isEmpty() || Tool.wantsHelp(common.rest())) {
                 usage(out);
                 return common.rest().isEmpty() ? 1 : 0;
             }

@@ -49,16 +49,11 @@ final class RealmCommands {
             printRealm(s, pull(s));
         });
         commands.put("period get", RealmCommands::showPeriod);
-        commands.put(
-                "period get-current",
-                s -> s.print(s.formatter()
-                        .openObject("period_get_current")
-                        .put("current_period", realm(s, current(s), UNREADABLE).id())
-                        .close()));
-        commands.put(
-                "period list",
-                s -> s.print(
-                        periods(s.formatter().openObject("periods"), current(s)).close()));
+        commands.put("period get-current", s -> {
+            String id = realm(s, current(s), UNREADABLE).id();
+            s.showObject("period_get_current", out -> out.put("current_period", id));
+        });
+        commands.put("period list", s -> s.showObject("periods", out -> periods(out, current(s))));
         commands.put("period update", s -> {
             Period draft = realm(s, draft(s), "Error initializing realm ");
             boolean commits = s.parameters().isOn("commit");
@@ -137,10 +132,7 @@ final class RealmCommands {
         Period found = options.has("period") || options.has("epoch")
                 ? Session.await(session.store().find(ZoneStore.past(id, session.number("epoch", 0)), Period.class))
                 : current;
-        if (found == null) {
-            throw Failure.notFound(NO_PERIOD + NOT_FOUND);
-        }
-        printPeriod(session, found, false);
+        printPeriod(session, Failure.found(found, NO_PERIOD + NOT_FOUND), false);
     }
 
     /** Makes this zone the master. A draft that somebody has left is not committed with that. */
@@ -221,17 +213,15 @@ final class RealmCommands {
 
     private static void listHistory(Session session) {
         Period period = realm(session, current(session), UNREADABLE);
-        session.print(
-                periods(session.formatter().openObject("realm_periods_list").put("current_period", period.id()), period)
-                        .close());
+        session.showObject("realm_periods_list", out -> periods(out.put("current_period", period.id()), period));
     }
 
     /** Writes the ids of a period and its ancestors, the newest one first. */
-    private static Formatter periods(Formatter out, Period period) {
+    private static void periods(Formatter out, Period period) {
         out.openArray("periods");
         Stream.concat(Stream.of(period.id()), period.ancestors().reversed().stream())
                 .filter(id -> !id.isEmpty())
                 .forEach(id -> out.put("id", id));
-        return out.close();
+        out.close();
     }
 }

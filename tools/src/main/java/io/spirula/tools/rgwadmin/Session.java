@@ -74,10 +74,7 @@ record Session(Site site, UserAdmin users, Parameters parameters, PrintStream ou
             Thread.currentThread().interrupt();
             throw new StoreException("interrupted", e);
         } catch (ExecutionException e) {
-            if (Failures.cause(e) instanceof RuntimeException cause) {
-                throw cause;
-            }
-            throw new IllegalStateException(e);
+            throw Failures.cause(e) instanceof RuntimeException cause ? cause : new IllegalStateException(e);
         }
     }
 
@@ -145,6 +142,11 @@ record Session(Site site, UserAdmin users, Parameters parameters, PrintStream ou
         Formatter document = formatter();
         writer.accept(document);
         print(document);
+    }
+
+    /** Prints an object whose members {@code writer} writes. */
+    void showObject(String name, Consumer<Formatter> writer) {
+        show(document -> document.object(name, () -> writer.accept(document)));
     }
 
     void print(Formatter document) {

@@ -23,10 +23,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The commands that tell where the replication between zones stands. */
-final class SyncCommands {
+record SyncCommands(Session session, Membership membership, Period period, String ownZone, long nowMs) {
     /** The age from which a status or a count says more about the gateways than about the replication. */
     private static final long STALE_SECONDS = 30;
 
@@ -36,24 +37,19 @@ final class SyncCommands {
     private static final int MAX_LISTED = 100;
     private static final String CAUGHT_UP = "caught up";
 
-    private final Session session;
-    private final Membership membership;
-    private final Period period;
-    private final long nowMs;
-
-    private SyncCommands(Session session) {
-        this.session = session;
-        membership = session.membership();
-        period = membership.period();
-        nowMs = session.gateway().clock().now().toEpochMilli();
+    private static SyncCommands of(Session session) {
+        Membership membership = session.membership();
+        long nowMs = session.gateway().clock().now().toEpochMilli();
+        return new SyncCommands(
+                session, membership, membership.period(), membership.self().id(), nowMs);
     }
 
     static void addTo(Map<String, Command> commands) {
-        commands.put("sync status", s -> new SyncCommands(s).status());
-        commands.put("bucket sync status", s -> new SyncCommands(s).bucketStatus());
-        commands.put("bucket sync checkpoint", s -> new SyncCommands(s).checkpoint());
-        commands.put("sync verify", s -> new SyncCommands(s).verify());
-        commands.put("sync missing", s -> new SyncCommands(s).missing());
+        commands.put("sync status", s -> of(s).status());
+        commands.put("bucket sync status", s -> of(s).bucketStatus());
+        commands.put("bucket sync checkpoint", s -> of(s).checkpoint());
+        commands.put("sync verify", s -> of(s).verify());
+        commands.put("sync missing", s -> of(s).missing());
     }
 
     private void line(String label, String text) {
@@ -80,9 +76,7 @@ final class SyncCommands {
     private void header() {
         line("realm", period.realmId() + " (" + period.realmName() + ")");
         line("zonegroup", membership.group().id() + " (" + membership.group().name() + ")");
-        line(
-                "zone",
-                membership.self().id() + " (" + period.nameOf(membership.self().id()) + ")");
+        line("zone", ownZone + " (" + period.nameOf(ownZone) + ")");
     }
 
     private static SyncStatus.@Nullable Peer peer(@Nullable SyncStatus status, String zone) {
@@ -105,7 +99,7 @@ final class SyncCommands {
         if (!Drafts.draft(session).equals(period)) {
             session.err().println("NOTE: changes of the period wait for 'radosgw-admin period update --commit'");
         }
-        if (!period.master().isEmpty() && period.zone(membership.self().id()) == null) {
+        if (!period.master().isEmpty() && period.zone(ownZone) == null) {
             line("problem", "this zone is not in the period: nothing is replicated");
         } else if (!membership.peers().isEmpty()
                 && (status == null || secondsSince(status.writtenMs()) > STALE_SECONDS)) {
@@ -127,20 +121,16 @@ final class SyncCommands {
                         "other zone",
                         zone.name() + ": in zone group "
                                 + period.groupOf(zone.id()).name() + ", which has its own objects");
-                if (peer != null) {
-                    details(peer);
-                }
+                details(peer);
                 continue;
             }
-            Period.Member own = requireNonNull(period.zone(membership.self().id()));
+            Period.Member own = requireNonNull(period.zone(ownZone));
             Backlog outgoing = peer == null ? Backlog.UNKNOWN : peer.backlog();
             String sent = summary(own, zone, outgoing);
             // A zone that does not answer may have lost all that it had.
             boolean isSilent = peer != null && !peer.problem().isEmpty();
             line("data sync to", zone.name() + ": " + (isSilent && sent.equals(CAUGHT_UP) ? "nothing to send" : sent));
-            if (peer != null) {
-                details(peer);
-            }
+            details(peer);
             Backlog incoming = backlogOf(zone.id());
             String news = summary(zone, own, incoming == null ? Backlog.UNKNOWN : ownClock(incoming, peer));
             // Scripts wait for these words of Ceph.
@@ -168,7 +158,7 @@ final class SyncCommands {
     }
 
     private String metadata(@Nullable SyncStatus status) {
-        if (!period.master().isEmpty() && period.zone(membership.self().id()) == null) {
+        if (!period.master().isEmpty() && period.zone(ownZone) == null) {
             return "no sync (this cluster has no zone in the period; see 'zone create')";
         }
         if (membership.isMaster()) {
@@ -217,16 +207,16 @@ final class SyncCommands {
         return parts.isEmpty() ? CAUGHT_UP : String.join("; ", parts);
     }
 
-    private void details(SyncStatus.Peer peer) {
+    private void details(SyncStatus.@Nullable Peer peer) {
+        if (peer == null) {
+            return;
+        }
         if (!peer.problem().isEmpty()) {
             detail(peer.problem() + "; tried again several times a second");
         }
-        if (!peer.delay().isEmpty()) {
-            detail(peer.delay());
-        }
-        if (!peer.periodProblem().isEmpty()) {
-            detail(peer.periodProblem());
-        }
+        Stream.of(peer.delay(), peer.periodProblem())
+                .filter(text -> !text.isEmpty())
+                .forEach(this::detail);
         if (Math.abs(peer.clockAheadMs()) / 1000 > STALE_SECONDS) {
             detail("its clock is " + Math.abs(peer.clockAheadMs()) / 1000 + " s "
                     + (peer.clockAheadMs() > 0 ? "ahead" : "behind")
@@ -259,8 +249,7 @@ final class SyncCommands {
             SyncStatus.Peer peer =
                     status == null || secondsSince(status.writtenMs()) > STALE_SECONDS ? null : peer(status, zone.id());
             String outgoing;
-            if (period.pipes(name, bucket.documents(), membership.self().id(), zone.id())
-                    .isEmpty()) {
+            if (period.pipes(name, bucket.documents(), ownZone, zone.id()).isEmpty()) {
                 outgoing = "the bucket is not replicated to it";
             } else if (!waiting.isEmpty() || marks.size() == max) {
                 outgoing = (marks.size() == max ? "at least " : "") + count(waiting.size(), "change") + " to send";
@@ -277,12 +266,8 @@ final class SyncCommands {
                         + mark.change().name().toLowerCase(Locale.ROOT) + " "
                         + secondsSince(mark.since().toEpochMilli()) + " s ago; " + cause(peer, name, mark));
             }
-            boolean isOff = period.pipes(
-                            name,
-                            bucket.documents(),
-                            zone.id(),
-                            membership.self().id())
-                    .isEmpty();
+            boolean isOff =
+                    period.pipes(name, bucket.documents(), zone.id(), ownZone).isEmpty();
             String news = isOff ? "the bucket is not replicated from it" : incoming(backlogOf(zone.id()), name, peer);
             line("data sync from", zone.name() + ": " + news);
         }

@@ -1,6 +1,5 @@
 package io.spirula.tools.rgwadmin;
 
-import io.spirula.common.format.Formatter;
 import io.spirula.common.format.Times;
 import io.spirula.rgw.admin.AccountAdmin;
 import io.spirula.rgw.admin.Parameters;
@@ -72,9 +71,7 @@ final class UserCommands {
         return session -> {
             User user = session.await(
                     "could not " + activity + ": ", () -> function.apply(session.users(), session.parameters()));
-            Formatter out = session.formatter().openObject("user_info");
-            new UserDocument(out).members(user, false);
-            session.print(out.close());
+            session.showObject("user_info", out -> new UserDocument(out).members(user, false));
             session.out().println();
         };
     }
