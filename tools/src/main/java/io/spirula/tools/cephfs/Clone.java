@@ -55,8 +55,7 @@ record Clone(Directory base, SortedMap<String, String> facts) {
 
     /** Returns the oldest clones that are pending or in progress. Unlinks finished ones from the index. */
     static List<Clone> waiting(Directory volumes, int most) {
-        Directory parent = volumes.find(INDEX);
-        Directory index = parent == null ? null : parent.find(CLONES);
+        Directory index = volumes.findBelow(INDEX, CLONES);
         if (index == null) {
             return List.of();
         }
@@ -66,8 +65,7 @@ record Clone(Directory base, SortedMap<String, String> facts) {
         Map<String, Clone> found = new LinkedHashMap<>();
         for (int i = 0; i < links.size() && found.size() < most; i++) {
             String[] names = links.get(i).getValue().symlink().utf8().split("/", -1);
-            Directory group = names.length == 4 ? volumes.find(names[2]) : null;
-            Directory base = group == null ? null : group.find(names[3]);
+            Directory base = names.length == 4 ? volumes.findBelow(names[2], names[3]) : null;
             Clone clone = base == null ? null : of(base);
             if (clone != null && clone.isWaiting()) {
                 found.put(clone.base.path(), clone);

@@ -41,10 +41,15 @@ record Directory(MdsClient client, String path, InodeStat stat, FileLayout layou
     }
 
     static InodeStat target(ClientReply reply) {
-        if (reply.target() == null) {
-            throw new Refusal(Errno.ENOENT, Errno.textOf(Errno.ENOENT));
+        return found(reply.target(), Errno.textOf(Errno.ENOENT));
+    }
+
+    /** Returns the result of a search. Refuses with ENOENT and a message if it is null. */
+    static <T> T found(@Nullable T result, String missing) {
+        if (result == null) {
+            throw new Refusal(Errno.ENOENT, missing);
         }
-        return reply.target();
+        return result;
     }
 
     private void change(MdsOp op, RequestArgs args, FilePath target, FilePath second) {
@@ -88,6 +93,16 @@ record Directory(MdsClient client, String path, InodeStat stat, FileLayout layou
         return new Directory(client, path + "/" + name, child, layoutOf(child));
     }
 
+    /** Returns the directory at the end of a path of names, or null if one of them is missing. */
+    @Nullable
+    Directory findBelow(String... names) {
+        Directory at = this;
+        for (int i = 0; at != null && i < names.length; i++) {
+            at = at.find(names[i]);
+        }
+        return at;
+    }
+
     /** Returns the layout of new files in a subdirectory. */
     FileLayout layoutOf(InodeStat child) {
         return child.layout().pool() < 0 ? layout : child.layout();
@@ -95,11 +110,7 @@ record Directory(MdsClient client, String path, InodeStat stat, FileLayout layou
 
     /** Returns a subdirectory that must exist. */
     Directory existing(String name) {
-        Directory found = find(name);
-        if (found == null) {
-            throw new Refusal(Errno.ENOENT, path + "/" + name + " does not exist");
-        }
-        return found;
+        return found(find(name), path + "/" + name + " does not exist");
     }
 
     /** Returns a subdirectory, and creates it if it does not exist. */
@@ -109,10 +120,7 @@ record Directory(MdsClient client, String path, InodeStat stat, FileLayout layou
             change(MdsOp.MKDIR, new RequestArgs.Make(Ownership.DIRECTORY | mode, 0), entry(name), FilePath.NONE);
             made = find(name);
         }
-        if (made == null) {
-            throw new Refusal(Errno.ENOENT, path + "/" + name + " was removed while it was being created");
-        }
-        return made;
+        return found(made, path + "/" + name + " was removed while it was being created");
     }
 
     /** Returns a subdirectory from a listing, without a path, which may be very long. */

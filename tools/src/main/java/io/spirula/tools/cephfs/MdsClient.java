@@ -127,7 +127,7 @@ public final class MdsClient implements AutoCloseable {
                 when connection.peerType() == EntityType.MON -> {
                     monitors.got("fsmap", m.epoch());
                     map = FsMap.CODEC.fromBytes(m.map());
-                    sessions.mapChanged(map.fileSystems().getOrDefault(fileSystem, MdsMap.EMPTY));
+                    sessions.mapChanged(mdsMap());
                     hasMap.complete(null);
                 }
                 case CommandReply m -> told.complete(new Outcome(m.result(), m.text(), m.output(), false));
@@ -161,7 +161,11 @@ public final class MdsClient implements AutoCloseable {
 
     /** Returns whether Spirula's metadata server serves the file system, and not Ceph's. */
     boolean isServedBySpirula() {
-        return map.fileSystems().getOrDefault(fileSystem, MdsMap.EMPTY).compat().canWrite(MdsCompat.SPIRULA);
+        return mdsMap().compat().canWrite(MdsCompat.SPIRULA);
+    }
+
+    MdsMap mdsMap() {
+        return map.fileSystems().getOrDefault(fileSystem, MdsMap.EMPTY);
     }
 
     /** Returns the newest map that has arrived. */

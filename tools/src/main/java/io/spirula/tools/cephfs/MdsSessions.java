@@ -210,18 +210,16 @@ final class MdsSessions {
                 }
             }
             case ClientCaps m -> {
-                session.send(new ClientCapRelease(
-                        List.of(new ClientCapRelease.Item(
-                                m.cap().ino(), m.cap().id(), m.cap().seq())),
-                        0));
+                var item = new ClientCapRelease.Item(
+                        m.cap().ino(), m.cap().id(), m.cap().seq());
+                session.send(new ClientCapRelease(List.of(item), 0));
                 pushed(session);
             }
             case ClientLease m -> {
                 session.send(new ClientLease(ClientLease.RELEASE, m.directory(), m.seq(), 0, m.name()));
                 pushed(session);
             }
-            case ClientSnap m -> pushed(session);
-            case ClientQuota m -> pushed(session);
+            case ClientSnap _, ClientQuota _ -> pushed(session);
             default -> {} // Daemons also send their maps, which the monitors deliver, too.
         }
     }

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * snapshots and the custom metadata. Its files are in the one subdirectory whose name is a UUID. That subdirectory gets
  * its name when it is complete, so the directories alone tell the state; Ceph keeps it in a file {@code .meta}.
  */
-final class SubvolumeCommand {
+record SubvolumeCommand(VolumeTree tree, CommandCall call, String name) {
     private static final Pattern DATA = Pattern.compile("[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}");
     private static final String UNFINISHED = ".new";
     private static final String METADATA = "user.subvolume.";
@@ -35,14 +35,8 @@ final class SubvolumeCommand {
             List.of("snapshot-clone", "snapshot-autoprotect", "snapshot-retention");
     private static final String BAD_POOL = "invalid pool layout '%s' -- need a valid data pool";
 
-    private final VolumeTree tree;
-    private final CommandCall call;
-    private final String name;
-
     SubvolumeCommand(VolumeTree tree, CommandCall call) {
-        this.tree = tree;
-        this.call = call;
-        name = call.string("sub_name", call.string("clone_name"));
+        this(tree, call, call.string("sub_name", call.string("clone_name")));
     }
 
     /** @param verb the words after {@code fs subvolume} */
@@ -151,10 +145,7 @@ final class SubvolumeCommand {
     private Directory anyBase() {
         Directory group = tree.groupOrDefault();
         Directory base = group == null ? null : group.find(name);
-        if (base == null) {
-            throw new Refusal(Errno.ENOENT, "subvolume '" + name + "' does not exist");
-        }
-        return base;
+        return Directory.found(base, "subvolume '" + name + "' does not exist");
     }
 
     /** Returns the name and the inode that the directory of a subvolume's files had in a snapshot. */
@@ -269,7 +260,7 @@ final class SubvolumeCommand {
         info.put("features", FEATURES);
         info.put("type", Clone.of(base) == null ? "subvolume" : "clone");
         info.put("state", retained ? "snapshot-retained" : "complete");
-        info.put("mon_addrs", tree.monitors());
+        info.put("mon_addrs", tree.volume().monitors());
         if (!retained) {
             Directory data = data(base);
             info.putAll(tree.info(data));
@@ -284,7 +275,7 @@ final class SubvolumeCommand {
         List<String> filters = List.of("auth_name=" + call.string("auth_id"), "client_metadata.root=" + data.path());
         String json = Json.render(Json.object().put("prefix", "session evict").put("filters", filters), "json")
                 .utf8();
-        for (MdsInfo daemon : tree.mdsMap().daemons().values()) {
+        for (MdsInfo daemon : data.client().mdsMap().daemons().values()) {
             Outcome outcome = daemon.holdsRank() ? data.client().tell(daemon, json, Bytes.EMPTY) : VolumeTree.DONE;
             if (outcome.result() < 0) {
                 return outcome.withText("mds." + daemon.name() + " did not evict the clients: " + outcome.text());
@@ -295,10 +286,7 @@ final class SubvolumeCommand {
 
     private InodeStat snapshot(Directory base) {
         InodeStat snapshot = base.snapshots().get(Bytes.of(call.string("snap_name")));
-        if (snapshot == null) {
-            throw new Refusal(Errno.ENOENT, "snapshot '" + call.string("snap_name") + "' does not exist");
-        }
-        return snapshot;
+        return Directory.found(snapshot, "snapshot '" + call.string("snap_name") + "' does not exist");
     }
 
     private String snapshotMetadata() {
@@ -355,10 +343,7 @@ final class SubvolumeCommand {
             base.setAttribute(prefix + key, call.string("value"));
             return VolumeTree.DONE;
         }
-        String value = all.get(key);
-        if (value == null) {
-            throw new Refusal(Errno.ENOENT, "key '" + call.string("key_name") + "' does not exist.");
-        }
+        String value = Directory.found(all.get(key), "key '" + call.string("key_name") + "' does not exist.");
         if (verb.endsWith(" get")) {
             return VolumeTree.line(value);
         }

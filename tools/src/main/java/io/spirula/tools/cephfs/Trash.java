@@ -74,9 +74,7 @@ record Trash(Directory volumes) {
             return removeTree(new Level(trash, name, trash.listed(entry)), pause);
         }
         Matcher link = LINK.matcher(entry.symlink().utf8());
-        Directory group = link.matches() ? volumes.find(link.group(1)) : null;
-        Directory subvolume = group == null ? null : group.find(link.group(2));
-        Directory inner = subvolume == null ? null : subvolume.find(INNER);
+        Directory inner = link.matches() ? volumes.findBelow(link.group(1), link.group(2), INNER) : null;
         Directory data = inner == null ? null : inner.find(link.group(3));
         if (inner != null && data != null && !removeTree(new Level(inner, Bytes.of(link.group(3)), data), pause)) {
             return false;

@@ -6,7 +6,6 @@ import io.spirula.common.command.Outcome;
 import io.spirula.common.command.Refusal;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.format.Numbers;
-import io.spirula.common.maps.fs.MdsMap;
 import io.spirula.common.message.cephfs.FileLayout;
 import io.spirula.common.message.cephfs.InodeStat;
 import io.spirula.common.message.cephfs.Ownership;
@@ -24,8 +23,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * The directories below {@code /volumes} that one command works on, and what groups and subvolumes have in common.
  * Source of the layout and the answers: the manager's module volumes.
+ *
+ * @param groupArgument the argument that names the group
  */
-final class VolumeTree {
+record VolumeTree(Subvolumes.Volume volume, CommandCall call, Directory root, String groupArgument) {
     static final String VOLUMES = "volumes";
     static final String NO_GROUP = "_nogroup";
     static final List<String> INTERNAL = List.of(NO_GROUP, "_index", "_legacy", Trash.NAME);
@@ -35,22 +36,8 @@ final class VolumeTree {
     private static final DateTimeFormatter SECONDS =
             DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss", Locale.ROOT).withZone(ZoneOffset.UTC);
 
-    private final Subvolumes.Volume volume;
-    private final CommandCall call;
-    private final Directory root;
-
-    /** The argument that names the group. */
-    private final String groupArgument;
-
     VolumeTree(MdsClient client, Subvolumes.Volume volume, CommandCall call) {
         this(volume, call, Directory.root(client), "group_name");
-    }
-
-    private VolumeTree(Subvolumes.Volume volume, CommandCall call, Directory root, String groupArgument) {
-        this.volume = volume;
-        this.call = call;
-        this.root = root;
-        this.groupArgument = groupArgument;
     }
 
     /** Returns the tree with the group that the command names for a clone. */
@@ -82,17 +69,11 @@ final class VolumeTree {
 
     @Nullable
     Directory findGroup() {
-        String name = groupName();
-        Directory volumes = findVolumes();
-        return volumes == null ? null : volumes.find(name);
+        return root.findBelow(VOLUMES, groupName());
     }
 
     Directory group() {
-        Directory group = findGroup();
-        if (group == null) {
-            throw new Refusal(Errno.ENOENT, "subvolume group '" + groupName() + "' does not exist");
-        }
-        return group;
+        return Directory.found(findGroup(), "subvolume group '" + groupName() + "' does not exist");
     }
 
     /** Returns the group of a subvolume, or null if that is the default group and has not been needed yet. */
@@ -108,12 +89,8 @@ final class VolumeTree {
     }
 
     boolean isDataPool(String name) {
-        return mdsMap().dataPools().stream()
+        return root.client().mdsMap().dataPools().stream()
                 .anyMatch(id -> name.equals(volume.pools().get(id)) || name.equals(Long.toString(id)));
-    }
-
-    MdsMap mdsMap() {
-        return root.client().map().fileSystems().getOrDefault(volume.id(), MdsMap.EMPTY);
     }
 
     /** Runs a removal. With {@code --force}, it is no error if something does not exist. */
@@ -124,10 +101,6 @@ final class VolumeTree {
             removal.run();
         }
         return DONE;
-    }
-
-    List<String> monitors() {
-        return volume.monitors();
     }
 
     String pool(FileLayout layout) {

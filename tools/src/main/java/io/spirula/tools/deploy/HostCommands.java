@@ -1,6 +1,5 @@
 package io.spirula.tools.deploy;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.spirula.common.auth.CryptoKey;
 import io.spirula.common.auth.EntityAuth;
 import io.spirula.common.auth.Keyring;
@@ -163,12 +162,7 @@ record HostCommands(Site site) {
     }
 
     private List<String> quorum() {
-        return site.cluster()
-                .run("quorum_status")
-                .path("quorum_names")
-                .valueStream()
-                .map(JsonNode::asText)
-                .toList();
+        return Site.texts(site.cluster().run("quorum_status").path("quorum_names"));
     }
 
     /** Moves a host's data to the other hosts, and removes its daemons from the cluster. */

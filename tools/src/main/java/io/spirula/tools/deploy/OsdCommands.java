@@ -67,7 +67,8 @@ record OsdCommands(Site site) {
             throw new DeployException(
                     path + " has the data of osd." + owner.path("osd").asText() + ": give an empty disk or folder");
         }
-        if (!entry.path("uuid").asText().equals(uuid) && !isDestroyed(entry)) {
+        if (!entry.path("uuid").asText().equals(uuid)
+                && !Site.texts(entry.path("state")).contains("destroyed")) {
             // Fails if the data is not available without this OSD. The old disk is not used again.
             site.cluster().run("osd ok-to-stop", Map.of("ids", List.of(id)));
             site.run(host, name, "stop osd." + id, Scripts.stop("ceph-osd@" + id));
@@ -98,10 +99,6 @@ record OsdCommands(Site site) {
                 .filter(o -> o.path("osd").asText().equals(id))
                 .findFirst()
                 .orElseThrow(() -> new DeployException("the cluster has no osd." + id + ": see 'ceph osd tree'"));
-    }
-
-    private static boolean isDestroyed(JsonNode entry) {
-        return entry.path("state").valueStream().anyMatch(s -> s.asText().equals("destroyed"));
     }
 
     private String hostOf(String id) {

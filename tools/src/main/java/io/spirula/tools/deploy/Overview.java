@@ -13,16 +13,8 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /** The commands that change nothing: {@code status} and {@code doctor}. */
-final class Overview {
+record Overview(Site site, PrintStream out) {
     private static final int CONNECT_MILLIS = 3000;
-
-    private final Site site;
-    private final PrintStream out;
-
-    Overview(Site site) {
-        this.site = site;
-        out = site.out();
-    }
 
     /** Prints a line for each host, and the cluster's health. Returns the exit code: 0 if nothing is wrong. */
     int status() {

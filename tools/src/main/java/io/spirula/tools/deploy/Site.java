@@ -36,9 +36,7 @@ record Site(Cluster cluster, Function<String, Host> hosts, PrintStream out, Runn
     private TreeMap<String, String> values(String prefix) {
         TreeMap<String, String> values = new TreeMap<>();
         cluster.run("config-key dump", Map.of("key", prefix))
-                .properties()
-                .forEach(e -> values.put(
-                        e.getKey().substring(prefix.length()), e.getValue().asText()));
+                .forEachEntry((key, value) -> values.put(key.substring(prefix.length()), value.asText()));
         return values;
     }
 
@@ -144,6 +142,11 @@ record Site(Cluster cluster, Function<String, Host> hosts, PrintStream out, Runn
         return cluster.run("osd dump").path("osds").valueStream();
     }
 
+    /** Returns the elements of a JSON array as texts. */
+    static List<String> texts(JsonNode array) {
+        return array.valueStream().map(JsonNode::asText).toList();
+    }
+
     static boolean isUp(JsonNode osdEntry) {
         return osdEntry.path("up").asInt() == 1;
     }
@@ -158,13 +161,8 @@ record Site(Cluster cluster, Function<String, Host> hosts, PrintStream out, Runn
         Map<String, List<String>> children = new LinkedHashMap<>();
         for (JsonNode node : cluster.run("osd tree").path("nodes")) {
             if (node.path("type").asText().equals("host")) {
-                children.put(
-                        node.path("name").asText(),
-                        node.path("children")
-                                .valueStream()
-                                .map(JsonNode::asText)
-                                .sorted()
-                                .toList());
+                List<String> ids = texts(node.path("children"));
+                children.put(node.path("name").asText(), ids.stream().sorted().toList());
             }
         }
         return children;
@@ -179,18 +177,11 @@ record Site(Cluster cluster, Function<String, Host> hosts, PrintStream out, Runn
 
     /** Returns whether a host has been given a metadata server. */
     boolean hasMds(String host) {
-        return cluster.run("auth ls")
-                .path("auth_dump")
-                .valueStream()
-                .anyMatch(key -> key.path("entity").asText().equals("mds." + mdsName(host)));
+        return cluster.run("auth ls").findValuesAsText("entity").contains("mds." + mdsName(host));
     }
 
     /** Returns the names of the monitors in the monitor map. */
     List<String> monitors() {
-        return cluster.run("mon dump")
-                .path("mons")
-                .valueStream()
-                .map(m -> m.path("name").asText())
-                .toList();
+        return cluster.run("mon dump").path("mons").findValuesAsText("name");
     }
 }

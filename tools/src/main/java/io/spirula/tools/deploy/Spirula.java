@@ -92,7 +92,7 @@ public final class Spirula {
             case "remove-host" -> new HostCommands(site).remove(only(rest, "the name of the host"));
             case "upgrade" -> upgrade(rest);
             case "status" -> {
-                return new Overview(site).status();
+                return new Overview(site, site.out()).status();
             }
             case "doctor" -> {
                 return doctor(rest);
@@ -132,7 +132,7 @@ public final class Spirula {
         if (!rest.isEmpty()) {
             throw new DeployException("doctor takes --here only");
         }
-        Overview overview = new Overview(site);
+        Overview overview = new Overview(site, site.out());
         if (isHere) {
             return overview.doctor(Map.of("this host", local));
         }

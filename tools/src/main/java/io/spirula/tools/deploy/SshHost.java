@@ -16,15 +16,9 @@ import java.util.concurrent.CompletableFuture;
  * A host that is reached by ssh, or this host. Scripts are sent to the shell's standard input, so that keys in them do
  * not appear in the list of processes.
  */
-final class SshHost implements Host {
+record SshHost(List<String> prefix) implements Host {
     private static final String SSH =
             "ssh -o BatchMode=yes -o ConnectTimeout=10 -o ServerAliveInterval=5 -o ServerAliveCountMax=3";
-
-    private final List<String> prefix;
-
-    private SshHost(List<String> prefix) {
-        this.prefix = prefix;
-    }
 
     /** Returns the host on which this program runs. */
     static Host local() {

@@ -1,5 +1,6 @@
 package io.spirula.tools.deploy;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -183,12 +184,8 @@ record Upgrade(Site site, Duration patience, Set<Choice> choices) {
     }
 
     private boolean hasFlag(String name) {
-        return site.cluster()
-                .run("osd dump")
-                .path("crush_node_flags")
-                .path(name)
-                .valueStream()
-                .anyMatch(flag -> flag.asText().equals(NOOUT));
+        JsonNode flags = site.cluster().run("osd dump").path("crush_node_flags");
+        return Site.texts(flags.path(name)).contains(NOOUT);
     }
 
     private void awaitHealth(String when) {

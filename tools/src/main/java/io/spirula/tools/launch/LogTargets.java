@@ -57,7 +57,7 @@ record LogTargets(@Nullable String file, Level stderr, String prefix) {
         if (stderr != Level.OFF) {
             ConsoleAppender<ILoggingEvent> console = new ConsoleAppender<>();
             console.setTarget("System.err");
-            console.addFilter(new ConsoleFilter(stderr));
+            console.addFilter(new ConsoleFilter());
             start(root, console, prefix.replaceAll("[\\\\%()]", "\\\\$0") + PATTERN);
         }
     }
@@ -91,16 +91,10 @@ record LogTargets(@Nullable String file, Level stderr, String prefix) {
     }
 
     /** Drops the entry about a fatal error on standard error, because the daemon prints the error itself. */
-    private static final class ConsoleFilter extends Filter<ILoggingEvent> {
-        private final Level least;
-
-        ConsoleFilter(Level least) {
-            this.least = least;
-        }
-
+    private final class ConsoleFilter extends Filter<ILoggingEvent> {
         @Override
         public FilterReply decide(ILoggingEvent event) {
-            boolean isShown = event.getLevel().isGreaterOrEqual(least)
+            boolean isShown = event.getLevel().isGreaterOrEqual(stderr)
                     && !event.getLoggerName().equals(DaemonProgram.class.getName());
             return isShown ? FilterReply.NEUTRAL : FilterReply.DENY;
         }

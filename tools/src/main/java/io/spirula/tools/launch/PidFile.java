@@ -18,17 +18,8 @@ import org.slf4j.LoggerFactory;
  * The file of the option {@code pid_file}, which contains the daemon's process id. It is locked while the daemon runs,
  * and removed when the daemon ends. Ceph: global/pidfile.cc.
  */
-final class PidFile {
+record PidFile(Path path, FileChannel file, CountDownLatch removed) {
     private static final long END_SECONDS = 10;
-
-    private final Path path;
-    private final FileChannel file;
-    private final CountDownLatch removed = new CountDownLatch(1);
-
-    private PidFile(Path path, FileChannel file) {
-        this.path = path;
-        this.file = file;
-    }
 
     /**
      * Creates and locks the file. Returns null if the configuration names none. Throws ConfigException if another
@@ -53,7 +44,7 @@ final class PidFile {
         } catch (IOException e) {
             throw new ConfigException("can't write the pid file " + path + ": " + e.getMessage(), e);
         }
-        PidFile pidFile = new PidFile(path, file);
+        PidFile pidFile = new PidFile(path, file, new CountDownLatch(1));
         Runtime.getRuntime().addShutdownHook(new Thread(pidFile::awaitRemoval));
         return pidFile;
     }
