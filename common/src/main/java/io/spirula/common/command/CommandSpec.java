@@ -22,7 +22,7 @@ public record CommandSpec(
     public static final int HIDDEN = 32;
 
     /** Parses a signature in Ceph's notation: words, and arguments such as {@code name=pool,type=CephPoolname}. */
-    static CommandSpec parse(String signature, String help, String module, String permission, int flags) {
+    public static CommandSpec parse(String signature, String help, String module, String permission, int flags) {
         List<String> words = new ArrayList<>();
         List<Argument> arguments = new ArrayList<>();
         for (String part : signature.trim().split("\\s+")) {

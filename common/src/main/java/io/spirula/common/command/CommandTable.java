@@ -29,7 +29,10 @@ public final class CommandTable {
 
     public CommandTable add(
             String signature, String help, String module, String permission, int flags, Handler handler) {
-        CommandSpec spec = CommandSpec.parse(signature, help, module, permission, flags);
+        return add(CommandSpec.parse(signature, help, module, permission, flags), handler);
+    }
+
+    public CommandTable add(CommandSpec spec, Handler handler) {
         byPrefix.computeIfAbsent(spec.prefix(), p -> new ArrayList<>()).add(new Command(spec, handler, null));
         return this;
     }

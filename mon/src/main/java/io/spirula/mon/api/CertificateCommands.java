@@ -2,13 +2,12 @@ package io.spirula.mon.api;
 
 import io.spirula.common.admin.http.ServerCertificate;
 import io.spirula.common.command.CommandCall;
-import io.spirula.common.command.CommandTable;
 import io.spirula.common.command.Outcome;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.env.Clock;
 import io.spirula.common.types.Errno;
 import io.spirula.mon.config.ConfigKeyService;
-import io.spirula.mon.service.CommandGroup;
+import io.spirula.mon.service.CommandCatalog;
 import java.math.BigInteger;
 import java.util.random.RandomGenerator;
 
@@ -16,20 +15,15 @@ import java.util.random.RandomGenerator;
 record CertificateCommands(ConfigKeyService store, Clock clock, RandomGenerator random) {
     private static final int MAX_BYTES = 65_536;
 
-    void register(CommandTable table) {
-        CommandGroup mgr = CommandGroup.ofManager(table, "mgr");
-        mgr.write("dashboard create-self-signed-cert", "Create self signed certificate", c -> {
+    void register(CommandCatalog commands) {
+        commands.on("dashboard create-self-signed-cert", c -> {
             create();
             return Outcome.committed("", Bytes.of("Self-signed certificate created"));
         });
-        mgr.write(
-                "dashboard set-ssl-certificate",
-                "Set the certificate from -i <file>",
-                c -> set(c, ServerSettings.CERTIFICATE, "SSL certificate updated"));
-        mgr.write(
-                "dashboard set-ssl-certificate-key",
-                "Set the certificate's key from -i <file>",
-                c -> set(c, ServerSettings.KEY, "SSL certificate key updated"));
+        commands.on(
+                "dashboard set-ssl-certificate", c -> set(c, ServerSettings.CERTIFICATE, "SSL certificate updated"));
+        commands.on(
+                "dashboard set-ssl-certificate-key", c -> set(c, ServerSettings.KEY, "SSL certificate key updated"));
     }
 
     /** Stores a new certificate. Requires that a proposal is possible. */

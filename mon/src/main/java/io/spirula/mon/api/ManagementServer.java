@@ -2,7 +2,6 @@ package io.spirula.mon.api;
 
 import io.spirula.common.admin.http.PageServer;
 import io.spirula.common.admin.http.ServerCertificate;
-import io.spirula.common.command.CommandTable;
 import io.spirula.common.config.Config;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.env.Reactor;
@@ -11,6 +10,7 @@ import io.spirula.mon.CommandRunner;
 import io.spirula.mon.api.account.AccountCommands;
 import io.spirula.mon.api.account.Accounts;
 import io.spirula.mon.cluster.Services;
+import io.spirula.mon.service.CommandCatalog;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -50,9 +50,9 @@ public final class ManagementServer {
     }
 
     /** Registers the commands for users and certificates. */
-    public void register(CommandTable table) {
-        new AccountCommands(accounts, reactor.clock()).register(table);
-        certificates.register(table);
+    public void register(CommandCatalog commands) {
+        new AccountCommands(accounts, reactor.clock()).register(commands);
+        certificates.register(commands);
     }
 
     /**

@@ -7,7 +7,6 @@ import io.spirula.common.auth.UnknownKeyType;
 import io.spirula.common.auth.caps.Caps;
 import io.spirula.common.auth.caps.CapsSyntaxException;
 import io.spirula.common.command.CommandCall;
-import io.spirula.common.command.CommandTable;
 import io.spirula.common.command.Json;
 import io.spirula.common.command.Outcome;
 import io.spirula.common.command.Refusal;
@@ -16,7 +15,7 @@ import io.spirula.common.encoding.MalformedInput;
 import io.spirula.common.types.EntityName;
 import io.spirula.common.types.Errno;
 import io.spirula.mon.service.Answers;
-import io.spirula.mon.service.CommandGroup;
+import io.spirula.mon.service.CommandCatalog;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
@@ -28,45 +27,21 @@ import java.util.function.UnaryOperator;
  * The commands of {@code ceph auth}, which manage keys and capabilities. Source of their answers: mon/AuthMonitor.cc.
  */
 public record AuthCommands(AuthService auth) {
-    public void register(CommandTable table) {
-        CommandGroup keys = CommandGroup.of(table, "auth");
-        keys.add(
-                "auth export name=entity,req=false",
-                "write keyring for requested entity, or master keyring if none given",
-                "rx",
-                this::export);
-        keys.add("auth get name=entity", "write keyring file with requested key", "rx", this::get);
-        keys.add("auth get-key name=entity", "display requested key", "rx", this::getKey);
-        keys.add("auth print-key name=entity", "display requested key", "rx", this::getKey);
-        keys.add("auth print_key name=entity", "display requested key", "rx", this::getKey);
-        keys.deprecated().add("auth list", "list authentication state", "rx", this::list);
-        keys.add("auth ls", "list authentication state", "rx", this::list);
-        keys.add("auth import", "auth import: read keyring file from -i <file>", "rwx", this::importKeys);
-        keys.add(
-                "auth add name=entity name=caps,n=N,req=false",
-                "add auth info for <entity> from input file, or random key if no input is given, and/or any caps"
-                        + " specified in the command",
-                "rwx",
-                this::add);
-        keys.add(
-                "auth get-or-create-key name=entity name=caps,n=N,req=false",
-                "get, or add, key for <name> from system/caps pairs specified in the command.  If key already exists,"
-                        + " any given caps must match the existing caps for that key.",
-                "rwx",
-                this::getOrCreateKey);
-        keys.add(
-                "auth get-or-create name=entity name=caps,n=N,req=false",
-                "add auth info for <entity> from input file, or random key if no input given, and/or any caps"
-                        + " specified in the command",
-                "rwx",
-                this::getOrCreate);
-        keys.add(
-                "auth caps name=entity name=caps,n=N",
-                "update caps for <name> from caps specified in the command",
-                "rwx",
-                this::caps);
-        keys.deprecated().add("auth del name=entity", "delete all caps for <name>", "rwx", this::remove);
-        keys.add("auth rm name=entity", "remove all caps for <name>", "rwx", this::remove);
+    public void register(CommandCatalog commands) {
+        commands.on("auth export", this::export);
+        commands.on("auth get", this::get);
+        commands.on("auth get-key", this::getKey);
+        commands.on("auth print-key", this::getKey);
+        commands.on("auth print_key", this::getKey);
+        commands.on("auth list", this::list);
+        commands.on("auth ls", this::list);
+        commands.on("auth import", this::importKeys);
+        commands.on("auth add", this::add);
+        commands.on("auth get-or-create-key", this::getOrCreateKey);
+        commands.on("auth get-or-create", this::getOrCreate);
+        commands.on("auth caps", this::caps);
+        commands.on("auth del", this::remove);
+        commands.on("auth rm", this::remove);
     }
 
     /**

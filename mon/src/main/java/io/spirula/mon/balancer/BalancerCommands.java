@@ -1,7 +1,6 @@
 package io.spirula.mon.balancer;
 
 import io.spirula.common.command.CommandCall;
-import io.spirula.common.command.CommandTable;
 import io.spirula.common.command.Json;
 import io.spirula.common.command.Outcome;
 import io.spirula.common.command.Refusal;
@@ -15,7 +14,7 @@ import io.spirula.mon.config.ConfigService;
 import io.spirula.mon.mgr.PgMap;
 import io.spirula.mon.osdmap.OsdmapService;
 import io.spirula.mon.service.Answers;
-import io.spirula.mon.service.CommandGroup;
+import io.spirula.mon.service.CommandCatalog;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -31,58 +30,34 @@ public record BalancerCommands(
         Balancer balancer, OsdmapService osdmap, PgMap pgMap, ConfigService options, Config config) {
     private static final String OPTION = "mgr/balancer/";
 
-    public void register(CommandTable table) {
-        CommandGroup mgr = CommandGroup.ofManager(table, "mgr");
-        reads(table);
-        mgr.write(
-                "balancer mode name=mode,type=CephChoices,strings=none|crush-compat|upmap",
-                "Set balancer mode",
-                this::mode);
-        mgr.write("balancer on", "Enable automatic balancing", c -> activate(true));
-        mgr.write("balancer off", "Disable automatic balancing", c -> activate(false));
-        mgr.write("balancer pool add name=pools,n=N", "Enable automatic balancing for specific pools", this::addPools);
-        mgr.write(
-                "balancer pool rm name=pools,n=N", "Disable automatic balancing for specific pools", this::removePools);
-        mgr.write(
-                "balancer optimize name=plan name=pools,n=N,req=false",
-                "Run optimizer to create a new plan",
-                this::optimize);
-        mgr.write("balancer rm name=plan", "Discard an optimization plan", c -> {
+    public void register(CommandCatalog commands) {
+        commands.on("balancer mode", this::mode);
+        commands.on("balancer on", c -> activate(true));
+        commands.on("balancer off", c -> activate(false));
+        commands.on("balancer pool add", this::addPools);
+        commands.on("balancer pool rm", this::removePools);
+        commands.on("balancer optimize", this::optimize);
+        commands.on("balancer rm", c -> {
             balancer.remove(c.text("plan"));
             return Outcome.text("");
         });
-        mgr.write("balancer reset", "Discard all optimization plans", c -> {
+        commands.on("balancer reset", c -> {
             balancer.reset();
             return Outcome.text("");
         });
-        mgr.write("balancer execute name=plan", "Execute an optimization plan", this::execute);
-    }
-
-    private void reads(CommandTable table) {
-        CommandGroup mgr = CommandGroup.ofManager(table, "mgr");
-        mgr.read("balancer status", "Show balancer status", c -> status());
-        mgr.read(
-                "balancer pool ls",
-                "List automatic balancing pools. Note that empty list means all existing pools will be automatic"
-                        + " balancing targets, which is the default behaviour of balancer.",
-                c -> listPools());
-        mgr.read(
-                "balancer eval name=option,req=false",
-                "Evaluate data distribution for the current cluster or specific pool or specific plan",
-                this::evaluate);
+        commands.on("balancer execute", this::execute);
+        commands.on("balancer status", c -> status());
+        commands.on("balancer pool ls", c -> listPools());
+        commands.on("balancer eval", this::evaluate);
         // Ceph prints the details of the score in Python's notation. This prints only the score.
-        mgr.read(
-                "balancer eval-verbose name=option,req=false",
-                "Evaluate data distribution for the current cluster or specific pool or specific plan (verbosely)",
-                this::evaluate);
-        mgr.read("balancer show name=plan", "Show details of an optimization plan", c -> {
+        commands.on("balancer eval-verbose", this::evaluate);
+        commands.on("balancer show", c -> {
             plan(c);
             return Outcome.output("upmap plan"); // Stock Ceph prints no more for a single plan.
         });
-        mgr.read("balancer dump name=plan", "Show an optimization plan", this::dump);
-        mgr.read(
+        commands.on("balancer dump", this::dump);
+        commands.on(
                 "balancer ls",
-                "List all plans",
                 c -> Answers.indented(List.copyOf(balancer.plans().keySet())));
     }
 

@@ -1,7 +1,6 @@
 package io.spirula.mon.config;
 
 import io.spirula.common.command.CommandCall;
-import io.spirula.common.command.CommandTable;
 import io.spirula.common.command.Json;
 import io.spirula.common.command.Outcome;
 import io.spirula.common.command.Refusal;
@@ -16,7 +15,7 @@ import io.spirula.common.types.EntityName;
 import io.spirula.common.types.EntityType;
 import io.spirula.common.types.Errno;
 import io.spirula.mon.service.Answers;
-import io.spirula.mon.service.CommandGroup;
+import io.spirula.mon.service.CommandCatalog;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableMap;
@@ -27,20 +26,14 @@ import java.util.function.Supplier;
  * mon/ConfigMonitor.cc.
  */
 public record ConfigCommands(ConfigService config, Supplier<MonMap> monMap) {
-    public void register(CommandTable table) {
-        CommandGroup mon = CommandGroup.of(table, "mon");
-        CommandGroup options = CommandGroup.of(table, "config");
-        options.write(
-                "config set name=who name=name name=value name=force,type=CephBool,req=false",
-                "Set a configuration option for one or more entities",
-                this::set);
-        options.write(
-                "config rm name=who name=name", "Clear a configuration option for one or more entities", this::remove);
-        options.read("config get name=who name=key,req=False", "Show configuration option(s) for an entity", this::get);
-        mon.read("config dump", "Show all configuration option(s)", this::dump);
-        options.read("config help name=key", "Describe a configuration option", this::help);
-        options.read("config ls", "List available configuration options", this::list);
-        options.read("config generate-minimal-conf", "Generate a minimal ceph.conf file", this::minimalConf);
+    public void register(CommandCatalog commands) {
+        commands.on("config set", this::set);
+        commands.on("config rm", this::remove);
+        commands.on("config get", this::get);
+        commands.on("config dump", this::dump);
+        commands.on("config help", this::help);
+        commands.on("config ls", this::list);
+        commands.on("config generate-minimal-conf", this::minimalConf);
     }
 
     private static ConfigTarget target(CommandCall call) {

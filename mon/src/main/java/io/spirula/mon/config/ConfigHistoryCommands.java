@@ -1,7 +1,6 @@
 package io.spirula.mon.config;
 
 import io.spirula.common.command.CommandCall;
-import io.spirula.common.command.CommandTable;
 import io.spirula.common.command.Json;
 import io.spirula.common.command.Outcome;
 import io.spirula.common.config.CephConf;
@@ -10,7 +9,7 @@ import io.spirula.common.config.InvalidValue;
 import io.spirula.common.config.Option;
 import io.spirula.common.config.OptionTable;
 import io.spirula.common.types.Errno;
-import io.spirula.mon.service.CommandGroup;
+import io.spirula.mon.service.CommandCatalog;
 import io.spirula.mon.service.Stamps;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,17 +27,10 @@ public record ConfigHistoryCommands(ConfigService config) {
     private static final String NO_VERSION = "must specify a valid historical version to revert to; see 'ceph config"
             + " log' for a list of avialable configuration historical versions";
 
-    public void register(CommandTable table) {
-        CommandGroup options = CommandGroup.of(table, "config");
-        options.read("config log name=num,type=CephInt,req=False", "Show recent history of config changes", this::log);
-        options.write(
-                "config reset name=num,type=CephInt,range=0",
-                "Revert configuration to a historical version specified by <num>",
-                this::reset);
-        options.write(
-                "config assimilate-conf",
-                "Assimilate options from a conf, and return a new, minimal conf file",
-                this::assimilate);
+    public void register(CommandCatalog commands) {
+        commands.on("config log", this::log);
+        commands.on("config reset", this::reset);
+        commands.on("config assimilate-conf", this::assimilate);
     }
 
     private Outcome log(CommandCall call) {

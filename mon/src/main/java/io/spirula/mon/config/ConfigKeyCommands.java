@@ -1,13 +1,12 @@
 package io.spirula.mon.config;
 
 import io.spirula.common.command.CommandCall;
-import io.spirula.common.command.CommandTable;
 import io.spirula.common.command.Json;
 import io.spirula.common.command.Outcome;
 import io.spirula.common.config.Config;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.types.Errno;
-import io.spirula.mon.service.CommandGroup;
+import io.spirula.mon.service.CommandCatalog;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
@@ -18,19 +17,16 @@ import java.util.List;
 public record ConfigKeyCommands(ConfigKeyService keys, Config config) {
     private static final String SIZE_LIMIT = "mon_config_key_max_entry_size";
 
-    public void register(CommandTable table) {
-        CommandGroup store = CommandGroup.of(table, "config-key");
-        String key = " name=key";
-        String value = key + " name=val,req=false";
-        store.read("config-key get" + key, "get <key>", this::get);
-        store.write("config-key set" + value, "set <key> to value <val>", this::set);
-        store.deprecated().write("config-key put" + value, "put <key>, value <val>", this::set);
-        store.deprecated().write("config-key del" + key, "delete <key>", this::remove);
-        store.write("config-key rm" + key, "rm <key>", this::remove);
-        store.read("config-key exists" + key, "check for <key>'s existence", this::exists);
-        store.deprecated().read("config-key list", "list keys", this::list);
-        store.read("config-key ls", "list keys", this::list);
-        store.read("config-key dump name=key,req=false", "dump keys and values (with optional prefix)", this::dump);
+    public void register(CommandCatalog commands) {
+        commands.on("config-key get", this::get);
+        commands.on("config-key set", this::set);
+        commands.on("config-key put", this::set);
+        commands.on("config-key del", this::remove);
+        commands.on("config-key rm", this::remove);
+        commands.on("config-key exists", this::exists);
+        commands.on("config-key list", this::list);
+        commands.on("config-key ls", this::list);
+        commands.on("config-key dump", this::dump);
     }
 
     private Outcome get(CommandCall call) {

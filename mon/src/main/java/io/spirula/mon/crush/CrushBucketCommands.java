@@ -1,8 +1,6 @@
 package io.spirula.mon.crush;
 
 import io.spirula.common.command.CommandCall;
-import io.spirula.common.command.CommandSpec;
-import io.spirula.common.command.CommandTable;
 import io.spirula.common.command.Outcome;
 import io.spirula.common.command.Refusal;
 import io.spirula.common.types.Errno;
@@ -11,7 +9,7 @@ import io.spirula.crush.CrushEditException;
 import io.spirula.crush.CrushEditor;
 import io.spirula.crush.CrushMap;
 import io.spirula.mon.service.Answers;
-import io.spirula.mon.service.CommandGroup;
+import io.spirula.mon.service.CommandCatalog;
 import java.util.Map;
 import java.util.Optional;
 
@@ -19,39 +17,15 @@ import java.util.Optional;
  * The commands that create, rename, move and swap buckets of the CRUSH map. Source of their answers: mon/OSDMonitor.cc.
  */
 public record CrushBucketCommands(CrushEdits crush) {
-    public void register(CommandTable table) {
-        CommandGroup osd = CommandGroup.of(table, "osd");
-        osd.write(
-                "osd crush add-bucket name=name,goodchars=[A-Za-z0-9-_.] name=type"
-                        + " name=args,goodchars=[A-Za-z0-9-_.=],n=N,req=false",
-                "add no-parent (probably root) crush bucket <name> of type <type> to location <args>",
-                this::add);
-        osd.write(
-                "osd crush rename-bucket name=srcname,goodchars=[A-Za-z0-9-_.] name=dstname,goodchars=[A-Za-z0-9-_.]",
-                "rename bucket <srcname> to <dstname>",
-                this::rename);
-        osd.write(
-                "osd crush move name=name,goodchars=[A-Za-z0-9-_.] name=args,goodchars=[A-Za-z0-9-_.=],n=N",
-                "move existing entry for <name> to location <args>",
-                this::move);
-        osd.write(
-                "osd crush swap-bucket name=source,goodchars=[A-Za-z0-9-_.] name=dest,goodchars=[A-Za-z0-9-_.]"
-                        + " name=yes_i_really_mean_it,type=CephBool,req=false",
-                "swap existing bucket contents from (orphan) bucket <source> and <target>",
-                this::swap);
-        osd.write(
-                "osd crush link name=name name=args,goodchars=[A-Za-z0-9-_.=],n=N",
-                "link existing entry for <name> under location <args>",
-                this::link);
-        for (String word : new String[] {"rm", "remove", "unlink"}) {
-            String what = word.equals("unlink") ? "unlink <name> from" : "remove <name> from";
-            osd.flagged(word.equals("remove") ? CommandSpec.DEPRECATED : 0)
-                    .write(
-                            "osd crush " + word + " name=name,goodchars=[A-Za-z0-9-_.]"
-                                    + " name=ancestor,goodchars=[A-Za-z0-9-_.],req=false",
-                            what + " crush map (everywhere, or just at <ancestor>)",
-                            c -> remove(c, word.equals("unlink")));
-        }
+    public void register(CommandCatalog commands) {
+        commands.on("osd crush add-bucket", this::add);
+        commands.on("osd crush rename-bucket", this::rename);
+        commands.on("osd crush move", this::move);
+        commands.on("osd crush swap-bucket", this::swap);
+        commands.on("osd crush link", this::link);
+        commands.on("osd crush rm", c -> remove(c, false));
+        commands.on("osd crush remove", c -> remove(c, false));
+        commands.on("osd crush unlink", c -> remove(c, true));
     }
 
     private Outcome add(CommandCall call) {

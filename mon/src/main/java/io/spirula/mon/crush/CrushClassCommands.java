@@ -1,7 +1,6 @@
 package io.spirula.mon.crush;
 
 import io.spirula.common.command.CommandCall;
-import io.spirula.common.command.CommandTable;
 import io.spirula.common.command.Json;
 import io.spirula.common.command.Outcome;
 import io.spirula.common.command.Refusal;
@@ -11,37 +10,22 @@ import io.spirula.crush.CrushMap;
 import io.spirula.mon.osdmap.OsdIds;
 import io.spirula.mon.osdmap.OsdmapService;
 import io.spirula.mon.service.Answers;
-import io.spirula.mon.service.CommandGroup;
+import io.spirula.mon.service.CommandCatalog;
 import java.util.ArrayList;
 import java.util.List;
 
 /** The commands that manage device classes. Source of their answers: mon/OSDMonitor.cc. */
 public record CrushClassCommands(OsdmapService osdmap, CrushEdits crush) {
-    private static final String CLASS = "goodchars=[A-Za-z0-9-_]";
 
-    public void register(CommandTable table) {
-        CommandGroup osd = CommandGroup.of(table, "osd");
-        osd.write("osd crush class create name=class," + CLASS, "create crush device class <class>", this::create);
-        osd.write("osd crush class rm name=class," + CLASS, "remove crush device class <class>", this::remove);
-        osd.write(
-                "osd crush class rename name=srcname," + CLASS + " name=dstname," + CLASS,
-                "rename crush device class <srcname> to <dstname>",
-                this::rename);
-        osd.read("osd crush class ls", "list all crush device classes", this::list);
-        osd.read(
-                "osd crush class ls-osd name=class," + CLASS,
-                "list all osds belonging to the specific <class>",
-                this::listDevices);
-        osd.read(
-                "osd crush get-device-class name=ids,n=N", "get classes of specified osd(s) <id> [<id>...]", this::get);
-        osd.write(
-                "osd crush set-device-class name=class name=ids,n=N",
-                "set the <class> of the osd(s) <id> [<id>...],or use <all|any> to set all.",
-                this::set);
-        osd.write(
-                "osd crush rm-device-class name=ids,n=N",
-                "remove class of the osd(s) <id> [<id>...],or use <all|any> to remove all.",
-                this::unset);
+    public void register(CommandCatalog commands) {
+        commands.on("osd crush class create", this::create);
+        commands.on("osd crush class rm", this::remove);
+        commands.on("osd crush class rename", this::rename);
+        commands.on("osd crush class ls", this::list);
+        commands.on("osd crush class ls-osd", this::listDevices);
+        commands.on("osd crush get-device-class", this::get);
+        commands.on("osd crush set-device-class", this::set);
+        commands.on("osd crush rm-device-class", this::unset);
     }
 
     private Outcome create(CommandCall call) {

@@ -1,7 +1,6 @@
 package io.spirula.mon.crush;
 
 import io.spirula.common.command.CommandCall;
-import io.spirula.common.command.CommandTable;
 import io.spirula.common.command.Outcome;
 import io.spirula.common.command.Refusal;
 import io.spirula.common.config.Config;
@@ -10,40 +9,19 @@ import io.spirula.crush.CrushEditor;
 import io.spirula.mon.osdmap.OsdIds;
 import io.spirula.mon.osdmap.OsdmapService;
 import io.spirula.mon.service.Answers;
-import io.spirula.mon.service.CommandGroup;
+import io.spirula.mon.service.CommandCatalog;
 import java.util.Map;
 
 /** The commands that add OSDs to the CRUSH map and change weights. Source of their answers: mon/OSDMonitor.cc. */
 public record CrushDeviceCommands(OsdmapService osdmap, CrushEdits crush, Config config) {
-    private static final String PLACE =
-            " name=id,type=CephOsdName name=weight,type=CephFloat,range=0.0 name=args,goodchars=[A-Za-z0-9-_.=],n=N";
 
-    public void register(CommandTable table) {
-        CommandGroup osd = CommandGroup.of(table, "osd");
-        osd.write(
-                "osd crush set" + PLACE,
-                "update crushmap position and weight for <name> to <weight> with location <args>",
-                this::set);
-        osd.write(
-                "osd crush add" + PLACE,
-                "add or update crushmap position and weight for <name> with <weight> and location <args>",
-                this::add);
-        osd.write(
-                "osd crush create-or-move" + PLACE,
-                "create entry or move existing entry for <name> <weight> at/to location <args>",
-                this::createOrMove);
-        osd.write(
-                "osd crush reweight-all",
-                "recalculate the weights for the tree to ensure they sum correctly",
-                this::reweightAll);
-        osd.write(
-                "osd crush reweight name=name,goodchars=[A-Za-z0-9-_.] name=weight,type=CephFloat,range=0.0",
-                "change <name>'s weight to <weight> in crush map",
-                c -> reweight(c, false));
-        osd.write(
-                "osd crush reweight-subtree name=name,goodchars=[A-Za-z0-9-_.] name=weight,type=CephFloat,range=0.0",
-                "change all leaf items beneath <name> to <weight> in crush map",
-                c -> reweight(c, true));
+    public void register(CommandCatalog commands) {
+        commands.on("osd crush set", this::set);
+        commands.on("osd crush add", this::add);
+        commands.on("osd crush create-or-move", this::createOrMove);
+        commands.on("osd crush reweight-all", this::reweightAll);
+        commands.on("osd crush reweight", c -> reweight(c, false));
+        commands.on("osd crush reweight-subtree", c -> reweight(c, true));
     }
 
     private boolean updateWeightSets() {

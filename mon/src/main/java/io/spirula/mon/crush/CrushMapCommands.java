@@ -1,22 +1,18 @@
 package io.spirula.mon.crush;
 
 import io.spirula.common.command.CommandCall;
-import io.spirula.common.command.CommandTable;
 import io.spirula.common.command.Outcome;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.types.Errno;
 import io.spirula.crush.CrushMap;
 import io.spirula.crush.MalformedCrushMap;
 import io.spirula.mon.osdmap.OsdmapService;
-import io.spirula.mon.service.CommandGroup;
+import io.spirula.mon.service.CommandCatalog;
 
 /** The commands that replace the whole CRUSH map. Source of their answers: mon/OSDMonitor.cc. */
 public record CrushMapCommands(OsdmapService osdmap, CrushEdits crush) {
-    public void register(CommandTable table) {
-        CommandGroup osd = CommandGroup.of(table, "osd");
-        for (String name : new String[] {"osd setcrushmap", "osd crush set"}) {
-            osd.write(name + " name=prior_version,type=CephInt,req=false", "set crush map from input file", this::set);
-        }
+    public void register(CommandCatalog commands) {
+        commands.on("osd setcrushmap", this::set);
     }
 
     private Outcome set(CommandCall call) {

@@ -1,7 +1,6 @@
 package io.spirula.mon.crush;
 
 import io.spirula.common.command.CommandCall;
-import io.spirula.common.command.CommandTable;
 import io.spirula.common.command.Json;
 import io.spirula.common.command.Outcome;
 import io.spirula.common.format.TextTable;
@@ -12,7 +11,7 @@ import io.spirula.crush.CrushDump;
 import io.spirula.crush.CrushMap;
 import io.spirula.crush.CrushTree;
 import io.spirula.mon.service.Answers;
-import io.spirula.mon.service.CommandGroup;
+import io.spirula.mon.service.CommandCatalog;
 import io.spirula.mon.service.MapPrinting;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,24 +19,13 @@ import java.util.Objects;
 
 /** The commands that show the CRUSH map. Source of their answers: mon/OSDMonitor.cc, crush/CrushTreeDumper.h. */
 public record CrushQueries(CrushEdits crush) {
-    public void register(CommandTable table) {
-        CommandGroup osd = CommandGroup.of(table, "osd");
-        osd.read(
-                "osd crush dump",
-                "dump crush map",
-                c -> Json.answer(c, MapPrinting.crushMap(crush.committed(), CrushDump::all)));
-        osd.read(
-                "osd crush tree name=shadow,type=CephChoices,req=false,strings=--show-shadow",
-                "dump crush buckets and items in a tree view",
-                this::tree);
-        osd.read(
-                "osd crush ls name=node,goodchars=[A-Za-z0-9-_.]",
-                "list items beneath a node in the CRUSH tree",
-                this::list);
-        osd.read("osd crush weight-set ls", "list crush weight sets", this::weightSets);
-        osd.read(
+    public void register(CommandCatalog commands) {
+        commands.on("osd crush dump", c -> Json.answer(c, MapPrinting.crushMap(crush.committed(), CrushDump::all)));
+        commands.on("osd crush tree", this::tree);
+        commands.on("osd crush ls", this::list);
+        commands.on("osd crush weight-set ls", this::weightSets);
+        commands.on(
                 "osd crush weight-set dump",
-                "dump crush weight sets",
                 c -> Json.answer(
                         c,
                         MapPrinting.written(

@@ -1,7 +1,6 @@
 package io.spirula.mon.crush;
 
 import io.spirula.common.command.CommandCall;
-import io.spirula.common.command.CommandTable;
 import io.spirula.common.command.Json;
 import io.spirula.common.command.Outcome;
 import io.spirula.common.config.Config;
@@ -14,47 +13,23 @@ import io.spirula.crush.Rule;
 import io.spirula.mon.osdmap.ErasureCodeProfile;
 import io.spirula.mon.osdmap.OsdmapService;
 import io.spirula.mon.service.Answers;
-import io.spirula.mon.service.CommandGroup;
+import io.spirula.mon.service.CommandCatalog;
 import io.spirula.mon.service.MapPrinting;
 import java.util.NavigableMap;
 
 /** The commands that manage CRUSH rules. Source of their answers: mon/OSDMonitor.cc. */
 public record CrushRuleCommands(OsdmapService osdmap, CrushEdits crush, Config config) {
-    private static final String WORD = "goodchars=[A-Za-z0-9-_.]";
 
-    public void register(CommandTable table) {
-        CommandGroup osd = CommandGroup.of(table, "osd");
-        osd.deprecated().read("osd crush rule list", "list crush rules", this::list);
-        osd.read("osd crush rule ls", "list crush rules", this::list);
-        osd.read(
-                "osd crush rule ls-by-class name=class," + WORD,
-                "list all crush rules that reference the same <class>",
-                this::listByClass);
-        osd.read(
-                "osd crush rule dump name=name," + WORD + ",req=false",
-                "dump crush rule <name> (default all)",
-                this::dump);
-        osd.write(
-                "osd crush rule create-simple name=name," + WORD + " name=root," + WORD + " name=type," + WORD
-                        + " name=mode,type=CephChoices,req=false,strings=firstn|indep",
-                "create crush rule <name> to start from <root>, replicate across buckets of type <type>, using a"
-                        + " choose mode of <firstn|indep> (default firstn; indep best for erasure pools)",
-                c -> create(c, c.string("mode", "firstn"), ""));
-        osd.write(
-                "osd crush rule create-replicated name=name," + WORD + " name=root," + WORD + " name=type," + WORD
-                        + " name=class," + WORD + ",req=false",
-                "create crush rule <name> for replicated pool to start from <root>, replicate across buckets of type"
-                        + " <type>, use devices of type <class> (ssd or hdd)",
-                c -> create(c, "firstn", c.string("class", "")));
-        osd.write(
-                "osd crush rule create-erasure name=name," + WORD + " name=profile,goodchars=[A-Za-z0-9-_.=],req=false",
-                "create crush rule <name> for erasure coded pool created with <profile> (default default)",
-                this::createErasure);
-        osd.write("osd crush rule rm name=name," + WORD, "remove crush rule <name>", this::remove);
-        osd.write(
-                "osd crush rule rename name=srcname," + WORD + " name=dstname," + WORD,
-                "rename crush rule <srcname> to <dstname>",
-                this::rename);
+    public void register(CommandCatalog commands) {
+        commands.on("osd crush rule list", this::list);
+        commands.on("osd crush rule ls", this::list);
+        commands.on("osd crush rule ls-by-class", this::listByClass);
+        commands.on("osd crush rule dump", this::dump);
+        commands.on("osd crush rule create-simple", c -> create(c, c.string("mode", "firstn"), ""));
+        commands.on("osd crush rule create-replicated", c -> create(c, "firstn", c.string("class", "")));
+        commands.on("osd crush rule create-erasure", this::createErasure);
+        commands.on("osd crush rule rm", this::remove);
+        commands.on("osd crush rule rename", this::rename);
     }
 
     private Outcome list(CommandCall call) {

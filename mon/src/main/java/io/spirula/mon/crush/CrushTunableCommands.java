@@ -1,7 +1,6 @@
 package io.spirula.mon.crush;
 
 import io.spirula.common.command.CommandCall;
-import io.spirula.common.command.CommandTable;
 import io.spirula.common.command.Json;
 import io.spirula.common.command.Outcome;
 import io.spirula.common.command.Refusal;
@@ -10,33 +9,18 @@ import io.spirula.crush.CrushDump;
 import io.spirula.crush.CrushEditor;
 import io.spirula.crush.Tunables;
 import io.spirula.mon.service.Answers;
-import io.spirula.mon.service.CommandGroup;
+import io.spirula.mon.service.CommandCatalog;
 import io.spirula.mon.service.MapPrinting;
 
 /** The commands that show and change the CRUSH map's tunables. Source of their answers: mon/OSDMonitor.cc. */
 public record CrushTunableCommands(CrushEdits crush) {
-    public void register(CommandTable table) {
-        CommandGroup osd = CommandGroup.of(table, "osd");
-        osd.write(
-                "osd crush set-all-straw-buckets-to-straw2",
-                "convert all CRUSH current straw buckets to use the straw2 algorithm",
-                this::convert);
-        osd.write(
-                "osd crush tunables name=profile,type=CephChoices,strings=legacy|argonaut|bobtail|firefly|hammer|jewel|optimal|default",
-                "set crush tunables values to <profile>",
-                this::choose);
-        osd.write(
-                "osd crush set-tunable name=tunable,type=CephChoices,strings=straw_calc_version"
-                        + " name=value,type=CephInt",
-                "set crush tunable <tunable> to <value>",
-                this::set);
-        osd.read(
-                "osd crush get-tunable name=tunable,type=CephChoices,strings=straw_calc_version",
-                "get crush tunable <tunable>",
-                this::get);
-        osd.read(
+    public void register(CommandCatalog commands) {
+        commands.on("osd crush set-all-straw-buckets-to-straw2", this::convert);
+        commands.on("osd crush tunables", this::choose);
+        commands.on("osd crush set-tunable", this::set);
+        commands.on("osd crush get-tunable", this::get);
+        commands.on(
                 "osd crush show-tunables",
-                "show current crush tunables",
                 c -> Json.answer(c, MapPrinting.crushMap(crush.committed(), CrushDump::tunables)));
     }
 

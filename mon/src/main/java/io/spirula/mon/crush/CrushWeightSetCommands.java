@@ -1,7 +1,6 @@
 package io.spirula.mon.crush;
 
 import io.spirula.common.command.CommandCall;
-import io.spirula.common.command.CommandTable;
 import io.spirula.common.command.Outcome;
 import io.spirula.common.command.Refusal;
 import io.spirula.common.maps.CephRelease;
@@ -11,7 +10,7 @@ import io.spirula.crush.BucketAlgorithm;
 import io.spirula.crush.ChooseArgs;
 import io.spirula.crush.CrushMap;
 import io.spirula.mon.osdmap.OsdmapService;
-import io.spirula.mon.service.CommandGroup;
+import io.spirula.mon.service.CommandCatalog;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.LongSupplier;
@@ -21,35 +20,14 @@ import java.util.function.LongSupplier;
  * pools without one. Source of their answers: mon/OSDMonitor.cc.
  */
 public record CrushWeightSetCommands(OsdmapService osdmap, CrushEdits crush) {
-    private static final String WEIGHTS = " name=item name=weight,type=CephFloat,range=0.0,n=N";
 
-    public void register(CommandTable table) {
-        CommandGroup osd = CommandGroup.of(table, "osd");
-        osd.write(
-                "osd crush weight-set create-compat",
-                "create a default backward-compatible weight-set",
-                c -> create(ChooseArgs.DEFAULT, 1));
-        osd.write(
-                "osd crush weight-set create name=pool,type=CephPoolname"
-                        + " name=mode,type=CephChoices,strings=flat|positional",
-                "create a weight-set for a given pool",
-                this::createForPool);
-        osd.write(
-                "osd crush weight-set rm name=pool,type=CephPoolname",
-                "remove the weight-set for a given pool",
-                c -> remove(pool(c)));
-        osd.write(
-                "osd crush weight-set rm-compat",
-                "remove the backward-compatible weight-set",
-                c -> remove(ChooseArgs.DEFAULT));
-        osd.write(
-                "osd crush weight-set reweight name=pool,type=CephPoolname" + WEIGHTS,
-                "set weight for an item (bucket or osd) in a pool's weight-set",
-                c -> reweight(c, () -> pool(c)));
-        osd.write(
-                "osd crush weight-set reweight-compat" + WEIGHTS,
-                "set weight for an item (bucket or osd) in the backward-compatible weight-set",
-                c -> reweight(c, () -> ChooseArgs.DEFAULT));
+    public void register(CommandCatalog commands) {
+        commands.on("osd crush weight-set create-compat", c -> create(ChooseArgs.DEFAULT, 1));
+        commands.on("osd crush weight-set create", this::createForPool);
+        commands.on("osd crush weight-set rm", c -> remove(pool(c)));
+        commands.on("osd crush weight-set rm-compat", c -> remove(ChooseArgs.DEFAULT));
+        commands.on("osd crush weight-set reweight", c -> reweight(c, () -> pool(c)));
+        commands.on("osd crush weight-set reweight-compat", c -> reweight(c, () -> ChooseArgs.DEFAULT));
     }
 
     private long pool(CommandCall call) {

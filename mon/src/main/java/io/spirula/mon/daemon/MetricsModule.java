@@ -4,7 +4,6 @@ import io.spirula.common.admin.http.PageRequest;
 import io.spirula.common.admin.http.PageResponse;
 import io.spirula.common.admin.http.PageServer;
 import io.spirula.common.admin.http.ReactorCall;
-import io.spirula.common.command.CommandTable;
 import io.spirula.common.config.Config;
 import io.spirula.common.config.ConfigException;
 import io.spirula.common.config.Live;
@@ -26,6 +25,7 @@ import io.spirula.mon.metrics.ScrapeTargets;
 import io.spirula.mon.mgr.DaemonHealth;
 import io.spirula.mon.mgrmap.MgrmapService;
 import io.spirula.mon.rbd.ImageMetrics;
+import io.spirula.mon.service.CommandCatalog;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -114,8 +114,8 @@ final class MetricsModule implements AutoCloseable {
     }
 
     /** Registers the module's commands. */
-    void register(CommandTable table) {
-        new MetricsCommands(this::isEnabled, () -> ScrapeTargets.json(reader.read(), port), history).register(table);
+    void register(CommandCatalog commands) {
+        new MetricsCommands(this::isEnabled, () -> ScrapeTargets.json(reader.read(), port), history).register(commands);
     }
 
     private boolean isEnabled() {

@@ -40,6 +40,7 @@ import io.spirula.mon.election.Elector;
 import io.spirula.mon.health.HealthMutes;
 import io.spirula.mon.health.HealthService;
 import io.spirula.mon.log.LogService;
+import io.spirula.mon.manager.AbsentCommands;
 import io.spirula.mon.manager.CrashCommands;
 import io.spirula.mon.mdsmap.FsHealth;
 import io.spirula.mon.mdsmap.MdsBeacons;
@@ -70,6 +71,7 @@ import io.spirula.mon.quorum.StoreSync;
 import io.spirula.mon.quorum.TimeCheck;
 import io.spirula.mon.rbd.Images;
 import io.spirula.mon.service.Answers;
+import io.spirula.mon.service.CommandCatalog;
 import io.spirula.mon.service.PaxosService;
 import io.spirula.mon.service.Proposals;
 import io.spirula.mon.session.MonOps;
@@ -250,6 +252,7 @@ public final class MonDaemon {
                 name, services, daemonHealth, manager::imageSamples, managerConfig, admin.counters(), reactor);
         crashes = new CrashCommands(configKeys, managerConfig, clock);
         health.addChecks(crashes::check);
+        CommandCatalog catalog = new CommandCatalog();
         new Commands(
                         name,
                         services,
@@ -260,11 +263,12 @@ public final class MonDaemon {
                         manager.daemonConfigs(),
                         List.of(config, managerConfig),
                         manager::send)
-                .register(table);
-        manager.register(table);
-        metrics.register(table);
-        new BackupCommand(store, osdmap, clock).register(table);
-        new StoreScrub(store, reactor, log::log, (int) config.integer("mon_scrub_max_keys", 100)).register(table);
+                .register(catalog);
+        manager.register(catalog);
+        metrics.register(catalog);
+        new BackupCommand(store, osdmap, clock).register(catalog);
+        new StoreScrub(store, reactor, log::log, (int) config.integer("mon_scrub_max_keys", 100)).register(catalog);
+        catalog.addTo(table, AbsentCommands::handler);
         osdmap.listen(map -> pgMap.follow(map, clock.now()));
         osdmap.listen(map -> messenger.requireFeatures(map.requiredFeatures()));
         osdmap.listen(map -> configService.placesChanged());

@@ -34,6 +34,7 @@ import io.spirula.mon.rbd.Images;
 import io.spirula.mon.rbd.ScheduleCommands;
 import io.spirula.mon.rbd.SnapshotScheduler;
 import io.spirula.mon.rbd.TaskCommands;
+import io.spirula.mon.service.CommandCatalog;
 import io.spirula.mon.volume.Subvolumes;
 import io.spirula.mon.volume.VolumesModule;
 import java.time.Duration;
@@ -116,11 +117,12 @@ final class ResidentManager {
     }
 
     /** Registers the commands of the manager's modules. */
-    void register(CommandTable table) {
-        new BalancerCommands(balancer, services.osdmap(), services.pgMap(), services.config(), config).register(table);
-        new AutoscaleCommands(services.osdmap(), services.pgMap(), services.config(), config).register(table);
-        server.register(table);
-        volumes.register(table);
+    void register(CommandCatalog catalog) {
+        new BalancerCommands(balancer, services.osdmap(), services.pgMap(), services.config(), config)
+                .register(catalog);
+        new AutoscaleCommands(services.osdmap(), services.pgMap(), services.config(), config).register(catalog);
+        server.register(catalog);
+        volumes.register();
     }
 
     void manageSubvolumesWith(Subvolumes.Connector connector) {

@@ -1,14 +1,13 @@
 package io.spirula.mon.fs;
 
 import io.spirula.common.command.CommandCall;
-import io.spirula.common.command.CommandTable;
 import io.spirula.common.command.Outcome;
 import io.spirula.common.command.Refusal;
 import io.spirula.common.maps.fs.FsMap;
 import io.spirula.common.types.Errno;
 import io.spirula.mon.auth.AuthCommands;
 import io.spirula.mon.cluster.Services;
-import io.spirula.mon.service.CommandGroup;
+import io.spirula.mon.service.CommandCatalog;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -16,14 +15,8 @@ import java.util.List;
  * The command {@code fs authorize}, which creates a key for directories of a file system. Source: mon/AuthMonitor.cc.
  */
 public record FsAuthorize(Services services) {
-    public void register(CommandTable table) {
-        CommandGroup keys = CommandGroup.of(table, "auth");
-        keys.add(
-                "fs authorize name=filesystem name=entity name=caps,n=N",
-                "add auth for <entity> to access file system <filesystem> based on following directory and"
-                        + " permissions pairs",
-                "rwx",
-                this::authorize);
+    public void register(CommandCatalog commands) {
+        commands.on("fs authorize", this::authorize);
     }
 
     private Outcome authorize(CommandCall call) {

@@ -1,7 +1,6 @@
 package io.spirula.mon.fs;
 
 import io.spirula.common.command.CommandCall;
-import io.spirula.common.command.CommandTable;
 import io.spirula.common.command.Outcome;
 import io.spirula.common.command.Refusal;
 import io.spirula.common.encoding.Sorted;
@@ -16,7 +15,7 @@ import io.spirula.common.types.Errno;
 import io.spirula.mon.cluster.Services;
 import io.spirula.mon.mdsmap.FsRestoration;
 import io.spirula.mon.mdsmap.MdsmapService;
-import io.spirula.mon.service.CommandGroup;
+import io.spirula.mon.service.CommandCatalog;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Objects;
@@ -45,30 +44,15 @@ public final class FsCommands {
         lookup = new FsLookup(services);
     }
 
-    public void register(CommandTable table) {
-        CommandGroup fs = CommandGroup.of(table, "fs");
-        CommandGroup mds = CommandGroup.of(table, "mds");
-        fs.write(
-                "fs new name=fs_name,goodchars=[A-Za-z0-9-_.] name=metadata name=data"
-                        + " name=force,type=CephBool,req=false"
-                        + " name=allow_dangerous_metadata_overlay,type=CephBool,req=false"
-                        + " name=fscid,type=CephInt,range=0,req=false name=recover,type=CephBool,req=false",
-                "make new filesystem using named pools <metadata> and <data>",
-                this::create);
-        fs.write("fs fail name=fs_name", "bring the file system down and all of its ranks", this::fail);
-        fs.write(
-                "fs rm name=fs_name name=yes_i_really_mean_it,type=CephBool,req=false",
-                "disable the named filesystem",
-                this::remove);
-        fs.write(
-                "fs reset name=fs_name name=yes_i_really_mean_it,type=CephBool,req=false",
-                "disaster recovery only: reset to a single-MDS map",
-                this::reset);
-        mds.write("fs add_data_pool name=fs_name name=pool", "add data pool <pool>", this::addDataPool);
-        mds.write("fs rm_data_pool name=fs_name name=pool", "remove data pool <pool>", this::removeDataPool);
-        fs.deprecated()
-                .write("fs set_default name=fs_name", "set the default to the named filesystem", this::setDefault);
-        fs.write("fs set-default name=fs_name", "set the default to the named filesystem", this::setDefault);
+    public void register(CommandCatalog commands) {
+        commands.on("fs new", this::create);
+        commands.on("fs fail", this::fail);
+        commands.on("fs rm", this::remove);
+        commands.on("fs reset", this::reset);
+        commands.on("fs add_data_pool", this::addDataPool);
+        commands.on("fs rm_data_pool", this::removeDataPool);
+        commands.on("fs set_default", this::setDefault);
+        commands.on("fs set-default", this::setDefault);
     }
 
     private long poolNamed(String name) {

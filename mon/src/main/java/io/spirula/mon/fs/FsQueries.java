@@ -1,8 +1,6 @@
 package io.spirula.mon.fs;
 
 import io.spirula.common.command.CommandCall;
-import io.spirula.common.command.CommandSpec;
-import io.spirula.common.command.CommandTable;
 import io.spirula.common.command.Json;
 import io.spirula.common.command.Outcome;
 import io.spirula.common.command.Refusal;
@@ -19,7 +17,7 @@ import io.spirula.mon.mdsmap.FsMapJson;
 import io.spirula.mon.mdsmap.FsMapText;
 import io.spirula.mon.mdsmap.MdsmapService;
 import io.spirula.mon.service.Answers;
-import io.spirula.mon.service.CommandGroup;
+import io.spirula.mon.service.CommandCatalog;
 import io.spirula.mon.service.DaemonMetadata;
 import io.spirula.mon.service.MapPrinting;
 import java.util.ArrayList;
@@ -40,36 +38,20 @@ public final class FsQueries {
         lookup = new FsLookup(services);
     }
 
-    public void register(CommandTable table) {
-        CommandGroup fs = CommandGroup.of(table, "fs");
-        CommandGroup mds = CommandGroup.of(table, "mds");
-        mds.flagged(CommandSpec.HIDDEN).read("mds stat", "show MDS status", this::stat);
-        mds.read(
-                "fs dump name=epoch,type=CephInt,range=0,req=false",
-                "dump all CephFS status, optionally from epoch",
-                this::dump);
-        mds.read("mds metadata name=who,req=false", "fetch metadata for mds <role>", this::metadata);
-        mds.read(
-                "mds count-metadata name=property",
-                "count MDSs by metadata field property",
-                c -> count(c, c.string("property")));
-        mds.read("mds versions", "check running versions of MDSs", c -> count(c, "ceph_version"));
-        mds.read(
-                "mds ok-to-stop name=ids,n=N",
-                "check whether stopping the specified MDS would reduce immediate availability",
-                this::okToStop);
-        mds.deprecated()
-                .read(
-                        "mds compat show",
-                        "show mds compatibility settings",
-                        c -> compat(c, mdsmap.map().defaultCompat()));
-        mds.read(
-                "fs compat show name=fs_name",
-                "show fs compatibility settings",
+    public void register(CommandCatalog commands) {
+        commands.on("mds stat", this::stat);
+        commands.on("fs dump", this::dump);
+        commands.on("mds metadata", this::metadata);
+        commands.on("mds count-metadata", c -> count(c, c.string("property")));
+        commands.on("mds versions", c -> count(c, "ceph_version"));
+        commands.on("mds ok-to-stop", this::okToStop);
+        commands.on("mds compat show", c -> compat(c, mdsmap.map().defaultCompat()));
+        commands.on(
+                "fs compat show",
                 c -> compat(c, mdsmap.map().fileSystem(named(c)).compat()));
-        fs.read("fs ls", "list filesystems", this::list);
-        fs.read("fs get name=fs_name", "get info about one filesystem", this::get);
-        mds.read("fs feature ls", "list available cephfs features to be set/unset", FsQueries::features);
+        commands.on("fs ls", this::list);
+        commands.on("fs get", this::get);
+        commands.on("fs feature ls", FsQueries::features);
     }
 
     /** Returns a text, or JSON that ends with a newline. */

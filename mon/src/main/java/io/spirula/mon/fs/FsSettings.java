@@ -1,7 +1,6 @@
 package io.spirula.mon.fs;
 
 import io.spirula.common.command.CommandCall;
-import io.spirula.common.command.CommandTable;
 import io.spirula.common.command.Outcome;
 import io.spirula.common.command.Refusal;
 import io.spirula.common.maps.CephRelease;
@@ -11,7 +10,7 @@ import io.spirula.common.message.CompatSet;
 import io.spirula.common.types.Errno;
 import io.spirula.mon.cluster.Services;
 import io.spirula.mon.mdsmap.MdsmapService;
-import io.spirula.mon.service.CommandGroup;
+import io.spirula.mon.service.CommandCatalog;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -32,32 +31,11 @@ public final class FsSettings {
         lookup = new FsLookup(services);
     }
 
-    public void register(CommandTable table) {
-        CommandGroup fs = CommandGroup.of(table, "fs");
-        CommandGroup mds = CommandGroup.of(table, "mds");
-        mds.write(
-                "fs set name=fs_name name=var,type=CephChoices,strings=max_mds|max_file_size"
-                        + "|allow_new_snaps|inline_data|cluster_down|allow_dirfrags|balancer|standby_count_wanted"
-                        + "|session_timeout|session_autoclose|allow_standby_replay|down|joinable|min_compat_client"
-                        + " name=val name=yes_i_really_mean_it,type=CephBool,req=false"
-                        + " name=yes_i_really_really_mean_it,type=CephBool,req=false",
-                "set fs parameter <var> to <val>",
-                this::set);
-        fs.write(
-                "fs flag set name=flag_name,type=CephChoices,strings=enable_multiple name=val"
-                        + " name=yes_i_really_mean_it,type=CephBool,req=false",
-                "Set a global CephFS flag",
-                this::setFlag);
-        fs.write(
-                "fs compat name=fs_name"
-                        + " name=subop,type=CephChoices,strings=rm_compat|rm_incompat|add_compat|add_incompat"
-                        + " name=feature,type=CephInt name=feature_str,req=false",
-                "manipulate compat settings",
-                this::compat);
-        mds.write(
-                "fs required_client_features name=fs_name name=subop,type=CephChoices,strings=add|rm name=val",
-                "add/remove required features of clients",
-                this::requireFeature);
+    public void register(CommandCatalog commands) {
+        commands.on("fs set", this::set);
+        commands.on("fs flag set", this::setFlag);
+        commands.on("fs compat", this::compat);
+        commands.on("fs required_client_features", this::requireFeature);
     }
 
     private Outcome change(int id, String text, Consumer<MdsMap.Builder> change) {

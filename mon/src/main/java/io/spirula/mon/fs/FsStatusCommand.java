@@ -1,7 +1,6 @@
 package io.spirula.mon.fs;
 
 import io.spirula.common.command.CommandCall;
-import io.spirula.common.command.CommandTable;
 import io.spirula.common.command.Json;
 import io.spirula.common.command.Outcome;
 import io.spirula.common.encoding.Bytes;
@@ -15,7 +14,7 @@ import io.spirula.mon.cluster.PoolSpace;
 import io.spirula.mon.cluster.Services;
 import io.spirula.mon.mgr.MdsCounters;
 import io.spirula.mon.service.Answers;
-import io.spirula.mon.service.CommandGroup;
+import io.spirula.mon.service.CommandCatalog;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -36,9 +35,8 @@ public record FsStatusCommand(Services services) {
         private final SortedMap<String, List<String>> versions = new TreeMap<>();
     }
 
-    public void register(CommandTable table) {
-        CommandGroup mgr = CommandGroup.ofManager(table, "mgr");
-        mgr.read("fs status name=fs,req=false", "Show the status of a CephFS filesystem", this::status);
+    public void register(CommandCatalog commands) {
+        commands.on("fs status", this::status);
     }
 
     private Outcome status(CommandCall call) {

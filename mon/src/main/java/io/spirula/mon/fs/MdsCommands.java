@@ -1,8 +1,6 @@
 package io.spirula.mon.fs;
 
 import io.spirula.common.command.CommandCall;
-import io.spirula.common.command.CommandSpec;
-import io.spirula.common.command.CommandTable;
 import io.spirula.common.command.Outcome;
 import io.spirula.common.command.Refusal;
 import io.spirula.common.maps.fs.FsMap;
@@ -13,7 +11,7 @@ import io.spirula.mon.cluster.Services;
 import io.spirula.mon.mdsmap.FsMapText;
 import io.spirula.mon.mdsmap.MdsmapService;
 import io.spirula.mon.mdsmap.Roles;
-import io.spirula.mon.service.CommandGroup;
+import io.spirula.mon.service.CommandCatalog;
 import org.jspecify.annotations.Nullable;
 
 /** The commands that change the roles of metadata servers. Source of their answers: mon/MDSMonitor.cc. */
@@ -28,31 +26,14 @@ public final class MdsCommands {
         lookup = new FsLookup(services);
     }
 
-    public void register(CommandTable table) {
-        CommandGroup mds = CommandGroup.of(table, "mds");
-        mds.flagged(CommandSpec.HIDDEN)
-                .write("mds freeze name=role_or_gid name=val", "freeze MDS yes/no", this::freeze);
-        mds.write(
-                "mds fail name=role_or_gid",
-                "Mark MDS failed: trigger a failover if a standby is available",
-                this::fail);
-        mds.write("mds repaired name=role", "mark a damaged MDS rank as no longer damaged", this::repaired);
-        mds.write("mds rm name=gid,type=CephInt,range=0", "remove nonactive mds", this::remove);
-        mds.flagged(CommandSpec.HIDDEN)
-                .write(
-                        "mds rmfailed name=role name=yes_i_really_mean_it,type=CephBool,req=false",
-                        "remove failed rank",
-                        this::removeFailed);
-        mds.deprecated()
-                .write(
-                        "mds compat rm_compat name=feature,type=CephInt,range=0",
-                        "remove compatible feature",
-                        c -> removeFeature(c, false));
-        mds.deprecated()
-                .write(
-                        "mds compat rm_incompat name=feature,type=CephInt,range=0",
-                        "remove incompatible feature",
-                        c -> removeFeature(c, true));
+    public void register(CommandCatalog commands) {
+        commands.on("mds freeze", this::freeze);
+        commands.on("mds fail", this::fail);
+        commands.on("mds repaired", this::repaired);
+        commands.on("mds rm", this::remove);
+        commands.on("mds rmfailed", this::removeFailed);
+        commands.on("mds compat rm_compat", c -> removeFeature(c, false));
+        commands.on("mds compat rm_incompat", c -> removeFeature(c, true));
     }
 
     /** Returns a daemon, or null. Throws a Refusal unless the sender may change it. */

@@ -1,7 +1,6 @@
 package io.spirula.mon.health;
 
 import io.spirula.common.command.CommandCall;
-import io.spirula.common.command.CommandTable;
 import io.spirula.common.command.Json;
 import io.spirula.common.command.Outcome;
 import io.spirula.common.config.InvalidValue;
@@ -9,7 +8,7 @@ import io.spirula.common.config.OptionType;
 import io.spirula.common.env.Clock;
 import io.spirula.common.maps.HealthCheck;
 import io.spirula.common.types.Errno;
-import io.spirula.mon.service.CommandGroup;
+import io.spirula.mon.service.CommandCatalog;
 import io.spirula.mon.service.Stamps;
 import java.time.Duration;
 import java.time.Instant;
@@ -20,15 +19,10 @@ import java.util.SortedMap;
 
 /** The commands of {@code ceph health}, which show health checks and mute them. Source: mon/HealthMonitor.cc. */
 public record HealthCommands(HealthService health, Clock clock) {
-    public void register(CommandTable table) {
-        CommandGroup mon = CommandGroup.of(table, "mon");
-        mon.read("health name=detail,type=CephChoices,req=false,strings=detail", "show cluster health", this::show);
-        mon.add(
-                "health mute name=code name=ttl,req=false name=sticky,type=CephBool,req=false",
-                "mute health alert",
-                "w",
-                this::mute);
-        mon.add("health unmute name=code,req=false", "unmute existing health alert mute(s)", "w", this::unmute);
+    public void register(CommandCatalog commands) {
+        commands.on("health", this::show);
+        commands.on("health mute", this::mute);
+        commands.on("health unmute", this::unmute);
     }
 
     private Outcome show(CommandCall call) {

@@ -1,55 +1,27 @@
 package io.spirula.mon.manager;
 
 import io.spirula.common.command.CommandCall;
-import io.spirula.common.command.CommandTable;
 import io.spirula.common.command.Handler;
 import io.spirula.common.command.Json;
 import io.spirula.common.command.Outcome;
 import io.spirula.common.types.Errno;
 import io.spirula.mon.service.Answers;
-import java.io.BufferedReader;
-import java.io.IOException;
-import java.io.InputStream;
-import java.io.InputStreamReader;
-import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
  * Answers the commands of Ceph's features that Spirula does not have: optional manager modules, orchestrators, CephFS
  * volumes. Monitoring tools send queries to every cluster, so queries are answered as by a Ceph cluster that does not
- * use the feature. Commands that would use a feature are refused. The table {@code absent-commands.tsv} lists the
+ * use the feature. Commands that would use a feature are refused. The table {@code commands.tsv} lists the
  * commands with their answers.
  */
 public final class AbsentCommands {
-    private static final String TABLE = "absent-commands.tsv";
     private static final Pattern ARGUMENT = Pattern.compile("\\{(\\w+)}");
 
     private AbsentCommands() {}
 
-    public static void register(CommandTable table) {
-        try (InputStream in = AbsentCommands.class.getResourceAsStream(TABLE)) {
-            if (in == null) {
-                throw new IllegalStateException("no resource " + TABLE);
-            }
-            BufferedReader lines = new BufferedReader(new InputStreamReader(in, StandardCharsets.UTF_8));
-            lines.lines().filter(line -> !line.startsWith("#")).forEach(line -> add(table, line.split("\t", -1)));
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-    }
-
-    private static void add(CommandTable table, String[] columns) {
-        String module = columns[0];
-        String permission = columns[1];
-        int flags = Integer.parseInt(columns[2]);
-        String[] answer = columns[3].split(" ", 2);
-        String detail = answer.length > 1 ? answer[1] : "";
-        table.add(columns[4], columns[5], module, permission, flags, handler(answer[0], detail));
-    }
-
-    private static Handler handler(String kind, String detail) {
+    /** Returns the handler for a kind of answer in the table, and the text that follows it there. */
+    public static Handler handler(String kind, String detail) {
         return switch (kind) {
             // Manager modules answer in indented JSON regardless of the requested format.
             case "value" -> call -> Answers.indented(Json.raw(detail));
@@ -72,7 +44,7 @@ public final class AbsentCommands {
                 call -> Outcome.refused(Errno.EOPNOTSUPP, "command is obsolete; please check usage and/or man page");
             // The command is described as a monitor's, but only runs through `ceph tell`.
             case "tell" -> call -> Outcome.refused(Errno.EINVAL, "unrecognized command");
-            default -> throw new IllegalStateException(TABLE + ": unknown answer " + kind);
+            default -> throw new IllegalStateException("unknown answer " + kind);
         };
     }
 

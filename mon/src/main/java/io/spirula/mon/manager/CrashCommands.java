@@ -6,7 +6,6 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.SerializationFeature;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.spirula.common.command.CommandCall;
-import io.spirula.common.command.CommandTable;
 import io.spirula.common.command.Json;
 import io.spirula.common.command.Outcome;
 import io.spirula.common.config.Config;
@@ -18,7 +17,7 @@ import io.spirula.common.types.Errno;
 import io.spirula.mon.config.ConfigKeyService;
 import io.spirula.mon.health.Warnings;
 import io.spirula.mon.service.Answers;
-import io.spirula.mon.service.CommandGroup;
+import io.spirula.mon.service.CommandCatalog;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -65,23 +64,17 @@ public final class CrashCommands {
         prunedNanos = clock.nanoTime();
     }
 
-    public void register(CommandTable table) {
-        CommandGroup mgr = CommandGroup.ofManager(table, "mgr");
-        String id = " name=id";
-        mgr.read("crash ls", "Show new and archived crash dumps", c -> list(c, crash -> true));
-        mgr.read("crash ls-new", "Show new crash dumps", c -> list(c, CrashCommands::isNew));
-        mgr.read("crash info" + id, "show crash dump metadata", this::info);
-        mgr.write("crash post", "Add a crash dump (use -i <jsonfile>)", this::post);
-        mgr.write("crash rm" + id, "Remove a saved crash <id>", this::remove);
-        mgr.write("crash prune name=keep", "Remove crashes older than <keep> days", this::prune);
-        mgr.read("crash stat", "Summarize recorded crashes", this::stat);
-        mgr.read("crash json_report name=hours", "Crashes in the last <hours> hours", this::report);
-        mgr.add("crash archive" + id, "Acknowledge a crash and silence health warning(s)", "w", this::archive);
-        mgr.add(
-                "crash archive-all",
-                "Acknowledge all new crashes and silence health warning(s)",
-                "w",
-                this::archiveAll);
+    public void register(CommandCatalog commands) {
+        commands.on("crash ls", c -> list(c, crash -> true));
+        commands.on("crash ls-new", c -> list(c, CrashCommands::isNew));
+        commands.on("crash info", this::info);
+        commands.on("crash post", this::post);
+        commands.on("crash rm", this::remove);
+        commands.on("crash prune", this::prune);
+        commands.on("crash stat", this::stat);
+        commands.on("crash json_report", this::report);
+        commands.on("crash archive", this::archive);
+        commands.on("crash archive-all", this::archiveAll);
     }
 
     /** Returns an error with a positive number, as Ceph's crash module does. */

@@ -1,7 +1,6 @@
 package io.spirula.mon.manager;
 
 import io.spirula.common.command.CommandCall;
-import io.spirula.common.command.CommandTable;
 import io.spirula.common.command.Json;
 import io.spirula.common.command.Outcome;
 import io.spirula.common.command.Refusal;
@@ -12,7 +11,7 @@ import io.spirula.common.format.TextTable;
 import io.spirula.common.types.Errno;
 import io.spirula.mon.mgr.DaemonConfigs;
 import io.spirula.mon.service.Answers;
-import io.spirula.mon.service.CommandGroup;
+import io.spirula.mon.service.CommandCatalog;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -43,13 +42,9 @@ public final class DaemonConfigCommands {
         this.here = List.copyOf(here);
     }
 
-    public void register(CommandTable table) {
-        CommandGroup mgr = CommandGroup.ofManager(table, "mgr");
-        mgr.read("config show name=who name=key,req=False", "Show running configuration", this::show);
-        mgr.read(
-                "config show-with-defaults name=who",
-                "Show running configuration (including compiled-in defaults)",
-                c -> table(c, withDefaults(state(c))));
+    public void register(CommandCatalog commands) {
+        commands.on("config show", this::show);
+        commands.on("config show-with-defaults", c -> table(c, withDefaults(state(c))));
     }
 
     private DaemonConfigs.State state(CommandCall call) {

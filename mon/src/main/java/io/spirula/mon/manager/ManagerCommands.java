@@ -1,8 +1,6 @@
 package io.spirula.mon.manager;
 
 import io.spirula.common.command.CommandCall;
-import io.spirula.common.command.CommandSpec;
-import io.spirula.common.command.CommandTable;
 import io.spirula.common.command.Json;
 import io.spirula.common.command.Outcome;
 import io.spirula.common.format.Numbers;
@@ -12,7 +10,7 @@ import io.spirula.common.types.Errno;
 import io.spirula.mon.cluster.Services;
 import io.spirula.mon.mgr.PgMap;
 import io.spirula.mon.service.Answers;
-import io.spirula.mon.service.CommandGroup;
+import io.spirula.mon.service.CommandCatalog;
 import java.util.List;
 
 /**
@@ -20,37 +18,18 @@ import java.util.List;
  * pg_autoscaler, crash.
  */
 public record ManagerCommands(Services services) {
-    public void register(CommandTable table) {
-        CommandGroup mgr = CommandGroup.ofManager(table, "mgr");
-        CommandGroup service = CommandGroup.ofManager(table, "service");
-        service.read(
-                "service dump",
-                "dump service map",
-                c -> Json.answer(c, services.serviceDaemons().dump()));
-        service.read(
-                "service status",
-                "dump service state",
-                c -> Json.answer(c, services.serviceDaemons().status()));
-        mgr.read(
-                "device ls",
-                "Show devices",
-                c -> noDevices(c, "DEVICE", "HOST:DEV", "DAEMONS", "WEAR", "LIFE EXPECTANCY"));
-        mgr.read(
-                "device info name=devid",
-                "Show information about a device",
-                c -> Outcome.refused(Errno.ENOENT, "device " + c.string("devid") + " not found"));
-        mgr.read("device ls-by-daemon name=who", "Show devices associated with a daemon", ManagerCommands::devicesOf);
-        mgr.read(
-                "device ls-by-host name=host",
-                "Show devices on a host",
-                c -> noDevices(c, "DEVICE", "DEV", "DAEMONS", "EXPECTED FAILURE"));
-        mgr.write("device monitoring on", "Enable device health monitoring", c -> monitoring(true));
-        mgr.write("device monitoring off", "Disable device health monitoring", c -> monitoring(false));
-        mgr.flagged(CommandSpec.POLL)
-                .read(
-                        "iostat name=width,type=CephInt,req=false name=print_header,type=CephBool,req=false",
-                        "Get IO rates",
-                        this::iostat);
+    public void register(CommandCatalog commands) {
+        commands.on(
+                "service dump", c -> Json.answer(c, services.serviceDaemons().dump()));
+        commands.on(
+                "service status", c -> Json.answer(c, services.serviceDaemons().status()));
+        commands.on("device ls", c -> noDevices(c, "DEVICE", "HOST:DEV", "DAEMONS", "WEAR", "LIFE EXPECTANCY"));
+        commands.on("device info", c -> Outcome.refused(Errno.ENOENT, "device " + c.string("devid") + " not found"));
+        commands.on("device ls-by-daemon", ManagerCommands::devicesOf);
+        commands.on("device ls-by-host", c -> noDevices(c, "DEVICE", "DEV", "DAEMONS", "EXPECTED FAILURE"));
+        commands.on("device monitoring on", c -> monitoring(true));
+        commands.on("device monitoring off", c -> monitoring(false));
+        commands.on("iostat", this::iostat);
     }
 
     private Outcome monitoring(boolean on) {

@@ -1,12 +1,11 @@
 package io.spirula.mon.manager;
 
-import io.spirula.common.command.CommandTable;
 import io.spirula.common.command.Json;
 import io.spirula.common.command.Outcome;
 import io.spirula.mon.config.ConfigService;
 import io.spirula.mon.mgr.Progress;
 import io.spirula.mon.service.Answers;
-import io.spirula.mon.service.CommandGroup;
+import io.spirula.mon.service.CommandCatalog;
 import io.spirula.mon.service.Stamps;
 import java.time.Duration;
 import java.time.Instant;
@@ -21,16 +20,15 @@ import java.util.function.Supplier;
 public record ProgressCommands(Progress progress, ConfigService config, Supplier<Instant> now) {
     private static final int BAR = 28;
 
-    public void register(CommandTable table) {
-        CommandGroup mgr = CommandGroup.ofManager(table, "mgr");
-        mgr.read("progress", "Show progress of recovery operations", c -> list());
-        mgr.read("progress json", "Show machine readable progress information", c -> json());
-        mgr.write("progress clear", "Reset progress tracking", c -> {
+    public void register(CommandCatalog commands) {
+        commands.on("progress", c -> list());
+        commands.on("progress json", c -> json());
+        commands.on("progress clear", c -> {
             progress.clear();
             return Outcome.text("");
         });
-        mgr.write("progress on", "Enable progress tracking", c -> set(true));
-        mgr.write("progress off", "Disable progress tracking", c -> set(false));
+        commands.on("progress on", c -> set(true));
+        commands.on("progress off", c -> set(false));
     }
 
     private Outcome set(boolean on) {

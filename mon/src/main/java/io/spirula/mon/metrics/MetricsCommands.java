@@ -1,13 +1,12 @@
 package io.spirula.mon.metrics;
 
-import io.spirula.common.command.CommandTable;
 import io.spirula.common.command.Handler;
 import io.spirula.common.command.Json;
 import io.spirula.common.command.Outcome;
 import io.spirula.mon.manager.AbsentCommands;
 import io.spirula.mon.mgrmap.MgrmapService;
 import io.spirula.mon.service.Answers;
-import io.spirula.mon.service.CommandGroup;
+import io.spirula.mon.service.CommandCatalog;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
@@ -25,21 +24,10 @@ public record MetricsCommands(BooleanSupplier enabled, Supplier<String> targets,
     private static final String ROW = "%-24s  %-20s  %-20s  %5s  %6s\n";
     private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("yyyy/MM/dd HH:mm:ss", Locale.ROOT);
 
-    public void register(CommandTable table) {
-        CommandGroup mgr = CommandGroup.ofManager(table, "mgr");
-        mgr.read(
-                "prometheus file_sd_config",
-                "Return file_sd compatible prometheus config for mgr cluster",
-                ifEnabled(c -> Outcome.output(targets.get())));
-        mgr.read(
-                "healthcheck history ls name=format,req=false,strings=plain|json|json-pretty|yaml,type=CephChoices",
-                "List all the healthchecks being tracked  The format options are parsed in ceph_argparse, before they get"
-                        + " evaluated here so we can safely assume that what we have to process is valid. ceph_argparse"
-                        + " will throw a ValueError if the cast to our Format class fails.  Args:     format (Format,"
-                        + " optional): output format. Defaults to Format.plain.  Returns:     HandleCommandResult: return"
-                        + " code, stdout and stderr returned to the caller",
-                ifEnabled(c -> Answers.of(c, this::text, this::json)));
-        mgr.add("healthcheck history clear", "Clear the healthcheck history", "w", ifEnabled(c -> {
+    public void register(CommandCatalog commands) {
+        commands.on("prometheus file_sd_config", ifEnabled(c -> Outcome.output(targets.get())));
+        commands.on("healthcheck history ls", ifEnabled(c -> Answers.of(c, this::text, this::json)));
+        commands.on("healthcheck history clear", ifEnabled(c -> {
             history.clear();
             return Outcome.output("healthcheck history cleared");
         }));

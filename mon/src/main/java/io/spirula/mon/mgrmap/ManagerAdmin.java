@@ -8,7 +8,6 @@ import io.spirula.common.command.Outcome;
 import io.spirula.common.config.Config;
 import io.spirula.common.metrics.PerfCounters;
 import io.spirula.common.metrics.PerfRegistry;
-import io.spirula.mon.service.CommandGroup;
 
 /**
  * The commands of {@code ceph tell mgr}: those that every daemon has, and those about the manager's state. Source:
@@ -26,9 +25,8 @@ public final class ManagerAdmin {
     }
 
     public void register(CommandTable table) {
-        CommandGroup mgr = CommandGroup.of(table, "mgr");
         admin.register(table);
-        mgr.read("mgr_status", "Dump mgr status", this::status);
+        table.add("mgr_status", "Dump mgr status", "mgr", "r", this::status);
     }
 
     private Outcome status(CommandCall call) {

@@ -6,7 +6,6 @@ import io.spirula.common.command.Json;
 import io.spirula.common.command.Outcome;
 import io.spirula.mon.election.Connectivity;
 import io.spirula.mon.quorum.Membership;
-import io.spirula.mon.service.CommandGroup;
 import io.spirula.mon.service.MapPrinting;
 
 /**
@@ -15,11 +14,20 @@ import io.spirula.mon.service.MapPrinting;
  */
 public record ElectionAdmin(Connectivity connectivity, Membership membership) {
     public void register(CommandTable table) {
-        CommandGroup mon = CommandGroup.of(table, "mon");
-        mon.add("connection scores dump", "show the scores used in connectivity-based elections", "rwx", this::dump);
-        mon.add("connection scores reset", "reset the scores used in connectivity-based elections", "rwx", this::reset);
-        mon.write("quorum enter", "force monitor back into quorum", this::enter);
-        mon.write("quorum exit", "force monitor out of the quorum", this::exit);
+        table.add(
+                "connection scores dump",
+                "show the scores used in connectivity-based elections",
+                "mon",
+                "rwx",
+                this::dump);
+        table.add(
+                "connection scores reset",
+                "reset the scores used in connectivity-based elections",
+                "mon",
+                "rwx",
+                this::reset);
+        table.add("quorum enter", "force monitor back into quorum", "mon", "rw", this::enter);
+        table.add("quorum exit", "force monitor out of the quorum", "mon", "rw", this::exit);
     }
 
     private Outcome dump(CommandCall call) {

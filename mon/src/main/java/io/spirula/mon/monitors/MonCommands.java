@@ -1,7 +1,6 @@
 package io.spirula.mon.monitors;
 
 import io.spirula.common.command.CommandCall;
-import io.spirula.common.command.CommandTable;
 import io.spirula.common.command.Json;
 import io.spirula.common.command.Outcome;
 import io.spirula.common.command.Refusal;
@@ -10,7 +9,7 @@ import io.spirula.common.types.Errno;
 import io.spirula.mon.cluster.Services;
 import io.spirula.mon.mgrmap.MgrmapService;
 import io.spirula.mon.service.Answers;
-import io.spirula.mon.service.CommandGroup;
+import io.spirula.mon.service.CommandCatalog;
 import io.spirula.mon.service.DaemonMetadata;
 import io.spirula.mon.service.MapPrinting;
 import java.util.List;
@@ -23,33 +22,21 @@ public record MonCommands(Services services, Map<String, String> metadata) {
     private static final List<String> OF_MONITORS =
             List.of("compression_algorithms", "device_ids", "device_paths", "devices");
 
-    public void register(CommandTable table) {
-        CommandGroup mgr = CommandGroup.of(table, "mgr");
-        mgr.read("mgr stat", "dump basic info about the mgr cluster state", this::mgrStat);
-        mgr.read("mgr dump name=epoch,type=CephInt,range=0,req=false", "dump the latest MgrMap", this::mgrDump);
-        mgr.write("mgr fail name=who,req=false", "treat the named manager daemon as failed", this::mgrFail);
-        mgr.write(
-                "mgr module enable name=module name=force,type=CephChoices,strings=--force,req=false",
-                "enable mgr module",
-                this::enable);
-        mgr.write("mgr module disable name=module", "disable mgr module", this::disable);
-        mgr.read("mgr module ls", "list active mgr modules", this::mgrModules);
-        mgr.read(
+    public void register(CommandCatalog commands) {
+        commands.on("mgr stat", this::mgrStat);
+        commands.on("mgr dump", this::mgrDump);
+        commands.on("mgr fail", this::mgrFail);
+        commands.on("mgr module enable", this::enable);
+        commands.on("mgr module disable", this::disable);
+        commands.on("mgr module ls", this::mgrModules);
+        commands.on(
                 "mgr services",
-                "list service endpoints provided by mgr modules",
                 c -> Json.answer(c, Answers.object(services.mgrmap().map().services())));
-        mgr.read(
-                "mgr metadata name=who,req=false",
-                "dump metadata for all daemons or a specific daemon",
-                this::mgrMetadata);
-        mgr.read(
-                "mgr count-metadata name=property",
-                "count ceph-mgr daemons by metadata field property",
+        commands.on("mgr metadata", this::mgrMetadata);
+        commands.on(
+                "mgr count-metadata",
                 c -> Json.answer(c, DaemonMetadata.count(List.of(metadata), c.string("property"))));
-        mgr.read(
-                "mgr versions",
-                "check running versions of ceph-mgr daemons",
-                c -> Json.answer(c, DaemonMetadata.count(List.of(metadata), "ceph_version")));
+        commands.on("mgr versions", c -> Json.answer(c, DaemonMetadata.count(List.of(metadata), "ceph_version")));
     }
 
     private Outcome mgrStat(CommandCall call) {

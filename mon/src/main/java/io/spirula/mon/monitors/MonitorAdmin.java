@@ -17,7 +17,6 @@ import io.spirula.common.pg.PgState;
 import io.spirula.common.pg.stats.StoreStatfs;
 import io.spirula.common.types.Errno;
 import io.spirula.mon.cluster.Services;
-import io.spirula.mon.service.CommandGroup;
 import io.spirula.mon.service.MapPrinting;
 import io.spirula.mon.session.MonOps;
 import io.spirula.mon.session.Session;
@@ -60,24 +59,24 @@ public final class MonitorAdmin {
     }
 
     public void register(CommandTable table) {
-        CommandGroup mon = CommandGroup.of(table, "mon");
         admin.register(table);
-        mon.read("sessions", "list existing sessions", this::sessions);
+        table.add("sessions", "list existing sessions", "mon", "r", this::sessions);
         borrow(table, "mon_status", "report status of monitors");
         borrow(table, "quorum_status", "report status of monitor quorum");
-        mon.read("ops", "show the ops currently in flight", c -> Json.answer(c, ops.inFlight()));
-        mon.read("dump_historic_ops", "show recent ops", c -> Json.answer(c, ops.recent()));
-        mon.read("dump_historic_slow_ops", "show recent slow ops", c -> Json.answer(c, ops.slow()));
-        mon.write(
+        table.add("ops", "show the ops currently in flight", "mon", "r", c -> Json.answer(c, ops.inFlight()));
+        table.add("dump_historic_ops", "show recent ops", "mon", "r", c -> Json.answer(c, ops.recent()));
+        table.add("dump_historic_slow_ops", "show recent slow ops", "mon", "r", c -> Json.answer(c, ops.slow()));
+        table.add(
                 "heap name=heapcmd,type=CephChoices,strings=dump|start_profiler|stop_profiler|release|stats"
                         + " name=value,req=false",
                 "show heap usage info (available only if compiled with tcmalloc)",
+                "mon",
+                "rw",
                 c -> Outcome.refused(Errno.EOPNOTSUPP, "could not issue heap profiler command -- not using tcmalloc!"));
     }
 
     private void borrow(CommandTable table, String name, String help) {
-        CommandGroup mon = CommandGroup.of(table, "mon");
-        mon.read(name, help, c -> {
+        table.add(name, help, "mon", "r", c -> {
             CommandTable.Command command = cluster.find(c);
             return command == null
                     ? Outcome.refused(Errno.EINVAL, "command not known")

@@ -1,7 +1,6 @@
 package io.spirula.mon.monitors;
 
 import io.spirula.common.command.CommandCall;
-import io.spirula.common.command.CommandTable;
 import io.spirula.common.command.Json;
 import io.spirula.common.command.Outcome;
 import io.spirula.common.command.Refusal;
@@ -14,7 +13,7 @@ import io.spirula.common.types.EntityAddrs;
 import io.spirula.common.types.Errno;
 import io.spirula.mon.cluster.Services;
 import io.spirula.mon.service.Answers;
-import io.spirula.mon.service.CommandGroup;
+import io.spirula.mon.service.CommandCatalog;
 import io.spirula.mon.service.DaemonMetadata;
 import io.spirula.mon.service.MapPrinting;
 import java.util.ArrayList;
@@ -35,29 +34,16 @@ public record MonmapCommands(Services services) {
             "\\[?((any:|v[12]:)?"
                     + "(\\d{1,3}(\\.\\d{1,3}){3}|\\[[0-9a-fA-F:.]+]|[0-9a-fA-F]*:[0-9a-fA-F:]+)(:\\d{1,5})?(/\\d{1,10})?,?)+]?");
 
-    public void register(CommandTable table) {
-        CommandGroup mon = CommandGroup.of(table, "mon");
-        String property = " name=property";
-        mon.read("mon metadata name=id,req=false", "fetch metadata for mon <id>", this::metadata);
-        mon.read(
-                "mon count-metadata" + property,
-                "count mons by metadata field property",
-                c -> Json.answer(c, DaemonMetadata.count(allMetadata(), c.string("property"))));
-        mon.read(
-                "mon versions",
-                "check running versions of monitors",
-                c -> Json.answer(c, DaemonMetadata.count(allMetadata(), "ceph_version")));
-        mon.read(
-                "mon dump name=epoch,type=CephInt,range=0,req=false",
-                "dump formatted monmap (optionally from epoch)",
-                this::dump);
-        mon.read("mon getmap name=epoch,type=CephInt,range=0,req=false", "get monmap", this::getMap);
-        mon.write(
-                "mon add name=name name=addr,type=CephIPAddr name=location,n=N,goodchars=[A-Za-z0-9-_.=],req=false",
-                "add new monitor named <name> at <addr>, possibly with CRUSH location <location>",
-                this::add);
-        mon.write("mon rm name=name", "remove monitor named <name>", this::remove);
-        mon.deprecated().write("mon remove name=name", "remove monitor named <name>", this::remove);
+    public void register(CommandCatalog commands) {
+        commands.on("mon metadata", this::metadata);
+        commands.on(
+                "mon count-metadata", c -> Json.answer(c, DaemonMetadata.count(allMetadata(), c.string("property"))));
+        commands.on("mon versions", c -> Json.answer(c, DaemonMetadata.count(allMetadata(), "ceph_version")));
+        commands.on("mon dump", this::dump);
+        commands.on("mon getmap", this::getMap);
+        commands.on("mon add", this::add);
+        commands.on("mon rm", this::remove);
+        commands.on("mon remove", this::remove);
     }
 
     private MonMap map() {

@@ -1,7 +1,6 @@
 package io.spirula.mon.monitors;
 
 import io.spirula.common.command.CommandCall;
-import io.spirula.common.command.CommandTable;
 import io.spirula.common.command.Json;
 import io.spirula.common.command.Outcome;
 import io.spirula.common.command.Refusal;
@@ -10,7 +9,7 @@ import io.spirula.common.maps.mon.MonMap;
 import io.spirula.common.types.EntityAddrs;
 import io.spirula.common.types.Errno;
 import io.spirula.mon.cluster.Services;
-import io.spirula.mon.service.CommandGroup;
+import io.spirula.mon.service.CommandCatalog;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -27,52 +26,23 @@ import java.util.stream.LongStream;
  */
 public record MonmapSettings(Services services) {
     private static final List<String> STRATEGIES = List.of("", "classic", "disallow", "connectivity");
-    private static final String NAME = " name=name";
-    private static final String SURE = " name=yes_i_really_mean_it,type=CephBool,req=false";
 
-    public void register(CommandTable table) {
-        CommandGroup mon = CommandGroup.of(table, "mon");
-        mon.read(
-                "mon feature ls name=with_value,type=CephChoices,strings=--with-value,req=false",
-                "list available mon map features to be set/unset",
-                this::features);
-        mon.write("mon feature set name=feature_name" + SURE, "set provided feature on mon map", this::setFeature);
-        monitor(table);
-        elections(table);
-        stretch(table);
-    }
-
-    private void monitor(CommandTable table) {
-        CommandGroup mon = CommandGroup.of(table, "mon");
-        mon.write("mon set-rank" + NAME + " name=rank,type=CephInt", "set the rank for the specified mon", this::rank);
-        mon.write(
-                "mon set-weight" + NAME + " name=weight,type=CephInt,range=0|65535",
-                "set the weight for the specified mon",
-                this::weight);
-        mon.write(
-                "mon set-addrs" + NAME + " name=addrs",
-                "set the addrs (IPs and ports) a specific monitor binds to",
-                this::addrs);
-        mon.write(
-                "mon set_location" + NAME + " name=args,n=N,goodchars=[A-Za-z0-9-_.=]",
-                "specify location <args> for the monitor <name>, using CRUSH bucket names",
-                c -> change(c, m -> m.withLocation(location(c, "args"))));
+    public void register(CommandCatalog commands) {
+        commands.on("mon feature ls", this::features);
+        commands.on("mon feature set", this::setFeature);
+        commands.on("mon set-rank", this::rank);
+        commands.on("mon set-weight", this::weight);
+        commands.on("mon set-addrs", this::addrs);
+        commands.on("mon set_location", c -> change(c, m -> m.withLocation(location(c, "args"))));
         // Spirula's monitors always use msgr2, so there is nothing to do.
-        mon.write("mon enable-msgr2", "enable the msgr2 protocol on port 3300", c -> Outcome.text(""));
-    }
-
-    /** Adds the commands of stretch mode, which is not supported and therefore refused. */
-    private void stretch(CommandTable table) {
-        CommandGroup mon = CommandGroup.of(table, "mon");
-        mon.write(
-                "mon enable_stretch_mode name=tiebreaker_mon name=new_crush_rule name=dividing_bucket",
-                "enable stretch mode, changing the peering rules and failure handling on all pools with"
-                        + " <tiebreaker_mon> as the tiebreaker and setting <dividing_bucket> locations as the units for"
-                        + " stretching across",
-                this::beginStretching);
-        mon.write(
-                "mon set_new_tiebreaker" + NAME + SURE,
-                "switch the stretch tiebreaker to be the named mon",
+        commands.on("mon enable-msgr2", c -> Outcome.text(""));
+        commands.on("mon set election_strategy", this::strategy);
+        commands.on("mon add disallowed_leader", c -> disallow(c.string("name"), true));
+        commands.on("mon rm disallowed_leader", c -> disallow(c.string("name"), false));
+        // Stretch mode is not supported, so its commands are refused.
+        commands.on("mon enable_stretch_mode", this::beginStretching);
+        commands.on(
+                "mon set_new_tiebreaker",
                 c -> Outcome.refused(Errno.EINVAL, "Stretch mode is not enabled, so there is no tiebreaker"));
     }
 
@@ -85,22 +55,6 @@ public record MonmapSettings(Services services) {
         return rule < 0
                 ? Outcome.refused(Errno.ENOENT, "unrecognized crush rule " + -Errno.ENOENT)
                 : Outcome.refused(Errno.EINVAL, "Monitors must use the connectivity strategy to enable stretch mode");
-    }
-
-    private void elections(CommandTable table) {
-        CommandGroup mon = CommandGroup.of(table, "mon");
-        mon.write(
-                "mon set election_strategy name=strategy",
-                "set the election strategy to use; choices classic, disallow, connectivity",
-                this::strategy);
-        mon.write(
-                "mon add disallowed_leader" + NAME,
-                "prevent the named mon from being a leader",
-                c -> disallow(c.string("name"), true));
-        mon.write(
-                "mon rm disallowed_leader" + NAME,
-                "allow the named mon to be a leader again",
-                c -> disallow(c.string("name"), false));
     }
 
     private Outcome features(CommandCall call) {

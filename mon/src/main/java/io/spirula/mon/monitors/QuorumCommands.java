@@ -1,8 +1,6 @@
 package io.spirula.mon.monitors;
 
 import io.spirula.common.command.CommandCall;
-import io.spirula.common.command.CommandSpec;
-import io.spirula.common.command.CommandTable;
 import io.spirula.common.command.Json;
 import io.spirula.common.command.Outcome;
 import io.spirula.common.maps.mon.MonMap;
@@ -12,7 +10,7 @@ import io.spirula.mon.cluster.Services;
 import io.spirula.mon.quorum.QuorumStatus;
 import io.spirula.mon.quorum.TimeCheck;
 import io.spirula.mon.service.Answers;
-import io.spirula.mon.service.CommandGroup;
+import io.spirula.mon.service.CommandCatalog;
 import io.spirula.mon.service.MapPrinting;
 import io.spirula.mon.service.Stamps;
 import java.util.ArrayList;
@@ -28,28 +26,19 @@ public record QuorumCommands(String name, Services services) {
     private static final String FEATURES = "4540138314316775423";
     private static final String REQUIRED = "2449958747317026820";
 
-    public void register(CommandTable table) {
-        CommandGroup mon = CommandGroup.of(table, "mon");
-        mon.read("time-sync-status", "show time sync status", this::timeSync);
-        mon.read("quorum_status", "report status of monitor quorum", this::quorumStatus);
-        mon.flagged(CommandSpec.NOFORWARD | CommandSpec.HIDDEN)
-                .read("mon_status", "report status of monitors", c -> Json.answer(c, monStatus()));
-        mon.read("mon stat", "summarize monitor status", this::stat);
-        mon.read(
-                "mon ok-to-stop name=ids,n=N",
-                "check whether mon(s) can be safely stopped without reducing immediate availability",
-                this::okToStop);
-        mon.read(
+    public void register(CommandCatalog commands) {
+        commands.on("time-sync-status", this::timeSync);
+        commands.on("quorum_status", this::quorumStatus);
+        commands.on("mon_status", c -> Json.answer(c, monStatus()));
+        commands.on("mon stat", this::stat);
+        commands.on("mon ok-to-stop", this::okToStop);
+        commands.on(
                 "mon ok-to-add-offline",
-                "check whether adding a mon and not starting it would break quorum",
                 c -> isQuorum(quorum().size(), map().size() + 1)
                         ? Outcome.text("adding another mon that is not yet online will not break quorum")
                         : Outcome.refused(
                                 Errno.EBUSY, "adding a monitor may break quorum (until that monitor starts)"));
-        mon.read(
-                "mon ok-to-rm name=id",
-                "check whether removing the specified mon would break quorum",
-                this::okToRemove);
+        commands.on("mon ok-to-rm", this::okToRemove);
     }
 
     private MonMap map() {

@@ -1,10 +1,9 @@
 package io.spirula.mon.monitors;
 
-import io.spirula.common.command.CommandTable;
 import io.spirula.common.command.Outcome;
 import io.spirula.common.message.mon.LogEntry;
 import io.spirula.common.types.Errno;
-import io.spirula.mon.service.CommandGroup;
+import io.spirula.mon.service.CommandCatalog;
 import io.spirula.mon.store.KeyValueStore;
 import io.spirula.mon.store.StoreFailure;
 import java.util.TreeMap;
@@ -38,9 +37,8 @@ public final class StoreScrub {
         this.keysAtOnce = Math.max(1, keysAtOnce);
     }
 
-    public void register(CommandTable table) {
-        CommandGroup mon = CommandGroup.of(table, "mon");
-        mon.write("mon scrub", "scrub the monitor stores", c -> begin());
+    public void register(CommandCatalog commands) {
+        commands.on("mon scrub", c -> begin());
     }
 
     Outcome begin() {

@@ -1,8 +1,6 @@
 package io.spirula.mon.osd;
 
 import io.spirula.common.command.CommandCall;
-import io.spirula.common.command.CommandSpec;
-import io.spirula.common.command.CommandTable;
 import io.spirula.common.command.Json;
 import io.spirula.common.command.Outcome;
 import io.spirula.common.command.Refusal;
@@ -13,7 +11,7 @@ import io.spirula.common.maps.OsdMap;
 import io.spirula.common.types.EntityAddr;
 import io.spirula.common.types.Errno;
 import io.spirula.mon.osdmap.OsdmapService;
-import io.spirula.mon.service.CommandGroup;
+import io.spirula.mon.service.CommandCatalog;
 import io.spirula.mon.service.Stamps;
 import java.time.Duration;
 import java.time.Instant;
@@ -24,24 +22,11 @@ import java.util.Map;
  * The commands of {@code ceph osd blocklist}, also under their former name. Source of their answers: mon/OSDMonitor.cc.
  */
 public record BlocklistCommands(OsdmapService osdmap, Config config, Clock clock) {
-    public void register(CommandTable table) {
-        CommandGroup osd = CommandGroup.of(table, "osd");
-        String rest = "op,type=CephChoices,strings=add|rm name=addr,type=CephEntityAddr"
-                + " name=expire,type=CephFloat,range=0.0,req=false";
-        String help = "add (optionally until <expire> seconds from now) or remove <addr> from ";
-        osd.write(
-                "osd blocklist name=range,goodchars=[range],req=false name=blocklist" + rest,
-                help + "blocklist",
-                c -> change(c, c.string("blocklistop")));
-        osd.deprecated()
-                .write(
-                        "osd blacklist name=blacklist" + rest,
-                        help + "blacklist",
-                        c -> change(c, c.string("blacklistop")));
-        for (String name : new String[] {"blocklist", "blacklist"}) {
-            int flags = name.equals("blacklist") ? CommandSpec.DEPRECATED : 0;
-            osd.flagged(flags).read("osd " + name + " ls", "show " + name + "ed clients", this::list);
-            osd.flagged(flags).write("osd " + name + " clear", "clear all " + name + "ed clients", this::clear);
+    public void register(CommandCatalog commands) {
+        for (String name : List.of("blocklist", "blacklist")) {
+            commands.on("osd " + name, c -> change(c, c.string(name + "op")));
+            commands.on("osd " + name + " ls", this::list);
+            commands.on("osd " + name + " clear", this::clear);
         }
     }
 

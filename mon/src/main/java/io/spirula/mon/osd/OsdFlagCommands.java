@@ -1,37 +1,28 @@
 package io.spirula.mon.osd;
 
-import io.spirula.common.command.CommandTable;
 import io.spirula.common.command.Outcome;
 import io.spirula.common.maps.OsdMapFlag;
 import io.spirula.common.types.Errno;
 import io.spirula.mon.osdmap.OsdmapService;
-import io.spirula.mon.service.CommandGroup;
+import io.spirula.mon.service.CommandCatalog;
 import java.util.Objects;
 
 /** The commands that set and clear flags of the OSD map, such as noout. Source of their answers: mon/OSDMonitor.cc. */
 public record OsdFlagCommands(OsdmapService osdmap) {
-    private static final String KEYS =
-            "full|pause|noup|nodown|noout|noin|nobackfill|norebalance|norecover|noscrub|nodeep-scrub|notieragent|nosnaptrim";
 
     private static final String PGLOG_HARDLIMIT = "pglog_hardlimit";
 
-    public void register(CommandTable table) {
-        CommandGroup osd = CommandGroup.of(table, "osd");
-        osd.write(
-                "osd set name=key,type=CephChoices,strings=" + KEYS + "|" + PGLOG_HARDLIMIT
-                        + " name=yes_i_really_mean_it,type=CephBool,req=false",
-                "set <key>",
+    public void register(CommandCatalog commands) {
+        commands.on(
+                "osd set",
                 c -> c.string("key").equals(PGLOG_HARDLIMIT)
                                 && !c.flag("yes_i_really_mean_it")
                                 && osdmap.map().numUpOsds() == 0
                         ? notAdvisable()
                         : change(c.string("key"), true));
-        osd.write(
-                "osd unset name=key,type=CephChoices,strings=" + KEYS,
-                "unset <key>",
-                c -> change(c.string("key"), false));
-        osd.write("osd pause", "pause osd", c -> change("pause", true));
-        osd.write("osd unpause", "unpause osd", c -> change("pause", false));
+        commands.on("osd unset", c -> change(c.string("key"), false));
+        commands.on("osd pause", c -> change("pause", true));
+        commands.on("osd unpause", c -> change("pause", false));
     }
 
     /** Returns the error if no OSD is up, because it is then unknown whether the OSDs support a flag. */

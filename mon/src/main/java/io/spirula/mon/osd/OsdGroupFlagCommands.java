@@ -1,6 +1,5 @@
 package io.spirula.mon.osd;
 
-import io.spirula.common.command.CommandTable;
 import io.spirula.common.command.Outcome;
 import io.spirula.common.command.Refusal;
 import io.spirula.common.maps.OsdMap;
@@ -10,9 +9,8 @@ import io.spirula.crush.CrushMap;
 import io.spirula.mon.crush.CrushEdits;
 import io.spirula.mon.osdmap.OsdIds;
 import io.spirula.mon.osdmap.OsdmapService;
-import io.spirula.mon.service.CommandGroup;
+import io.spirula.mon.service.CommandCatalog;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
@@ -22,38 +20,15 @@ import java.util.TreeSet;
  * Source of their answers: mon/OSDMonitor.cc.
  */
 public record OsdGroupFlagCommands(OsdmapService osdmap) {
-    private static final Map<String, Integer> FLAGS = new LinkedHashMap<>();
+    private static final Map<String, Integer> FLAGS =
+            Map.of("noup", OsdState.NOUP, "nodown", OsdState.NODOWN, "noin", OsdState.NOIN, "noout", OsdState.NOOUT);
 
-    static {
-        FLAGS.put("noup", OsdState.NOUP);
-        FLAGS.put("nodown", OsdState.NODOWN);
-        FLAGS.put("noin", OsdState.NOIN);
-        FLAGS.put("noout", OsdState.NOOUT);
-    }
-
-    public void register(CommandTable table) {
-        CommandGroup osd = CommandGroup.of(table, "osd");
-        String group = " name=flags name=who,n=N";
-        String what = " <flags> for batch osds or crush nodes, <flags> must be a comma-separated subset of"
-                + " {noup,nodown,noin,noout}";
-        osd.write("osd set-group" + group, "set" + what, c -> group(bits(c.string("flags")), c.strings("who"), true));
-        osd.write(
-                "osd unset-group" + group,
-                "unset" + what,
-                c -> group(bits(c.string("flags")), c.strings("who"), false));
+    public void register(CommandCatalog commands) {
+        commands.on("osd set-group", c -> group(bits(c.string("flags")), c.strings("who"), true));
+        commands.on("osd unset-group", c -> group(bits(c.string("flags")), c.strings("who"), false));
         FLAGS.forEach((name, bit) -> {
-            osd.deprecated()
-                    .write(
-                            "osd add-" + name + " name=ids,n=N",
-                            "mark osd(s) <id> [<id>...] as " + name + ", or use <all|any> to mark all osds as " + name,
-                            c -> group(bit, c.strings("ids"), true));
-            String marked = name.substring(2);
-            osd.deprecated()
-                    .write(
-                            "osd rm-" + name + " name=ids,n=N",
-                            "allow osd(s) <id> [<id>...] to be marked " + marked + " (if they are currently marked as "
-                                    + name + "), can use <all|any> to automatically filter out all " + name + " osds",
-                            c -> group(bit, c.strings("ids"), false));
+            commands.on("osd add-" + name, c -> group(bit, c.strings("ids"), true));
+            commands.on("osd rm-" + name, c -> group(bit, c.strings("ids"), false));
         });
     }
 

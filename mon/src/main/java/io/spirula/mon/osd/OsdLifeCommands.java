@@ -7,8 +7,6 @@ import io.spirula.common.auth.CryptoKey;
 import io.spirula.common.auth.EntityAuth;
 import io.spirula.common.auth.UnknownKeyType;
 import io.spirula.common.command.CommandCall;
-import io.spirula.common.command.CommandSpec;
-import io.spirula.common.command.CommandTable;
 import io.spirula.common.command.Json;
 import io.spirula.common.command.Outcome;
 import io.spirula.common.command.Refusal;
@@ -26,7 +24,7 @@ import io.spirula.mon.auth.AuthService;
 import io.spirula.mon.crush.CrushEdits;
 import io.spirula.mon.osdmap.OsdIds;
 import io.spirula.mon.osdmap.OsdmapService;
-import io.spirula.mon.service.CommandGroup;
+import io.spirula.mon.service.CommandCatalog;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -40,39 +38,14 @@ public record OsdLifeCommands(OsdmapService osdmap, AuthService auth, CrushEdits
             "Are you SURE?  Did you verify with 'ceph osd safe-to-destroy'?  This will mean real, permanent data loss, as"
                     + " well as deletion of cephx and lockbox keys. Pass --yes-i-really-mean-it if you really do.";
 
-    public void register(CommandTable table) {
-        CommandGroup osd = CommandGroup.of(table, "osd");
-        CommandGroup hidden = osd.flagged(CommandSpec.HIDDEN);
-        osd.write("osd setmaxosd name=newmax,type=CephInt,range=0", "set new maximum osd value", this::setMaxOsd);
-        osd.deprecated()
-                .write(
-                        "osd create name=uuid,type=CephUUID,req=false name=id,type=CephOsdName,req=false",
-                        "create new osd (with optional UUID and ID)",
-                        this::create);
-        osd.write(
-                "osd new name=uuid,type=CephUUID,req=true name=id,type=CephOsdName,req=false",
-                "Create a new OSD. If supplied, the `id` to be replaced needs to exist and have been previously"
-                        + " destroyed. Reads secrets from JSON file via `-i <file>` (see man page).",
-                this::makeNew);
-        osd.deprecated()
-                .write(
-                        "osd rm name=ids,n=N",
-                        "remove osd(s) <id> [<id>...], or use <any|all> to remove all osds",
-                        this::remove);
-        String sure = " name=id,type=CephOsdName name=yes_i_really_mean_it,type=CephBool,req=false";
-        hidden.write(
-                "osd destroy-actual" + sure,
-                "mark osd as being destroyed. Keeps the ID intact (allowing reuse), but removes cephx keys, config-key"
-                        + " data and lockbox keys, rendering data permanently unreadable.",
-                this::destroy);
-        hidden.write(
-                "osd purge-actual" + sure,
-                "purge all osd data from the monitors. Combines `osd destroy`, `osd rm`, and `osd crush rm`.",
-                this::purge);
-        osd.write(
-                "osd purge-new" + sure,
-                "purge all traces of an OSD that was partially created but never started",
-                this::purgeNew);
+    public void register(CommandCatalog commands) {
+        commands.on("osd setmaxosd", this::setMaxOsd);
+        commands.on("osd create", this::create);
+        commands.on("osd new", this::makeNew);
+        commands.on("osd rm", this::remove);
+        commands.on("osd destroy-actual", this::destroy);
+        commands.on("osd purge-actual", this::purge);
+        commands.on("osd purge-new", this::purgeNew);
     }
 
     private Outcome setMaxOsd(CommandCall call) {

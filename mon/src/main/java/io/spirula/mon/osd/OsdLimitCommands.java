@@ -1,7 +1,6 @@
 package io.spirula.mon.osd;
 
 import io.spirula.common.command.CommandCall;
-import io.spirula.common.command.CommandTable;
 import io.spirula.common.command.Json;
 import io.spirula.common.command.Outcome;
 import io.spirula.common.maps.CephRelease;
@@ -11,13 +10,13 @@ import io.spirula.common.maps.ReleaseFeatures;
 import io.spirula.common.types.EntityType;
 import io.spirula.common.types.Errno;
 import io.spirula.mon.osdmap.OsdmapService;
-import io.spirula.mon.service.CommandGroup;
+import io.spirula.mon.service.CommandCatalog;
 import io.spirula.mon.session.ConnectedFeatures;
 import io.spirula.mon.session.Sessions;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.function.BiFunction;
+import java.util.function.BiConsumer;
 
 /**
  * The commands that set the full ratios and the minimum releases of OSDs and clients. Source of their answers:
@@ -29,40 +28,19 @@ public record OsdLimitCommands(OsdmapService osdmap, Sessions sessions) {
     /** The types of entities whose features count as clients' features. */
     private static final List<EntityType> CLIENTS = List.of(EntityType.CLIENT, EntityType.MDS, EntityType.MGR);
 
-    public void register(CommandTable table) {
-        CommandGroup osd = CommandGroup.of(table, "osd");
-        ratio(table, "set-full-ratio", "full", OsdMapIncremental.Builder::newFullRatio);
-        ratio(table, "set-backfillfull-ratio", "too full to backfill", OsdMapIncremental.Builder::newBackfillfullRatio);
-        ratio(table, "set-nearfull-ratio", "near-full", OsdMapIncremental.Builder::newNearfullRatio);
-        osd.write(
-                "osd require-osd-release name=release,type=CephChoices,strings=luminous|mimic|nautilus|octopus|pacific"
-                        + " name=yes_i_really_mean_it,type=CephBool,req=false",
-                "set the minimum allowed OSD release to participate in the cluster",
-                this::requireRelease);
-        osd.read(
-                "osd get-require-min-compat-client",
-                "get the minimum client version we will maintain compatibility with",
-                this::minCompatClient);
-        osd.write(
-                "osd set-require-min-compat-client name=version name=yes_i_really_mean_it,type=CephBool,req=false",
-                "set the minimum client version we will maintain compatibility with",
-                this::requireClient);
+    public void register(CommandCatalog commands) {
+        commands.on("osd set-full-ratio", c -> ratio(c, OsdMapIncremental.Builder::newFullRatio));
+        commands.on("osd set-backfillfull-ratio", c -> ratio(c, OsdMapIncremental.Builder::newBackfillfullRatio));
+        commands.on("osd set-nearfull-ratio", c -> ratio(c, OsdMapIncremental.Builder::newNearfullRatio));
+        commands.on("osd require-osd-release", this::requireRelease);
+        commands.on("osd get-require-min-compat-client", this::minCompatClient);
+        commands.on("osd set-require-min-compat-client", this::requireClient);
     }
 
-    private void ratio(
-            CommandTable table,
-            String name,
-            String marked,
-            BiFunction<OsdMapIncremental.Builder, Float, OsdMapIncremental.Builder> setter) {
-        CommandGroup osd = CommandGroup.of(table, "osd");
-        osd.write(
-                "osd " + name + " name=ratio,type=CephFloat,range=0.0|1.0",
-                "set usage ratio at which OSDs are marked " + marked,
-                call -> {
-                    double ratio = call.real("ratio", 0);
-                    osdmap.change(inc -> setter.apply(inc, (float) ratio));
-                    return Outcome.committed("osd " + name + " " + Json.number(ratio, 6));
-                });
+    private Outcome ratio(CommandCall call, BiConsumer<OsdMapIncremental.Builder, Float> setter) {
+        double ratio = call.real("ratio", 0);
+        osdmap.change(inc -> setter.accept(inc, (float) ratio));
+        return Outcome.committed(call.prefix() + " " + Json.number(ratio, 6));
     }
 
     private Outcome requireRelease(CommandCall call) {

@@ -1,7 +1,6 @@
 package io.spirula.mon.osd;
 
 import io.spirula.common.command.CommandCall;
-import io.spirula.common.command.CommandTable;
 import io.spirula.common.command.Json;
 import io.spirula.common.command.Outcome;
 import io.spirula.common.command.Refusal;
@@ -23,7 +22,7 @@ import io.spirula.mon.crush.OsdTree;
 import io.spirula.mon.osdmap.OsdIds;
 import io.spirula.mon.osdmap.OsdmapService;
 import io.spirula.mon.service.Answers;
-import io.spirula.mon.service.CommandGroup;
+import io.spirula.mon.service.CommandCatalog;
 import io.spirula.mon.service.DaemonMetadata;
 import io.spirula.mon.service.MapPrinting;
 import io.spirula.mon.service.Stamps;
@@ -36,59 +35,26 @@ import java.util.TreeMap;
 
 /** The commands that show the OSD map. Source of their answers: mon/OSDMonitor.cc. */
 public record OsdQueries(Services services) {
-    public void register(CommandTable table) {
-        CommandGroup osd = CommandGroup.of(table, "osd");
-        CommandGroup pg = CommandGroup.of(table, "pg");
-        osd.read("osd stat", "print summary of OSD map", this::stat);
-        osd.read("osd dump name=epoch,type=CephInt,range=0,req=false", "print summary of OSD map", this::dump);
-        osd.read(
-                "osd tree name=epoch,type=CephInt,range=0,req=false"
-                        + " name=states,type=CephChoices,n=N,req=false,strings=up|down|in|out|destroyed",
-                "print OSD tree",
-                this::tree);
-        osd.read("osd ls name=epoch,type=CephInt,range=0,req=false", "show all OSD ids", this::list);
-        osd.read("osd getmap name=epoch,type=CephInt,range=0,req=false", "get OSD map", this::getMap);
-        osd.read("osd getcrushmap name=epoch,type=CephInt,range=0,req=false", "get CRUSH map", this::getCrushMap);
-        osd.read("osd getmaxosd", "show largest OSD id", this::getMaxOsd);
-        osd.read(
-                "osd find name=id,type=CephOsdName",
-                "find osd <id> in the CRUSH map and show its location",
-                this::find);
-        osd.read(
-                "osd metadata name=id,type=CephOsdName,req=false",
-                "fetch metadata for osd {id} (default all)",
-                this::metadata);
-        osd.read(
-                "osd count-metadata name=property",
-                "count OSDs by metadata field property",
-                c -> Json.answer(c, DaemonMetadata.count(allMetadata(), c.string("property"))));
-        osd.read(
-                "osd versions",
-                "check running versions of OSDs",
-                c -> Json.answer(c, DaemonMetadata.count(allMetadata(), "ceph_version")));
-        osd.read("osd numa-status", "show NUMA status of OSDs", this::numa);
-        osd.read(
-                "osd map name=pool,type=CephPoolname name=object,type=CephObjectname name=nspace,req=false",
-                "find pg for <object> in <pool> with [namespace]",
-                this::mapObject);
-        pg.read("pg map name=pgid,type=CephPgid", "show mapping of pg to osds", this::mapPg);
-        osd.read(
-                "osd info name=id,type=CephOsdName,req=false",
-                "print osd's {id} information (instead of all osds from map)",
-                this::info);
-        osd.read(
-                "osd tree-from name=epoch,type=CephInt,range=0,req=false name=bucket"
-                        + " name=states,type=CephChoices,n=N,req=false,strings=up|down|in|out|destroyed",
-                "print OSD tree in bucket",
-                this::tree);
-        osd.read(
-                "osd ls-tree name=epoch,type=CephInt,range=0,req=false name=name,req=true",
-                "show OSD ids under bucket <name> in the CRUSH map",
-                this::listTree);
-        osd.read(
-                "osd last-stat-seq name=id,type=CephOsdName",
-                "get the last pg stats sequence number reported for this osd",
-                this::lastStatistics);
+    public void register(CommandCatalog commands) {
+        commands.on("osd stat", this::stat);
+        commands.on("osd dump", this::dump);
+        commands.on("osd tree", this::tree);
+        commands.on("osd ls", this::list);
+        commands.on("osd getmap", this::getMap);
+        commands.on("osd getcrushmap", this::getCrushMap);
+        commands.on("osd getmaxosd", this::getMaxOsd);
+        commands.on("osd find", this::find);
+        commands.on("osd metadata", this::metadata);
+        commands.on(
+                "osd count-metadata", c -> Json.answer(c, DaemonMetadata.count(allMetadata(), c.string("property"))));
+        commands.on("osd versions", c -> Json.answer(c, DaemonMetadata.count(allMetadata(), "ceph_version")));
+        commands.on("osd numa-status", this::numa);
+        commands.on("osd map", this::mapObject);
+        commands.on("pg map", this::mapPg);
+        commands.on("osd info", this::info);
+        commands.on("osd tree-from", this::tree);
+        commands.on("osd ls-tree", this::listTree);
+        commands.on("osd last-stat-seq", this::lastStatistics);
     }
 
     private static final List<String> STATES = List.of("up", "down", "in", "out", "destroyed");

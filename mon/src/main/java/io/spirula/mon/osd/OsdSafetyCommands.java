@@ -1,7 +1,6 @@
 package io.spirula.mon.osd;
 
 import io.spirula.common.command.CommandCall;
-import io.spirula.common.command.CommandTable;
 import io.spirula.common.command.Json;
 import io.spirula.common.command.Outcome;
 import io.spirula.common.command.Refusal;
@@ -12,7 +11,7 @@ import io.spirula.mon.cluster.Services;
 import io.spirula.mon.mgr.OfflineReport;
 import io.spirula.mon.osdmap.OsdIds;
 import io.spirula.mon.service.Answers;
-import io.spirula.mon.service.CommandGroup;
+import io.spirula.mon.service.CommandCatalog;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
@@ -23,27 +22,11 @@ import org.jspecify.annotations.Nullable;
  * after this check. Source of their answers: mgr/DaemonServer.cc.
  */
 public record OsdSafetyCommands(Services services, OsdLifeCommands life) {
-    public void register(CommandTable table) {
-        CommandGroup osd = CommandGroup.ofManager(table, "osd");
-        String sure = " name=id,type=CephOsdName name=force,type=CephBool,req=false"
-                + " name=yes_i_really_mean_it,type=CephBool,req=false";
-        osd.write(
-                "osd destroy" + sure,
-                "mark osd as being destroyed. Keeps the ID intact (allowing reuse), but removes cephx keys, config-key"
-                        + " data and lockbox keys, rendering data permanently unreadable.",
-                c -> takeAway(c, false));
-        osd.write(
-                "osd purge" + sure,
-                "purge all osd data from the monitors including the OSD id and CRUSH position",
-                c -> takeAway(c, true));
-        osd.read(
-                "osd safe-to-destroy name=ids,n=N",
-                "check whether osd(s) can be safely destroyed without reducing data durability",
-                this::safeToDestroy);
-        osd.read(
-                "osd ok-to-stop name=ids,n=N name=max,type=CephInt,req=false",
-                "check whether osd(s) can be safely stopped without reducing immediate data availability",
-                this::okToStop);
+    public void register(CommandCatalog commands) {
+        commands.on("osd destroy", c -> takeAway(c, false));
+        commands.on("osd purge", c -> takeAway(c, true));
+        commands.on("osd safe-to-destroy", this::safeToDestroy);
+        commands.on("osd ok-to-stop", this::okToStop);
     }
 
     private TreeSet<Integer> osds(CommandCall call) {

@@ -1,7 +1,6 @@
 package io.spirula.mon.osd;
 
 import io.spirula.common.command.CommandCall;
-import io.spirula.common.command.CommandTable;
 import io.spirula.common.command.Json;
 import io.spirula.common.command.Outcome;
 import io.spirula.common.command.Refusal;
@@ -13,7 +12,7 @@ import io.spirula.common.monclient.ClusterLog;
 import io.spirula.common.types.Errno;
 import io.spirula.mon.osdmap.OsdIds;
 import io.spirula.mon.osdmap.OsdmapService;
-import io.spirula.mon.service.CommandGroup;
+import io.spirula.mon.service.CommandCatalog;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -29,34 +28,15 @@ import java.util.regex.Pattern;
 public record OsdStateCommands(OsdmapService osdmap, ClusterLog log) {
     private static final Pattern WEIGHT = Pattern.compile("\\s*\"(-?\\d+)\"\\s*:\\s*\"(-?\\d+)\"\\s*");
 
-    public void register(CommandTable table) {
-        CommandGroup osd = CommandGroup.of(table, "osd");
-        osd.write(
-                "osd down name=ids,n=N name=definitely_dead,type=CephBool,req=false",
-                "set osd(s) <id> [<id>...] down, or use <any|all> to set all osds down",
-                this::down);
-        osd.write("osd stop name=ids,n=N", "stop the corresponding osd daemons and mark them as down", this::stop);
-        osd.write(
-                "osd out name=ids,n=N",
-                "set osd(s) <id> [<id>...] out, or use <any|all> to set all osds out",
-                this::out);
-        osd.write(
-                "osd in name=ids,n=N",
-                "set osd(s) <id> [<id>...] in, can use <any|all> to automatically set all previously out osds in",
-                this::in);
-        osd.write(
-                "osd reweight name=id,type=CephOsdName name=weight,type=CephFloat,range=0.0|1.0",
-                "reweight osd to 0.0 < <weight> < 1.0",
-                this::reweight);
-        osd.write("osd reweightn name=weights", "reweight osds with {<id>: <weight>,...}", this::reweightSeveral);
-        osd.write(
-                "osd primary-affinity name=id,type=CephOsdName name=weight,type=CephFloat,range=0.0|1.0",
-                "adjust osd primary-affinity from 0.0 <= <weight> <= 1.0",
-                this::primaryAffinity);
-        osd.write(
-                "osd lost name=id,type=CephOsdName name=yes_i_really_mean_it,type=CephBool,req=false",
-                "mark osd as permanently lost. THIS DESTROYS DATA IF NO MORE REPLICAS EXIST, BE CAREFUL",
-                this::lost);
+    public void register(CommandCatalog commands) {
+        commands.on("osd down", this::down);
+        commands.on("osd stop", this::stop);
+        commands.on("osd out", this::out);
+        commands.on("osd in", this::in);
+        commands.on("osd reweight", this::reweight);
+        commands.on("osd reweightn", this::reweightSeveral);
+        commands.on("osd primary-affinity", this::primaryAffinity);
+        commands.on("osd lost", this::lost);
     }
 
     /**

@@ -1,7 +1,6 @@
 package io.spirula.mon.osd;
 
 import io.spirula.common.command.CommandCall;
-import io.spirula.common.command.CommandTable;
 import io.spirula.common.command.Outcome;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.format.Numbers;
@@ -13,16 +12,15 @@ import io.spirula.crush.CrushMap;
 import io.spirula.mon.cluster.Services;
 import io.spirula.mon.crush.CrushEdits;
 import io.spirula.mon.osdmap.OsdIds;
-import io.spirula.mon.service.CommandGroup;
+import io.spirula.mon.service.CommandCatalog;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.TreeSet;
 
 /** The command {@code ceph osd status}, which prints a line for each OSD. Source: pybind/mgr/status/module.py. */
 public record OsdStatusCommand(Services services) {
-    public void register(CommandTable table) {
-        CommandGroup mgr = CommandGroup.ofManager(table, "mgr");
-        mgr.read("osd status name=bucket,req=false", "Show the status of OSDs within a bucket, or all", this::status);
+    public void register(CommandCatalog commands) {
+        commands.on("osd status", this::status);
     }
 
     /** Returns the table. Like pacific's module, ignores the requested format. */

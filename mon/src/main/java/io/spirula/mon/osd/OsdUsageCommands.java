@@ -1,7 +1,6 @@
 package io.spirula.mon.osd;
 
 import io.spirula.common.command.CommandCall;
-import io.spirula.common.command.CommandTable;
 import io.spirula.common.command.Json;
 import io.spirula.common.command.Outcome;
 import io.spirula.common.format.TextTable;
@@ -14,7 +13,7 @@ import io.spirula.mon.mgr.PgMap;
 import io.spirula.mon.osdmap.Pools;
 import io.spirula.mon.pg.PgJson;
 import io.spirula.mon.service.Answers;
-import io.spirula.mon.service.CommandGroup;
+import io.spirula.mon.service.CommandCatalog;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -25,21 +24,12 @@ import java.util.TreeMap;
  * answers: mon/PGMap.cc, mgr/DaemonServer.cc.
  */
 public record OsdUsageCommands(Services services) {
-    public void register(CommandTable table) {
-        CommandGroup osd = CommandGroup.of(table, "osd");
-        CommandGroup osdOfManager = CommandGroup.ofManager(table, "osd");
-        osdOfManager.read("osd perf", "print dump of OSD perf summary stats", this::perf);
-        osdOfManager.read(
-                "osd df name=output_method,type=CephChoices,req=false,strings=plain|tree"
-                        + " name=filter_by,type=CephChoices,req=false,strings=class|name name=filter,req=false",
-                "show OSD utilization",
-                this::df);
-        osdOfManager.read("osd blocked-by", "print histogram of which OSDs are blocking their peers", this::blockedBy);
-        osdOfManager.read(
-                "osd pool stats name=pool_name,type=CephPoolname,req=false",
-                "obtain stats from all pools, or from specified pool",
-                this::poolStats);
-        osd.read("osd utilization", "get basic pg distribution stats", this::utilization);
+    public void register(CommandCatalog commands) {
+        commands.on("osd perf", this::perf);
+        commands.on("osd df", this::df);
+        commands.on("osd blocked-by", this::blockedBy);
+        commands.on("osd pool stats", this::poolStats);
+        commands.on("osd utilization", this::utilization);
     }
 
     private PgMap map() {

@@ -1,7 +1,6 @@
 package io.spirula.mon.osd;
 
 import io.spirula.common.command.CommandCall;
-import io.spirula.common.command.CommandTable;
 import io.spirula.common.command.Json;
 import io.spirula.common.command.Outcome;
 import io.spirula.common.command.Refusal;
@@ -15,7 +14,7 @@ import io.spirula.crush.CrushMap;
 import io.spirula.mon.cluster.Services;
 import io.spirula.mon.crush.CrushEdits;
 import io.spirula.mon.service.Answers;
-import io.spirula.mon.service.CommandGroup;
+import io.spirula.mon.service.CommandCatalog;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -28,32 +27,13 @@ import java.util.TreeMap;
  * reweight::by_utilization.
  */
 public record ReweightCommands(Services services, Config config) {
-    private static final String HELP = "reweight OSDs by ";
-    private static final String DEFAULT = " [overload-percentage-for-consideration, default 120]";
-    private static final String COMMON = " name=oload,type=CephInt,req=false name=max_change,type=CephFloat,req=false"
-            + " name=max_osds,type=CephInt,req=false";
     private static final String FAILED = "\nFAILED reweight-by-pg";
 
-    public void register(CommandTable table) {
-        CommandGroup osd = CommandGroup.ofManager(table, "osd");
-        String pools = " name=pools,type=CephPoolname,n=N,req=false";
-        osd.write(
-                "osd reweight-by-utilization" + COMMON
-                        + " name=no_increasing,type=CephChoices,strings=--no-increasing,req=false",
-                HELP + "utilization" + DEFAULT,
-                c -> reweight(c, false, false));
-        osd.read(
-                "osd test-reweight-by-utilization" + COMMON + " name=no_increasing,type=CephBool,req=false",
-                "dry run of " + HELP + "utilization" + DEFAULT,
-                c -> reweight(c, false, true));
-        osd.write(
-                "osd reweight-by-pg" + COMMON + pools,
-                HELP + "PG distribution" + DEFAULT,
-                c -> reweight(c, true, false));
-        osd.read(
-                "osd test-reweight-by-pg" + COMMON + pools,
-                "dry run of " + HELP + "PG distribution" + DEFAULT,
-                c -> reweight(c, true, true));
+    public void register(CommandCatalog commands) {
+        commands.on("osd reweight-by-utilization", c -> reweight(c, false, false));
+        commands.on("osd test-reweight-by-utilization", c -> reweight(c, false, true));
+        commands.on("osd reweight-by-pg", c -> reweight(c, true, false));
+        commands.on("osd test-reweight-by-pg", c -> reweight(c, true, true));
     }
 
     /**

@@ -1,7 +1,6 @@
 package io.spirula.mon.pg;
 
 import io.spirula.common.command.CommandCall;
-import io.spirula.common.command.CommandTable;
 import io.spirula.common.command.Json;
 import io.spirula.common.command.Outcome;
 import io.spirula.common.format.Numbers;
@@ -17,7 +16,7 @@ import io.spirula.mon.cluster.Services;
 import io.spirula.mon.mgr.PgMap;
 import io.spirula.mon.osdmap.OsdIds;
 import io.spirula.mon.service.Answers;
-import io.spirula.mon.service.CommandGroup;
+import io.spirula.mon.service.CommandCatalog;
 import io.spirula.mon.service.Stamps;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -54,19 +53,11 @@ public final class PgDumpCommands {
         usage = new ClusterUsage(services);
     }
 
-    public void register(CommandTable table) {
-        CommandGroup pg = CommandGroup.ofManager(table, "pg");
-        pg.read("pg stat", "show placement group status.", this::stat);
-        pg.read(
-                "pg dump"
-                        + " name=dumpcontents,type=CephChoices,n=N,req=false,strings=all|summary|sum|delta|pools|osds|pgs|pgs_brief",
-                "show human-readable versions of pg map (only 'all' valid with plain)",
-                this::dump);
-        pg.read(
-                "pg dump_json name=dumpcontents,type=CephChoices,n=N,req=false,strings=all|summary|sum|pools|osds|pgs",
-                "show human-readable version of pg map in json only",
-                this::dumpJson);
-        pg.read("pg dump_pools_json", "show pg pools info in json only", c -> json(c, List.of("pools")));
+    public void register(CommandCatalog commands) {
+        commands.on("pg stat", this::stat);
+        commands.on("pg dump", this::dump);
+        commands.on("pg dump_json", this::dumpJson);
+        commands.on("pg dump_pools_json", c -> json(c, List.of("pools")));
     }
 
     private PgMap map() {

@@ -1,7 +1,6 @@
 package io.spirula.mon.pg;
 
 import io.spirula.common.command.CommandCall;
-import io.spirula.common.command.CommandTable;
 import io.spirula.common.command.Json;
 import io.spirula.common.command.Outcome;
 import io.spirula.common.config.Config;
@@ -19,7 +18,7 @@ import io.spirula.mon.health.PgExplanation;
 import io.spirula.mon.mgr.PgMap;
 import io.spirula.mon.osdmap.OsdIds;
 import io.spirula.mon.service.Answers;
-import io.spirula.mon.service.CommandGroup;
+import io.spirula.mon.service.CommandCatalog;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -41,41 +40,19 @@ public final class PgListCommands {
         stuck = config.span("mon_pg_stuck_threshold", Duration.ofMinutes(1));
     }
 
-    public void register(CommandTable table) {
-        CommandGroup pg = CommandGroup.ofManager(table, "pg");
-        pg.read(
-                "pg ls-by-pool name=poolstr name=states,n=N,req=false",
-                "list pg with pool = [poolname]",
-                this::listByPool);
-        pg.read(
-                "pg ls-by-primary name=osd,type=CephOsdName name=pool,type=CephInt,req=false name=states,n=N,req=false",
-                "list pg with primary = [osd]",
-                c -> listedOf(c, (s, osd) -> s.mapping().actingPrimary() == osd));
-        pg.read(
-                "pg ls-by-osd name=osd,type=CephOsdName name=pool,type=CephInt,req=false name=states,n=N,req=false",
-                "list pg on osd [osd]",
+    public void register(CommandCatalog commands) {
+        commands.on("pg ls-by-pool", this::listByPool);
+        commands.on("pg ls-by-primary", c -> listedOf(c, (s, osd) -> s.mapping().actingPrimary() == osd));
+        commands.on(
+                "pg ls-by-osd",
                 c -> listedOf(
                         c,
                         (s, osd) -> s.mapping().acting().contains(osd)
                                 || s.mapping().up().contains(osd)));
-        pg.read(
-                "pg ls name=pool,type=CephInt,req=false name=states,n=N,req=false",
-                "list pg with specific pool, osd, state",
-                c -> listed(c, e -> true));
-        pg.read(
-                "pg dump_stuck"
-                        + " name=stuckops,type=CephChoices,n=N,req=false,strings=inactive|unclean|stale|undersized|degraded"
-                        + " name=threshold,type=CephInt,req=false",
-                "show information about stuck pgs",
-                this::dumpStuck);
-        pg.read(
-                "pg debug name=debugop,type=CephChoices,strings=unfound_objects_exist|degraded_pgs_exist",
-                "show debug info about pgs",
-                this::debug);
-        pg.read(
-                "pg explain name=pgid,type=CephPgid",
-                "say in words what a placement group waits for, and what would free it",
-                this::explain);
+        commands.on("pg ls", c -> listed(c, e -> true));
+        commands.on("pg dump_stuck", this::dumpStuck);
+        commands.on("pg debug", this::debug);
+        commands.on("pg explain", this::explain);
     }
 
     private Outcome explain(CommandCall call) {

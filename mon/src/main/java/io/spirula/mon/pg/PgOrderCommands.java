@@ -1,7 +1,6 @@
 package io.spirula.mon.pg;
 
 import io.spirula.common.command.CommandCall;
-import io.spirula.common.command.CommandTable;
 import io.spirula.common.command.Outcome;
 import io.spirula.common.command.Refusal;
 import io.spirula.common.maps.OsdMap;
@@ -18,7 +17,7 @@ import io.spirula.mon.mgr.OsdSender;
 import io.spirula.mon.osdmap.OsdIds;
 import io.spirula.mon.osdmap.Pools;
 import io.spirula.mon.service.Answers;
-import io.spirula.mon.service.CommandGroup;
+import io.spirula.mon.service.CommandCatalog;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -30,48 +29,27 @@ import java.util.TreeSet;
  * requests to the primaries. Source of their answers: mgr/DaemonServer.cc.
  */
 public record PgOrderCommands(Services services, OsdSender osds) {
-    public void register(CommandTable table) {
-        CommandGroup osd = CommandGroup.ofManager(table, "osd");
-        CommandGroup pg = CommandGroup.ofManager(table, "pg");
-        for (String what : new String[] {"scrub", "deep-scrub", "repair"}) {
-            String spaced = what.replace('-', ' ');
-            pg.write(
-                    "pg " + what + " name=pgid,type=CephPgid",
-                    "start " + what + " on <pgid>",
-                    c -> scrubGroup(c, what));
-            osd.write(
-                    "osd " + what + " name=who",
-                    "initiate " + spaced + " on osd <who>, or use <all|any> to " + spaced + " all",
-                    c -> scrubOsds(c, what));
-            osd.write(
-                    "osd pool " + what + " name=who,type=CephPoolname,n=N",
-                    "initiate " + what + " on pool <who>",
-                    c -> scrubPools(c, what));
+    public void register(CommandCatalog commands) {
+        for (String what : List.of("scrub", "deep-scrub", "repair")) {
+            commands.on("pg " + what, c -> scrubGroup(c, what));
+            commands.on("osd " + what, c -> scrubOsds(c, what));
+            commands.on("osd pool " + what, c -> scrubPools(c, what));
         }
-        for (boolean cancel : new boolean[] {false, true}) {
-            for (boolean backfill : new boolean[] {false, true}) {
-                force(table, cancel, backfill);
-            }
-        }
-    }
-
-    private void force(CommandTable table, boolean cancel, boolean backfill) {
-        CommandGroup osd = CommandGroup.ofManager(table, "osd");
-        CommandGroup pg = CommandGroup.ofManager(table, "pg");
-        String kind = backfill ? "backfill" : "recovery";
-        String name = (cancel ? "cancel-force-" : "force-") + kind;
-        int options = (backfill ? OsdForceRecovery.BACKFILL : OsdForceRecovery.RECOVERY)
-                | (cancel ? OsdForceRecovery.CANCEL : 0);
-        pg.write(
-                "pg " + name + " name=pgid,type=CephPgid,n=N",
-                cancel ? "restore normal " + kind + " priority of <pgid>" : "force " + kind + " of <pgid> first",
-                c -> force(c.strings("pgid").stream().map(PgId::parse).toList(), options));
-        osd.write(
-                "osd pool " + name + " name=who,type=CephPoolname,n=N",
-                cancel
-                        ? "restore normal recovery priority of specified pool <who>"
-                        : "force " + kind + " of specified pool <who> first",
-                c -> force(groupsOfPools(c), options));
+        Map<String, Integer> orders = Map.of(
+                "force-recovery",
+                OsdForceRecovery.RECOVERY,
+                "force-backfill",
+                OsdForceRecovery.BACKFILL,
+                "cancel-force-recovery",
+                OsdForceRecovery.RECOVERY | OsdForceRecovery.CANCEL,
+                "cancel-force-backfill",
+                OsdForceRecovery.BACKFILL | OsdForceRecovery.CANCEL);
+        orders.forEach((name, options) -> {
+            commands.on(
+                    "pg " + name,
+                    c -> force(c.strings("pgid").stream().map(PgId::parse).toList(), options));
+            commands.on("osd pool " + name, c -> force(groupsOfPools(c), options));
+        });
     }
 
     private OsdMap map() {

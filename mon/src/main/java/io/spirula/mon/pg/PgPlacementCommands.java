@@ -1,7 +1,6 @@
 package io.spirula.mon.pg;
 
 import io.spirula.common.command.CommandCall;
-import io.spirula.common.command.CommandTable;
 import io.spirula.common.command.Json;
 import io.spirula.common.command.Outcome;
 import io.spirula.common.command.Refusal;
@@ -17,7 +16,7 @@ import io.spirula.mon.osdmap.OsdIds;
 import io.spirula.mon.osdmap.OsdmapService;
 import io.spirula.mon.osdmap.Pools;
 import io.spirula.mon.service.Answers;
-import io.spirula.mon.service.CommandGroup;
+import io.spirula.mon.service.CommandCatalog;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -28,39 +27,18 @@ import java.util.function.BiConsumer;
  * again. Source of their answers: mon/OSDMonitor.cc.
  */
 public record PgPlacementCommands(OsdmapService osdmap) {
-    private static final String PG = " name=pgid,type=CephPgid";
 
-    public void register(CommandTable table) {
-        CommandGroup osd = CommandGroup.of(table, "osd");
-        osd.write(
-                "osd pg-temp" + PG + " name=id,type=CephOsdName,n=N,req=false",
-                "set pg_temp mapping pgid:[<id> [<id>...]] (developers only)",
-                this::pgTemp);
-        osd.write(
-                "osd primary-temp" + PG + " name=id,type=CephOsdName",
-                "set primary_temp mapping pgid:<id>|-1 (developers only)",
-                this::primaryTemp);
-        osd.write(
-                "osd pg-upmap" + PG + " name=id,type=CephOsdName,n=N",
-                "set pg_upmap mapping <pgid>:[<id> [<id>...]] (developers only)",
-                this::upmap);
-        osd.write(
-                "osd rm-pg-upmap" + PG,
-                "clear pg_upmap mapping for <pgid> (developers only)",
-                c -> clear(c, "pg_upmap", OsdMapIncremental.Builder::removePgUpmap));
-        osd.write(
-                "osd pg-upmap-items" + PG + " name=id,type=CephOsdName,n=N",
-                "set pg_upmap_items mapping <pgid>:{<id> to <id>, [...]} (developers only)",
-                this::upmapItems);
-        osd.write(
-                "osd rm-pg-upmap-items" + PG,
-                "clear pg_upmap_items mapping for <pgid> (developers only)",
+    public void register(CommandCatalog commands) {
+        commands.on("osd pg-temp", this::pgTemp);
+        commands.on("osd primary-temp", this::primaryTemp);
+        commands.on("osd pg-upmap", this::upmap);
+        commands.on("osd rm-pg-upmap", c -> clear(c, "pg_upmap", OsdMapIncremental.Builder::removePgUpmap));
+        commands.on("osd pg-upmap-items", this::upmapItems);
+        commands.on(
+                "osd rm-pg-upmap-items",
                 c -> clear(c, "pg_upmap_items", OsdMapIncremental.Builder::removePgUpmapItems));
-        osd.write(
-                "osd force-create-pg" + PG + " name=yes_i_really_mean_it,type=CephBool,req=false",
-                "force creation of pg <pgid>",
-                this::forceCreate);
-        osd.write("pg repeer" + PG, "force a PG to repeer", this::repeer);
+        commands.on("osd force-create-pg", this::forceCreate);
+        commands.on("pg repeer", this::repeer);
     }
 
     private PgId pg(CommandCall call) {

@@ -1,7 +1,6 @@
 package io.spirula.mon.pool;
 
 import io.spirula.common.command.CommandCall;
-import io.spirula.common.command.CommandTable;
 import io.spirula.common.command.Json;
 import io.spirula.common.command.Outcome;
 import io.spirula.common.config.Config;
@@ -14,7 +13,7 @@ import io.spirula.mon.mgr.PgMap;
 import io.spirula.mon.osdmap.OsdmapService;
 import io.spirula.mon.service.Answers;
 import io.spirula.mon.service.Columns;
-import io.spirula.mon.service.CommandGroup;
+import io.spirula.mon.service.CommandCatalog;
 import java.util.List;
 import java.util.Locale;
 
@@ -25,29 +24,14 @@ import java.util.Locale;
  * @param config the manager's configuration
  */
 public record AutoscaleCommands(OsdmapService osdmap, PgMap pgMap, ConfigService options, Config config) {
-    public void register(CommandTable table) {
-        CommandGroup mgr = CommandGroup.ofManager(table, "mgr");
-        mgr.read(
-                "osd pool autoscale-status name=format,req=false",
-                "report on pool pg_num sizing recommendation and intent",
-                this::status);
-        mgr.add(
-                "osd pool get noautoscale",
-                "Get the noautoscale flag to see if all pools are setting the autoscaler on or off as well as newly"
-                        + " created pools in the future.",
-                "w",
-                c -> Outcome.text("noautoscale is " + (isOff() ? "on" : "off")));
-        mgr.add(
+    public void register(CommandCatalog commands) {
+        commands.on("osd pool autoscale-status", this::status);
+        commands.on("osd pool get noautoscale", c -> Outcome.text("noautoscale is " + (isOff() ? "on" : "off")));
+        commands.on(
                 "osd pool unset noautoscale",
-                "Unset the noautoscale flag so all pools will have autoscale enabled (including newly created pools in"
-                        + " the future).",
-                "w",
                 c -> isOff() ? all("on", "unset") : Outcome.text("noautoscale is already unset!"));
-        mgr.add(
+        commands.on(
                 "osd pool set noautoscale",
-                "set the noautoscale for all pools (including newly created pools in the future) and complete all"
-                        + " on-going progress events regarding PG-autoscaling.",
-                "w",
                 c -> isOff() ? Outcome.text("noautoscale is already set!") : all("off", "set"));
     }
 

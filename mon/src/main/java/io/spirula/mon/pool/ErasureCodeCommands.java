@@ -1,7 +1,6 @@
 package io.spirula.mon.pool;
 
 import io.spirula.common.command.CommandCall;
-import io.spirula.common.command.CommandTable;
 import io.spirula.common.command.Outcome;
 import io.spirula.common.command.Refusal;
 import io.spirula.common.config.Config;
@@ -11,7 +10,7 @@ import io.spirula.mon.crush.CrushEdits;
 import io.spirula.mon.osdmap.ErasureCodeProfile;
 import io.spirula.mon.osdmap.OsdmapService;
 import io.spirula.mon.service.Answers;
-import io.spirula.mon.service.CommandGroup;
+import io.spirula.mon.service.CommandCatalog;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
@@ -20,20 +19,13 @@ import org.jspecify.annotations.Nullable;
 
 /** The commands that manage erasure code profiles. Source of their answers: mon/OSDMonitor.cc. */
 public record ErasureCodeCommands(OsdmapService osdmap, Config config) {
-    private static final String NAME = " name=name,goodchars=[A-Za-z0-9-_.]";
     private static final int BEST_STRIPE_UNIT = 4096;
 
-    public void register(CommandTable table) {
-        CommandGroup osd = CommandGroup.of(table, "osd");
-        osd.write(
-                "osd erasure-code-profile set" + NAME
-                        + " name=profile,n=N,req=false name=force,type=CephBool,req=false",
-                "create erasure code profile <name> with [<key[=value]> ...] pairs. Add a --force at the end to"
-                        + " override an existing profile (VERY DANGEROUS)",
-                this::set);
-        osd.read("osd erasure-code-profile get" + NAME, "get erasure code profile <name>", this::get);
-        osd.write("osd erasure-code-profile rm" + NAME, "remove erasure code profile <name>", this::remove);
-        osd.read("osd erasure-code-profile ls", "list all erasure code profiles", this::list);
+    public void register(CommandCatalog commands) {
+        commands.on("osd erasure-code-profile set", this::set);
+        commands.on("osd erasure-code-profile get", this::get);
+        commands.on("osd erasure-code-profile rm", this::remove);
+        commands.on("osd erasure-code-profile ls", this::list);
     }
 
     private Outcome list(CommandCall call) {

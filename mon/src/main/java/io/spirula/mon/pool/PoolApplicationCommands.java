@@ -1,7 +1,6 @@
 package io.spirula.mon.pool;
 
 import io.spirula.common.command.CommandCall;
-import io.spirula.common.command.CommandTable;
 import io.spirula.common.command.Json;
 import io.spirula.common.command.Outcome;
 import io.spirula.common.command.Refusal;
@@ -11,7 +10,7 @@ import io.spirula.common.types.Errno;
 import io.spirula.mon.osdmap.OsdmapService;
 import io.spirula.mon.osdmap.Pools;
 import io.spirula.mon.service.Answers;
-import io.spirula.mon.service.CommandGroup;
+import io.spirula.mon.service.CommandCatalog;
 import java.util.Collections;
 import java.util.NavigableMap;
 import java.util.Set;
@@ -23,31 +22,12 @@ public record PoolApplicationCommands(OsdmapService osdmap) {
     /** The settings of hooks and events that are numbers. A mistake in one would turn events off. */
     private static final Set<String> NUMERIC_KEYS = Set.of("events", "hook_timeout_ms");
 
-    public void register(CommandTable table) {
-        CommandGroup osd = CommandGroup.of(table, "osd");
-        osd.write(
-                "osd pool application enable name=pool,type=CephPoolname name=app,goodchars=[A-Za-z0-9-_.]"
-                        + " name=yes_i_really_mean_it,type=CephBool,req=false",
-                "enable use of an application <app> [cephfs,rbd,rgw] on pool <poolname>",
-                this::enableApplication);
-        osd.write(
-                "osd pool application disable name=pool,type=CephPoolname name=app"
-                        + " name=yes_i_really_mean_it,type=CephBool,req=false",
-                "disables use of an application <app> on pool <poolname>",
-                this::disableApplication);
-        osd.write(
-                "osd pool application set name=pool,type=CephPoolname name=app name=key,goodchars=[A-Za-z0-9-_.]"
-                        + " name=value,goodchars=[A-Za-z0-9-_.=]",
-                "sets application <app> metadata key <key> to <value> on pool <poolname>",
-                c -> changeApplicationKey(c, true));
-        osd.write(
-                "osd pool application rm name=pool,type=CephPoolname name=app name=key",
-                "removes application <app> metadata key <key> on pool <poolname>",
-                c -> changeApplicationKey(c, false));
-        osd.read(
-                "osd pool application get name=pool,type=CephPoolname,req=fasle name=app,req=false name=key,req=false",
-                "get value of key <key> of application <app> on pool <poolname>",
-                this::getApplications);
+    public void register(CommandCatalog commands) {
+        commands.on("osd pool application enable", this::enableApplication);
+        commands.on("osd pool application disable", this::disableApplication);
+        commands.on("osd pool application set", c -> changeApplicationKey(c, true));
+        commands.on("osd pool application rm", c -> changeApplicationKey(c, false));
+        commands.on("osd pool application get", this::getApplications);
     }
 
     private Outcome enableApplication(CommandCall call) {

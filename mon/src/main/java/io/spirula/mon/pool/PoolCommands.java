@@ -1,7 +1,6 @@
 package io.spirula.mon.pool;
 
 import io.spirula.common.command.CommandCall;
-import io.spirula.common.command.CommandTable;
 import io.spirula.common.command.Json;
 import io.spirula.common.command.Outcome;
 import io.spirula.common.config.Config;
@@ -12,24 +11,17 @@ import io.spirula.mon.mdsmap.MdsmapService;
 import io.spirula.mon.osdmap.OsdmapService;
 import io.spirula.mon.osdmap.Pools;
 import io.spirula.mon.service.Answers;
-import io.spirula.mon.service.CommandGroup;
+import io.spirula.mon.service.CommandCatalog;
 import io.spirula.mon.service.MapPrinting;
 
 /** The commands that list, rename and remove pools. Source of their answers and limits: mon/OSDMonitor.cc. */
 public record PoolCommands(OsdmapService osdmap, MdsmapService mdsmap, Config config) {
-    public void register(CommandTable table) {
-        CommandGroup osd = CommandGroup.of(table, "osd");
-        osd.read("osd pool ls name=detail,type=CephChoices,req=false,strings=detail", "list pools", this::list);
-        osd.deprecated().read("osd lspools", "list pools", this::listPools);
-        String removal = " name=pool,type=CephPoolname name=pool2,type=CephPoolname,req=false"
-                + " name=yes_i_really_really_mean_it,type=CephBool,req=false"
-                + " name=yes_i_really_really_mean_it_not_faking,type=CephBool,req=false";
-        osd.deprecated().write("osd pool delete" + removal, "delete pool", this::remove);
-        osd.write("osd pool rm" + removal, "remove pool", this::remove);
-        osd.write(
-                "osd pool rename name=srcpool,type=CephPoolname name=destpool,type=CephPoolname",
-                "rename <srcpool> to <destpool>",
-                this::rename);
+    public void register(CommandCatalog commands) {
+        commands.on("osd pool ls", this::list);
+        commands.on("osd lspools", this::listPools);
+        commands.on("osd pool delete", this::remove);
+        commands.on("osd pool rm", this::remove);
+        commands.on("osd pool rename", this::rename);
     }
 
     private Outcome list(CommandCall call) {

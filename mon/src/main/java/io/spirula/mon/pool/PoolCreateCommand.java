@@ -1,7 +1,6 @@
 package io.spirula.mon.pool;
 
 import io.spirula.common.command.CommandCall;
-import io.spirula.common.command.CommandTable;
 import io.spirula.common.command.Outcome;
 import io.spirula.common.command.Refusal;
 import io.spirula.common.config.Config;
@@ -16,7 +15,7 @@ import io.spirula.crush.Rule;
 import io.spirula.mon.crush.CrushEdits;
 import io.spirula.mon.crush.PoolRules;
 import io.spirula.mon.osdmap.OsdmapService;
-import io.spirula.mon.service.CommandGroup;
+import io.spirula.mon.service.CommandCatalog;
 import io.spirula.mon.service.StrictNumbers;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -41,21 +40,8 @@ public final class PoolCreateCommand {
         this.clock = clock;
     }
 
-    public void register(CommandTable table) {
-        CommandGroup osd = CommandGroup.of(table, "osd");
-        osd.write(
-                "osd pool create name=pool,type=CephPoolname name=pg_num,type=CephInt,range=0,req=false"
-                        + " name=pgp_num,type=CephInt,range=0,req=false"
-                        + " name=pool_type,type=CephChoices,req=false,strings=replicated|erasure"
-                        + " name=erasure_code_profile,goodchars=[A-Za-z0-9-_.],req=false name=rule,req=false"
-                        + " name=expected_num_objects,type=CephInt,range=0,req=false"
-                        + " name=size,type=CephInt,range=0,req=false name=pg_num_min,type=CephInt,range=0,req=false"
-                        + " name=pg_num_max,type=CephInt,range=0,req=false"
-                        + " name=autoscale_mode,type=CephChoices,req=false,strings=on|off|warn"
-                        + " name=bulk,type=CephBool,req=false name=target_size_bytes,type=CephInt,range=0,req=false"
-                        + " name=target_size_ratio,type=CephFloat,range=0.0,req=false",
-                "create pool",
-                this::create);
+    public void register(CommandCatalog commands) {
+        commands.on("osd pool create", this::create);
     }
 
     private Outcome create(CommandCall call) {

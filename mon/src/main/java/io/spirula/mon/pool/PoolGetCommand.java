@@ -1,7 +1,6 @@
 package io.spirula.mon.pool;
 
 import io.spirula.common.command.CommandCall;
-import io.spirula.common.command.CommandTable;
 import io.spirula.common.command.Json;
 import io.spirula.common.command.Outcome;
 import io.spirula.common.maps.OsdMap;
@@ -13,7 +12,7 @@ import io.spirula.mon.crush.CrushEdits;
 import io.spirula.mon.osdmap.OsdmapService;
 import io.spirula.mon.osdmap.Pools;
 import io.spirula.mon.service.Answers;
-import io.spirula.mon.service.CommandGroup;
+import io.spirula.mon.service.CommandCatalog;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -30,22 +29,6 @@ public record PoolGetCommand(OsdmapService osdmap) {
             PoolFlag.NOSCRUB,
             PoolFlag.NODEEP_SCRUB);
 
-    /** The settings of a pool that the command can show. */
-    private static final String VARIABLES =
-            "size|min_size|pg_num|pgp_num|crush_rule|hashpspool|nodelete|nopgchange|nosizechange|"
-                    + "write_fadvise_dontneed|noscrub|nodeep-scrub|hit_set_type|hit_set_period|hit_set_count|"
-                    + "hit_set_fpp|use_gmt_hitset|target_max_objects|target_max_bytes|"
-                    + "cache_target_dirty_ratio|cache_target_dirty_high_ratio|cache_target_full_ratio|"
-                    + "cache_min_flush_age|cache_min_evict_age|erasure_code_profile|"
-                    + "min_read_recency_for_promote|all|min_write_recency_for_promote|fast_read|"
-                    + "hit_set_grade_decay_rate|hit_set_search_last_n|scrub_min_interval|scrub_max_interval|"
-                    + "deep_scrub_interval|recovery_priority|recovery_op_priority|scrub_priority|"
-                    + "compression_mode|compression_algorithm|compression_required_ratio|"
-                    + "compression_max_blob_size|compression_min_blob_size|csum_type|csum_min_block|"
-                    + "csum_max_block|allow_ec_overwrites|fingerprint_algorithm|pg_autoscale_mode|"
-                    + "pg_autoscale_bias|pg_num_min|pg_num_max|target_size_bytes|target_size_ratio|"
-                    + "dedup_tier|dedup_chunk_algorithm|dedup_cdc_chunk_size|bulk";
-
     /** The options that {@code osd pool get POOL all} shows last, in this order. */
     private static final List<String> LAST = List.of(
             "pg_num_min",
@@ -57,12 +40,8 @@ public record PoolGetCommand(OsdmapService osdmap) {
             "dedup_cdc_chunk_size",
             "pg_num_max");
 
-    public void register(CommandTable table) {
-        CommandGroup osd = CommandGroup.of(table, "osd");
-        osd.read(
-                "osd pool get name=pool,type=CephPoolname" + " name=var,type=CephChoices,strings=" + VARIABLES,
-                "get pool parameter <var>",
-                this::get);
+    public void register(CommandCatalog commands) {
+        commands.on("osd pool get", this::get);
     }
 
     private Outcome get(CommandCall call) {
@@ -80,7 +59,7 @@ public record PoolGetCommand(OsdmapService osdmap) {
             return Outcome.refused(Errno.ENOENT, "option '" + variable + "' is not set on pool '" + name + "'");
         } else if (variable.equals("erasure_code_profile") || variable.equals("allow_ec_overwrites")) {
             return Outcome.refused(Errno.EACCES, "pool '" + name + "' is not a erasure pool: variable not applicable");
-        } else if (!List.of(VARIABLES.split("\\|")).contains(variable)) {
+        } else if (!PoolSetCommand.TIERS.contains(variable)) {
             return Outcome.refused(Errno.EINVAL, "pool '" + name + "': invalid variable: '" + variable + "'");
         } else {
             return Outcome.refused(Errno.EACCES, "pool '" + name + "' is not a tier pool: variable not applicable");

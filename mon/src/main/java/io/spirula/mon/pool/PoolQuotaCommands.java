@@ -1,7 +1,6 @@
 package io.spirula.mon.pool;
 
 import io.spirula.common.command.CommandCall;
-import io.spirula.common.command.CommandTable;
 import io.spirula.common.command.Json;
 import io.spirula.common.command.Outcome;
 import io.spirula.common.format.Numbers;
@@ -9,22 +8,14 @@ import io.spirula.common.maps.pool.PgPool;
 import io.spirula.mon.mgr.PgMap;
 import io.spirula.mon.osdmap.OsdmapService;
 import io.spirula.mon.osdmap.Pools;
-import io.spirula.mon.service.CommandGroup;
+import io.spirula.mon.service.CommandCatalog;
 import io.spirula.mon.service.StrictNumbers;
 
 /** The commands that set and show the quotas of pools. Source of their answers: mon/OSDMonitor.cc. */
 public record PoolQuotaCommands(OsdmapService osdmap, PgMap usage) {
-    public void register(CommandTable table) {
-        CommandGroup osd = CommandGroup.of(table, "osd");
-        osd.write(
-                "osd pool set-quota name=pool,type=CephPoolname"
-                        + " name=field,type=CephChoices,strings=max_objects|max_bytes name=val",
-                "set object or byte limit on pool",
-                this::setQuota);
-        osd.read(
-                "osd pool get-quota name=pool,type=CephPoolname",
-                "obtain object or byte limits for pool",
-                this::getQuota);
+    public void register(CommandCatalog commands) {
+        commands.on("osd pool set-quota", this::setQuota);
+        commands.on("osd pool get-quota", this::getQuota);
     }
 
     private Outcome setQuota(CommandCall call) {

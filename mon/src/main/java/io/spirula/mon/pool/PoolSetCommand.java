@@ -1,7 +1,6 @@
 package io.spirula.mon.pool;
 
 import io.spirula.common.command.CommandCall;
-import io.spirula.common.command.CommandTable;
 import io.spirula.common.command.Outcome;
 import io.spirula.common.command.Refusal;
 import io.spirula.common.config.Config;
@@ -13,7 +12,7 @@ import io.spirula.common.types.Errno;
 import io.spirula.mon.crush.PoolRules;
 import io.spirula.mon.osdmap.OsdmapService;
 import io.spirula.mon.osdmap.Pools;
-import io.spirula.mon.service.CommandGroup;
+import io.spirula.mon.service.CommandCatalog;
 import io.spirula.mon.service.StrictNumbers;
 import java.util.List;
 import java.util.stream.Stream;
@@ -22,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 /** The command {@code osd pool set}. Source of its answers and limits: mon/OSDMonitor.cc, prepare_command_pool_set. */
 public final class PoolSetCommand {
     /** The settings of cache tiers, which are refused because Spirula has none. */
-    private static final List<String> TIERS = List.of(
+    static final List<String> TIERS = List.of(
             "hit_set_type",
             "hit_set_period",
             "hit_set_count",
@@ -52,14 +51,8 @@ public final class PoolSetCommand {
         numbers = new PoolPgNums(config);
     }
 
-    public void register(CommandTable table) {
-        CommandGroup osd = CommandGroup.of(table, "osd");
-        osd.write(
-                "osd pool set name=pool,type=CephPoolname"
-                        + " name=var,type=CephChoices,strings=size|min_size|pg_num|pgp_num|pgp_num_actual|crush_rule|hashpspool|nodelete|nopgchange|nosizechange|write_fadvise_dontneed|noscrub|nodeep-scrub|hit_set_type|hit_set_period|hit_set_count|hit_set_fpp|use_gmt_hitset|target_max_bytes|target_max_objects|cache_target_dirty_ratio|cache_target_dirty_high_ratio|cache_target_full_ratio|cache_min_flush_age|cache_min_evict_age|min_read_recency_for_promote|min_write_recency_for_promote|fast_read|hit_set_grade_decay_rate|hit_set_search_last_n|scrub_min_interval|scrub_max_interval|deep_scrub_interval|recovery_priority|recovery_op_priority|scrub_priority|compression_mode|compression_algorithm|compression_required_ratio|compression_max_blob_size|compression_min_blob_size|csum_type|csum_min_block|csum_max_block|allow_ec_overwrites|fingerprint_algorithm|pg_autoscale_mode|pg_autoscale_bias|pg_num_min|pg_num_max|target_size_bytes|target_size_ratio|dedup_tier|dedup_chunk_algorithm|dedup_cdc_chunk_size|bulk"
-                        + " name=val name=yes_i_really_mean_it,type=CephBool,req=false",
-                "set pool parameter <var> to <val>",
-                this::set);
+    public void register(CommandCatalog commands) {
+        commands.on("osd pool set", this::set);
     }
 
     private Outcome set(CommandCall call) {

@@ -1,7 +1,6 @@
 package io.spirula.mon.pool;
 
 import io.spirula.common.command.CommandCall;
-import io.spirula.common.command.CommandTable;
 import io.spirula.common.command.Outcome;
 import io.spirula.common.command.Refusal;
 import io.spirula.common.env.Clock;
@@ -11,7 +10,7 @@ import io.spirula.common.types.Errno;
 import io.spirula.mon.mdsmap.MdsmapService;
 import io.spirula.mon.osdmap.OsdmapService;
 import io.spirula.mon.osdmap.Pools;
-import io.spirula.mon.service.CommandGroup;
+import io.spirula.mon.service.CommandCatalog;
 
 /** The commands that create and remove snapshots of pools. Source of their answers: mon/OSDMonitor.cc. */
 public final class PoolSnapCommands {
@@ -25,14 +24,9 @@ public final class PoolSnapCommands {
         snaps = new PoolSnaps(osdmap, clock);
     }
 
-    public void register(CommandTable table) {
-        CommandGroup osd = CommandGroup.of(table, "osd");
-        osd.write(
-                "osd pool mksnap name=pool,type=CephPoolname name=snap", "make snapshot <snap> in <pool>", this::make);
-        osd.write(
-                "osd pool rmsnap name=pool,type=CephPoolname name=snap",
-                "remove snapshot <snap> from <pool>",
-                this::remove);
+    public void register(CommandCatalog commands) {
+        commands.on("osd pool mksnap", this::make);
+        commands.on("osd pool rmsnap", this::remove);
     }
 
     private PgPool pool(CommandCall call) {

@@ -1,6 +1,5 @@
 package io.spirula.mon.status;
 
-import io.spirula.common.command.CommandTable;
 import io.spirula.common.config.Config;
 import io.spirula.common.env.Clock;
 import io.spirula.mon.auth.AuthCommands;
@@ -23,7 +22,6 @@ import io.spirula.mon.fs.FsQueries;
 import io.spirula.mon.fs.FsSettings;
 import io.spirula.mon.fs.FsStatusCommand;
 import io.spirula.mon.fs.MdsCommands;
-import io.spirula.mon.manager.AbsentCommands;
 import io.spirula.mon.manager.CrashCommands;
 import io.spirula.mon.manager.DaemonConfigCommands;
 import io.spirula.mon.manager.ManagerCommands;
@@ -59,10 +57,11 @@ import io.spirula.mon.pool.PoolGetCommand;
 import io.spirula.mon.pool.PoolQuotaCommands;
 import io.spirula.mon.pool.PoolSetCommand;
 import io.spirula.mon.pool.PoolSnapCommands;
+import io.spirula.mon.service.CommandCatalog;
 import java.util.List;
 import java.util.Map;
 
-/** Registers all commands, in the order in which they are described to tools. */
+/** Registers the handlers of the commands of all packages. */
 public record Commands(
         String name,
         Services services,
@@ -74,86 +73,85 @@ public record Commands(
         List<Config> ownConfigs,
         OsdSender osdSender) {
 
-    public void register(CommandTable table) {
-        manager(table);
-        crashes.register(table);
-        new DaemonConfigCommands(daemonConfigs, ownConfigs).register(table);
-        new StatusCommands(services, clock, metadata).register(table);
-        new AuthCommands(services.auth()).register(table);
-        new QuorumCommands(name, services).register(table);
-        new MonmapCommands(services).register(table);
-        new MonmapSettings(services).register(table);
-        new MonCommands(services, metadata).register(table);
-        osds(table);
-        crush(table);
-        pools(table);
-        new ConfigCommands(services.config(), services.monmap()::map).register(table);
-        new ConfigHistoryCommands(services.config()).register(table);
-        new ConfigKeyCommands(services.configKeys(), config).register(table);
-        fileSystems(table);
-        new CacheTierCommands(services.osdmap()).register(table);
-        AbsentCommands.register(table);
+    public void register(CommandCatalog commands) {
+        manager(commands);
+        crashes.register(commands);
+        new DaemonConfigCommands(daemonConfigs, ownConfigs).register(commands);
+        new StatusCommands(services, clock, metadata).register(commands);
+        new AuthCommands(services.auth()).register(commands);
+        new QuorumCommands(name, services).register(commands);
+        new MonmapCommands(services).register(commands);
+        new MonmapSettings(services).register(commands);
+        new MonCommands(services, metadata).register(commands);
+        osds(commands);
+        crush(commands);
+        pools(commands);
+        new ConfigCommands(services.config(), services.monmap()::map).register(commands);
+        new ConfigHistoryCommands(services.config()).register(commands);
+        new ConfigKeyCommands(services.configKeys(), config).register(commands);
+        fileSystems(commands);
+        new CacheTierCommands(services.osdmap()).register(commands);
     }
 
-    private void fileSystems(CommandTable table) {
-        new FsQueries(services).register(table);
-        new FsCommands(services).register(table);
-        new FsSettings(services).register(table);
-        new FsAuthorize(services).register(table);
-        new MdsCommands(services).register(table);
-        new FsStatusCommand(services).register(table);
+    private void fileSystems(CommandCatalog commands) {
+        new FsQueries(services).register(commands);
+        new FsCommands(services).register(commands);
+        new FsSettings(services).register(commands);
+        new FsAuthorize(services).register(commands);
+        new MdsCommands(services).register(commands);
+        new FsStatusCommand(services).register(commands);
     }
 
-    private void manager(CommandTable table) {
-        new PgDumpCommands(services).register(table);
-        new PgListCommands(services, config, clock).register(table);
-        new PgOrderCommands(services, osdSender).register(table);
-        new OsdUsageCommands(services).register(table);
-        new ReweightCommands(services, config).register(table);
-        new OsdSafetyCommands(services, life()).register(table);
-        new OsdStatusCommand(services).register(table);
-        new ManagerCommands(services).register(table);
-        new ProgressCommands(services.progress(), services.config(), clock::now).register(table);
+    private void manager(CommandCatalog commands) {
+        new PgDumpCommands(services).register(commands);
+        new PgListCommands(services, config, clock).register(commands);
+        new PgOrderCommands(services, osdSender).register(commands);
+        new OsdUsageCommands(services).register(commands);
+        new ReweightCommands(services, config).register(commands);
+        new OsdSafetyCommands(services, life()).register(commands);
+        new OsdStatusCommand(services).register(commands);
+        new ManagerCommands(services).register(commands);
+        new ProgressCommands(services.progress(), services.config(), clock::now).register(commands);
     }
 
     private OsdLifeCommands life() {
         return new OsdLifeCommands(services.osdmap(), services.auth(), new CrushEdits(services.osdmap()), config);
     }
 
-    private void osds(CommandTable table) {
+    private void osds(CommandCatalog commands) {
         OsdmapService osdmap = services.osdmap();
-        new OsdQueries(services).register(table);
-        new OsdFlagCommands(osdmap).register(table);
-        new OsdGroupFlagCommands(osdmap).register(table);
-        new OsdStateCommands(osdmap, services.log()).register(table);
-        life().register(table);
-        new OsdLimitCommands(osdmap, services.sessions()).register(table);
-        new BlocklistCommands(osdmap, config, clock).register(table);
-        new PgPlacementCommands(osdmap).register(table);
+        new OsdQueries(services).register(commands);
+        new OsdFlagCommands(osdmap).register(commands);
+        new OsdGroupFlagCommands(osdmap).register(commands);
+        new OsdStateCommands(osdmap, services.log()).register(commands);
+        life().register(commands);
+        new OsdLimitCommands(osdmap, services.sessions()).register(commands);
+        new BlocklistCommands(osdmap, config, clock).register(commands);
+        new PgPlacementCommands(osdmap).register(commands);
     }
 
-    private void crush(CommandTable table) {
+    private void crush(CommandCatalog commands) {
         OsdmapService osdmap = services.osdmap();
         CrushEdits crush = new CrushEdits(osdmap);
-        new CrushQueries(crush).register(table);
-        new CrushMapCommands(osdmap, crush).register(table);
-        new CrushBucketCommands(crush).register(table);
-        new CrushDeviceCommands(osdmap, crush, config).register(table);
-        new CrushClassCommands(osdmap, crush).register(table);
-        new CrushRuleCommands(osdmap, crush, config).register(table);
-        new CrushWeightSetCommands(osdmap, crush).register(table);
-        new CrushTunableCommands(crush).register(table);
+        new CrushQueries(crush).register(commands);
+        new CrushMapCommands(osdmap, crush).register(commands);
+        new CrushBucketCommands(crush).register(commands);
+        new CrushDeviceCommands(osdmap, crush, config).register(commands);
+        new CrushClassCommands(osdmap, crush).register(commands);
+        new CrushRuleCommands(osdmap, crush, config).register(commands);
+        new CrushWeightSetCommands(osdmap, crush).register(commands);
+        new CrushTunableCommands(crush).register(commands);
     }
 
-    private void pools(CommandTable table) {
+    private void pools(CommandCatalog commands) {
         OsdmapService osdmap = services.osdmap();
-        new PoolCommands(osdmap, services.mdsmap(), config).register(table);
-        new PoolCreateCommand(osdmap, config, clock).register(table);
-        new PoolGetCommand(osdmap).register(table);
-        new PoolSetCommand(osdmap, config).register(table);
-        new PoolQuotaCommands(osdmap, services.pgMap()).register(table);
-        new PoolApplicationCommands(osdmap).register(table);
-        new PoolSnapCommands(osdmap, services.mdsmap(), clock).register(table);
-        new ErasureCodeCommands(osdmap, config).register(table);
+        new PoolCommands(osdmap, services.mdsmap(), config).register(commands);
+        new PoolCreateCommand(osdmap, config, clock).register(commands);
+        new PoolGetCommand(osdmap).register(commands);
+        new PoolSetCommand(osdmap, config).register(commands);
+        new PoolQuotaCommands(osdmap, services.pgMap()).register(commands);
+        new PoolApplicationCommands(osdmap).register(commands);
+        new PoolSnapCommands(osdmap, services.mdsmap(), clock).register(commands);
+        new ErasureCodeCommands(osdmap, config).register(commands);
     }
 }

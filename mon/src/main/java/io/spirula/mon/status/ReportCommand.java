@@ -2,7 +2,6 @@ package io.spirula.mon.status;
 
 import io.spirula.common.admin.CephRelease;
 import io.spirula.common.command.CommandCall;
-import io.spirula.common.command.CommandTable;
 import io.spirula.common.command.Json;
 import io.spirula.common.command.Outcome;
 import io.spirula.common.encoding.Bytes;
@@ -19,7 +18,6 @@ import io.spirula.mon.osd.OsdQueries;
 import io.spirula.mon.osdmap.OsdIds;
 import io.spirula.mon.pg.PgJson;
 import io.spirula.mon.service.Answers;
-import io.spirula.mon.service.CommandGroup;
 import io.spirula.mon.service.MapPrinting;
 import io.spirula.mon.service.Stamps;
 import java.util.List;
@@ -32,15 +30,8 @@ import java.util.stream.Collectors;
  * Monitor.cc and the dumps of its services.
  */
 public record ReportCommand(Services services, Clock clock, HealthCommands health) {
-    void register(CommandTable table) {
-        CommandGroup mon = CommandGroup.of(table, "mon");
-        mon.read(
-                "report name=tags,n=N,req=false",
-                "report full status of cluster, optional title tag strings",
-                this::report);
-    }
 
-    private Outcome report(CommandCall call) {
+    Outcome handle(CommandCall call) {
         MonMap mons = services.monmap().map();
         OsdMap osds = services.osdmap().map();
         CrushMap crush = osds.crushMap();

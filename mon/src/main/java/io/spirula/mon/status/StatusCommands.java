@@ -2,8 +2,6 @@ package io.spirula.mon.status;
 
 import io.spirula.common.admin.CephRelease;
 import io.spirula.common.command.CommandCall;
-import io.spirula.common.command.CommandSpec;
-import io.spirula.common.command.CommandTable;
 import io.spirula.common.command.Json;
 import io.spirula.common.command.Outcome;
 import io.spirula.common.command.Refusal;
@@ -26,7 +24,7 @@ import io.spirula.mon.osd.OsdQueries;
 import io.spirula.mon.osdmap.OsdIds;
 import io.spirula.mon.quorum.QuorumStatus;
 import io.spirula.mon.service.Answers;
-import io.spirula.mon.service.CommandGroup;
+import io.spirula.mon.service.CommandCatalog;
 import io.spirula.mon.service.MapPrinting;
 import io.spirula.mon.service.Stamps;
 import java.time.Duration;
@@ -60,38 +58,24 @@ public final class StatusCommands {
         health = new HealthCommands(services.health(), clock);
     }
 
-    public void register(CommandTable table) {
-        CommandGroup mon = CommandGroup.of(table, "mon");
-        health.register(table);
-        mon.write("log name=logtext,n=N", "log supplied text to the monitor log", this::log);
-        mon.read(
-                "log last name=num,type=CephInt,range=1,req=false"
-                        + " name=level,type=CephChoices,req=false,strings=debug|info|sec|warn|error"
-                        + " name=channel,type=CephChoices,req=false,strings=*|cluster|audit|cephadm",
-                "print last few lines of the cluster log",
-                this::logLast);
-        mon.read(
+    public void register(CommandCatalog commands) {
+        health.register(commands);
+        commands.on("log", this::log);
+        commands.on("log last", this::logLast);
+        commands.on(
                 "fsid",
-                "show cluster FSID/UUID",
                 c -> Answers.of(
                         c,
                         () -> services.monmap().map().fsid() + "\n",
                         () -> Json.object()
                                 .put("fsid", services.monmap().map().fsid().toString())));
-        mon.flagged(CommandSpec.NOFORWARD | CommandSpec.HIDDEN)
-                .read("version", "show mon daemon version", StatusCommands::version);
-        mon.read("status", "show cluster status", this::status);
-        mon.read(
-                "df name=detail,type=CephChoices,req=false,strings=detail",
-                "show cluster free space stats",
-                df::handle);
-        mon.read("features", "report of connected features", c -> Json.answer(c, FeatureMap.of(services)));
-        mon.read("versions", "check running versions of ceph daemons", this::versions);
-        new ReportCommand(services, clock, health).register(table);
-        mon.read(
-                "node ls name=type,type=CephChoices,req=false,strings=all|osd|mon|mds|mgr",
-                "list all nodes in cluster [type]",
-                this::nodes);
+        commands.on("version", StatusCommands::version);
+        commands.on("status", this::status);
+        commands.on("df", df::handle);
+        commands.on("features", c -> Json.answer(c, FeatureMap.of(services)));
+        commands.on("versions", this::versions);
+        commands.on("report", new ReportCommand(services, clock, health)::handle);
+        commands.on("node ls", this::nodes);
     }
 
     /** Returns the version of the monitor that handles the command. */

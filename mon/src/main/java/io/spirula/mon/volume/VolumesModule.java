@@ -4,7 +4,6 @@ import io.spirula.common.auth.CryptoKey;
 import io.spirula.common.auth.caps.MonCaps;
 import io.spirula.common.command.CommandCall;
 import io.spirula.common.command.CommandSpec;
-import io.spirula.common.command.CommandTable;
 import io.spirula.common.command.Outcome;
 import io.spirula.common.command.Refusal;
 import io.spirula.common.config.Config;
@@ -17,6 +16,7 @@ import io.spirula.common.types.Errno;
 import io.spirula.mon.CommandRunner;
 import io.spirula.mon.cluster.ModuleKey;
 import io.spirula.mon.cluster.Services;
+import io.spirula.mon.service.CommandCatalog;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -33,7 +33,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Runs the commands for volumes and subvolumes on the leader, and copies the files of clones and deletes those of
- * removed subvolumes in the background. {@code absent-commands.tsv} describes the commands.
+ * removed subvolumes in the background. {@code commands.tsv} describes the commands.
  */
 public final class VolumesModule {
     private static final Logger LOG = LoggerFactory.getLogger(VolumesModule.class);
@@ -77,10 +77,9 @@ public final class VolumesModule {
                 Map.of("mon", "allow r", "mds", "allow *", "osd", "allow rw tag cephfs data=*"));
     }
 
-    /** Takes over the module's commands, which the table must describe already. */
-    public void register(CommandTable table) {
-        table.all().stream()
-                .map(CommandTable.Command::spec)
+    /** Takes over the module's commands. */
+    public void register() {
+        CommandCatalog.specs()
                 .filter(spec -> COMMANDS.matcher(spec.prefix()).matches())
                 .forEach(spec -> commands.delegate(spec.prefix(), (call, allowed, reply) -> handle(spec, call, reply)));
     }

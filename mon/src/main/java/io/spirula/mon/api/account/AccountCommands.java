@@ -1,14 +1,13 @@
 package io.spirula.mon.api.account;
 
 import io.spirula.common.command.CommandCall;
-import io.spirula.common.command.CommandTable;
 import io.spirula.common.command.Json;
 import io.spirula.common.command.Outcome;
 import io.spirula.common.command.Refusal;
 import io.spirula.common.env.Clock;
 import io.spirula.common.types.Errno;
 import io.spirula.mon.service.Answers;
-import io.spirula.mon.service.CommandGroup;
+import io.spirula.mon.service.CommandCatalog;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -18,56 +17,28 @@ import java.util.Locale;
 public record AccountCommands(Accounts accounts, Clock clock) {
     private static final int MIN_PASSWORD = 8;
     private static final int MAX_PASSWORD = 1024;
-    private static final String WHO = " name=username";
 
-    public void register(CommandTable table) {
-        CommandGroup mgr = CommandGroup.ofManager(table, "mgr");
-        mgr.write(
-                "dashboard set-login-credentials" + WHO,
-                "Set the login credentials. Password read from -i <file>",
-                this::setCredentials);
-        mgr.read("dashboard ac-role-show name=rolename,req=false", "Show role info", AccountCommands::roles);
-        mgr.read("dashboard ac-user-show name=username,req=false", "Show user info", this::show);
-        mgr.write(
-                "dashboard ac-user-create" + WHO + " name=rolename,req=false name=name,req=false"
-                        + " name=email,req=false name=enabled,type=CephBool,req=false"
-                        + " name=force_password,type=CephBool,req=false"
-                        + " name=pwd_expiration_date,type=CephInt,req=false"
-                        + " name=pwd_update_required,type=CephBool,req=false",
-                "Create a user. Password read from -i <file>",
-                this::create);
-        mgr.write(
-                "dashboard ac-user-enable" + WHO,
-                "Enable a user",
-                c -> change(account(c).withEnabled(true, clock.now())));
-        mgr.write(
-                "dashboard ac-user-disable" + WHO,
-                "Disable a user",
-                c -> change(account(c).withEnabled(false, clock.now())));
-        mgr.write("dashboard ac-user-delete" + WHO, "Delete user", this::delete);
-        String roles = WHO + " name=roles,n=N";
-        mgr.write(
-                "dashboard ac-user-set-roles" + roles,
-                "Set user roles",
-                c -> change(account(c).withRoles(roleNames(c), clock.now())));
-        mgr.write("dashboard ac-user-add-roles" + roles, "Add roles to user", c -> {
+    public void register(CommandCatalog commands) {
+        commands.on("dashboard set-login-credentials", this::setCredentials);
+        commands.on("dashboard ac-role-show", AccountCommands::roles);
+        commands.on("dashboard ac-user-show", this::show);
+        commands.on("dashboard ac-user-create", this::create);
+        commands.on("dashboard ac-user-enable", c -> change(account(c).withEnabled(true, clock.now())));
+        commands.on("dashboard ac-user-disable", c -> change(account(c).withEnabled(false, clock.now())));
+        commands.on("dashboard ac-user-delete", this::delete);
+        commands.on("dashboard ac-user-set-roles", c -> change(account(c).withRoles(roleNames(c), clock.now())));
+        commands.on("dashboard ac-user-add-roles", c -> {
             List<String> all = new ArrayList<>(account(c).roles());
             all.addAll(roleNames(c));
             return change(account(c).withRoles(all, clock.now()));
         });
-        mgr.write("dashboard ac-user-del-roles" + roles, "Delete roles from user", this::removeRoles);
-        mgr.write(
-                "dashboard ac-user-set-password" + WHO + " name=force_password,type=CephBool,req=false",
-                "Set user password from -i <file>",
+        commands.on("dashboard ac-user-del-roles", this::removeRoles);
+        commands.on(
+                "dashboard ac-user-set-password",
                 c -> change(account(c).withPassword(accounts.hash(password(c)), clock.now())));
-        mgr.write(
-                "dashboard ac-user-set-password-hash" + WHO,
-                "Set user password bcrypt hash from -i <file>",
-                this::setHash);
-        mgr.write(
-                "dashboard ac-user-set-info" + WHO + " name=name name=email",
-                "Set user info",
-                c -> change(account(c).withInfo(c.string("name"), c.string("email"))));
+        commands.on("dashboard ac-user-set-password-hash", this::setHash);
+        commands.on(
+                "dashboard ac-user-set-info", c -> change(account(c).withInfo(c.string("name"), c.string("email"))));
     }
 
     private Account account(CommandCall call) {
