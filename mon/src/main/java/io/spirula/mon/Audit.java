@@ -3,7 +3,7 @@ package io.spirula.mon;
 import io.spirula.common.command.CommandCall;
 import io.spirula.common.command.CommandSpec;
 import io.spirula.common.message.mon.LogEntry;
-import java.util.Set;
+import io.spirula.mon.session.MonOps;
 import java.util.function.BiConsumer;
 
 /**
@@ -14,11 +14,9 @@ import java.util.function.BiConsumer;
  * @param manager writes the manager's lines
  */
 record Audit(BiConsumer<LogEntry.Level, String> monitor, BiConsumer<LogEntry.Level, String> manager) {
-    /** The commands whose arguments may be secret. */
-    private static final Set<String> SECRET = Set.of("config set", "config-key set", "config-key put");
 
     void dispatched(CommandSpec spec, CommandCall call) {
-        if (!SECRET.contains(call.prefix())) {
+        if (!MonOps.SECRET.contains(call.prefix())) {
             say(spec, call, ": dispatch");
         }
     }
@@ -35,7 +33,7 @@ record Audit(BiConsumer<LogEntry.Level, String> monitor, BiConsumer<LogEntry.Lev
 
     /** Records that the changes of a command have been committed. */
     void finished(CommandCall call) {
-        String text = SECRET.contains(call.prefix()) ? " " : " cmd='" + words(call) + "': finished";
+        String text = MonOps.SECRET.contains(call.prefix()) ? " " : " cmd='" + words(call) + "': finished";
         monitor.accept(LogEntry.Level.INFO, call.sender() + text);
     }
 

@@ -23,7 +23,7 @@ import java.util.function.Consumer;
  * after its changes have been committed.
  */
 public final class CommandRunner {
-    private static final String DESCRIPTIONS = CommandTable.DESCRIPTIONS;
+    private static final Outcome BUSY = Outcome.refused(Errno.EAGAIN, "too many requests are waiting");
 
     /** The commands that need data which only the leader has, such as statistics, health or clocks. */
     private static final Set<String> OF_THE_LEADER =
@@ -76,10 +76,8 @@ public final class CommandRunner {
     }
 
     public void run(CommandCall call, Permit permit, Consumer<Outcome> reply) {
-        if (call.prefix().equals(DESCRIPTIONS)) {
-            List<CommandSpec> specs =
-                    table.all().stream().map(CommandTable.Command::spec).toList();
-            reply.accept(Outcome.output(CommandTable.descriptions(specs)));
+        if (call.prefix().equals(CommandTable.DESCRIPTIONS)) {
+            reply.accept(table.run(call));
             return;
         }
         CommandTable.Command command = table.find(call);
@@ -101,7 +99,7 @@ public final class CommandRunner {
                 : () -> carryOut(command, call, reply);
         boolean queued = spec.isWrite() ? proposals.whenWriteable(work) : proposals.whenReadable(work);
         if (!queued) {
-            reply.accept(Monitor.busy());
+            reply.accept(BUSY);
         }
     }
 
@@ -112,7 +110,7 @@ public final class CommandRunner {
             throw new IllegalArgumentException("no command that only reads: " + call.prefix());
         }
         if (!proposals.whenReadable(() -> carryOut(command, call, reply))) {
-            reply.accept(Monitor.busy());
+            reply.accept(BUSY);
         }
     }
 

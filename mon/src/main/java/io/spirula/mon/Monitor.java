@@ -35,7 +35,9 @@ import io.spirula.common.message.mon.PoolOp;
 import io.spirula.common.message.mon.RemoveSnaps;
 import io.spirula.common.message.mon.ServiceMapMessage;
 import io.spirula.common.message.mon.Statfs;
+import io.spirula.common.message.quorum.Forward;
 import io.spirula.common.message.quorum.MonFeatures;
+import io.spirula.common.message.quorum.Route;
 import io.spirula.common.msgr.Connection;
 import io.spirula.common.msgr.Dispatcher;
 import io.spirula.common.types.EntityType;
@@ -47,11 +49,11 @@ import io.spirula.mon.mdsmap.MdsBeacons;
 import io.spirula.mon.mdsmap.MdsmapService;
 import io.spirula.mon.osdmap.OsdReports;
 import io.spirula.mon.pool.PoolRequests;
+import io.spirula.mon.quorum.Peers;
 import io.spirula.mon.service.PaxosService;
 import io.spirula.mon.session.MonOps;
 import io.spirula.mon.session.Session;
 import java.util.ArrayDeque;
-import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -88,7 +90,6 @@ public final class Monitor implements Dispatcher {
             CommandRunner commands,
             CommandTable own,
             OsdReports osdReports,
-            PoolRequests poolRequests,
             MdsBeacons mdsBeacons,
             MonPeers peers,
             MonOps ops,
@@ -98,17 +99,16 @@ public final class Monitor implements Dispatcher {
         this.commands = commands;
         this.own = own;
         this.osdReports = osdReports;
-        this.poolRequests = poolRequests;
+        poolRequests = new PoolRequests(services, clock, (call, reply) -> commands.run(call, Permit.EVERYTHING, reply));
         this.mdsBeacons = mdsBeacons;
         this.peers = peers;
         this.ops = ops;
         requests = new Requests(
                 this::lead,
-                peers::send,
+                peers.peers()::send,
                 (session, first) -> services.osdmap().sendIncrements(session, Math.max(first, session.osdEpoch() + 1)),
                 ops,
                 clock);
-        peers.routing(requests, this::log, services.log()::acknowledged);
     }
 
     @Override
@@ -142,13 +142,13 @@ public final class Monitor implements Dispatcher {
 
     @Override
     public void refused(Connection connection) {
-        peers.refused(connection);
+        peers.membership().refused(connection);
     }
 
     @Override
     public void remoteReset(Connection connection) {
         if (connection.peerType() == EntityType.MON) {
-            peers.restarted(connection);
+            peers.membership().restarted(connection);
         } else {
             reset(connection);
         }
@@ -157,7 +157,7 @@ public final class Monitor implements Dispatcher {
     @Override
     public void dispatch(Connection connection, Message message) {
         if (connection.peerType() == EntityType.MON) {
-            peers.dispatch(connection, message);
+            fromMonitor(connection, message);
             return;
         }
         Session session = session(connection);
@@ -273,7 +273,7 @@ public final class Monitor implements Dispatcher {
     /** Handles, on the leader, a request from any monitor's client. */
     private void lead(Session session, Message message) {
         switch (message) {
-            case MonCommand m -> command(session, m);
+            case MonCommand m -> run(session, m, o -> session.send(answer(m, o)));
             case LogMessage m -> log(session, m);
             case Statfs m -> poolRequests.statfs(session, m);
             case GetPoolStats m -> poolRequests.poolStats(session, m);
@@ -292,25 +292,30 @@ public final class Monitor implements Dispatcher {
 
     private void command(Session session, MonCommand m, MonOps.Op op) {
         op.mark("mon:dispatch_op");
-        run(session, m.command(), m.input(), o -> {
+        run(session, m, o -> {
             ops.finished(op);
             session.send(answer(m, o));
         });
     }
 
-    private void command(Session session, MonCommand m) {
-        run(session, m.command(), m.input(), o -> session.send(answer(m, o)));
-    }
-
     private MonCommandAck answer(MonCommand m, Outcome o) {
-        return new MonCommandAck(m.tid(), services.paxosVersion(), o.result(), o.text(), m.command(), o.output());
+        long version = services.paxos().lastCommitted();
+        return new MonCommandAck(m.tid(), version, o.result(), o.text(), m.command(), o.output());
     }
 
-    /** Handles a peon's entries for the cluster log. */
-    private void log(Connection peon, LogMessage m) {
-        log(m, peon::send);
+    /** Handles another monitor's message. Those about the quorum itself go to {@link MonPeers}. */
+    private void fromMonitor(Connection connection, Message message) {
+        if (!Peers.isMonitor(connection)) {
+            connection.close();
+            return;
+        }
+        switch (message) {
+            case LogMessage m -> log(m, connection::send);
+            case Forward m -> requests.received(connection, m);
+            case Route m -> requests.received(m);
+            default -> peers.dispatch(connection, message);
+        }
     }
-
     /** Adds entries to the cluster log, on the leader. Acknowledges them after they have been committed. */
     public void log(LogMessage m, Consumer<LogAck> acknowledge) {
         services.proposals().whenWriteable(() -> {
@@ -348,8 +353,8 @@ public final class Monitor implements Dispatcher {
         }
     }
 
-    private void run(Session session, List<String> command, Bytes input, Consumer<Outcome> reply) {
-        commands.run(command, input, Permit.of(session.caps()), session.caller(), reply);
+    private void run(Session session, MonCommand m, Consumer<Outcome> reply) {
+        commands.run(m.command(), m.input(), Permit.of(session.caps()), session.caller(), reply);
     }
 
     /**
@@ -454,10 +459,5 @@ public final class Monitor implements Dispatcher {
                 service == null
                         ? new MonGetVersionReply(m.handle(), 0, 0)
                         : new MonGetVersionReply(m.handle(), service.version(), service.firstCommitted()));
-    }
-
-    /** Returns the error for requests that are refused because too many are waiting. */
-    static Outcome busy() {
-        return Outcome.refused(Errno.EAGAIN, "too many requests are waiting");
     }
 }

@@ -28,7 +28,6 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -235,31 +234,23 @@ final class Requests {
     }
 
     void sessionGone(Session session) {
-        forget(r -> r.session == session);
+        requests.values().removeIf(r -> finishIf(r.session == session, r.op));
     }
 
     void tick() {
-        forget(r -> isOld(r.op));
-        passedOn.removeIf(op -> {
-            boolean old = isOld(op);
-            if (old) {
-                ops.finished(op);
-            }
-            return old;
-        });
+        requests.values().removeIf(r -> finishIf(isOld(r.op), r.op));
+        passedOn.removeIf(op -> finishIf(isOld(op), op));
     }
 
     private boolean isOld(MonOps.Op op) {
         return clock.nanoTime() - op.timeline().startNanos() > OLDEST.toNanos();
     }
 
-    private void forget(Predicate<Request> which) {
-        requests.values().removeIf(r -> {
-            boolean gone = which.test(r);
-            if (gone) {
-                ops.finished(r.op);
-            }
-            return gone;
-        });
+    /** Ends an operation if it is to be dropped. Returns that condition. */
+    private boolean finishIf(boolean dropped, MonOps.Op op) {
+        if (dropped) {
+            ops.finished(op);
+        }
+        return dropped;
     }
 }

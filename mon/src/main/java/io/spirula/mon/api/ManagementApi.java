@@ -28,20 +28,10 @@ import org.jspecify.annotations.Nullable;
  * Checks the requests of the API (method, token, permission, arguments) and passes them to their routes. Every refusal
  * is a JSON object with the reason. Other paths are files of the dashboard.
  */
-final class ManagementApi implements PageServer.Handler {
+record ManagementApi(List<Route> routes, Accounts accounts, MonitorAccess monitor) implements PageServer.Handler {
     private static final Pattern VERSIONED = Pattern.compile("application/vnd\\.ceph\\.api\\.v\\d+\\.\\d+\\+json");
     private static final Pattern COOKIE = Pattern.compile("(?:^|;\\s*)token=([^;]*)");
     private static final ObjectMapper JSON = new ObjectMapper();
-
-    private final List<Route> routes;
-    private final Accounts accounts;
-    private final MonitorAccess monitor;
-
-    ManagementApi(List<Route> routes, Accounts accounts, MonitorAccess monitor) {
-        this.routes = List.copyOf(routes);
-        this.accounts = accounts;
-        this.monitor = monitor;
-    }
 
     @Override
     public PageResponse handle(PageRequest request) {

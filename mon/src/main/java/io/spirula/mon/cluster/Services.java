@@ -6,6 +6,8 @@ import io.spirula.mon.config.ConfigService;
 import io.spirula.mon.health.HealthService;
 import io.spirula.mon.log.LogService;
 import io.spirula.mon.mdsmap.MdsmapService;
+import io.spirula.mon.mgr.DaemonConfigs;
+import io.spirula.mon.mgr.DaemonHealth;
 import io.spirula.mon.mgr.MdsCounters;
 import io.spirula.mon.mgr.PgMap;
 import io.spirula.mon.mgr.Progress;
@@ -32,6 +34,8 @@ public record Services(
         LogService log,
         HealthService health,
         PgMap pgMap,
+        DaemonHealth daemonHealth,
+        DaemonConfigs daemonConfigs,
         MdsCounters mdsCounters,
         Progress progress,
         ServiceDaemons serviceDaemons,
@@ -39,9 +43,4 @@ public record Services(
         Proposals proposals,
         PaxosDriver paxos,
         Supplier<QuorumStatus> quorum,
-        Supplier<TimeCheck.Status> clocks) {
-
-    public long paxosVersion() {
-        return paxos.lastCommitted();
-    }
-}
+        Supplier<TimeCheck.Status> clocks) {}

@@ -105,13 +105,7 @@ public final class ConfigKeyService extends PaxosService {
 
     @Override
     protected void afterCommit() {
-        for (Session session : sessions.all()) {
-            for (String what : session.subscriptions().keySet().toArray(new String[0])) {
-                if (isSubscription(what)) {
-                    send(session, what);
-                }
-            }
-        }
+        sessions.subscriptions(ConfigKeyService::isSubscription, this::send);
     }
 
     public static boolean isSubscription(String what) {

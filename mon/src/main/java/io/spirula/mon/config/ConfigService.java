@@ -10,7 +10,6 @@ import io.spirula.common.message.mon.ConfigMessage;
 import io.spirula.common.types.EntityName;
 import io.spirula.common.types.EntityType;
 import io.spirula.crush.CrushContent;
-import io.spirula.crush.CrushMap;
 import io.spirula.mon.service.PaxosService;
 import io.spirula.mon.session.Session;
 import io.spirula.mon.session.Sessions;
@@ -62,7 +61,6 @@ public final class ConfigService extends PaxosService {
 
     private String pendingDescription = "";
     private Bytes crushBytes = Bytes.EMPTY;
-    private @Nullable CrushContent crush;
 
     /**
      * Creates the service.
@@ -268,12 +266,8 @@ public final class ConfigService extends PaxosService {
     }
 
     private CrushContent crush() {
-        Bytes newest = osdMap.get().crush();
-        if (crush == null || !newest.equals(crushBytes)) {
-            crush = CrushMap.decode(newest.toArray());
-            crushBytes = newest;
-        }
-        return crush;
+        crushBytes = osdMap.get().crush();
+        return osdMap.get().crushMap();
     }
 
     @Override
@@ -283,7 +277,7 @@ public final class ConfigService extends PaxosService {
 
     /** Sends the configuration to the subscribers for which it has changed. */
     private void sendToSubscribers() {
-        sessions.subscribers("config", (session, s) -> {
+        sessions.subscribers("config", session -> {
             Map<String, String> now = of(session.name(), session.hostname());
             if (!now.equals(session.config())) {
                 send(session, now);

@@ -22,9 +22,9 @@ import io.spirula.mon.metrics.ClusterState;
 import io.spirula.mon.metrics.HealthHistory;
 import io.spirula.mon.metrics.MetricsCommands;
 import io.spirula.mon.metrics.ScrapeTargets;
-import io.spirula.mon.mgr.DaemonHealth;
 import io.spirula.mon.mgrmap.MgrmapService;
 import io.spirula.mon.rbd.ImageMetrics;
+import io.spirula.mon.service.Alarm;
 import io.spirula.mon.service.CommandCatalog;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -90,7 +90,7 @@ final class MetricsModule implements AutoCloseable {
     private final Reactor reactor;
     private final ClusterReader reader;
     private final HealthHistory history = new HealthHistory();
-    private Reactor.@Nullable Timer timer;
+    private final Alarm timer;
     private @Nullable Place place;
     private @Nullable PageServer server;
     private volatile int port;
@@ -99,7 +99,6 @@ final class MetricsModule implements AutoCloseable {
     MetricsModule(
             String monitor,
             Services services,
-            DaemonHealth daemons,
             Supplier<List<ImageMetrics.Sample>> images,
             Config config,
             PerfRegistry counters,
@@ -110,7 +109,8 @@ final class MetricsModule implements AutoCloseable {
         configured = Live.of(config, Place::of);
         this.counters = counters;
         this.reactor = reactor;
-        reader = new ClusterReader(services, daemons, history);
+        timer = new Alarm(reactor);
+        reader = new ClusterReader(services, history);
     }
 
     /** Registers the module's commands. */
@@ -124,7 +124,7 @@ final class MetricsModule implements AutoCloseable {
 
     /** Begins to follow the manager map and the options. Called on the reactor, like {@link #close}. */
     void start() {
-        timer = reactor.schedule(PERIOD, this::start);
+        timer.set(PERIOD, this::start);
         Place wanted = isEnabled() ? configured.get() : null;
         boolean isNew = !Objects.equals(wanted, place);
         if (isNew) {
@@ -216,9 +216,7 @@ final class MetricsModule implements AutoCloseable {
 
     @Override
     public void close() {
-        if (timer != null) {
-            timer.cancel();
-        }
+        timer.cancel();
         closeServer();
     }
 }

@@ -30,7 +30,6 @@ import io.spirula.common.types.Uuid;
 import io.spirula.mon.CommandRunner;
 import io.spirula.mon.MonPeers;
 import io.spirula.mon.Monitor;
-import io.spirula.mon.Permit;
 import io.spirula.mon.auth.AuthService;
 import io.spirula.mon.backup.BackupCommand;
 import io.spirula.mon.cluster.Services;
@@ -42,10 +41,12 @@ import io.spirula.mon.health.HealthService;
 import io.spirula.mon.log.LogService;
 import io.spirula.mon.manager.AbsentCommands;
 import io.spirula.mon.manager.CrashCommands;
+import io.spirula.mon.manager.DaemonConfigCommands;
 import io.spirula.mon.mdsmap.FsHealth;
 import io.spirula.mon.mdsmap.MdsBeacons;
 import io.spirula.mon.mdsmap.MdsmapService;
 import io.spirula.mon.mdsmap.Ranks;
+import io.spirula.mon.mgr.DaemonConfigs;
 import io.spirula.mon.mgr.DaemonHealth;
 import io.spirula.mon.mgr.MdsCounters;
 import io.spirula.mon.mgr.PgMap;
@@ -62,7 +63,6 @@ import io.spirula.mon.osdmap.OsdmapService;
 import io.spirula.mon.paxos.PaxosDriver;
 import io.spirula.mon.paxos.PaxosSettings;
 import io.spirula.mon.pool.PoolQuotas;
-import io.spirula.mon.pool.PoolRequests;
 import io.spirula.mon.pool.RemovedSnaps;
 import io.spirula.mon.quorum.Membership;
 import io.spirula.mon.quorum.MonState;
@@ -70,6 +70,7 @@ import io.spirula.mon.quorum.SeedMap;
 import io.spirula.mon.quorum.StoreSync;
 import io.spirula.mon.quorum.TimeCheck;
 import io.spirula.mon.rbd.Images;
+import io.spirula.mon.service.Alarm;
 import io.spirula.mon.service.Answers;
 import io.spirula.mon.service.CommandCatalog;
 import io.spirula.mon.service.PaxosService;
@@ -90,7 +91,6 @@ import java.util.SortedSet;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A monitor with all of its parts. Starts no thread itself: everything runs on its reactor, which is an event loop in
@@ -129,7 +129,6 @@ public final class MonDaemon {
     private final MonPeers peers;
     private final Membership membership;
     private final TimeCheck timeCheck;
-    private final Elector elector;
     private final CommandTable adminTable;
     private final Messenger messenger;
     private final ConfigReport configReport;
@@ -137,7 +136,7 @@ public final class MonDaemon {
     private final MonitorAdmin.Elections elections;
     private final MetricsModule metrics;
     private Consumer<String> whenOut = why -> stop();
-    private Reactor.@Nullable Timer timer;
+    private final Alarm timer;
     private long leftNanos;
     private long askedForIdsNanos = Long.MIN_VALUE;
     private boolean stopped;
@@ -154,6 +153,7 @@ public final class MonDaemon {
         Config managerConfig = config.as(new EntityName(EntityType.MGR, config.string("mgr_name", "x")));
         Clock clock = env.clock();
         Reactor reactor = env.reactor();
+        timer = new Alarm(reactor);
         MonMap stored = NewStore.map(store);
         Keyring initialKeyring = NewStore.keyring(store);
         addresses = OwnAddresses.of(name, stored, config);
@@ -202,10 +202,9 @@ public final class MonDaemon {
                 .map(MonInfo::addrs)
                 .filter(a -> initialMap.rank(a) < 0)
                 .toList());
-        elector = quorum.elector();
         timeCheck = quorum.timeCheck();
-        paxos.tellWithLeases(sessions.told());
-        paxos.listen(new PaxosListener(proposals, membership));
+        paxos.tellWithLeases(sessions::ownFeatures, sessions::heardFeatures);
+        paxos.listen(proposals, membership::bootstrap);
         services = new Services(
                 monmap,
                 osdmap,
@@ -217,6 +216,8 @@ public final class MonDaemon {
                 log,
                 health,
                 pgMap,
+                daemonHealth,
+                new DaemonConfigs(),
                 new MdsCounters(),
                 new Progress(clock, env.random(), () -> managerConfig.bool("mgr/progress/enabled", true)),
                 new ServiceDaemons(clock),
@@ -229,18 +230,15 @@ public final class MonDaemon {
         CommandTable table = new CommandTable();
         adminTable = new CommandTable();
         CommandRunner commands = new CommandRunner(table, proposals, log, this::auditManager);
-        PoolRequests poolRequests =
-                new PoolRequests(services, clock, (call, reply) -> commands.run(call, Permit.EVERYTHING, reply));
-        peers = new MonPeers(membership, quorum.reach(), timeCheck, monmap, auth, proposals);
+        peers = new MonPeers(membership, quorum.reach(), timeCheck, services);
         MonOps ops = new MonOps(config, clock);
         ranks = new Ranks(mdsmap, proposals, log, config, reactor);
         MdsBeacons beacons = new MdsBeacons(mdsmap, proposals, ranks, log, fsid);
         health.addChecks(add -> FsHealth.check(mdsmap.map(), beacons, add));
-        monitor = new Monitor(
-                services, authServer, commands, adminTable, osdReports, poolRequests, beacons, peers, ops, clock);
+        monitor = new Monitor(services, authServer, commands, adminTable, osdReports, beacons, peers, ops, clock);
         messenger.setDispatcher(monitor);
 
-        manager = new ResidentManager(name, env, managerConfig, services, daemonHealth, commands, authClient);
+        manager = new ResidentManager(name, env, managerConfig, services, commands, authClient);
         Traffic traffic = new Traffic();
         messenger.countIn(traffic);
         MonitorAdmin admin = new MonitorAdmin(
@@ -248,22 +246,13 @@ public final class MonDaemon {
         admin.register(adminTable);
         new ElectionAdmin(quorum.connectivity(), membership).register(adminTable);
         elections = admin.elections();
-        metrics = new MetricsModule(
-                name, services, daemonHealth, manager::imageSamples, managerConfig, admin.counters(), reactor);
+        metrics = new MetricsModule(name, services, manager::imageSamples, managerConfig, admin.counters(), reactor);
         crashes = new CrashCommands(configKeys, managerConfig, clock);
         health.addChecks(crashes::check);
         CommandCatalog catalog = new CommandCatalog();
-        new Commands(
-                        name,
-                        services,
-                        config,
-                        clock,
-                        env.metadata(),
-                        crashes,
-                        manager.daemonConfigs(),
-                        List.of(config, managerConfig),
-                        manager::send)
-                .register(catalog);
+        crashes.register(catalog);
+        new DaemonConfigCommands(services.daemonConfigs(), List.of(config, managerConfig)).register(catalog);
+        new Commands(name, services, config, clock, env.metadata(), manager::send).register(catalog);
         manager.register(catalog);
         metrics.register(catalog);
         new BackupCommand(store, osdmap, clock).register(catalog);
@@ -277,10 +266,9 @@ public final class MonDaemon {
         log.joins(new LogForwarder());
         mapLogger = new MapLogger(services);
         configReport = new ConfigReport(config);
-        peers.configs(manager.daemonConfigs()::reported);
         auth.wantsGlobalIds(this::askForGlobalIds);
         auth.serves(() -> membership.state().isInQuorum());
-        health.addChecks(new QuorumHealth(name, services, manager.daemonConfigs(), config)::check);
+        health.addChecks(new QuorumHealth(name, services, config)::check);
         monmap.listen(() -> reactor.execute(() -> membership.bootstrap("the monitor map changed")));
     }
 
@@ -323,7 +311,7 @@ public final class MonDaemon {
         listen();
         leftNanos = env.clock().nanoTime();
         membership.start();
-        timer = env.reactor().schedule(untilTick(), this::tick);
+        timer.set(untilTick(), this::tick);
     }
 
     private void listen() {
@@ -389,7 +377,7 @@ public final class MonDaemon {
             services.monmap().bringUpToDate();
             StoreTransaction metadata = new StoreTransaction();
             services.monmap().rememberMetadata(name, env.metadata(), metadata);
-            elector.peerMetadata().forEach((rank, m) -> {
+            membership.elector().peerMetadata().forEach((rank, m) -> {
                 if (quorum.contains(rank)) {
                     services.monmap()
                             .rememberMetadata(services.monmap().map().ranks().get(rank), m, metadata);
@@ -429,7 +417,11 @@ public final class MonDaemon {
 
         private void inQuorum(int epoch) {
             int leader = membership.leader();
-            monitor.quorum(epoch, leader, membership.state() == MonState.LEADER, elector.featuresOf(leader));
+            monitor.quorum(
+                    epoch,
+                    leader,
+                    membership.state() == MonState.LEADER,
+                    membership.elector().featuresOf(leader));
             services.log().quorumFormed();
             manager.quorumFormed();
         }
@@ -551,7 +543,7 @@ public final class MonDaemon {
         if (stopped) {
             return;
         }
-        timer = env.reactor().schedule(untilTick(), this::tick);
+        timer.set(untilTick(), this::tick);
         monitor.tick();
         long lease = PaxosSettings.of(env.config()).lease().toNanos();
         if (!membership.state().isInQuorum() && env.clock().nanoTime() - leftNanos > 2 * lease) {
@@ -579,9 +571,7 @@ public final class MonDaemon {
 
     public void stop() {
         stopped = true;
-        if (timer != null) {
-            timer.cancel();
-        }
+        timer.cancel();
         timeCheck.stop();
         membership.stop();
         ranks.stop();

@@ -15,7 +15,7 @@ import java.util.function.Consumer;
 /**
  * The health checks of the monitors themselves, which the leader performs. Ceph: HealthMonitor::check_leader_health.
  */
-record QuorumHealth(String name, Services services, DaemonConfigs configs, Config config) {
+record QuorumHealth(String name, Services services, Config config) {
     void check(Consumer<HealthCheck> checks) {
         down(checks);
         skew(checks);
@@ -44,7 +44,7 @@ record QuorumHealth(String name, Services services, DaemonConfigs configs, Confi
         if (monitor.equals(name)) {
             return config.bool(option, true);
         }
-        DaemonConfigs.State reported = configs.of("mon." + monitor);
+        DaemonConfigs.State reported = services.daemonConfigs().of("mon." + monitor);
         // Daemons do not report options at their defaults. The default allows it.
         return reported != null
                 && (!reported.values().containsKey(option)
@@ -95,9 +95,6 @@ record QuorumHealth(String name, Services services, DaemonConfigs configs, Confi
                         + TimeCheck.text(status.allowedSeconds()) + "s (latency " + TimeCheck.text(latency) + "s)");
             }
         });
-        if (!names.isEmpty()) {
-            String summary = "clock skew detected on " + String.join(", ", names);
-            checks.accept(new HealthCheck("MON_CLOCK_SKEW", HealthCheck.WARN, summary, names.size(), detail));
-        }
+        Warnings.ifAny(checks, "MON_CLOCK_SKEW", "clock skew detected on " + String.join(", ", names), detail);
     }
 }

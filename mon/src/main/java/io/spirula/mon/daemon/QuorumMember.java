@@ -19,8 +19,7 @@ import io.spirula.mon.quorum.TimeCheck;
 import java.time.Duration;
 
 /** The parts of a monitor that take part in the quorum: probing, elections, synchronization, Paxos and time checks. */
-record QuorumMember(
-        Peers reach, Connectivity connectivity, Membership membership, Elector elector, TimeCheck timeCheck) {
+record QuorumMember(Peers reach, Connectivity connectivity, Membership membership, TimeCheck timeCheck) {
     static QuorumMember of(
             String name,
             EntityAddrs addrs,
@@ -35,6 +34,8 @@ record QuorumMember(
         Connectivity connectivity = new Connectivity(name, monmap::map, env.store(), env.committer(), links);
         Duration ping =
                 config.span("mon_elector_ping_timeout", Duration.ofSeconds(2)).dividedBy(4);
+        Duration timeout = config.span("mon_election_timeout", Duration.ofSeconds(5));
+        Duration lease = PaxosSettings.of(config).lease();
         Membership membership = new Membership(
                 name,
                 addrs,
@@ -45,34 +46,30 @@ record QuorumMember(
                 reach,
                 connectivity,
                 new PeerPings(env.reactor(), reach, connectivity, monmap::map, links),
-                listener);
-        Elector elector = new Elector(
-                new ElectionLogic(
-                        Elector.storedEpoch(env.store()),
-                        env.clock(),
-                        config.span("mon_election_timeout", Duration.ofSeconds(5)),
-                        PaxosSettings.of(config).lease()),
-                env.committer(),
-                env.reactor(),
-                reach,
-                membership.electionListener(),
-                monmap::map,
-                membership::electorate,
-                connectivity,
-                env.metadata(),
-                Features.PACIFIC);
-        StoreSync sync = new StoreSync(
-                env.store(),
-                env.committer(),
-                env.reactor(),
-                env.random(),
+                listener,
                 paxos,
-                membership.syncListener(),
-                config.span("mon_sync_timeout", Duration.ofSeconds(60)));
-        membership.wire(elector, paxos, sync);
+                (elections, electorate) -> new Elector(
+                        new ElectionLogic(Elector.storedEpoch(env.store()), env.clock(), timeout, lease),
+                        env.committer(),
+                        env.reactor(),
+                        reach,
+                        elections,
+                        monmap::map,
+                        electorate,
+                        connectivity,
+                        env.metadata(),
+                        Features.PACIFIC),
+                copies -> new StoreSync(
+                        env.store(),
+                        env.committer(),
+                        env.reactor(),
+                        env.random(),
+                        paxos,
+                        copies,
+                        config.span("mon_sync_timeout", Duration.ofSeconds(60))));
         paxos.sendWith(reach::send);
         TimeCheck timeCheck =
                 new TimeCheck(env.reactor(), reach::send, () -> config.real("mon_clock_drift_allowed", 0.05));
-        return new QuorumMember(reach, connectivity, membership, elector, timeCheck);
+        return new QuorumMember(reach, connectivity, membership, timeCheck);
     }
 }

@@ -35,7 +35,7 @@ public final class RebuiltStore implements AutoCloseable {
     private static final int CHANGES_AT_ONCE = 60;
 
     private final KeyValueStore store;
-    private final AutoCloseable resource;
+    private final Runnable release;
     private final OsdmapHistory maps;
     private StoreTransaction collected = new StoreTransaction();
 
@@ -44,9 +44,9 @@ public final class RebuiltStore implements AutoCloseable {
         this(store, () -> {});
     }
 
-    private RebuiltStore(KeyValueStore store, AutoCloseable resource) {
+    private RebuiltStore(KeyValueStore store, Runnable release) {
         this.store = store;
-        this.resource = resource;
+        this.release = release;
         maps = new OsdmapHistory(store);
     }
 
@@ -65,7 +65,7 @@ public final class RebuiltStore implements AutoCloseable {
             throw new StoreFailure(
                     "'" + folder + "' holds a monitor's store: move it away, or name a folder of its own");
         }
-        return new RebuiltStore(store, store);
+        return new RebuiltStore(store, store::close);
     }
 
     /** Assigns the store to a cluster. Throws StoreFailure if it belongs to another one. */
@@ -192,12 +192,6 @@ public final class RebuiltStore implements AutoCloseable {
     @Override
     public void close() {
         flush();
-        try {
-            resource.close();
-        } catch (RuntimeException e) {
-            throw e;
-        } catch (Exception e) {
-            throw new IllegalStateException(e);
-        }
+        release.run();
     }
 }

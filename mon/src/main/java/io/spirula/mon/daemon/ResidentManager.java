@@ -1,14 +1,16 @@
 package io.spirula.mon.daemon;
 
+import io.spirula.common.admin.AdminCommands;
 import io.spirula.common.auth.AuthSettings;
 import io.spirula.common.auth.MonAuthClient;
 import io.spirula.common.auth.ServiceAuthServer;
 import io.spirula.common.command.CommandTable;
+import io.spirula.common.command.Json;
 import io.spirula.common.config.Config;
-import io.spirula.common.maps.OsdMap;
 import io.spirula.common.maps.mgr.MgrMap;
 import io.spirula.common.message.Message;
 import io.spirula.common.message.mon.LogEntry;
+import io.spirula.common.metrics.PerfRegistry;
 import io.spirula.common.monclient.ClusterLogClient;
 import io.spirula.common.msgr.Messenger;
 import io.spirula.common.msgr.Traffic;
@@ -21,9 +23,6 @@ import io.spirula.mon.balancer.Balancer;
 import io.spirula.mon.balancer.BalancerCommands;
 import io.spirula.mon.cluster.Services;
 import io.spirula.mon.manager.ManagerRole;
-import io.spirula.mon.mgr.DaemonConfigs;
-import io.spirula.mon.mgr.DaemonHealth;
-import io.spirula.mon.mgrmap.ManagerAdmin;
 import io.spirula.mon.mgrmap.MgrmapService;
 import io.spirula.mon.pool.AutoscaleCommands;
 import io.spirula.mon.pool.PgNumSteps;
@@ -39,12 +38,9 @@ import io.spirula.mon.volume.Subvolumes;
 import io.spirula.mon.volume.VolumesModule;
 import java.time.Duration;
 import java.time.ZoneId;
-import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
-import java.util.Set;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -58,7 +54,6 @@ final class ResidentManager {
     private final MonDaemon.Env env;
     private final Config config;
     private final Services services;
-    private final DaemonConfigs daemonConfigs = new DaemonConfigs();
     private final ManagerRole role;
     private final Messenger messenger;
     private final ClusterLogClient log;
@@ -68,10 +63,11 @@ final class ResidentManager {
     private final ManagementServer server;
     private final CommandRunner commands;
     private final VolumesModule volumes;
-    private @Nullable ImageClient imageClient;
-    private @Nullable TaskCommands imageTasks;
-    private @Nullable SnapshotScheduler imageSnapshots;
-    private @Nullable ImageMetrics imageMetrics;
+    private @Nullable RbdSupport rbd;
+
+    /** The parts of the module {@code rbd_support}, which exist only if the manager has access to images. */
+    private record RbdSupport(
+            ImageClient client, TaskCommands tasks, SnapshotScheduler snapshots, ImageMetrics metrics) {}
 
     /**
      * Creates the manager of one monitor.
@@ -83,7 +79,6 @@ final class ResidentManager {
             MonDaemon.Env env,
             Config config,
             Services services,
-            DaemonHealth daemonHealth,
             CommandRunner commands,
             MonAuthClient authClient) {
         this.monitor = monitor;
@@ -94,8 +89,8 @@ final class ResidentManager {
         volumes = new VolumesModule(services, env.config(), env.reactor(), commands);
         Traffic traffic = new Traffic();
         CommandTable own = new CommandTable();
-        new ManagerAdmin(services.mgrmap(), config, traffic.group()).register(own);
-        role = new ManagerRole(services, daemonHealth, daemonConfigs, commands, own, env.clock(), config);
+        registerOwn(own, services.mgrmap(), config, traffic);
+        role = new ManagerRole(services, commands, own, env.clock(), config);
         AuthSettings settings = AuthSettings.configured(EntityType.MGR, env.config());
         ServiceAuthServer authServer =
                 new ServiceAuthServer(settings, services.auth().keyServer(), env.random());
@@ -116,6 +111,17 @@ final class ResidentManager {
                 .client(config.name(), () -> new EntityId(EntityType.MGR, GLOBAL_ID), messenger::addrs, env.reactor());
     }
 
+    /** Adds the commands of {@code ceph tell mgr}. Source: mgr/ClusterState.cc and mgr/MgrStandby.cc. */
+    private static void registerOwn(CommandTable own, MgrmapService mgrmap, Config config, Traffic traffic) {
+        PerfRegistry counters = new PerfRegistry();
+        counters.add(traffic.group());
+        new AdminCommands(config, counters).register(own);
+        own.add("mgr_status", "Dump mgr status", "mgr", "r", call -> {
+            Json status = Json.object().put("mgrmap_epoch", mgrmap.map().epoch());
+            return Json.answer(call, status.put("initialized", true));
+        });
+    }
+
     /** Registers the commands of the manager's modules. */
     void register(CommandCatalog catalog) {
         new BalancerCommands(balancer, services.osdmap(), services.pgMap(), services.config(), config)
@@ -130,37 +136,18 @@ final class ResidentManager {
     }
 
     void removeImagesWith(Images.Connector connector) {
-        imageClient = new ImageClient(connector, services, config, env.reactor());
-        imageTasks = new TaskCommands(imageClient, services, config, env.reactor(), env.random());
-        imageTasks.register(commands);
-        new ScheduleCommands(imageClient, services, env.clock()).register(commands);
-        imageSnapshots = new SnapshotScheduler(
-                imageClient,
-                services.configKeys(),
-                config,
-                env.clock(),
-                text -> log.log(LogEntry.Level.WARN, text, LogEntry.CLUSTER));
-        imageMetrics = new ImageMetrics(config, env.reactor(), imageClient::names);
+        ImageClient client = new ImageClient(connector, services, config, env.reactor());
+        TaskCommands tasks = new TaskCommands(client, services, config, env.reactor(), env.random());
+        tasks.register(commands);
+        new ScheduleCommands(client, services, env.clock()).register(commands);
+        Consumer<String> warn = text -> log.log(LogEntry.Level.WARN, text, LogEntry.CLUSTER);
+        SnapshotScheduler snapshots = new SnapshotScheduler(client, services.configKeys(), config, env.clock(), warn);
+        rbd = new RbdSupport(client, tasks, snapshots, new ImageMetrics(config, env.reactor(), client::names));
     }
 
     /** Returns the totals of the rbd images that are counted. */
     List<ImageMetrics.Sample> imageSamples() {
-        return imageMetrics == null ? List.of() : imageMetrics.samples();
-    }
-
-    private void countImages(ImageMetrics metrics) {
-        OsdMap map = services.osdmap().map();
-        Map<Long, String> pools = new HashMap<>();
-        Set<Long> forImages = new HashSet<>();
-        if (services.mgrmap().map().modules().contains(MgrmapService.PROMETHEUS)) {
-            map.pools().forEach((id, pool) -> {
-                pools.put(id, Objects.requireNonNull(map.poolName(id)));
-                if (pool.applications().containsKey("rbd")) {
-                    forImages.add(id);
-                }
-            });
-        }
-        role.countImages(metrics.tick(pools, forImages::contains), metrics::add);
+        return rbd == null ? List.of() : rbd.metrics.samples();
     }
 
     /**
@@ -169,14 +156,9 @@ final class ResidentManager {
      */
     void stopTasks() {
         volumes.stop();
-        if (imageClient != null) {
-            imageClient.stop();
+        if (rbd != null) {
+            rbd.client.stop();
         }
-    }
-
-    /** Returns the configurations that the daemons have reported. */
-    DaemonConfigs daemonConfigs() {
-        return daemonConfigs;
     }
 
     /** Starts listening on a port of the monitor's host. */
@@ -195,8 +177,8 @@ final class ResidentManager {
     /** Deactivates the manager after another monitor has become the leader. */
     void deactivate() {
         stopTasks();
-        if (imageMetrics != null) {
-            imageMetrics.clear();
+        if (rbd != null) {
+            rbd.metrics.clear();
         }
         role.deactivate();
         server.stop();
@@ -238,14 +220,12 @@ final class ResidentManager {
         volumes.tick();
         services.serviceDaemons()
                 .expire(Duration.ofMillis(Math.round(1000 * config.real("mgr_service_beacon_grace", 60))));
-        if (imageTasks != null) {
-            imageTasks.tick();
-        }
-        if (imageSnapshots != null) {
-            imageSnapshots.tick();
-        }
-        if (imageMetrics != null) {
-            countImages(imageMetrics);
+        if (rbd != null) {
+            rbd.tasks.tick();
+            rbd.snapshots.tick();
+            boolean counts = services.mgrmap().map().modules().contains(MgrmapService.PROMETHEUS);
+            Map<Long, String> pools = counts ? services.osdmap().map().poolNames() : Map.of();
+            role.countImages(rbd.metrics.tick(pools, rbd.client.pools()::containsKey), rbd.metrics::add);
         }
     }
 

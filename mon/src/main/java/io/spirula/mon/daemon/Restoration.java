@@ -16,6 +16,7 @@ import io.spirula.mon.backup.Backup;
 import io.spirula.mon.mdsmap.FsRestoration;
 import io.spirula.mon.mgrmap.MgrmapService;
 import io.spirula.mon.monmap.MonmapService;
+import io.spirula.mon.osdmap.OsdIds;
 import io.spirula.mon.store.KeyValueStore;
 import io.spirula.mon.store.MemoryKeyValueStore;
 import io.spirula.mon.store.StoreFailure;
@@ -27,7 +28,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.stream.IntStream;
 
 /**
  * Makes a monitor's store of a backup and of the data that was collected from the OSDs.
@@ -80,10 +80,7 @@ public final class Restoration {
             throw new StoreFailure(
                     "this host's clock shows " + now + ", and the cluster was alive at " + latest + ": set the clock");
         }
-        List<Integer> osds = IntStream.range(0, map.maxOsd())
-                .filter(osd -> map.exists(osd) && !map.osd(osd).has(OsdState.DESTROYED))
-                .boxed()
-                .toList();
+        List<Integer> osds = OsdIds.existing(map, osd -> !map.osd(osd).has(OsdState.DESTROYED));
         List<Integer> absent =
                 osds.stream().filter(osd -> isAbsent(store, map.osd(osd))).toList();
         List<Integer> missing =
@@ -106,7 +103,7 @@ public final class Restoration {
         MonMap monMap = MonMap.of(backup.fsid(), epoch, now, List.of(monitor))
                 .withElections(monitors().strategy(), Collections.emptyNavigableSet());
         List<Integer> keyless =
-                alive.stream().filter(osd -> all.find(name(osd)) == null).toList();
+                alive.stream().filter(osd -> all.find(OsdIds.name(osd)) == null).toList();
         return new Result(store.finish(contents, monMap, now), all, keyless);
     }
 
@@ -145,13 +142,8 @@ public final class Restoration {
                 .forEach((name, auth) ->
                         all.merge(name, auth, (before, now) -> new EntityAuth(now.key(), before.caps())));
         all.putAll(given.entries());
-        Set<EntityName> present =
-                Set.copyOf(osds.stream().map(Restoration::name).toList());
+        Set<EntityName> present = Set.copyOf(osds.stream().map(OsdIds::name).toList());
         all.keySet().removeIf(name -> name.type() == EntityType.OSD && !present.contains(name));
         return new Keyring(all);
-    }
-
-    private static EntityName name(int osd) {
-        return new EntityName(EntityType.OSD, Integer.toString(osd));
     }
 }

@@ -7,6 +7,7 @@ import io.spirula.common.maps.mon.MonMap;
 import io.spirula.common.message.Message;
 import io.spirula.common.message.quorum.MonElection;
 import io.spirula.common.message.quorum.MonFeatures;
+import io.spirula.mon.service.Alarm;
 import io.spirula.mon.store.Committer;
 import io.spirula.mon.store.KeyValueStore;
 import io.spirula.mon.store.StoreTransaction;
@@ -18,7 +19,6 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -57,7 +57,6 @@ public final class Elector {
 
     private final ElectionLogic logic;
     private final Committer committer;
-    private final Reactor reactor;
     private final Network network;
     private final Listener listener;
     private final Supplier<MonMap> map;
@@ -68,7 +67,7 @@ public final class Elector {
     private final ArrayDeque<ElectionEvent> queue = new ArrayDeque<>();
     private final SortedMap<Integer, Map<String, String>> peerMetadata = new TreeMap<>();
     private final SortedMap<Integer, MonFeatures> peerFeatures = new TreeMap<>();
-    private Reactor.@Nullable Timer timer;
+    private final Alarm timer;
     private boolean persisting;
     private boolean busy;
 
@@ -85,7 +84,7 @@ public final class Elector {
             long features) {
         this.logic = logic;
         this.committer = committer;
-        this.reactor = reactor;
+        timer = new Alarm(reactor);
         this.network = network;
         this.listener = listener;
         this.map = map;
@@ -121,7 +120,7 @@ public final class Elector {
 
     /** Stops taking part in elections until the next {@link #start}. */
     public void cancel() {
-        disarm();
+        timer.cancel();
         queue.clear();
         logic.reset();
     }
@@ -191,13 +190,10 @@ public final class Elector {
             }
             case ElectionEffect.Win w -> listener.won(w.epoch(), w.quorum());
             case ElectionEffect.Lose l -> listener.lost(l.epoch(), l.leader(), l.quorum());
-            case ElectionEffect.Arm a -> {
-                disarm();
-                timer = reactor.schedule(a.after(), () -> on(new ElectionEvent.TimedOut()));
-            }
-            case ElectionEffect.Disarm d -> disarm();
+            case ElectionEffect.Arm a -> timer.set(a.after(), () -> on(new ElectionEvent.TimedOut()));
+            case ElectionEffect.Disarm d -> timer.cancel();
             case ElectionEffect.Bootstrap b -> {
-                disarm();
+                timer.cancel();
                 listener.bootstrap("the election failed");
             }
         }
@@ -231,12 +227,5 @@ public final class Elector {
                 CephRelease.PACIFIC.number(),
                 scores,
                 m.strategy());
-    }
-
-    private void disarm() {
-        if (timer != null) {
-            timer.cancel();
-            timer = null;
-        }
     }
 }

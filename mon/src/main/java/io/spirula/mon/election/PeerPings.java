@@ -4,6 +4,7 @@ import io.spirula.common.env.Reactor;
 import io.spirula.common.maps.mon.MonMap;
 import io.spirula.common.message.Message;
 import io.spirula.common.message.quorum.MonPing;
+import io.spirula.mon.service.Alarm;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.SortedMap;
@@ -47,7 +48,7 @@ public final class PeerPings {
     /** The links by the other monitor's name, because ranks change. */
     private final SortedMap<String, Link> links = new TreeMap<>();
 
-    private Reactor.@Nullable Timer timer;
+    private final Alarm timer;
     private long due;
 
     public PeerPings(
@@ -57,6 +58,7 @@ public final class PeerPings {
             Supplier<MonMap> map,
             Supplier<ConnectivitySettings> settings) {
         this.reactor = reactor;
+        timer = new Alarm(reactor);
         this.network = network;
         this.connectivity = connectivity;
         this.map = map;
@@ -78,21 +80,14 @@ public final class PeerPings {
     private void begin(int rank, Link link) {
         links.put(map.get().ranks().get(rank), link);
         ping(rank, link);
-        if (timer == null) {
+        if (!timer.isSet()) {
             schedule();
         }
     }
 
     public void stop() {
         links.clear();
-        if (timer != null) {
-            timer.cancel();
-            timer = null;
-        }
-    }
-
-    private static Duration span(long nanos) {
-        return Duration.ofNanos(nanos);
+        timer.cancel();
     }
 
     private long now() {
@@ -144,7 +139,7 @@ public final class PeerPings {
             long span = Math.max(0, link.sent - link.accounted);
             link.accounted += span;
             link.alive = true;
-            connectivity.alive(rank, span(span));
+            connectivity.alive(rank, Duration.ofNanos(span));
         }
     }
 
@@ -157,7 +152,7 @@ public final class PeerPings {
     private void schedule() {
         Duration interval = settings.get().interval();
         due = now() + interval.toNanos();
-        timer = reactor.schedule(interval, this::check);
+        timer.set(interval, this::check);
     }
 
     private void check() {
@@ -180,7 +175,7 @@ public final class PeerPings {
         if (link.alive ? silent > timeout : silent >= timeout) {
             link.alive = false;
             link.accounted += silent;
-            connectivity.dead(rank, span(silent));
+            connectivity.dead(rank, Duration.ofNanos(silent));
         }
         boolean lost = !link.alive && now() - link.sent >= GIVEN_UP * timeout && network.isConnected(rank);
         if (link.asked == null || lost) {

@@ -24,7 +24,7 @@ import java.util.TreeMap;
 /**
  * The commands that create and remove file systems, and change their pools. Source of their answers: mon/FSCommands.cc.
  */
-public final class FsCommands {
+public record FsCommands(Services services, MdsmapService mdsmap, FsLookup lookup) {
     private static final String APPLICATION = "cephfs";
     private static final String SURE = "Add --yes-i-really-mean-it if you are sure you wish to continue.";
 
@@ -32,16 +32,6 @@ public final class FsCommands {
         METADATA,
         FIRST_DATA,
         MORE_DATA
-    }
-
-    private final Services services;
-    private final MdsmapService mdsmap;
-    private final FsLookup lookup;
-
-    public FsCommands(Services services) {
-        this.services = services;
-        mdsmap = services.mdsmap();
-        lookup = new FsLookup(services);
     }
 
     public void register(CommandCatalog commands) {

@@ -27,16 +27,7 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /** The commands that show file systems and metadata servers. Source of their answers: mon/MDSMonitor.cc. */
-public final class FsQueries {
-    private final Services services;
-    private final MdsmapService mdsmap;
-    private final FsLookup lookup;
-
-    public FsQueries(Services services) {
-        this.services = services;
-        mdsmap = services.mdsmap();
-        lookup = new FsLookup(services);
-    }
+public record FsQueries(Services services, MdsmapService mdsmap, FsLookup lookup) {
 
     public void register(CommandCatalog commands) {
         commands.on("mds stat", this::stat);

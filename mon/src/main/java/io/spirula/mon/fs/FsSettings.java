@@ -8,7 +8,6 @@ import io.spirula.common.maps.fs.FsFeatures;
 import io.spirula.common.maps.fs.MdsMap;
 import io.spirula.common.message.CompatSet;
 import io.spirula.common.types.Errno;
-import io.spirula.mon.cluster.Services;
 import io.spirula.mon.mdsmap.MdsmapService;
 import io.spirula.mon.service.CommandCatalog;
 import java.util.Map;
@@ -18,18 +17,10 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The commands that change the settings of file systems. Source of their answers: mon/FSCommands.cc. */
-public final class FsSettings {
+public record FsSettings(MdsmapService mdsmap, FsLookup lookup) {
     private static final int MAX_RANKS = 256;
     private static final int MIN_FILE_SIZE = 65_536;
     private static final int MIN_SESSION_SECONDS = 30;
-
-    private final MdsmapService mdsmap;
-    private final FsLookup lookup;
-
-    public FsSettings(Services services) {
-        mdsmap = services.mdsmap();
-        lookup = new FsLookup(services);
-    }
 
     public void register(CommandCatalog commands) {
         commands.on("fs set", this::set);

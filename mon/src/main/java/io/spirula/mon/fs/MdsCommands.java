@@ -15,16 +15,7 @@ import io.spirula.mon.service.CommandCatalog;
 import org.jspecify.annotations.Nullable;
 
 /** The commands that change the roles of metadata servers. Source of their answers: mon/MDSMonitor.cc. */
-public final class MdsCommands {
-    private final Services services;
-    private final MdsmapService mdsmap;
-    private final FsLookup lookup;
-
-    public MdsCommands(Services services) {
-        this.services = services;
-        mdsmap = services.mdsmap();
-        lookup = new FsLookup(services);
-    }
+public record MdsCommands(Services services, MdsmapService mdsmap, FsLookup lookup) {
 
     public void register(CommandCatalog commands) {
         commands.on("mds freeze", this::freeze);

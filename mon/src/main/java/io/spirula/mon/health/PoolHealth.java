@@ -12,18 +12,10 @@ import java.util.function.Consumer;
  * Checks for pools near their quotas, without an application, or with too few or too many placement groups; for unfound
  * objects; and for too few OSDs.
  */
-public final class PoolHealth {
+public record PoolHealth(HealthInput input, Consumer<HealthCheck> checks) {
     private static final String NAME_IT =
             "use 'ceph osd pool application enable <pool-name> <app-name>', where <app-name> is 'cephfs',"
                     + " 'rbd', 'rgw', or freeform for custom applications.";
-
-    private final HealthInput input;
-    private final Consumer<HealthCheck> checks;
-
-    private PoolHealth(HealthInput input, Consumer<HealthCheck> checks) {
-        this.input = input;
-        this.checks = checks;
-    }
 
     public static void check(HealthInput input, Consumer<HealthCheck> checks) {
         PoolHealth health = new PoolHealth(input, checks);

@@ -209,7 +209,7 @@ public final class LogService extends PaxosService implements ClusterLog {
             return;
         }
         List<LogEntry> fresh = new Decoder(newest).list(d -> d.get(LogEntry.CODEC));
-        SUBSCRIPTIONS.forEach((what, level) -> sessions.subscribers(what, (session, s) -> {
+        SUBSCRIPTIONS.forEach((what, level) -> sessions.subscribers(what, session -> {
             send(session, level, fresh);
             session.sent(what, version());
         }));

@@ -12,8 +12,8 @@ import java.util.regex.Pattern;
 /**
  * Answers the commands of Ceph's features that Spirula does not have: optional manager modules, orchestrators, CephFS
  * volumes. Monitoring tools send queries to every cluster, so queries are answered as by a Ceph cluster that does not
- * use the feature. Commands that would use a feature are refused. The table {@code commands.tsv} lists the
- * commands with their answers.
+ * use the feature. Commands that would use a feature are refused. The table {@code commands.tsv} lists the commands
+ * with their answers.
  */
 public final class AbsentCommands {
     private static final Pattern ARGUMENT = Pattern.compile("\\{(\\w+)}");

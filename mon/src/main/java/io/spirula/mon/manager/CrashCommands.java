@@ -18,6 +18,7 @@ import io.spirula.mon.config.ConfigKeyService;
 import io.spirula.mon.health.Warnings;
 import io.spirula.mon.service.Answers;
 import io.spirula.mon.service.CommandCatalog;
+import io.spirula.mon.service.Periodic;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -55,13 +56,13 @@ public final class CrashCommands {
     private final ConfigKeyService keys;
     private final Config config;
     private final Clock clock;
-    private long prunedNanos;
+    private final Periodic prunings;
 
     public CrashCommands(ConfigKeyService keys, Config config, Clock clock) {
         this.keys = keys;
         this.config = config;
         this.clock = clock;
-        prunedNanos = clock.nanoTime();
+        prunings = new Periodic(clock);
     }
 
     public void register(CommandCatalog commands) {
@@ -285,10 +286,9 @@ public final class CrashCommands {
 
     /** Removes crash reports that are older than the retention time, every ten minutes. */
     public void tick() {
-        if (clock.nanoTime() - prunedNanos < BETWEEN_PRUNINGS.toNanos()) {
+        if (!prunings.isDue(BETWEEN_PRUNINGS)) {
             return;
         }
-        prunedNanos = clock.nanoTime();
         Duration kept = config.span("mgr/crash/retain_interval", Duration.ofDays(365));
         olderThan(kept).forEach(id -> keys.remove(KEYS + id));
     }

@@ -23,24 +23,13 @@ import java.util.TreeMap;
 /**
  * The commands that show the configuration of running daemons ({@code ceph config show}). Daemons report it to the
  * manager. Source: mgr/DaemonServer.cc.
+ *
+ * @param here the configurations of the daemons in this process, which do not report them
  */
-public final class DaemonConfigCommands {
+public record DaemonConfigCommands(DaemonConfigs daemons, List<Config> here) {
     private static final int DEFAULT = 0;
     private static final List<String> SOURCES =
             List.of("default", "mon", "file", "env", "cmdline", "override", "final");
-
-    private final DaemonConfigs daemons;
-    private final List<Config> here;
-
-    /**
-     * Creates the commands.
-     *
-     * @param here the configurations of the daemons in this process, which do not report them
-     */
-    public DaemonConfigCommands(DaemonConfigs daemons, List<Config> here) {
-        this.daemons = daemons;
-        this.here = List.copyOf(here);
-    }
 
     public void register(CommandCatalog commands) {
         commands.on("config show", this::show);

@@ -30,12 +30,8 @@ import io.spirula.common.types.Uuid;
 import io.spirula.mon.CommandRunner;
 import io.spirula.mon.Permit;
 import io.spirula.mon.cluster.Services;
-import io.spirula.mon.mgr.DaemonConfigs;
-import io.spirula.mon.mgr.DaemonHealth;
-import io.spirula.mon.mgr.MdsCounters;
-import io.spirula.mon.mgr.PgMap;
 import io.spirula.mon.mgr.ServiceDaemons;
-import io.spirula.mon.osdmap.OsdmapService;
+import io.spirula.mon.osdmap.OsdIds;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -54,12 +50,7 @@ public final class ManagerRole implements Dispatcher {
     private static final String ACCESS_DENIED = "access denied: does your client key have mgr caps? "
             + "See http://docs.ceph.com/en/latest/mgr/administrator/#client-authentication";
 
-    private final OsdmapService osdmap;
-    private final PgMap pgMap;
-    private final MdsCounters mdsCounters;
-    private final DaemonHealth health;
-    private final DaemonConfigs configs;
-    private final ServiceDaemons serviceDaemons;
+    private final Services services;
     private final CommandRunner commands;
     private final CommandTable own;
     private final Uuid fsid;
@@ -76,20 +67,8 @@ public final class ManagerRole implements Dispatcher {
      *
      * @param own the commands for this particular process
      */
-    public ManagerRole(
-            Services services,
-            DaemonHealth health,
-            DaemonConfigs configs,
-            CommandRunner commands,
-            CommandTable own,
-            Clock clock,
-            Config config) {
-        osdmap = services.osdmap();
-        pgMap = services.pgMap();
-        mdsCounters = services.mdsCounters();
-        this.health = health;
-        this.configs = configs;
-        serviceDaemons = services.serviceDaemons();
+    public ManagerRole(Services services, CommandRunner commands, CommandTable own, Clock clock, Config config) {
+        this.services = services;
         this.commands = commands;
         this.own = own;
         fsid = services.monmap().map().fsid();
@@ -102,9 +81,7 @@ public final class ManagerRole implements Dispatcher {
     public boolean send(int osd, Message message) {
         for (Connection connection : connections) {
             AuthenticatedPeer peer = connection.authenticated();
-            if (peer != null
-                    && peer.name().type() == EntityType.OSD
-                    && peer.name().id().equals(Integer.toString(osd))) {
+            if (peer != null && peer.name().equals(OsdIds.name(osd))) {
                 connection.send(message);
                 return true;
             }
@@ -136,8 +113,8 @@ public final class ManagerRole implements Dispatcher {
         if (!active) {
             active = true;
             forget();
-            pgMap.follow(osdmap.map(), clock.now());
-            pgMap.sample(clock.now());
+            services.pgMap().follow(services.osdmap().map(), clock.now());
+            services.pgMap().sample(clock.now());
         }
     }
 
@@ -154,11 +131,11 @@ public final class ManagerRole implements Dispatcher {
     }
 
     private void forget() {
-        pgMap.clear();
-        mdsCounters.clear();
-        health.clear();
-        configs.clear();
-        serviceDaemons.clear();
+        services.pgMap().clear();
+        services.mdsCounters().clear();
+        services.daemonHealth().clear();
+        services.daemonConfigs().clear();
+        services.serviceDaemons().clear();
     }
 
     @Override
@@ -166,9 +143,9 @@ public final class ManagerRole implements Dispatcher {
         connections.remove(connection);
         AuthenticatedPeer peer = connection.authenticated();
         if (peer != null) {
-            mdsCounters.forget(peer.globalId());
-            health.forget(peer.name().toString());
-            configs.forget(peer.name().toString());
+            services.mdsCounters().forget(peer.globalId());
+            services.daemonHealth().forget(peer.name().toString());
+            services.daemonConfigs().forget(peer.name().toString());
         }
     }
 
@@ -182,24 +159,25 @@ public final class ManagerRole implements Dispatcher {
         connections.add(connection);
         switch (message) {
             case MgrOpen m -> {
-                mdsCounters.forget(peer.globalId());
+                services.mdsCounters().forget(peer.globalId());
                 register(connection, peer, m);
-                configs.reported(peer.name().toString(), m.config());
+                services.daemonConfigs().reported(peer.name().toString(), m.config());
                 configure(connection);
             }
             case MgrClose m -> {
-                serviceDaemons.unregister(new ServiceDaemons.Name(m.serviceName(), m.daemonName()), peer.globalId());
+                services.serviceDaemons()
+                        .unregister(new ServiceDaemons.Name(m.serviceName(), m.daemonName()), peer.globalId());
                 connection.send(m); // The daemon waits for this.
             }
             case MgrReport m -> {
                 serviceReport(connection, peer, m);
-                health.apply(peer.name().toString(), m.healthMetrics());
+                services.daemonHealth().apply(peer.name().toString(), m.healthMetrics());
                 if (isOsd(connection)) {
                     imageLoads.accept(ImageLoad.reported(m));
                 } else if (peer.name().type() == EntityType.MDS) {
-                    mdsCounters.apply(peer.globalId(), m, clock.nanoTime());
+                    services.mdsCounters().apply(peer.globalId(), m, clock.nanoTime());
                 }
-                configs.reported(peer.name().toString(), m.config());
+                services.daemonConfigs().reported(peer.name().toString(), m.config());
             }
             case PgStatsReport m -> stats(peer, m);
             case MgrCommand m ->
@@ -229,8 +207,9 @@ public final class ManagerRole implements Dispatcher {
             return;
         }
         var name = new ServiceDaemons.Name(m.serviceName(), m.daemonName());
-        if (serviceDaemons.register(
-                name, peer.globalId(), connection.peerAddrs().front(), service.metadata(), service.status())) {
+        if (services.serviceDaemons()
+                .register(
+                        name, peer.globalId(), connection.peerAddrs().front(), service.metadata(), service.status())) {
             connection.attach(name);
         } else {
             LOG.warn("{} is not added to the service map, which is full", peer.name());
@@ -239,7 +218,7 @@ public final class ManagerRole implements Dispatcher {
 
     private void serviceReport(Connection connection, AuthenticatedPeer peer, MgrReport m) {
         if (connection.attachment() instanceof ServiceDaemons.Name name
-                && !serviceDaemons.reported(name, peer.globalId(), m.daemonStatus())) {
+                && !services.serviceDaemons().reported(name, peer.globalId(), m.daemonStatus())) {
             // The daemon was silent for too long. It registers again on a new connection.
             connection.close();
             reset(connection);
@@ -247,20 +226,15 @@ public final class ManagerRole implements Dispatcher {
     }
 
     private void stats(AuthenticatedPeer peer, PgStatsReport m) {
-        if (peer.name().type() != EntityType.OSD || !m.fsid().equals(fsid)) {
+        int osd = OsdIds.of(peer.name());
+        if (osd < 0 || !m.fsid().equals(fsid)) {
             return;
         }
-        int osd;
-        try {
-            osd = Integer.parseInt(peer.name().id());
-        } catch (NumberFormatException e) {
-            return;
-        }
-        pgMap.apply(osd, m, osdmap.map());
-        pgMap.sample(clock.now());
+        services.pgMap().apply(osd, m, services.osdmap().map());
+        services.pgMap().sample(clock.now());
         m.pgStats().forEach((pg, s) -> {
             if ((s.state() & PgState.ACTIVE) != 0) {
-                osdmap.created(pg);
+                services.osdmap().created(pg);
             }
         });
     }

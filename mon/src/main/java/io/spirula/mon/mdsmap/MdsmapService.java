@@ -8,7 +8,6 @@ import io.spirula.common.maps.fs.FsMap;
 import io.spirula.common.maps.fs.FsMapUser;
 import io.spirula.common.maps.fs.MdsInfo;
 import io.spirula.common.maps.fs.MdsMap;
-import io.spirula.common.message.Message;
 import io.spirula.common.message.mon.FsMapMessage;
 import io.spirula.common.message.mon.FsMapUserMessage;
 import io.spirula.common.message.mon.MdsMapMessage;
@@ -28,7 +27,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -73,8 +71,7 @@ public final class MdsmapService extends PaxosService {
 
     /** Returns the map of an epoch, or null if it is not in the store. */
     public @Nullable FsMap mapOf(long epoch) {
-        Bytes stored = stored(Long.toString(epoch));
-        return epoch == map.epoch() ? map : stored == null ? null : FsMap.CODEC.fromBytes(stored);
+        return epoch == map.epoch() ? map : stored(Long.toString(epoch), FsMap.CODEC);
     }
 
     /** Changes the next map. */
@@ -104,8 +101,7 @@ public final class MdsmapService extends PaxosService {
 
     /** Returns the facts that a daemon reported about itself when it started. */
     public Map<String, String> metadata(long gid) {
-        Bytes stored = store().get(METADATA, Long.toString(gid));
-        return stored == null ? Map.of() : DaemonMetadata.decode(stored);
+        return DaemonMetadata.decode(store().get(METADATA, Long.toString(gid)));
     }
 
     @Override
@@ -146,13 +142,7 @@ public final class MdsmapService extends PaxosService {
 
     @Override
     protected void afterCommit() {
-        for (Session session : sessions.all()) {
-            for (String what : List.copyOf(session.subscriptions().keySet())) {
-                if (isSubscription(what)) {
-                    send(session, what);
-                }
-            }
-        }
+        sessions.subscriptions(MdsmapService::isSubscription, this::send);
         listeners.forEach(l -> l.accept(map));
     }
 
@@ -169,8 +159,10 @@ public final class MdsmapService extends PaxosService {
     public void send(Session session, String what) {
         FsMap seen = visible(map, session.caps());
         switch (what) {
-            case "fsmap" -> send(session, what, seen.epoch(), () -> new FsMapMessage(seen.epoch(), seen.encoded()));
-            case "fsmap.user" -> send(session, what, seen.epoch(), () -> new FsMapUserMessage(FsMapUser.of(seen)));
+            case "fsmap" ->
+                session.sendIfNewer(what, seen.epoch(), () -> new FsMapMessage(seen.epoch(), seen.encoded()));
+            case "fsmap.user" ->
+                session.sendIfNewer(what, seen.epoch(), () -> new FsMapUserMessage(FsMapUser.of(seen)));
             default -> {
                 int id =
                         what.equals("mdsmap") ? seen.defaultId() : Integer.parseInt(what.substring("mdsmap.".length()));
@@ -179,21 +171,12 @@ public final class MdsmapService extends PaxosService {
                         ? seen.viewOf(session.peer().globalId())
                         : seen.fileSystems().get(id);
                 if (fs != null) {
-                    send(
-                            session,
+                    session.sendIfNewer(
                             what,
                             fs.epoch(),
                             () -> MdsMapMessage.of(osdmap.map().fsid(), isServer ? fs : fs.forClients()));
                 }
             }
-        }
-    }
-
-    private static void send(Session session, String what, int epoch, Supplier<Message> message) {
-        Session.Subscription s = session.subscriptions().get(what);
-        if (s != null && s.next() <= epoch) {
-            session.send(message.get());
-            session.sent(what, epoch);
         }
     }
 }

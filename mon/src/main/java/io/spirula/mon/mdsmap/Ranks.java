@@ -6,13 +6,13 @@ import io.spirula.common.maps.fs.MdsInfo;
 import io.spirula.common.maps.fs.MdsMap;
 import io.spirula.common.maps.fs.MdsState;
 import io.spirula.common.monclient.ClusterLog;
+import io.spirula.mon.service.Alarm;
 import io.spirula.mon.service.Proposals;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps the ranks of all file systems served, on the leader: replaces daemons whose beacons have stopped, gives failed
@@ -31,7 +31,7 @@ public final class Ranks {
     private final Config config;
     private final Reactor reactor;
     private final Map<Long, Long> heardNanos = new TreeMap<>();
-    private Reactor.@Nullable Timer timer;
+    private final Alarm timer;
     private long tickedNanos;
 
     public Ranks(MdsmapService service, Proposals proposals, ClusterLog log, Config config, Reactor reactor) {
@@ -40,6 +40,7 @@ public final class Ranks {
         this.log = log;
         this.config = config;
         this.reactor = reactor;
+        timer = new Alarm(reactor);
         service.listen(map -> schedule(Duration.ZERO));
     }
 
@@ -50,10 +51,7 @@ public final class Ranks {
     }
 
     public void stop() {
-        if (timer != null) {
-            timer.cancel();
-            timer = null;
-        }
+        timer.cancel();
     }
 
     void heard(long gid) {
@@ -63,7 +61,7 @@ public final class Ranks {
     private void schedule(Duration delay) {
         stop();
         if (proposals.isLeading() && !service.map().daemons().isEmpty()) {
-            timer = reactor.schedule(delay, () -> {
+            timer.set(delay, () -> {
                 schedule(TICK);
                 proposals.whenWriteable(this::tick);
             });

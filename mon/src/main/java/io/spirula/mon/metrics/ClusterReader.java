@@ -4,7 +4,6 @@ import io.spirula.common.maps.Osd;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.pg.stats.StoreStatfs;
 import io.spirula.mon.cluster.Services;
-import io.spirula.mon.mgr.DaemonHealth;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.SortedMap;
@@ -13,13 +12,11 @@ import java.util.TreeMap;
 /** Copies the state of the cluster from a monitor's services. Called on the monitor's reactor. */
 public final class ClusterReader {
     private final Services services;
-    private final DaemonHealth daemons;
     private final HealthHistory history;
     private final TreeMap<Integer, OsdMetadata> metadata = new TreeMap<>();
 
-    public ClusterReader(Services services, DaemonHealth daemons, HealthHistory history) {
+    public ClusterReader(Services services, HealthHistory history) {
         this.services = services;
-        this.daemons = daemons;
         this.history = history;
     }
 
@@ -31,12 +28,7 @@ public final class ClusterReader {
                 .ranks()
                 .forEach(name -> monitors.put(name, services.monmap().metadata(name)));
         Map<Long, StoreStatfs> spaces = new HashMap<>();
-        map.pools().keySet().forEach(pool -> {
-            StoreStatfs space = services.pgMap().poolSpace(pool);
-            if (space != null) {
-                spaces.put(pool, space);
-            }
-        });
+        map.pools().keySet().forEach(pool -> spaces.computeIfAbsent(pool, services.pgMap()::poolSpace));
         return new ClusterState(
                 services.monmap().map(),
                 services.quorum().get(),
@@ -51,7 +43,7 @@ public final class ClusterReader {
                 services.pgMap().space(map),
                 services.health().statusOf(services.health().lastChecks()),
                 history.events(),
-                daemons.slowOps(),
+                services.daemonHealth().slowOps(),
                 FsMetrics.read(services));
     }
 

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.NavigableSet;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
@@ -114,21 +115,8 @@ public final class MgrmapService extends PaxosService {
                 .map(m -> new MgrModule(m, true, "", Collections.emptyNavigableMap()))
                 .toList();
         MgrMap active = latest().withActive(name, gid, addrs, true, clock.now(), features);
-        pending = new MgrMap(
-                active.epoch(),
-                active.activeAddrs(),
-                active.activeGid(),
-                true,
-                active.activeName(),
-                active.standbys(),
-                active.modules(),
-                active.services(),
-                modules,
-                active.activeChange(),
-                active.alwaysOnModules(),
-                active.activeFeatures(),
-                active.lastFailureOsdEpoch(),
-                active.clients());
+        pending = active.withModules(active.modules(), modules, active.alwaysOnModules())
+                .withEpoch(active.epoch());
         propose();
     }
 
@@ -156,11 +144,7 @@ public final class MgrmapService extends PaxosService {
         }
         propose();
         TreeMap<String, String> services = new TreeMap<>(latest().services());
-        if (url.isEmpty()) {
-            services.remove(module);
-        } else {
-            services.put(module, url);
-        }
+        services.compute(module, (name, old) -> url.isEmpty() ? null : url);
         pending = latest().withServices(services).withEpoch(map.epoch() + 1);
     }
 
@@ -183,16 +167,12 @@ public final class MgrmapService extends PaxosService {
     /** Returns the map of an epoch, or null if it is not in the store. */
     @Nullable
     public MgrMap mapOf(long epoch) {
-        Bytes stored = stored(Long.toString(epoch));
-        return stored == null ? null : MgrMap.CODEC.fromBytes(stored);
+        return stored(Long.toString(epoch), MgrMap.CODEC);
     }
 
     @Override
     protected void updateFromPaxos(long version) {
-        Bytes stored = stored(Long.toString(version));
-        if (stored != null) {
-            map = MgrMap.CODEC.fromBytes(stored);
-        }
+        map = Objects.requireNonNullElse(mapOf(version), map);
     }
 
     @Override
@@ -202,21 +182,17 @@ public final class MgrmapService extends PaxosService {
 
     @Override
     protected void encodePending(StoreTransaction transaction, long version) {
-        transaction.put(prefix(), Long.toString(version), (pending == null ? map : pending).encoded());
+        transaction.put(prefix(), Long.toString(version), latest().encoded());
     }
 
     @Override
     protected void afterCommit() {
-        sessions.subscribers("mgrmap", (session, s) -> sendMap(session));
+        sessions.subscribers("mgrmap", this::sendMap);
         listener.accept(map);
     }
 
     /** Sends a subscriber the map if it is newer than the last one it received. */
     public void sendMap(Session session) {
-        Session.Subscription s = session.subscriptions().get("mgrmap");
-        if (s != null && s.next() <= map.epoch()) {
-            session.send(new MgrMapMessage(map.encoded()));
-            session.sent("mgrmap", map.epoch());
-        }
+        session.sendIfNewer("mgrmap", map.epoch(), () -> new MgrMapMessage(map.encoded()));
     }
 }

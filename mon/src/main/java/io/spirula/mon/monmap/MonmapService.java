@@ -107,8 +107,7 @@ public final class MonmapService extends PaxosService {
 
     @Override
     protected void updateFromPaxos(long version) {
-        Bytes stored = stored(Long.toString(version));
-        MonMap committed = stored == null ? null : MonMap.CODEC.fromBytes(stored);
+        MonMap committed = mapOf(version);
         if (committed != null && committed.epoch() > map.epoch()) {
             MonMap before = map;
             map = committed;
@@ -143,26 +142,20 @@ public final class MonmapService extends PaxosService {
     }
 
     public Map<String, String> metadata(String name) {
-        Bytes stored = store().get(METADATA, name);
-        return stored == null ? Map.of() : DaemonMetadata.decode(stored);
+        return DaemonMetadata.decode(store().get(METADATA, name));
     }
 
     public @Nullable MonMap mapOf(long epoch) {
-        Bytes stored = stored(Long.toString(epoch));
-        return stored == null ? null : MonMap.CODEC.fromBytes(stored);
+        return stored(Long.toString(epoch), MonMap.CODEC);
     }
 
     @Override
     protected void afterCommit() {
-        sessions.subscribers("monmap", (session, s) -> sendMap(session));
+        sessions.subscribers("monmap", this::sendMap);
     }
 
     /** Sends a subscriber the map if it is newer than the last one it received. */
     public void sendMap(Session session) {
-        Session.Subscription s = session.subscriptions().get("monmap");
-        if (s != null && s.next() <= map.epoch()) {
-            session.send(new MonMapMessage(map.encoded()));
-            session.sent("monmap", map.epoch());
-        }
+        session.sendIfNewer("monmap", map.epoch(), () -> new MonMapMessage(map.encoded()));
     }
 }

@@ -17,7 +17,6 @@ import io.spirula.common.maps.Osd;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.maps.OsdState;
 import io.spirula.common.types.EntityName;
-import io.spirula.common.types.EntityType;
 import io.spirula.common.types.Errno;
 import io.spirula.common.types.Uuid;
 import io.spirula.mon.auth.AuthService;
@@ -149,7 +148,7 @@ public record OsdLifeCommands(OsdmapService osdmap, AuthService auth, CrushEdits
         int osd = wanted >= 0 ? (int) wanted : free(map);
         add(map, osd, uuid);
         if (!key.isEmpty()) {
-            auth.put(name(osd), new EntityAuth(key, CAPS));
+            auth.put(OsdIds.name(osd), new EntityAuth(key, CAPS));
         }
         String deviceClass = secrets.path("crush_device_class").asText("");
         if (!deviceClass.isEmpty()) {
@@ -174,10 +173,6 @@ public record OsdLifeCommands(OsdmapService osdmap, AuthService auth, CrushEdits
         } catch (MalformedInput e) {
             throw new Refusal(Errno.EINVAL, "invalid cephx secret.");
         }
-    }
-
-    private static EntityName name(int osd) {
-        return new EntityName(EntityType.OSD, Integer.toString(osd));
     }
 
     private Outcome remove(CommandCall call) {
@@ -233,7 +228,7 @@ public record OsdLifeCommands(OsdmapService osdmap, AuthService auth, CrushEdits
 
     private void forgetKeys(int osd) {
         Uuid uuid = osdmap.pendingMap().osd(osd).uuid();
-        for (EntityName name : List.of(name(osd), EntityName.client("osd-lockbox." + uuid))) {
+        for (EntityName name : List.of(OsdIds.name(osd), EntityName.client("osd-lockbox." + uuid))) {
             if (auth.find(name) != null) {
                 auth.remove(name);
             }

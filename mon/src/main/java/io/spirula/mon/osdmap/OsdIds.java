@@ -4,6 +4,8 @@ import io.spirula.common.command.CommandCall;
 import io.spirula.common.command.Refusal;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.maps.UpActing;
+import io.spirula.common.types.EntityName;
+import io.spirula.common.types.EntityType;
 import io.spirula.common.types.Errno;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -24,6 +26,19 @@ public final class OsdIds {
 
     public static int of(CommandCall call, String argument) {
         return (int) call.integer(argument, -1);
+    }
+
+    /** Returns the id of the OSD with a name, or a negative number if the name is not an OSD's. */
+    public static int of(EntityName name) {
+        try {
+            return name.type() == EntityType.OSD ? Integer.parseInt(name.id()) : -1;
+        } catch (NumberFormatException e) {
+            return -1;
+        }
+    }
+
+    public static EntityName name(int osd) {
+        return new EntityName(EntityType.OSD, Integer.toString(osd));
     }
 
     public static boolean isAll(String text) {

@@ -22,6 +22,7 @@ import io.spirula.mon.service.Proposals;
 import io.spirula.mon.session.Session;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Handles the messages of OSDs to the monitors: boot, beacons, failure reports, and requests to change the OSD map.
@@ -57,48 +58,38 @@ public final class OsdReports {
 
     /** Handles a message if it is an OSD's report. Returns false otherwise. */
     public boolean dispatch(Session session, Message message) {
-        boolean isReport = switch (message) {
-            case OsdBoot m -> true;
-            case OsdAlive m -> true;
-            case OsdBeacon m -> true;
-            case OsdFailure m -> true;
-            case OsdMarkMeDown m -> true;
-            case OsdMarkMeDead m -> true;
-            case OsdPgTemp m -> true;
-            case OsdFull m -> true;
-            case OsdPgCreated m -> true;
-            case OsdPgReadyToMerge m -> true;
-            default -> false;
-        };
-        int osd = OsdmapService.osdOf(session);
-        if (!isReport || osd < 0 || !session.caps().allows("osd", "rwx")) {
+        int osd = OsdIds.of(session.name());
+        Runnable handler = handler(session, osd, message);
+        if (handler == null || osd < 0 || !session.caps().allows("osd", "rwx")) {
             session.finished();
-            return isReport;
+            return handler != null;
         }
         proposals.whenWriteable(() -> {
-            take(session, osd, message);
+            handler.run();
             proposals.whenCommitted(session::finished);
         });
         return true;
     }
 
-    private void take(Session session, int osd, Message message) {
-        switch (message) {
-            case OsdBoot m -> boots.boot(session, osd, m);
-            case OsdAlive m -> alive(session, osd, m);
-            case OsdBeacon m -> failures.beacon(session, osd, m);
-            case OsdFailure m -> failures.failure(session, osd, m);
-            case OsdMarkMeDown m -> failures.markMeDown(session, osd, m);
-            case OsdMarkMeDead m -> failures.markMeDead(osd, m);
-            case OsdPgTemp m -> pgTemp(session, osd, m);
-            case OsdFull m -> full(session, osd, m);
-            case OsdPgCreated m -> {
-                osdmap.created(m.pg());
-                osdmap.tick();
-            }
-            case OsdPgReadyToMerge m -> merges.ready(m);
-            default -> {}
-        }
+    /** Returns the task that handles a report, or null if the message is not one. */
+    private @Nullable Runnable handler(Session session, int osd, Message message) {
+        return switch (message) {
+            case OsdBoot m -> () -> boots.boot(session, osd, m);
+            case OsdAlive m -> () -> alive(session, osd, m);
+            case OsdBeacon m -> () -> failures.beacon(session, osd, m);
+            case OsdFailure m -> () -> failures.failure(session, osd, m);
+            case OsdMarkMeDown m -> () -> failures.markMeDown(session, osd, m);
+            case OsdMarkMeDead m -> () -> failures.markMeDead(osd, m);
+            case OsdPgTemp m -> () -> pgTemp(session, osd, m);
+            case OsdFull m -> () -> full(session, osd, m);
+            case OsdPgCreated m ->
+                () -> {
+                    osdmap.created(m.pg());
+                    osdmap.tick();
+                };
+            case OsdPgReadyToMerge m -> () -> merges.ready(m);
+            default -> null;
+        };
     }
 
     private void alive(Session session, int osd, OsdAlive m) {

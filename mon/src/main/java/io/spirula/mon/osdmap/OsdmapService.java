@@ -30,6 +30,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -352,14 +353,13 @@ public final class OsdmapService extends PaxosService {
     }
 
     public Map<String, String> metadata(int osd) {
-        Bytes stored = store().get(METADATA, Integer.toString(osd));
-        return stored == null ? Map.of() : DaemonMetadata.decode(stored);
+        return DaemonMetadata.decode(store().get(METADATA, Integer.toString(osd)));
     }
 
     @Override
     protected void afterCommit() {
-        sessions.subscribers("osdmap", (session, s) -> sendMaps(session));
-        sessions.subscribers("osd_pg_creates", (session, s) -> sendCreates(session));
+        sessions.subscribers("osdmap", this::sendMaps);
+        sessions.subscribers("osd_pg_creates", this::sendCreates);
     }
 
     /** Sends a subscriber the maps that it does not have yet. */
@@ -441,28 +441,22 @@ public final class OsdmapService extends PaxosService {
     }
 
     private Bytes encodedFull(int epoch) {
-        Bytes full = stored(FULL + Integer.toUnsignedString(epoch));
-        return full == null ? Bytes.EMPTY : full;
+        return Objects.requireNonNullElse(stored(FULL + Integer.toUnsignedString(epoch)), Bytes.EMPTY);
     }
 
     private Bytes encodedIncrement(int epoch) {
-        Bytes increment = stored(Integer.toUnsignedString(epoch));
-        return increment == null ? Bytes.EMPTY : increment;
+        return Objects.requireNonNullElse(stored(Integer.toUnsignedString(epoch)), Bytes.EMPTY);
     }
 
     /** Returns the map of an epoch, or null if it is not in the store. */
     public @Nullable OsdMap mapOf(long epoch) {
-        if (epoch == map.epoch()) {
-            return map;
-        }
-        Bytes full = stored(FULL + epoch);
-        return full == null ? null : OsdMap.CODEC.fromBytes(full);
+        return epoch == map.epoch() ? map : stored(FULL + epoch, OsdMap.CODEC);
     }
 
     /** Sends an OSD the placement groups that it must create. Ceph: send_pg_creates. */
     public void sendCreates(Session session) {
         Session.Subscription s = session.subscriptions().get("osd_pg_creates");
-        int osd = osdOf(session);
+        int osd = OsdIds.of(session.name());
         if (s == null || osd < 0) {
             return;
         }
@@ -476,17 +470,5 @@ public final class OsdmapService extends PaxosService {
             session.send(new OsdPgCreate2(map.epoch(), mine, Map.of()));
         }
         session.sent("osd_pg_creates", map.epoch());
-    }
-
-    /** Returns the id of the OSD that a session belongs to, or -1 if it is not an OSD's. */
-    public static int osdOf(Session session) {
-        if (session.name().type() != io.spirula.common.types.EntityType.OSD) {
-            return -1;
-        }
-        try {
-            return Integer.parseInt(session.name().id());
-        } catch (NumberFormatException e) {
-            return -1;
-        }
     }
 }

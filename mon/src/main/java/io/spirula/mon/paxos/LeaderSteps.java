@@ -14,14 +14,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /** Handles the events of a quorum's leader. */
-final class LeaderSteps {
-    private final Paxos paxos;
-    private final long now;
-
-    LeaderSteps(Paxos paxos, long now) {
-        this.paxos = paxos;
-        this.now = now;
-    }
+record LeaderSteps(Paxos paxos, long now) {
 
     private PaxosRecord record() {
         return paxos.record();

@@ -10,6 +10,9 @@ import java.util.ArrayDeque;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.SortedSet;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * Executes the effects of {@link Paxos}: writes, messages, timers, and callbacks to the monitor. Events that arrive
@@ -21,35 +24,16 @@ public final class PaxosDriver {
 
     private static final int TRIMMED_AT_ONCE = 250;
 
-    /** Receives the events of the quorum. */
+    /** Receives the events of the quorum. By default it ignores them. */
     public interface Listener {
         /** Called when the versions up to {@code version} have been committed and stored. */
-        void committed(long version);
+        default void committed(long version) {}
 
         /** Called when a value may be proposed. */
-        void writeable();
+        default void writeable() {}
 
         /** Called when reads may be answered again. */
-        void readable();
-
-        /** Called when the quorum has failed. */
-        void bootstrap(String why);
-    }
-
-    /** Sends a message to a member of the quorum. */
-    @FunctionalInterface
-    public interface Sender {
-        void send(int rank, MonPaxos message);
-    }
-
-    /**
-     * Exchanges the features of each monitor's clients. Peons send theirs to the leader with each acknowledgement of a
-     * lease.
-     */
-    public interface FeatureMaps {
-        Bytes own();
-
-        void heard(int rank, Bytes featureMap);
+        default void readable() {}
     }
 
     private final PaxosCounters counters = new PaxosCounters();
@@ -58,9 +42,11 @@ public final class PaxosDriver {
     private final Reactor reactor;
     private final ArrayDeque<PaxosEvent> queue = new ArrayDeque<>();
     private final Map<PaxosEvent.Timeout, Reactor.Timer> timers = new EnumMap<>(PaxosEvent.Timeout.class);
-    private Listener listener = NOBODY;
-    private Sender sender = (rank, message) -> {};
-    private FeatureMaps features = UNTOLD;
+    private Listener listener = new Listener() {};
+    private Consumer<String> whenFailed = why -> {};
+    private BiConsumer<Integer, MonPaxos> sender = (rank, message) -> {};
+    private Supplier<Bytes> ownFeatures = () -> Bytes.EMPTY;
+    private BiConsumer<Integer, Bytes> heardFeatures = (rank, features) -> {};
     /**
      * The election epoch of the messages to receive, and the one of the messages to send. They differ while an event
      * that changes the epoch is queued.
@@ -95,20 +81,24 @@ public final class PaxosDriver {
         }
     }
 
-    public void listen(Listener to) {
+    /** Sets the listener, and the callback that gets the reason when the quorum has failed. */
+    public void listen(Listener to, Consumer<String> failed) {
         listener = to;
+        whenFailed = failed;
     }
 
-    public void sendWith(Sender with) {
+    public void sendWith(BiConsumer<Integer, MonPaxos> with) {
         sender = with;
     }
 
-    public void tellWithLeases(FeatureMaps maps) {
-        features = maps;
+    /** Exchanges the features of each monitor's clients. Peons send theirs with each acknowledgement of a lease. */
+    public void tellWithLeases(Supplier<Bytes> own, BiConsumer<Integer, Bytes> heard) {
+        ownFeatures = own;
+        heardFeatures = heard;
     }
 
     private void send(int rank, MonPaxos message) {
-        sender.send(rank, message.op() == MonPaxos.LEASE_ACK ? message.withFeatureMap(features.own()) : message);
+        sender.accept(rank, message.op() == MonPaxos.LEASE_ACK ? message.withFeatureMap(ownFeatures.get()) : message);
     }
 
     /** Starts as the leader after this monitor has won an election. */
@@ -144,7 +134,7 @@ public final class PaxosDriver {
     public void receive(int from, MonPaxos message) {
         if (message.epoch() == epoch && epoch != 0) {
             if (message.op() == MonPaxos.LEASE_ACK) {
-                features.heard(from, message.featureMap());
+                heardFeatures.accept(from, message.featureMap());
             }
             on(new PaxosEvent.Received(from, PaxosWire.fromWire(message), PaxosWire.stamps(message)));
         }
@@ -244,7 +234,7 @@ public final class PaxosDriver {
                 }
                 case PaxosEffect.Arm a -> arm(a);
                 case PaxosEffect.Disarm d -> disarm(d.which());
-                case PaxosEffect.Bootstrap b -> listener.bootstrap(b.why());
+                case PaxosEffect.Bootstrap b -> whenFailed.accept(b.why());
             }
         }
     }
@@ -290,28 +280,4 @@ public final class PaxosDriver {
         queue.clear();
         epoch = 0;
     }
-
-    private static final FeatureMaps UNTOLD = new FeatureMaps() {
-        @Override
-        public Bytes own() {
-            return Bytes.EMPTY;
-        }
-
-        @Override
-        public void heard(int rank, Bytes featureMap) {}
-    };
-
-    private static final Listener NOBODY = new Listener() {
-        @Override
-        public void committed(long version) {}
-
-        @Override
-        public void writeable() {}
-
-        @Override
-        public void readable() {}
-
-        @Override
-        public void bootstrap(String why) {}
-    };
 }

@@ -28,15 +28,8 @@ final class PaxosWire {
                 if (u != null) {
                     values.put(u.version(), u.value());
                 }
-                yield wire(
-                        epoch,
-                        MonPaxos.LAST,
-                        m.firstCommitted(),
-                        m.lastCommitted(),
-                        m.pn(),
-                        u == null ? 0 : u.pn(),
-                        stamps,
-                        values);
+                long pn = u == null ? 0 : u.pn();
+                yield wire(epoch, MonPaxos.LAST, m.firstCommitted(), m.lastCommitted(), m.pn(), pn, stamps, values);
             }
             case PaxosMessage.Begin m ->
                 wire(epoch, MonPaxos.BEGIN, 0, m.version() - 1, m.pn(), 0, stamps, Map.of(m.version(), m.value()));
@@ -44,21 +37,8 @@ final class PaxosWire {
             case PaxosMessage.Commit m ->
                 wire(epoch, MonPaxos.COMMIT, 0, m.lastCommitted(), m.pn(), 0, stamps, m.values());
             case PaxosMessage.Lease m -> {
-                Instant until = m.until() == Phase.Following.NO_LEASE ? Instant.EPOCH : instant(m.until());
-                yield new MonPaxos(
-                        epoch,
-                        MonPaxos.LEASE,
-                        m.firstCommitted(),
-                        m.lastCommitted(),
-                        0,
-                        0,
-                        0,
-                        until,
-                        instant(stamps.sent()),
-                        0,
-                        Bytes.EMPTY,
-                        Map.of(),
-                        Bytes.EMPTY);
+                Stamps times = new Stamps(stamps.sent(), m.until() == Phase.Following.NO_LEASE ? 0 : m.until());
+                yield wire(epoch, MonPaxos.LEASE, m.firstCommitted(), m.lastCommitted(), 0, 0, times, Map.of());
             }
             case PaxosMessage.LeaseAck m ->
                 wire(epoch, MonPaxos.LEASE_ACK, m.firstCommitted(), m.lastCommitted(), 0, 0, stamps, Map.of());

@@ -9,14 +9,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 
 /** Handles the events of a peon. Ignores the messages of all monitors except its leader. */
-final class PeonSteps {
-    private final Paxos paxos;
-    private final long now;
-
-    PeonSteps(Paxos paxos, long now) {
-        this.paxos = paxos;
-        this.now = now;
-    }
+record PeonSteps(Paxos paxos, long now) {
 
     private PaxosRecord record() {
         return paxos.record();

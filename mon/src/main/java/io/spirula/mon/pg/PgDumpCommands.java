@@ -29,7 +29,7 @@ import java.util.stream.LongStream;
  * The commands {@code pg stat} and {@code pg dump}, which show the statistics of placement groups. Source of their
  * answers: mon/PGMap.cc.
  */
-public final class PgDumpCommands {
+public record PgDumpCommands(Services services, ClusterUsage usage) {
     static final String NOTE = "\n"
             + "* NOTE: Omap statistics are gathered during deep scrub and may be inaccurate soon afterwards"
             + " depending on utilization. See http://docs.ceph.com/en/latest/dev/placement-group/#omap-statistics"
@@ -44,14 +44,6 @@ public final class PgDumpCommands {
             Counter.BYTES,
             Counter.OMAP_BYTES,
             Counter.OMAP_KEYS);
-
-    private final Services services;
-    private final ClusterUsage usage;
-
-    public PgDumpCommands(Services services) {
-        this.services = services;
-        usage = new ClusterUsage(services);
-    }
 
     public void register(CommandCatalog commands) {
         commands.on("pg stat", this::stat);

@@ -21,24 +21,12 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** The command {@code osd pool create}. Source of its answers and limits: mon/OSDMonitor.cc, prepare_new_pool. */
-public final class PoolCreateCommand {
+public record PoolCreateCommand(OsdmapService osdmap, CrushEdits crush, Config config, Clock clock) {
     private static final int MAX_NAME = 1024;
     private static final List<String> NUMBERS = List.of(
             "pg_num", "pg_num_min", "pg_num_max", "pgp_num", "expected_num_objects", "size", "target_size_bytes");
     private static final List<String> TEXTS =
             List.of("pool_type", "pool", "rule", "erasure_code_profile", "autoscale_mode");
-
-    private final OsdmapService osdmap;
-    private final CrushEdits crush;
-    private final Config config;
-    private final Clock clock;
-
-    public PoolCreateCommand(OsdmapService osdmap, Config config, Clock clock) {
-        this.osdmap = osdmap;
-        crush = new CrushEdits(osdmap);
-        this.config = config;
-        this.clock = clock;
-    }
 
     public void register(CommandCatalog commands) {
         commands.on("osd pool create", this::create);

@@ -19,7 +19,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The command {@code osd pool set}. Source of its answers and limits: mon/OSDMonitor.cc, prepare_command_pool_set. */
-public final class PoolSetCommand {
+public record PoolSetCommand(OsdmapService osdmap, Config config) {
     /** The settings of cache tiers, which are refused because Spirula has none. */
     static final List<String> TIERS = List.of(
             "hit_set_type",
@@ -41,16 +41,6 @@ public final class PoolSetCommand {
 
     private static final List<String> PG_NUMS = List.of("pg_num", "pg_num_actual", "pgp_num", "pgp_num_actual");
 
-    private final OsdmapService osdmap;
-    private final Config config;
-    private final PoolPgNums numbers;
-
-    public PoolSetCommand(OsdmapService osdmap, Config config) {
-        this.osdmap = osdmap;
-        this.config = config;
-        numbers = new PoolPgNums(config);
-    }
-
     public void register(CommandCatalog commands) {
         commands.on("osd pool set", this::set);
     }
@@ -67,7 +57,7 @@ public final class PoolSetCommand {
         }
         int epoch = osdmap.map().epoch() + 1;
         PgPool.Builder changed = PG_NUMS.contains(variable)
-                ? numbers.set(map, id, pool, variable, value, epoch)
+                ? new PoolPgNums(config).set(map, id, pool, variable, value, epoch)
                 : changed(call, map, id, pool, variable, value);
         if (variable.startsWith("pg_num") && changed.build().equals(pool)) {
             return Outcome.text("");
@@ -170,7 +160,7 @@ public final class PoolSetCommand {
             }
         }
         PoolRules.require(map.crushMap(), pool.type(), pool.crushRule(), size);
-        numbers.checkPgsPerOsd(map, id, pool.pgNum(), size);
+        new PoolPgNums(config).checkPgsPerOsd(map, id, pool.pgNum(), size);
         int minSize = PoolCommands.defaultMinSize(config, size);
         return pool.toBuilder()
                 .size(size)

@@ -13,16 +13,7 @@ import io.spirula.mon.osdmap.Pools;
 import io.spirula.mon.service.CommandCatalog;
 
 /** The commands that create and remove snapshots of pools. Source of their answers: mon/OSDMonitor.cc. */
-public final class PoolSnapCommands {
-    private final OsdmapService osdmap;
-    private final MdsmapService mdsmap;
-    private final PoolSnaps snaps;
-
-    public PoolSnapCommands(OsdmapService osdmap, MdsmapService mdsmap, Clock clock) {
-        this.mdsmap = mdsmap;
-        this.osdmap = osdmap;
-        snaps = new PoolSnaps(osdmap, clock);
-    }
+public record PoolSnapCommands(OsdmapService osdmap, MdsmapService mdsmap, Clock clock) {
 
     public void register(CommandCatalog commands) {
         commands.on("osd pool mksnap", this::make);
@@ -49,6 +40,7 @@ public final class PoolSnapCommands {
             throw new Refusal(Errno.EINVAL, "pool " + name + " is a cache tier");
         }
         String snap = call.string("snap");
+        PoolSnaps snaps = new PoolSnaps(osdmap, clock);
         return snaps.create(osdmap.pendingMap().poolId(name), pool, snap)
                 ? Outcome.committed("created pool " + name + " snap " + snap)
                 : Outcome.text("pool " + name + " snap " + snap + " already exists");
@@ -58,6 +50,7 @@ public final class PoolSnapCommands {
         PgPool pool = pool(call);
         String name = call.string("pool");
         String snap = call.string("snap");
+        PoolSnaps snaps = new PoolSnaps(osdmap, clock);
         return snaps.remove(osdmap.pendingMap().poolId(name), pool, snap)
                 ? Outcome.committed("removed pool " + name + " snap " + snap)
                 : Outcome.text("pool " + name + " snap " + snap + " does not exist");

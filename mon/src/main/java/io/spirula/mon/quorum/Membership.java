@@ -16,6 +16,7 @@ import io.spirula.mon.election.Elector;
 import io.spirula.mon.election.Electorate;
 import io.spirula.mon.election.PeerPings;
 import io.spirula.mon.paxos.PaxosDriver;
+import io.spirula.mon.service.Alarm;
 import io.spirula.mon.store.KeyValueStore;
 import io.spirula.mon.store.StoreTransaction;
 import java.time.Duration;
@@ -27,7 +28,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
-import org.jspecify.annotations.Nullable;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -89,7 +92,7 @@ public final class Membership {
     private final KeyValueStore store;
     private final Reactor reactor;
     private final Settings settings;
-    private final java.util.function.Supplier<MonMap> map;
+    private final Supplier<MonMap> map;
     private final Peers peers;
     private final Connectivity connectivity;
     private final PeerPings pings;
@@ -98,9 +101,9 @@ public final class Membership {
     /** The messages of a new leader that arrived while its victory was still being persisted. */
     private final List<Early> early = new ArrayList<>();
 
-    private @Nullable Elector elector;
-    private @Nullable PaxosDriver paxos;
-    private @Nullable StoreSync sync;
+    private final Elector elector;
+    private final PaxosDriver paxos;
+    private final StoreSync sync;
     private MonState state = MonState.PROBING;
     private SortedSet<Integer> quorum = Collections.emptySortedSet();
     private final TreeSet<String> outside = new TreeSet<>();
@@ -108,48 +111,41 @@ public final class Membership {
     private long sinceNanos;
     private boolean hasEverJoined;
     private boolean participating = true;
-    private Reactor.@Nullable Timer timer;
+    private final Alarm timer;
 
+    /** Creates the membership. The two functions create the parts that report back to it. */
     public Membership(
             String name,
             EntityAddrs addrs,
             KeyValueStore store,
             Reactor reactor,
             Settings settings,
-            java.util.function.Supplier<MonMap> map,
+            Supplier<MonMap> map,
             Peers peers,
             Connectivity connectivity,
             PeerPings pings,
-            Listener listener) {
+            Listener listener,
+            PaxosDriver paxos,
+            BiFunction<Elector.Listener, Supplier<Electorate>, Elector> newElector,
+            Function<StoreSync.Listener, StoreSync> newSync) {
         this.name = name;
         this.addrs = addrs;
         this.store = store;
         this.reactor = reactor;
+        timer = new Alarm(reactor);
         this.settings = settings;
         this.map = map;
         this.peers = peers;
         this.connectivity = connectivity;
         this.pings = pings;
         this.listener = listener;
+        this.paxos = paxos;
+        elector = newElector.apply(electionListener(), this::electorate);
+        sync = newSync.apply(syncListener());
     }
 
-    /** Sets the parts that depend on this object. Must be called once, before {@link #start}. */
-    public void wire(Elector newElector, PaxosDriver newPaxos, StoreSync newSync) {
-        elector = newElector;
-        paxos = newPaxos;
-        sync = newSync;
-    }
-
-    private Elector elector() {
-        return java.util.Objects.requireNonNull(elector);
-    }
-
-    private PaxosDriver paxos() {
-        return java.util.Objects.requireNonNull(paxos);
-    }
-
-    private StoreSync sync() {
-        return java.util.Objects.requireNonNull(sync);
+    public Elector elector() {
+        return elector;
     }
 
     /** Adds addresses that are not in the monitor map but may belong to monitors. */
@@ -168,11 +164,11 @@ public final class Membership {
         state = MonState.SHUTDOWN;
         leader = -1;
         quorum = Collections.emptySortedSet();
-        cancelTimer();
+        timer.cancel();
         pings.stop();
-        elector().cancel();
-        sync().cancel();
-        paxos().stop();
+        elector.cancel();
+        sync.cancel();
+        paxos.stop();
     }
 
     public MonState state() {
@@ -196,10 +192,10 @@ public final class Membership {
         Duration age = Duration.ofNanos(reactor.clock().nanoTime() - sinceNanos);
         int size = map.get().size();
         int known = leader < size ? leader : -1;
-        return new QuorumStatus(state, rank(), elector().epoch(), known, quorum.headSet(size), age, outside);
+        return new QuorumStatus(state, rank(), elector.epoch(), known, quorum.headSet(size), age, outside);
     }
 
-    public Electorate electorate() {
+    private Electorate electorate() {
         MonMap m = map.get();
         TreeSet<Integer> disallowed = new TreeSet<>();
         if (m.strategy() != MonMap.CLASSIC) {
@@ -220,8 +216,8 @@ public final class Membership {
             return;
         }
         leave();
-        elector().cancel();
-        sync().cancel();
+        elector.cancel();
+        sync.cancel();
         become(MonState.PROBING, why);
         MonMap m = map.get();
         int rank = m.rank(name);
@@ -244,7 +240,7 @@ public final class Membership {
             startElection("this is the only monitor");
             return;
         }
-        arm(settings.probeTimeout(), () -> bootstrap("not enough monitors answer"));
+        timer.set(settings.probeTimeout(), () -> bootstrap("not enough monitors answer"));
         for (int other = 0; other < m.size(); other++) {
             if (other != rank) {
                 peers.tryNow(other);
@@ -265,27 +261,15 @@ public final class Membership {
     }
 
     private void leave() {
-        cancelTimer();
+        timer.cancel();
         early.clear();
         boolean was = state.isInQuorum();
         leader = -1;
         quorum = Collections.emptySortedSet();
         if (was) {
             state = MonState.ELECTING;
-            paxos().restart();
+            paxos.restart();
             listener.left();
-        }
-    }
-
-    private void arm(Duration after, Runnable task) {
-        cancelTimer();
-        timer = reactor.schedule(after, task);
-    }
-
-    private void cancelTimer() {
-        if (timer != null) {
-            timer.cancel();
-            timer = null;
         }
     }
 
@@ -301,8 +285,8 @@ public final class Membership {
                 List.copyOf(quorum),
                 m.encoded(),
                 hasEverJoined,
-                unfinished ? 0 : paxos().firstCommitted(),
-                unfinished ? 0 : paxos().lastCommitted(),
+                unfinished ? 0 : paxos.firstCommitted(),
+                unfinished ? 0 : paxos.lastCommitted(),
                 0,
                 CephRelease.PACIFIC.number(),
                 leader);
@@ -355,14 +339,14 @@ public final class Membership {
         boolean unfinished = StoreSync.isUnfinished(store);
         long first = m.paxosFirstVersion();
         long last = m.paxosLastVersion();
-        boolean behind = paxos().lastCommitted() + 1 < first || paxos().lastCommitted() + MAX_JOIN_DRIFT < last;
+        boolean behind = paxos.lastCommitted() + 1 < first || paxos.lastCommitted() + MAX_JOIN_DRIFT < last;
         if (last > 0 && (unfinished || behind)) {
             become(MonState.SYNCHRONIZING, "behind mon." + m.name());
-            cancelTimer();
+            timer.cancel();
             StoreTransaction kept =
                     new StoreTransaction().put("mkfs", "monmap", map.get().encoded());
-            sync().start(connection, kept);
-            arm(settings.ping(), this::ping);
+            sync.start(connection, kept);
+            timer.set(settings.ping(), this::ping);
             return;
         }
         if (unfinished) {
@@ -384,11 +368,11 @@ public final class Membership {
         }
     }
 
-    public StoreSync.Listener syncListener() {
+    private StoreSync.Listener syncListener() {
         return new StoreSync.Listener() {
             @Override
             public void synchronizedNow() {
-                paxos().reload();
+                paxos.reload();
                 listener.storeReplaced();
                 bootstrap("synchronized");
             }
@@ -411,7 +395,7 @@ public final class Membership {
         if (map.get().size() > 1) {
             listener.callsElection();
         }
-        elector().start();
+        elector.start();
     }
 
     /** Leaves the quorum, and takes part in no election until {@link #enterQuorum}. Ceph: {@code quorum exit}. */
@@ -426,7 +410,7 @@ public final class Membership {
         startElection("entering the quorum on request");
     }
 
-    public Elector.Listener electionListener() {
+    private Elector.Listener electionListener() {
         return new Elector.Listener() {
             @Override
             public void electing() {
@@ -440,7 +424,7 @@ public final class Membership {
             public void won(int epoch, SortedSet<Integer> members) {
                 if (state == MonState.ELECTING) {
                     enter(MonState.LEADER, rank(), members);
-                    paxos().lead(epoch, rank(), members, map.get().size());
+                    paxos.lead(epoch, rank(), members, map.get().size());
                     listener.leads(epoch, members);
                 }
             }
@@ -449,12 +433,12 @@ public final class Membership {
             public void lost(int epoch, int newLeader, SortedSet<Integer> members) {
                 if (state == MonState.ELECTING) {
                     enter(MonState.PEON, newLeader, members);
-                    paxos().follow(epoch, newLeader);
+                    paxos.follow(epoch, newLeader);
                     listener.follows(epoch, newLeader, members);
-                    arm(settings.ping(), Membership.this::ping);
+                    timer.set(settings.ping(), Membership.this::ping);
                     List<Early> waiting = List.copyOf(early);
                     early.clear();
-                    waiting.forEach(e -> paxos().receive(e.from, e.message));
+                    waiting.forEach(e -> paxos.receive(e.from, e.message));
                 }
             }
 
@@ -466,7 +450,7 @@ public final class Membership {
     }
 
     private void enter(MonState next, int newLeader, SortedSet<Integer> members) {
-        become(next, "epoch " + elector().epoch() + ", quorum " + members);
+        become(next, "epoch " + elector.epoch() + ", quorum " + members);
         leader = newLeader;
         quorum = members;
         strangers.clear();
@@ -482,11 +466,11 @@ public final class Membership {
      */
     private void ping() {
         if (state == MonState.PEON) {
-            arm(settings.ping(), this::ping);
+            timer.set(settings.ping(), this::ping);
             peers.ping(leader);
         } else if (state == MonState.SYNCHRONIZING) {
-            arm(settings.ping(), this::ping);
-            sync().ping();
+            timer.set(settings.ping(), this::ping);
+            sync.ping();
         }
     }
 
@@ -511,7 +495,7 @@ public final class Membership {
             startElection("rank " + from + " may find enough monitors");
         }
         if (from >= 0 && participating && rank() >= 0 && (state == MonState.ELECTING || state.isInQuorum())) {
-            elector().receive(from, m);
+            elector.receive(from, m);
         }
     }
 
@@ -536,29 +520,29 @@ public final class Membership {
 
     public void receive(Connection connection, MonPaxos m) {
         int from = peers.rank(connection);
-        if (state == MonState.ELECTING && m.epoch() > elector().epoch() && early.size() < MAX_EARLY) {
+        if (state == MonState.ELECTING && m.epoch() > elector.epoch() && early.size() < MAX_EARLY) {
             early.add(new Early(from, m));
         } else if (state.isInQuorum() && quorum.contains(from)) {
-            if (m.epoch() > elector().epoch()) {
+            if (m.epoch() > elector.epoch()) {
                 bootstrap("rank " + from + " is in election epoch " + m.epoch());
             } else {
-                paxos().receive(from, m);
+                paxos.receive(from, m);
             }
         }
     }
 
     public void receive(Connection connection, MonSync m) {
-        sync().receive(connection, m);
+        sync.receive(connection, m);
     }
 
     /** Handles a refused connection, which means that the process of the other monitor has ended. */
     public void refused(Connection connection) {
-        sync().lost(connection);
+        sync.lost(connection);
         int gone = peers.rank(connection);
         if (gone < 0 || state == MonState.SHUTDOWN) {
             return;
         }
-        elector().refused(gone);
+        elector.refused(gone);
         if (state == MonState.LEADER && quorum.contains(gone) || state == MonState.PEON && gone == leader) {
             startElection("the process of rank " + gone + " has ended");
         }
@@ -566,7 +550,7 @@ public final class Membership {
 
     /** Handles the restart of another monitor, which has lost its state. */
     public void restarted(Connection connection) {
-        sync().lost(connection);
+        sync.lost(connection);
     }
 
     /** Returns the ranks of the other monitors in the quorum. */

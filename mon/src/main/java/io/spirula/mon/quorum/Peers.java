@@ -16,14 +16,7 @@ import org.jspecify.annotations.Nullable;
  * The connections to the other monitors of the monitor map. Sessions are lossless: messages to a monitor that is not
  * available wait for it.
  */
-public final class Peers implements Elector.Network {
-    private final Messenger messenger;
-    private final Supplier<MonMap> map;
-
-    public Peers(Messenger messenger, Supplier<MonMap> map) {
-        this.messenger = messenger;
-        this.map = map;
-    }
+public record Peers(Messenger messenger, Supplier<MonMap> map) implements Elector.Network {
 
     /** Returns whether the peer of a connection is an authenticated monitor. */
     public static boolean isMonitor(Connection connection) {

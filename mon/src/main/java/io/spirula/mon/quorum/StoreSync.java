@@ -9,6 +9,7 @@ import io.spirula.common.types.EntityId;
 import io.spirula.common.types.EntityType;
 import io.spirula.mon.paxos.PaxosDriver;
 import io.spirula.mon.paxos.PaxosRecord;
+import io.spirula.mon.service.Alarm;
 import io.spirula.mon.store.Committer;
 import io.spirula.mon.store.KeyValueStore;
 import io.spirula.mon.store.StoreTransaction;
@@ -79,7 +80,7 @@ public final class StoreSync {
     private final Duration timeout;
     private final Map<Long, Reader> readers = new TreeMap<>();
     private @Nullable Copying copying;
-    private Reactor.@Nullable Timer timer;
+    private final Alarm timer;
 
     public StoreSync(
             KeyValueStore store,
@@ -92,6 +93,7 @@ public final class StoreSync {
         this.store = store;
         this.committer = committer;
         this.reactor = reactor;
+        timer = new Alarm(reactor);
         this.random = random;
         this.paxos = paxos;
         this.listener = listener;
@@ -146,10 +148,7 @@ public final class StoreSync {
     /** Cancels the copy. The store remains marked as incomplete. */
     public void cancel() {
         copying = null;
-        if (timer != null) {
-            timer.cancel();
-            timer = null;
-        }
+        timer.cancel();
     }
 
     /**
@@ -179,10 +178,7 @@ public final class StoreSync {
     }
 
     private void rearm() {
-        if (timer != null) {
-            timer.cancel();
-        }
-        timer = reactor.schedule(timeout, () -> fail("no message from the other monitor for " + timeout));
+        timer.set(timeout, () -> fail("no message from the other monitor for " + timeout));
     }
 
     private void fail(String why) {

@@ -2,6 +2,7 @@ package io.spirula.mon.quorum;
 
 import io.spirula.common.env.Reactor;
 import io.spirula.common.message.quorum.TimeCheck2;
+import io.spirula.mon.service.Alarm;
 import java.math.BigDecimal;
 import java.math.MathContext;
 import java.time.Duration;
@@ -13,7 +14,6 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.DoubleSupplier;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Measures the differences between the clocks of the leader and its peons, and sends the results to the peons. Leases
@@ -39,7 +39,7 @@ public final class TimeCheck {
     private List<Integer> peons = List.of();
     private long epoch;
     private long round;
-    private Reactor.@Nullable Timer timer;
+    private final Alarm timer;
 
     /**
      * Creates the time check of one monitor.
@@ -48,6 +48,7 @@ public final class TimeCheck {
      */
     public TimeCheck(Reactor reactor, BiConsumer<Integer, TimeCheck2> send, DoubleSupplier allowedSeconds) {
         this.reactor = reactor;
+        timer = new Alarm(reactor);
         this.send = send;
         this.allowedSeconds = allowedSeconds;
     }
@@ -96,10 +97,7 @@ public final class TimeCheck {
 
     /** Stops measuring because this monitor does not lead any more. */
     public void stop() {
-        if (timer != null) {
-            timer.cancel();
-            timer = null;
-        }
+        timer.cancel();
         epoch = 0;
         round = 0;
         peons = List.of();
@@ -120,11 +118,8 @@ public final class TimeCheck {
     }
 
     private void schedule() {
-        if (timer != null) {
-            timer.cancel();
-        }
         boolean skewed = skews.values().stream().anyMatch(this::isSkewed);
-        timer = reactor.schedule(skewed ? SKEW_INTERVAL : INTERVAL, this::begin);
+        timer.set(skewed ? SKEW_INTERVAL : INTERVAL, this::begin);
     }
 
     public void receive(int from, TimeCheck2 m) {

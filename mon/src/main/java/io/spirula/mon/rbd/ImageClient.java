@@ -151,7 +151,7 @@ public final class ImageClient {
     }
 
     /** Returns the names of the pools for images by their ids. */
-    Map<Long, String> pools() {
+    public Map<Long, String> pools() {
         OsdMap map = services.osdmap().map();
         Map<Long, String> names = new TreeMap<>();
         map.pools().forEach((id, pool) -> {

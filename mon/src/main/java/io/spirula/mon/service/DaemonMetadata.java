@@ -6,6 +6,7 @@ import io.spirula.common.encoding.Decoder;
 import io.spirula.common.encoding.Encoder;
 import java.util.Map;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /** Encodes and counts the metadata that daemons report about themselves and their hosts, such as versions. */
 public final class DaemonMetadata {
@@ -17,8 +18,8 @@ public final class DaemonMetadata {
                 .toBytes();
     }
 
-    public static Map<String, String> decode(Bytes stored) {
-        return new Decoder(stored).map(Decoder::string, Decoder::string);
+    public static Map<String, String> decode(@Nullable Bytes stored) {
+        return stored == null ? Map.of() : new Decoder(stored).map(Decoder::string, Decoder::string);
     }
 
     /** Returns the number of daemons for each value of a property. */

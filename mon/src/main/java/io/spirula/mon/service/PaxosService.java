@@ -1,6 +1,7 @@
 package io.spirula.mon.service;
 
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.encoding.Codec;
 import io.spirula.mon.store.KeyValueStore;
 import io.spirula.mon.store.StoreTransaction;
 import org.jspecify.annotations.Nullable;
@@ -116,6 +117,11 @@ public abstract class PaxosService {
 
     protected final @Nullable Bytes stored(String key) {
         return store.get(prefix, key);
+    }
+
+    protected final <T> @Nullable T stored(String key, Codec<T> codec) {
+        Bytes value = stored(key);
+        return value == null ? null : codec.fromBytes(value);
     }
 
     /** Discards the pending state. */

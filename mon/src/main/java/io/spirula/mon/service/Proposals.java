@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * together as the next value. Requests that change something wait until no commit is in progress, so that they always
  * see consistent data.
  */
-public final class Proposals {
+public final class Proposals implements PaxosDriver.Listener {
     private static final int MAX_WAITING = 100_000;
     private static final Duration PROPOSE_INTERVAL = Duration.ofSeconds(1);
     /** The interval of proposals that placement groups wait for. Ceph has them wait as long as any other. */
@@ -87,7 +87,7 @@ public final class Proposals {
         return waitingForReadable.size() < MAX_WAITING && waitingForReadable.add(request);
     }
 
-    /** Called when reads may be answered again. */
+    @Override
     public void readable() {
         while (paxos.isReadable() && !waitingForReadable.isEmpty()) {
             waitingForReadable.remove().run();
@@ -241,7 +241,7 @@ public final class Proposals {
         }
     }
 
-    /** Called when the versions up to {@code version} have been stored. */
+    @Override
     public void committed(long version) {
         committedNanos = reactor.clock().nanoTime();
         List<PaxosService> changed = new ArrayList<>();
@@ -256,7 +256,7 @@ public final class Proposals {
         tasks.forEach(Runnable::run);
     }
 
-    /** Called when a value may be proposed. */
+    @Override
     public void writeable() {
         if (!leading) {
             return;

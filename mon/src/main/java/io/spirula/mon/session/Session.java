@@ -9,24 +9,13 @@ import io.spirula.common.types.EntityAddrs;
 import io.spirula.common.types.EntityName;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** The session of a connected client or daemon. Ceph: MonSession. */
 public final class Session {
     /** A subscription: the first requested version, and whether it ends after one update. */
-    public static final class Subscription {
-        private long next;
-        private final boolean onetime;
-
-        Subscription(long next, boolean onetime) {
-            this.next = next;
-            this.onetime = onetime;
-        }
-
-        public long next() {
-            return next;
-        }
-    }
+    public record Subscription(long next, boolean onetime) {}
 
     private static final int MAX_SUBSCRIPTIONS = 64;
 
@@ -94,14 +83,15 @@ public final class Session {
 
     /** Records that the versions up to {@code version} have been sent. A one-time subscription ends. */
     public void sent(String what, long version) {
+        subscriptions.computeIfPresent(what, (name, s) -> s.onetime ? null : new Subscription(version + 1, false));
+    }
+
+    /** Sends a version of a map if the session has subscribed to the map and has not received that version yet. */
+    public void sendIfNewer(String what, long version, Supplier<Message> message) {
         Subscription s = subscriptions.get(what);
-        if (s == null) {
-            return;
-        }
-        if (s.onetime) {
-            subscriptions.remove(what);
-        } else {
-            s.next = version + 1;
+        if (s != null && s.next <= version) {
+            send(message.get());
+            sent(what, version);
         }
     }
 

@@ -1,13 +1,14 @@
 package io.spirula.mon.session;
 
 import io.spirula.common.encoding.Bytes;
-import io.spirula.mon.paxos.PaxosDriver;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /** All sessions of a monitor in the order of their creation. */
 public final class Sessions {
@@ -50,29 +51,34 @@ public final class Sessions {
         elsewhere.clear();
     }
 
-    /** Returns the object that exchanges features between the peons and the leader. */
-    public PaxosDriver.FeatureMaps told() {
-        return new PaxosDriver.FeatureMaps() {
-            @Override
-            public Bytes own() {
-                return ConnectedFeatures.CODEC.toBytes(ConnectedFeatures.of(all));
-            }
+    /** Returns the features of this monitor's own clients, for the leader. */
+    public Bytes ownFeatures() {
+        return ConnectedFeatures.CODEC.toBytes(ConnectedFeatures.of(all));
+    }
 
-            @Override
-            public void heard(int rank, Bytes featureMap) {
-                if (!featureMap.isEmpty()) {
-                    elsewhere.put(rank, ConnectedFeatures.CODEC.fromBytes(featureMap));
-                }
-            }
-        };
+    /** Records the features that a peon has reported. */
+    public void heardFeatures(int rank, Bytes featureMap) {
+        if (!featureMap.isEmpty()) {
+            elsewhere.put(rank, ConnectedFeatures.CODEC.fromBytes(featureMap));
+        }
     }
 
     /** Calls {@code action} for every session with a subscription to {@code what}. */
-    public void subscribers(String what, BiConsumer<Session, Session.Subscription> action) {
+    public void subscribers(String what, Consumer<Session> action) {
         for (Session session : all()) {
-            Session.Subscription s = session.subscriptions().get(what);
-            if (s != null) {
-                action.accept(session, s);
+            if (session.subscriptions().containsKey(what)) {
+                action.accept(session);
+            }
+        }
+    }
+
+    /** Calls {@code action} for every subscription of a kind, with its session and its name. */
+    public void subscriptions(Predicate<String> kind, BiConsumer<Session, String> action) {
+        for (Session session : all()) {
+            for (String what : List.copyOf(session.subscriptions().keySet())) {
+                if (kind.test(what)) {
+                    action.accept(session, what);
+                }
             }
         }
     }

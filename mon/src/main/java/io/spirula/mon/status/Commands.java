@@ -3,6 +3,7 @@ package io.spirula.mon.status;
 import io.spirula.common.config.Config;
 import io.spirula.common.env.Clock;
 import io.spirula.mon.auth.AuthCommands;
+import io.spirula.mon.cluster.ClusterUsage;
 import io.spirula.mon.cluster.Services;
 import io.spirula.mon.config.ConfigCommands;
 import io.spirula.mon.config.ConfigHistoryCommands;
@@ -18,15 +19,13 @@ import io.spirula.mon.crush.CrushTunableCommands;
 import io.spirula.mon.crush.CrushWeightSetCommands;
 import io.spirula.mon.fs.FsAuthorize;
 import io.spirula.mon.fs.FsCommands;
+import io.spirula.mon.fs.FsLookup;
 import io.spirula.mon.fs.FsQueries;
 import io.spirula.mon.fs.FsSettings;
 import io.spirula.mon.fs.FsStatusCommand;
 import io.spirula.mon.fs.MdsCommands;
-import io.spirula.mon.manager.CrashCommands;
-import io.spirula.mon.manager.DaemonConfigCommands;
 import io.spirula.mon.manager.ManagerCommands;
 import io.spirula.mon.manager.ProgressCommands;
-import io.spirula.mon.mgr.DaemonConfigs;
 import io.spirula.mon.mgr.OsdSender;
 import io.spirula.mon.monitors.MonCommands;
 import io.spirula.mon.monitors.MonmapCommands;
@@ -58,25 +57,14 @@ import io.spirula.mon.pool.PoolQuotaCommands;
 import io.spirula.mon.pool.PoolSetCommand;
 import io.spirula.mon.pool.PoolSnapCommands;
 import io.spirula.mon.service.CommandCatalog;
-import java.util.List;
 import java.util.Map;
 
 /** Registers the handlers of the commands of all packages. */
 public record Commands(
-        String name,
-        Services services,
-        Config config,
-        Clock clock,
-        Map<String, String> metadata,
-        CrashCommands crashes,
-        DaemonConfigs daemonConfigs,
-        List<Config> ownConfigs,
-        OsdSender osdSender) {
+        String name, Services services, Config config, Clock clock, Map<String, String> metadata, OsdSender osdSender) {
 
     public void register(CommandCatalog commands) {
         manager(commands);
-        crashes.register(commands);
-        new DaemonConfigCommands(daemonConfigs, ownConfigs).register(commands);
         new StatusCommands(services, clock, metadata).register(commands);
         new AuthCommands(services.auth()).register(commands);
         new QuorumCommands(name, services).register(commands);
@@ -94,16 +82,17 @@ public record Commands(
     }
 
     private void fileSystems(CommandCatalog commands) {
-        new FsQueries(services).register(commands);
-        new FsCommands(services).register(commands);
-        new FsSettings(services).register(commands);
+        FsLookup lookup = new FsLookup(services);
+        new FsQueries(services, services.mdsmap(), lookup).register(commands);
+        new FsCommands(services, services.mdsmap(), lookup).register(commands);
+        new FsSettings(services.mdsmap(), lookup).register(commands);
         new FsAuthorize(services).register(commands);
-        new MdsCommands(services).register(commands);
+        new MdsCommands(services, services.mdsmap(), lookup).register(commands);
         new FsStatusCommand(services).register(commands);
     }
 
     private void manager(CommandCatalog commands) {
-        new PgDumpCommands(services).register(commands);
+        new PgDumpCommands(services, new ClusterUsage(services)).register(commands);
         new PgListCommands(services, config, clock).register(commands);
         new PgOrderCommands(services, osdSender).register(commands);
         new OsdUsageCommands(services).register(commands);
@@ -146,7 +135,7 @@ public record Commands(
     private void pools(CommandCatalog commands) {
         OsdmapService osdmap = services.osdmap();
         new PoolCommands(osdmap, services.mdsmap(), config).register(commands);
-        new PoolCreateCommand(osdmap, config, clock).register(commands);
+        new PoolCreateCommand(osdmap, new CrushEdits(osdmap), config, clock).register(commands);
         new PoolGetCommand(osdmap).register(commands);
         new PoolSetCommand(osdmap, config).register(commands);
         new PoolQuotaCommands(osdmap, services.pgMap()).register(commands);

@@ -9,7 +9,6 @@ import io.spirula.common.encoding.Bytes;
 import io.spirula.common.types.EntityName;
 import io.spirula.common.types.Errno;
 import io.spirula.mon.auth.AuthService;
-import io.spirula.mon.cluster.Services;
 import io.spirula.mon.config.ConfigKeyService;
 import io.spirula.mon.service.Answers;
 import java.util.ArrayList;
@@ -26,17 +25,9 @@ import org.jspecify.annotations.Nullable;
  * The keys of the clients of subvolumes. A key has one grant for the metadata servers and one for the OSDs for each of
  * its subvolumes. The {@code config-key} store records which keys these commands may change, and for which tenant.
  */
-final class SubvolumeKeys {
+record SubvolumeKeys(AuthService auth, ConfigKeyService records) {
     private static final List<String> LEVELS = List.of("r", "rw");
     private static final String MONITORS = "allow r";
-
-    private final AuthService auth;
-    private final ConfigKeyService records;
-
-    SubvolumeKeys(Services services) {
-        auth = services.auth();
-        records = services.configKeys();
-    }
 
     /** Runs a command about the keys of a subvolume. Must be called when a proposal is possible. */
     Outcome run(CommandCall call, Subvolumes.Place place) {

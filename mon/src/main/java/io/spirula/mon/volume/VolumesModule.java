@@ -70,7 +70,7 @@ public final class VolumesModule {
         this.reactor = reactor;
         this.commands = commands;
         volumes = new VolumeCommands(services, config, commands);
-        keys = new SubvolumeKeys(services);
+        keys = new SubvolumeKeys(services.auth(), services.configKeys());
         moduleKey = new ModuleKey(
                 services,
                 EntityName.client("fs-volumes"),
@@ -177,17 +177,10 @@ public final class VolumesModule {
 
     /** Runs a change as soon as a proposal is possible, and returns its outcome after the commit. */
     private CompletableFuture<Outcome> committed(Supplier<Outcome> change) {
-        CompletableFuture<Outcome> done = new CompletableFuture<>();
-        boolean queued = services.proposals().whenWriteable(() -> {
-            try {
-                Outcome outcome = change.get();
-                services.proposals().hurry();
-                services.proposals().whenCommitted(() -> done.complete(outcome));
-            } catch (Refusal r) {
-                done.completeExceptionally(r);
-            }
-        });
-        return queued ? done : CompletableFuture.completedFuture(NOT_READY);
+        CompletableFuture<Outcome> outcome = new CompletableFuture<>();
+        return services.proposals()
+                .commit(() -> outcome.complete(change.get()), () -> new Refusal(Errno.EAGAIN, NOT_READY.text()))
+                .thenCompose(committed -> outcome);
     }
 
     private Subvolumes.Volume volume(int id) {
