@@ -299,8 +299,7 @@ public final class Monitor implements Dispatcher {
     }
 
     private MonCommandAck answer(MonCommand m, Outcome o) {
-        long version = services.paxos().lastCommitted();
-        return new MonCommandAck(m.tid(), version, o.result(), o.text(), m.command(), o.output());
+        return new MonCommandAck(m.tid(), services.paxosVersion(), o.result(), o.text(), m.command(), o.output());
     }
 
     /** Handles another monitor's message. Those about the quorum itself go to {@link MonPeers}. */

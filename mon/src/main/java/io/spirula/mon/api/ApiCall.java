@@ -33,6 +33,12 @@ record ApiCall(Map<String, JsonNode> arguments, @Nullable Account account, Strin
         return get(name).asText("");
     }
 
+    /** Returns an argument as text, or null if it is missing. */
+    @Nullable
+    String find(String name) {
+        return has(name) ? text(name) : null;
+    }
+
     long integer(String name, long fallback) {
         return get(name).asLong(fallback);
     }

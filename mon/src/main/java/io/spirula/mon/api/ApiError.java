@@ -44,7 +44,6 @@ final class ApiError extends RuntimeException {
     PageResponse response() {
         String detail = getMessage();
         Json json = Json.object().put("status", status).put("code", code).put("detail", detail == null ? "" : detail);
-        return PageResponse.of(
-                status, "application/json", Json.render(json, "json").utf8());
+        return ManagementApi.json(status, json);
     }
 }

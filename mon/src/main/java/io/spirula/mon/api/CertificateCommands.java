@@ -1,11 +1,12 @@
 package io.spirula.mon.api;
 
+import static io.spirula.mon.service.Refusals.invalidIf;
+
 import io.spirula.common.admin.http.ServerCertificate;
 import io.spirula.common.command.CommandCall;
 import io.spirula.common.command.Outcome;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.env.Clock;
-import io.spirula.common.types.Errno;
 import io.spirula.mon.config.ConfigKeyService;
 import io.spirula.mon.service.CommandCatalog;
 import java.math.BigInteger;
@@ -35,10 +36,9 @@ record CertificateCommands(ConfigKeyService store, Clock clock, RandomGenerator 
     }
 
     private Outcome set(CommandCall call, String key, String done) {
-        if (!call.input().utf8().startsWith("-----BEGIN ") || call.input().size() > MAX_BYTES) {
-            return Outcome.refused(
-                    Errno.EINVAL, "Please specify the PEM file with \"-i\" option; it begins with -----BEGIN");
-        }
+        invalidIf(
+                !call.input().utf8().startsWith("-----BEGIN ") || call.input().size() > MAX_BYTES,
+                "Please specify the PEM file with \"-i\" option; it begins with -----BEGIN");
         store.put(key, call.input());
         return Outcome.committed("", Bytes.of(done));
     }

@@ -16,6 +16,8 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The routes for hosts and options. Sources: dashboard/controllers/host.py, cluster_configuration.py. */
@@ -121,13 +123,10 @@ record ClusterRoutes(MonitorAccess monitor, Hosts hosts) {
     }
 
     private Object filter(ApiCall call) {
-        List<Option> found = new ArrayList<>();
-        for (String name : call.text("names").split(",")) {
-            Option option = OptionTable.find(name);
-            if (option != null) {
-                found.add(option);
-            }
-        }
+        List<Option> found = Stream.of(call.text("names").split(","))
+                .map(OptionTable::find)
+                .filter(Objects::nonNull)
+                .toList();
         if (found.isEmpty()) {
             throw ApiError.notFound("there is none of the options " + call.text("names"));
         }
@@ -150,9 +149,9 @@ record ClusterRoutes(MonitorAccess monitor, Hosts hosts) {
         }
         for (String section : SECTIONS) {
             if (values.containsKey(section)) {
-                monitor.change(call.caller(), "config set", "who", section, "name", name, "value", values.get(section));
+                monitor.change(call, "config set", "who", section, "name", name, "value", values.get(section));
             } else {
-                monitor.change(call.caller(), "config rm", "who", section, "name", name);
+                monitor.change(call, "config rm", "who", section, "name", name);
             }
         }
         return null;
@@ -169,7 +168,6 @@ record ClusterRoutes(MonitorAccess monitor, Hosts hosts) {
 
     private @Nullable Object remove(ApiCall call) {
         String name = option(call.text("name")).name();
-        monitor.change(call.caller(), "config rm", "who", call.text("section"), "name", name);
-        return null;
+        return monitor.change(call, "config rm", "who", call.text("section"), "name", name);
     }
 }

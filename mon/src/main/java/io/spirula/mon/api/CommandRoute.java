@@ -2,8 +2,7 @@ package io.spirula.mon.api;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.spirula.common.admin.http.PageResponse;
 import io.spirula.common.command.CommandCall;
@@ -34,12 +33,8 @@ record CommandRoute(MonitorAccess monitor) {
     }
 
     private Object run(ApiCall call) {
-        ObjectNode command = new ObjectMapper().createObjectNode();
-        for (Map.Entry<String, JsonNode> argument : call.arguments().entrySet()) {
-            if (!argument.getKey().equals(INPUT)) {
-                command.set(argument.getKey(), argument.getValue());
-            }
-        }
+        ObjectNode command = JsonNodeFactory.instance.objectNode().setAll(call.arguments());
+        command.remove(INPUT);
         if (!command.has("format")) {
             command.put("format", "json");
         }
@@ -50,14 +45,9 @@ record CommandRoute(MonitorAccess monitor) {
                 (spec, c) -> account.allows(spec)
                         ? null
                         : Outcome.refused(Errno.EACCES, account.username() + " may not run '" + spec.prefix() + "'"));
-        if (outcome.result() < 0) {
-            throw ApiError.ofCommand(-outcome.result(), outcome.text());
-        }
         byte[] output = outcome.output().toArray();
         if (output.length == 0) {
-            Json status = Json.object().put("status", outcome.text());
-            return PageResponse.of(
-                    200, "application/json", Json.render(status, "json").utf8());
+            return ManagementApi.json(200, Json.object().put("status", outcome.text()));
         }
         String type = isJson(output) ? "application/json" : "application/octet-stream";
         return new PageResponse(200, Map.of("Content-Type", type), output);

@@ -143,8 +143,7 @@ record FrontEndRoutes(MonitorAccess monitor, PoolRoutes pools) {
     }
 
     private Object ruleInfo() {
-        List<Object> names = new ArrayList<>();
-        monitor.ask("osd crush rule ls").forEach(name -> names.add(name.asText()));
+        List<Object> names = Json.list(monitor.ask("osd crush rule ls"), name -> name.asText());
         List<Object> roots = new ArrayList<>();
         JsonNode nodes = nodes();
         for (JsonNode node : nodes) {
@@ -159,8 +158,8 @@ record FrontEndRoutes(MonitorAccess monitor, PoolRoutes pools) {
     }
 
     private Object profileInfo() {
-        List<Object> names = new ArrayList<>();
-        pools.allProfiles().forEach(profile -> names.add(profile.path("name").asText()));
+        List<Object> names =
+                Json.list(pools.allProfiles(), profile -> profile.path("name").asText());
         return Json.object()
                 .put("plugins", List.of("jerasure", "isa", "lrc", "shec", "clay"))
                 .put("directory", "")

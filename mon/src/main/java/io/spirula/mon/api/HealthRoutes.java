@@ -77,10 +77,8 @@ record HealthRoutes(MonitorAccess monitor, Services services, Hosts hosts, Histo
     }
 
     private Json tasks() {
-        List<Object> running = new ArrayList<>();
-        for (Progress.Event e : services.progress().events()) {
-            running.add(task(e).put("progress", (int) (100 * e.done())));
-        }
+        List<Object> running =
+                Json.list(services.progress().events(), e -> task(e).put("progress", (int) (100 * e.done())));
         List<Object> finished = new ArrayList<>();
         for (Progress.Event e : services.progress().completed()) {
             finished.add(task(e).put("end_time", Stamps.utc(e.finishedAt()))
@@ -96,10 +94,7 @@ record HealthRoutes(MonitorAccess monitor, Services services, Hosts hosts, Histo
     }
 
     private static Json task(Progress.Event e) {
-        Json origin = Json.object();
-        if (e.osd() != null) {
-            origin.put("osd", e.osd());
-        }
+        Json origin = e.osd() == null ? Json.object() : Json.object().put("osd", e.osd());
         return Json.object()
                 .put("name", "progress/" + e.message())
                 .put("metadata", origin)
@@ -248,9 +243,7 @@ record HealthRoutes(MonitorAccess monitor, Services services, Hosts hosts, Histo
 
     private Object log(String channel) {
         JsonNode lines = monitor.ask("log last", "num", LOG_LINES, "level", "debug", "channel", channel);
-        List<Object> newestFirst = new ArrayList<>();
-        lines.forEach(line -> newestFirst.addFirst(Json.raw(line.toString())));
-        return newestFirst;
+        return Json.list(lines, line -> Json.raw(line.toString())).reversed();
     }
 
     private Object monitors() {

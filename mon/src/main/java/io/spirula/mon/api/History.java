@@ -4,15 +4,14 @@ import io.spirula.common.command.Json;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.pg.ObjectStats;
 import io.spirula.common.pg.ObjectStats.Counter;
-import io.spirula.common.pg.stats.OsdStat;
 import io.spirula.common.pg.stats.StoreStatfs;
 import io.spirula.mon.mgr.PgMap;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.IntSummaryStatistics;
 import java.util.List;
-import java.util.Map;
 import java.util.function.ToDoubleFunction;
 
 /**
@@ -51,16 +50,10 @@ final class History {
         PgMap.Delta delta = pgMap.delta(null);
         ObjectStats s = delta.stats();
         StoreStatfs space = pgMap.space(map);
-        long latencies = 0;
-        int worst = 0;
-        int reporting = 0;
-        for (Map.Entry<Integer, OsdStat> e : pgMap.osds().entrySet()) {
-            if (map.isUp(e.getKey())) {
-                reporting++;
-                latencies += e.getValue().commitLatencyMs();
-                worst = Math.max(worst, e.getValue().commitLatencyMs());
-            }
-        }
+        IntSummaryStatistics latencies = pgMap.osds().entrySet().stream()
+                .filter(e -> map.isUp(e.getKey()))
+                .mapToInt(e -> e.getValue().commitLatencyMs())
+                .summaryStatistics();
         samples.add(new Sample(
                 now,
                 space.usedRaw(),
@@ -70,8 +63,8 @@ final class History {
                 delta.rate(s.get(Counter.READS)),
                 delta.rate(s.get(Counter.WRITES)),
                 delta.rate(s.get(Counter.BYTES_RECOVERED)),
-                reporting == 0 ? 0 : (double) latencies / reporting,
-                worst));
+                latencies.getAverage(),
+                Math.max(0, latencies.getMax())));
         while (samples.size() > MAX_SAMPLES || samples.getFirst().at.plus(KEPT).isBefore(now)) {
             samples.remove();
         }

@@ -107,6 +107,10 @@ record ManagementApi(List<Route> routes, Accounts accounts, MonitorAccess monito
         return PageResponse.of(status, contentType(request), text).with("Cache-Control", "no-store");
     }
 
+    static PageResponse json(int status, Json body) {
+        return PageResponse.of(status, "application/json", text(body));
+    }
+
     private static String text(@Nullable Object value) {
         if (value == null) {
             return "null";

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** Reads the state of a monitor, and runs its commands, for threads other than its reactor. */
 record MonitorAccess(Reactor reactor, CommandRunner commands) {
@@ -36,17 +37,17 @@ record MonitorAccess(Reactor reactor, CommandRunner commands) {
         }
     }
 
-    /** Runs a command. */
+    /** Runs a command. Throws ApiError if it is refused. */
     Outcome run(CommandCall call, Permit permit) {
-        return await(done -> commands.run(call, permit, done));
+        return checked(await(done -> commands.run(call, permit, done)));
     }
 
     /**
      * Runs a command that only reads, and returns its output. Throws ApiError if the command is refused.
      *
-     * @param arguments the names and values of the arguments
+     * @param arguments the names and values of the arguments; those without a value are left out
      */
-    JsonNode ask(String prefix, Object... arguments) {
+    JsonNode ask(String prefix, @Nullable Object... arguments) {
         CommandCall call = call(CommandCall.Caller.NOBODY, Bytes.EMPTY, prefix, arguments);
         return parse(checked(this.<Outcome>await(done -> commands.ask(call, done)))
                 .output()
@@ -62,14 +63,15 @@ record MonitorAccess(Reactor reactor, CommandRunner commands) {
         }
     }
 
-    /** Runs a command that changes something for a user. Throws ApiError if the command is refused. */
-    void change(CommandCall.Caller caller, String prefix, Object... arguments) {
-        checked(run(call(caller, Bytes.EMPTY, prefix, arguments), Permit.EVERYTHING));
+    /** Runs a command that changes something for a request's user. Returns null, the answer of most such routes. */
+    @Nullable
+    Object change(ApiCall request, String prefix, @Nullable Object... arguments) {
+        changeWithInput(request, "", prefix, arguments);
+        return null;
     }
-
     /** Runs a command like {@link #change}, with an input that the audit log does not show. */
-    void changeWithInput(CommandCall.Caller caller, String input, String prefix, Object... arguments) {
-        checked(run(call(caller, Bytes.of(input), prefix, arguments), Permit.EVERYTHING));
+    void changeWithInput(ApiCall request, String input, String prefix, @Nullable Object... arguments) {
+        run(call(request.caller(), Bytes.of(input), prefix, arguments), Permit.EVERYTHING);
     }
 
     private static Outcome checked(Outcome outcome) {
@@ -79,10 +81,13 @@ record MonitorAccess(Reactor reactor, CommandRunner commands) {
         return outcome;
     }
 
-    private static CommandCall call(CommandCall.Caller caller, Bytes input, String prefix, Object... arguments) {
+    private static CommandCall call(
+            CommandCall.Caller caller, Bytes input, String prefix, @Nullable Object... arguments) {
         Json command = Json.object().put("prefix", prefix).put("format", "json");
         for (int i = 0; i < arguments.length; i += 2) {
-            command.put(arguments[i].toString(), arguments[i + 1]);
+            if (arguments[i + 1] != null) {
+                command.put(String.valueOf(arguments[i]), arguments[i + 1]);
+            }
         }
         return CommandCall.parse(List.of(Json.render(command, "json").utf8()), input, caller);
     }

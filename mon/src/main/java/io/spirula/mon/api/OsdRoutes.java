@@ -174,12 +174,12 @@ record OsdRoutes(MonitorAccess monitor, Services services) {
         Set<String> before = flags();
         for (String flag : wanted) {
             if (!before.contains(flag)) {
-                monitor.change(call.caller(), "osd set", "key", flag);
+                monitor.change(call, "osd set", "key", flag);
             }
         }
         for (String flag : before) {
             if (!wanted.contains(flag)) {
-                monitor.change(call.caller(), "osd unset", "key", flag);
+                monitor.change(call, "osd unset", "key", flag);
             }
         }
         return flags();
@@ -214,9 +214,8 @@ record OsdRoutes(MonitorAccess monitor, Services services) {
 
     private @Nullable Object setClass(ApiCall call) {
         List<String> ids = List.of(Long.toString(call.integer("svc_id", -1)));
-        monitor.change(call.caller(), "osd crush rm-device-class", "ids", ids);
-        monitor.change(call.caller(), "osd crush set-device-class", "class", call.text("device_class"), "ids", ids);
-        return null;
+        monitor.change(call, "osd crush rm-device-class", "ids", ids);
+        return monitor.change(call, "osd crush set-device-class", "class", call.text("device_class"), "ids", ids);
     }
 
     private @Nullable Object mark(ApiCall call) {
@@ -226,23 +225,21 @@ record OsdRoutes(MonitorAccess monitor, Services services) {
             throw ApiError.badRequest("'action' must be out, in, down or lost");
         }
         if (action.equals("lost")) {
-            monitor.change(call.caller(), "osd lost", "id", id, "yes_i_really_mean_it", true);
+            monitor.change(call, "osd lost", "id", id, "yes_i_really_mean_it", true);
         } else {
-            monitor.change(call.caller(), "osd " + action, "ids", List.of(Long.toString(id)));
+            monitor.change(call, "osd " + action, "ids", List.of(Long.toString(id)));
         }
         return null;
     }
 
     private @Nullable Object scrub(ApiCall call) {
         String command = call.flag("deep") ? "osd deep-scrub" : "osd scrub";
-        monitor.change(call.caller(), command, "who", Long.toString(call.integer("svc_id", -1)));
-        return null;
+        return monitor.change(call, command, "who", Long.toString(call.integer("svc_id", -1)));
     }
 
     private @Nullable Object reweight(ApiCall call) {
         double weight = call.get("weight").asDouble();
-        monitor.change(call.caller(), "osd reweight", "id", call.integer("svc_id", -1), "weight", weight);
-        return null;
+        return monitor.change(call, "osd reweight", "id", call.integer("svc_id", -1), "weight", weight);
     }
 
     private Object groups(ApiCall call) {

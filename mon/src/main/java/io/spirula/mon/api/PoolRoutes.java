@@ -117,7 +117,7 @@ record PoolRoutes(MonitorAccess monitor, PgMap pgMap) {
         pool.delete(
                 "/api/crush_rule/{name}",
                 "Deletes a CRUSH rule",
-                c -> change(c, "osd crush rule rm", "name", c.text("name")),
+                c -> monitor.change(c, "osd crush rule rm", "name", c.text("name")),
                 NAME);
     }
 
@@ -134,13 +134,8 @@ record PoolRoutes(MonitorAccess monitor, PgMap pgMap) {
         pool.delete(
                 "/api/erasure_code_profile/{name}",
                 "Deletes an erasure code profile",
-                c -> change(c, "osd erasure-code-profile rm", "name", c.text("name")),
+                c -> monitor.change(c, "osd erasure-code-profile rm", "name", c.text("name")),
                 NAME);
-    }
-
-    private @Nullable Object change(ApiCall call, String prefix, Object... arguments) {
-        monitor.change(call.caller(), prefix, arguments);
-        return null;
     }
 
     /** Returns the pools as the dashboard shows them: with names instead of numbers. */
@@ -217,15 +212,11 @@ record PoolRoutes(MonitorAccess monitor, PgMap pgMap) {
                 "pg_num", call.integer("pg_num", 0),
                 "pgp_num", call.integer("pg_num", 0),
                 "pool_type", call.text("pool_type")));
-        if (call.has("erasure_code_profile")) {
-            arguments.put("erasure_code_profile", call.text("erasure_code_profile"));
-        }
-        if (call.has("rule_name")) {
-            arguments.put("rule", call.text("rule_name"));
-        }
+        arguments.compute("erasure_code_profile", (name, none) -> call.find(name));
+        arguments.compute("rule", (name, none) -> call.find("rule_name"));
         List<Object> flat = new ArrayList<>();
         arguments.forEach((name, value) -> flat.addAll(List.of(name, value)));
-        monitor.change(call.caller(), "osd pool create", flat.toArray());
+        monitor.change(call, "osd pool create", flat.toArray());
         try {
             set(call, call.text("pool"));
         } catch (ApiError e) {
@@ -241,7 +232,7 @@ record PoolRoutes(MonitorAccess monitor, PgMap pgMap) {
             setOne(call, name, "pg_num");
         }
         if (call.has("pool") && !call.text("pool").equals(name)) {
-            monitor.change(call.caller(), "osd pool rename", "srcpool", name, "destpool", call.text("pool"));
+            monitor.change(call, "osd pool rename", "srcpool", name, "destpool", call.text("pool"));
         }
         return null;
     }
@@ -250,32 +241,17 @@ record PoolRoutes(MonitorAccess monitor, PgMap pgMap) {
     private void set(ApiCall call, String pool) {
         for (JsonNode flag : call.get("flags")) {
             if (flag.asText().equals("ec_overwrites")) {
-                monitor.change(
-                        call.caller(), "osd pool set", "pool", pool, "var", "allow_ec_overwrites", "val", "true");
+                monitor.change(call, "osd pool set", "pool", pool, "var", "allow_ec_overwrites", "val", "true");
             }
         }
         for (JsonNode application : call.get("application_metadata")) {
-            monitor.change(
-                    call.caller(),
-                    "osd pool application enable",
-                    "pool",
-                    pool,
-                    "app",
-                    application.asText(),
-                    "yes_i_really_mean_it",
-                    true);
+            String app = application.asText();
+            monitor.change(call, "osd pool application enable", "pool", pool, "app", app, "yes_i_really_mean_it", true);
         }
         for (String quota : List.of("max_bytes", "max_objects")) {
-            if (call.has("quota_" + quota)) {
-                monitor.change(
-                        call.caller(),
-                        "osd pool set-quota",
-                        "pool",
-                        pool,
-                        "field",
-                        quota,
-                        "val",
-                        call.text("quota_" + quota));
+            String value = call.find("quota_" + quota);
+            if (value != null) {
+                monitor.change(call, "osd pool set-quota", "pool", pool, "field", quota, "val", value);
             }
         }
         for (String setting : call.arguments().keySet()) {
@@ -286,21 +262,22 @@ record PoolRoutes(MonitorAccess monitor, PgMap pgMap) {
     }
 
     private void setOne(ApiCall call, String pool, String setting) {
-        monitor.change(call.caller(), "osd pool set", "pool", pool, "var", setting, "val", call.text(setting));
+        monitor.change(call, "osd pool set", "pool", pool, "var", setting, "val", call.text(setting));
     }
 
     private @Nullable Object delete(ApiCall call) {
         String name = call.text("pool_name");
-        return change(call, "osd pool delete", "pool", name, "pool2", name, "yes_i_really_really_mean_it", true);
+        return monitor.change(
+                call, "osd pool delete", "pool", name, "pool2", name, "yes_i_really_really_mean_it", true);
     }
 
     private @Nullable Object createRule(ApiCall call) {
-        List<Object> arguments = new ArrayList<>(
-                List.of("name", call.text("name"), "root", call.text("root"), "type", call.text("failure_domain")));
-        if (call.has("device_class")) {
-            arguments.addAll(List.of("class", call.text("device_class")));
-        }
-        return change(call, "osd crush rule create-replicated", arguments.toArray());
+        String name = call.text("name");
+        String root = call.text("root");
+        String type = call.text("failure_domain");
+        String prefix = "osd crush rule create-replicated";
+        return monitor.change(
+                call, prefix, "name", name, "root", root, "type", type, "class", call.find("device_class"));
     }
 
     ArrayNode allProfiles() {
@@ -334,6 +311,6 @@ record PoolRoutes(MonitorAccess monitor, PgMap pgMap) {
                 settings.add(name + "=" + value.asText());
             }
         });
-        return change(call, "osd erasure-code-profile set", "name", call.text("name"), "profile", settings);
+        return monitor.change(call, "osd erasure-code-profile set", "name", call.text("name"), "profile", settings);
     }
 }

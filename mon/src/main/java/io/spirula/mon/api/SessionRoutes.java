@@ -2,7 +2,6 @@ package io.spirula.mon.api;
 
 import static io.spirula.mon.api.Parameter.Type.STRING;
 
-import io.spirula.common.admin.http.PageResponse;
 import io.spirula.common.command.Json;
 import io.spirula.common.env.Clock;
 import io.spirula.mon.api.account.Account;
@@ -70,12 +69,7 @@ final class SessionRoutes {
         }
         String token = monitor.read(() -> accounts.login(username, settings.tokenSeconds()));
         Json reply = user(account).put("token", token).put("pwdExpirationDate", account.expiresAt());
-        return response(201, reply).with("Set-Cookie", cookie(token));
-    }
-
-    private static PageResponse response(int status, Json json) {
-        return PageResponse.of(
-                status, "application/json", Json.render(json, "json").utf8());
+        return ManagementApi.json(201, reply).with("Set-Cookie", cookie(token));
     }
 
     private String cookie(String token) {
@@ -109,7 +103,7 @@ final class SessionRoutes {
                 throw new ApiError(503, "unavailable", "the monitors are busy; try again");
             }
         });
-        return response(200, Json.object().put("redirect_url", "#/login"))
+        return ManagementApi.json(200, Json.object().put("redirect_url", "#/login"))
                 .with("Set-Cookie", cookie("") + "; Max-Age=0");
     }
 }

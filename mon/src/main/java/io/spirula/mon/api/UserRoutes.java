@@ -114,7 +114,7 @@ record UserRoutes(MonitorAccess monitor) {
         }
         arguments.addAll(List.of("enabled", call.get("enabled").asBoolean(true)));
         arguments.addAll(List.of("pwd_update_required", call.flag("pwdUpdateRequired")));
-        monitor.changeWithInput(call.caller(), password(call), "dashboard ac-user-create", arguments.toArray());
+        monitor.changeWithInput(call, password(call), "dashboard ac-user-create", arguments.toArray());
         setRoles(call, roles);
         return user(name);
     }
@@ -130,8 +130,7 @@ record UserRoutes(MonitorAccess monitor) {
 
     private void setRoles(ApiCall call, List<String> roles) {
         if (!roles.isEmpty()) {
-            monitor.change(
-                    call.caller(), "dashboard ac-user-set-roles", "username", call.text("username"), "roles", roles);
+            monitor.change(call, "dashboard ac-user-set-roles", "username", call.text("username"), "roles", roles);
         }
     }
 
@@ -146,25 +145,24 @@ record UserRoutes(MonitorAccess monitor) {
             refuseForOwnUser(call, "disable");
         }
         if (!call.text("password").isEmpty()) { // first, because a weak one is refused
-            monitor.changeWithInput(call.caller(), password(call), "dashboard ac-user-set-password", "username", name);
+            monitor.changeWithInput(call, password(call), "dashboard ac-user-set-password", "username", name);
         }
         setRoles(call, roles);
         if (call.has("enabled")) {
             String command = call.flag("enabled") ? "dashboard ac-user-enable" : "dashboard ac-user-disable";
-            monitor.change(call.caller(), command, "username", name);
+            monitor.change(call, command, "username", name);
         }
         if (call.has("name") || call.has("email")) {
             String person = call.get("name").asText(before.path("name").asText(""));
             String email = call.get("email").asText(before.path("email").asText(""));
-            monitor.change(
-                    call.caller(), "dashboard ac-user-set-info", "username", name, "name", person, "email", email);
+            monitor.change(call, "dashboard ac-user-set-info", "username", name, "name", person, "email", email);
         }
         return user(name);
     }
 
     private Object delete(ApiCall call) {
         refuseForOwnUser(call, "delete");
-        monitor.change(call.caller(), "dashboard ac-user-delete", "username", call.text("username"));
+        monitor.change(call, "dashboard ac-user-delete", "username", call.text("username"));
         return "";
     }
 

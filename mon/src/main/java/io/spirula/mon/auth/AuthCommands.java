@@ -1,5 +1,9 @@
 package io.spirula.mon.auth;
 
+import static io.spirula.mon.service.Refusals.invalidIf;
+import static io.spirula.mon.service.Refusals.orMissing;
+import static io.spirula.mon.service.Refusals.refuseIf;
+
 import io.spirula.common.auth.CryptoKey;
 import io.spirula.common.auth.EntityAuth;
 import io.spirula.common.auth.Keyring;
@@ -120,9 +124,7 @@ public record AuthCommands(AuthService auth) {
     }
 
     private Outcome getKey(CommandCall call) {
-        if (call.string("entity").isEmpty()) {
-            return Outcome.refused(Errno.ENOENT, "don't have an entity without a name");
-        }
+        refuseIf(call.string("entity").isEmpty(), Errno.ENOENT, "don't have an entity without a name");
         EntityName name = entityToRead(call);
         EntityAuth a = auth.entities().get(name);
         return a == null ? Outcome.refused(Errno.ENOENT, "don't have " + name) : Outcome.output(key(call, a));
@@ -150,13 +152,10 @@ public record AuthCommands(AuthService auth) {
     }
 
     private Outcome importKeys(CommandCall call) {
-        if (call.input().isEmpty()) {
-            return Outcome.refused(Errno.EINVAL, "auth import: no data supplied");
-        }
+        invalidIf(call.input().isEmpty(), "auth import: no data supplied");
         Keyring keyring = inputKeyring(call, e -> "error decoding keyring " + e.getMessage());
-        if (keyring.entries().values().stream().anyMatch(a -> a.caps().isEmpty())) {
-            return Outcome.refused(Errno.EINVAL, "auth import: no caps supplied");
-        }
+        invalidIf(
+                keyring.entries().values().stream().anyMatch(a -> a.caps().isEmpty()), "auth import: no caps supplied");
         keyring.entries().forEach(auth::put);
         return Outcome.committed("imported keyring");
     }
@@ -164,9 +163,7 @@ public record AuthCommands(AuthService auth) {
     /** Returns the capabilities in a command's arguments: alternately a service and its capabilities. */
     private static List<String> capsWords(CommandCall call) {
         List<String> words = call.strings("caps");
-        if (words.size() % 2 != 0) {
-            throw new Refusal(Errno.EINVAL, "bad capabilities request; odd number of arguments");
-        }
+        invalidIf(words.size() % 2 != 0, "bad capabilities request; odd number of arguments");
         return words;
     }
 
@@ -220,16 +217,15 @@ public record AuthCommands(AuthService auth) {
      */
     private static Outcome matching(EntityName name, EntityAuth known, EntityAuth wanted, boolean withKey) {
         String exists = "entity " + name + " exists but ";
-        if (withKey && !known.key().secret().equals(wanted.key().secret())) {
-            return Outcome.refused(Errno.EEXIST, exists + "key does not match");
-        }
-        if (known.caps().size() != wanted.caps().size()) {
-            return Outcome.refused(Errno.EINVAL, exists + "caps do not match");
-        }
+        refuseIf(
+                withKey && !known.key().secret().equals(wanted.key().secret()),
+                Errno.EEXIST,
+                exists + "key does not match");
+        invalidIf(known.caps().size() != wanted.caps().size(), exists + "caps do not match");
         for (Map.Entry<String, String> e : wanted.caps().entrySet()) {
-            if (!e.getValue().equals(known.caps().get(e.getKey()))) {
-                return Outcome.refused(Errno.EINVAL, exists + "cap " + e.getKey() + " does not match");
-            }
+            invalidIf(
+                    !e.getValue().equals(known.caps().get(e.getKey())),
+                    exists + "cap " + e.getKey() + " does not match");
         }
         return Outcome.text("");
     }
@@ -258,9 +254,7 @@ public record AuthCommands(AuthService auth) {
             return new Found(made, true);
         }
         caps.forEach((service, text) -> {
-            if (!text.equals(known.caps().get(service))) {
-                throw new Refusal(Errno.EINVAL, mismatch.apply(service));
-            }
+            invalidIf(!text.equals(known.caps().get(service)), mismatch.apply(service));
         });
         return new Found(known, false);
     }
@@ -294,10 +288,7 @@ public record AuthCommands(AuthService auth) {
     private Outcome caps(CommandCall call) {
         List<String> words = capsWords(call);
         EntityName name = entityToChange(call);
-        EntityAuth known = auth.find(name);
-        if (known == null) {
-            return Outcome.refused(Errno.ENOENT, "couldn't find entry " + name);
-        }
+        EntityAuth known = orMissing(auth.find(name), "couldn't find entry " + name);
         auth.put(name, new EntityAuth(known.key(), checked(words, false)));
         return Outcome.committed("updated caps for " + name);
     }

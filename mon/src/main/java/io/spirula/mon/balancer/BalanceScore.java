@@ -5,7 +5,6 @@ import io.spirula.common.maps.pool.PgPool;
 import io.spirula.common.pg.ObjectStats;
 import io.spirula.common.pg.PgStats;
 import io.spirula.common.types.PgId;
-import io.spirula.crush.CrushMapper;
 import io.spirula.mon.mgr.PgMap;
 import java.util.Collection;
 import java.util.List;
@@ -83,9 +82,7 @@ public final class BalanceScore {
                 PgStats stats = pgMap.pgs().get(new PgId(id, seed));
                 double amount = stats == null ? 0 : value.applyAsDouble(stats);
                 for (int osd : mapping.get(seed).up()) {
-                    if (osd != CrushMapper.NONE) {
-                        loads.computeIfPresent(osd, (o, load) -> load + amount);
-                    }
+                    loads.computeIfPresent(osd, (o, load) -> load + amount);
                 }
             }
         }

@@ -1,5 +1,9 @@
 package io.spirula.mon.balancer;
 
+import static io.spirula.mon.service.Refusals.refuseIf;
+
+import io.spirula.common.command.Json;
+import io.spirula.common.command.Outcome;
 import io.spirula.common.config.Config;
 import io.spirula.common.env.Clock;
 import io.spirula.common.env.Reactor;
@@ -17,7 +21,6 @@ import io.spirula.mon.osdmap.OsdmapService;
 import io.spirula.mon.osdmap.Pools;
 import io.spirula.mon.service.Periodic;
 import io.spirula.mon.service.Proposals;
-import java.time.DayOfWeek;
 import java.time.Duration;
 import java.time.ZoneId;
 import java.time.ZonedDateTime;
@@ -64,9 +67,6 @@ public final class Balancer {
     /** A set of upmap changes that can be executed. */
     record Plan(String name, String mode, OsdMap map, List<Long> pools, NavigableMap<PgId, List<UpmapItem>> changes) {}
 
-    /** The result of an optimization: an error with its message, or a plan. */
-    record Attempt(int errno, String text, Plan plan) {}
-
     /** A running optimization, which handles one pool at each step. */
     private final class Work {
         private final String name;
@@ -111,7 +111,7 @@ public final class Balancer {
             left -= found.size();
         }
 
-        Attempt finish() {
+        Plan finish() {
             long micros = (clock().nanoTime() - startedNanos) / 1000;
             lastDuration = String.format(
                     Locale.ROOT,
@@ -122,10 +122,7 @@ public final class Balancer {
                     micros % 1_000_000);
             noOptimizationNeeded = changes.isEmpty();
             result = changes.isEmpty() ? NOTHING : DONE;
-            return new Attempt(
-                    changes.isEmpty() ? Errno.EALREADY : 0,
-                    changes.isEmpty() ? NOTHING : "",
-                    new Plan(name, mode, map, pools, changes));
+            return new Plan(name, mode, map, pools, changes);
         }
     }
 
@@ -160,22 +157,17 @@ public final class Balancer {
         return Collections.unmodifiableMap(plans);
     }
 
-    String lastStarted() {
-        return lastStarted;
+    /** Returns the answer to {@code balancer status}. */
+    Json status() {
+        return Json.object()
+                .put("active", isActive())
+                .put("last_optimize_duration", lastDuration)
+                .put("last_optimize_started", lastStarted)
+                .put("mode", mode())
+                .put("no_optimization_needed", noOptimizationNeeded)
+                .put("optimize_result", result)
+                .put("plans", plans.keySet());
     }
-
-    String lastDuration() {
-        return lastDuration;
-    }
-
-    String result() {
-        return result;
-    }
-
-    boolean noOptimizationNeeded() {
-        return noOptimizationNeeded;
-    }
-
     /** Starts an optimization if one is due. */
     public void tick() {
         if (work != null || !beat.isDue(config.span(OPTION + "sleep_interval", Duration.ofMinutes(1)))) {
@@ -184,7 +176,7 @@ public final class Balancer {
         if (!isActive() || !mayRunNow() || osdmap.map().epoch() == evenEpoch) {
             return;
         }
-        Attempt obstacle = obstacle();
+        Outcome obstacle = obstacle();
         if (obstacle != null) {
             result = obstacle.text();
             return;
@@ -208,9 +200,9 @@ public final class Balancer {
             return;
         }
         work = null;
-        Attempt attempt = now.finish();
-        if (attempt.errno() == 0 && isActive()) {
-            proposals.whenWriteable(() -> execute(attempt.plan()));
+        Plan plan = now.finish();
+        if (!plan.changes().isEmpty() && isActive()) {
+            proposals.whenWriteable(() -> execute(plan));
         } else {
             evenEpoch = now.map.epoch();
         }
@@ -229,8 +221,7 @@ public final class Balancer {
     private boolean mayRunNow() {
         ZonedDateTime now = now();
         String time = DateTimeFormatter.ofPattern("HHmm", Locale.ROOT).format(now);
-        int day =
-                now.getDayOfWeek() == DayOfWeek.SUNDAY ? 0 : now.getDayOfWeek().getValue();
+        int day = now.getDayOfWeek().getValue() % 7; // Sunday is 0.
         return isWithin(time, config.string(OPTION + "begin_time", "0000"), config.string(OPTION + "end_time", "2400"))
                 && isWithin(
                         Integer.toString(day),
@@ -245,9 +236,9 @@ public final class Balancer {
     }
 
     /** Runs a whole optimization immediately and stores the plan. */
-    Attempt optimize(String name, List<Long> pools) {
+    Outcome optimize(String name, List<Long> pools) {
         proposals.throwIfClosed();
-        Attempt obstacle = obstacle();
+        Outcome obstacle = obstacle();
         if (obstacle != null) {
             result = obstacle.text();
             return obstacle;
@@ -256,22 +247,15 @@ public final class Balancer {
         while (!now.isDone()) {
             now.step();
         }
-        Attempt attempt = now.finish();
-        if (attempt.errno() == 0) {
-            if (plans.size() >= MOST_PLANS) {
-                return failed(Errno.ENOSPC, "there are too many plans: remove some");
-            }
-            plans.put(name, attempt.plan());
-        }
-        return attempt;
-    }
-
-    private Attempt failed(int errno, String text) {
-        return new Attempt(errno, text, new Plan("", mode(), osdmap.map(), List.of(), Collections.emptyNavigableMap()));
+        Plan plan = now.finish();
+        refuseIf(plan.changes().isEmpty(), Errno.EALREADY, NOTHING);
+        refuseIf(plans.size() >= MOST_PLANS, Errno.ENOSPC, "there are too many plans: remove some");
+        plans.put(name, plan);
+        return Outcome.text("");
     }
 
     /** Returns the reason why no placement groups may be moved now, or null if they may. */
-    private @Nullable Attempt obstacle() {
+    private @Nullable Outcome obstacle() {
         int groups = Math.max(1, pgMap.pgs().size());
         double unknown = (double) pgMap.count(state -> state == 0) / groups;
         double inactive = (double) pgMap.count(state -> (state & PgState.ACTIVE) == 0) / groups;
@@ -281,26 +265,20 @@ public final class Balancer {
         double misplaced = total.get(ObjectStats.Counter.OBJECTS_MISPLACED) / copies;
         double most = config.real("target_max_misplaced_ratio", 0.05);
         if (unknown > 0) {
-            return failed(
-                    Errno.EAGAIN, String.format(Locale.ROOT, "Some PGs (%f) are unknown; try again later", unknown));
+            return later(String.format(Locale.ROOT, "Some PGs (%f) are unknown", unknown));
         } else if (degraded > 0) {
-            return failed(
-                    Errno.EAGAIN,
-                    String.format(Locale.ROOT, "Some objects (%f) are degraded; try again later", degraded));
+            return later(String.format(Locale.ROOT, "Some objects (%f) are degraded", degraded));
         } else if (inactive > 0) {
-            return failed(
-                    Errno.EAGAIN, String.format(Locale.ROOT, "Some PGs (%f) are inactive; try again later", inactive));
+            return later(String.format(Locale.ROOT, "Some PGs (%f) are inactive", inactive));
         } else if (misplaced >= most) {
-            return failed(
-                    Errno.EAGAIN,
-                    String.format(
-                            Locale.ROOT, "Too many objects (%f > %f) are misplaced; try again later", misplaced, most));
+            return later(String.format(Locale.ROOT, "Too many objects (%f > %f) are misplaced", misplaced, most));
         }
         return switch (mode()) {
-            case "upmap" -> osdmap.map().pools().isEmpty() ? failed(Errno.ENOENT, "No pools available") : null;
-            case "none" -> failed(Errno.ENOEXEC, "Please do \"ceph balancer mode\" to choose a valid mode first");
-            case "crush-compat" -> failed(Errno.EOPNOTSUPP, "mode crush-compat is not there: choose upmap");
-            default -> failed(Errno.EINVAL, "Unrecognized mode " + mode());
+            case "upmap" -> osdmap.map().pools().isEmpty() ? Outcome.refused(Errno.ENOENT, "No pools available") : null;
+            case "none" ->
+                Outcome.refused(Errno.ENOEXEC, "Please do \"ceph balancer mode\" to choose a valid mode first");
+            case "crush-compat" -> Outcome.refused(Errno.EOPNOTSUPP, "mode crush-compat is not there: choose upmap");
+            default -> Outcome.refused(Errno.EINVAL, "Unrecognized mode " + mode());
         };
     }
 
@@ -321,6 +299,10 @@ public final class Balancer {
                 inc.putPgUpmapItems(pg, items);
             }
         }));
+    }
+
+    private static Outcome later(String reason) {
+        return Outcome.refused(Errno.EAGAIN, reason + "; try again later");
     }
 
     void remove(String plan) {

@@ -1,9 +1,12 @@
 package io.spirula.mon.balancer;
 
+import static io.spirula.mon.service.Refusals.invalidIf;
+import static io.spirula.mon.service.Refusals.orMissing;
+import static io.spirula.mon.service.Refusals.refuseIf;
+
 import io.spirula.common.command.CommandCall;
 import io.spirula.common.command.Json;
 import io.spirula.common.command.Outcome;
-import io.spirula.common.command.Refusal;
 import io.spirula.common.config.Config;
 import io.spirula.common.maps.CephRelease;
 import io.spirula.common.maps.OsdMap;
@@ -46,7 +49,7 @@ public record BalancerCommands(
             return Outcome.text("");
         });
         commands.on("balancer execute", this::execute);
-        commands.on("balancer status", c -> status());
+        commands.on("balancer status", c -> Answers.indented(balancer.status()));
         commands.on("balancer pool ls", c -> listPools());
         commands.on("balancer eval", this::evaluate);
         // Ceph prints the details of the score in Python's notation. This prints only the score.
@@ -61,39 +64,23 @@ public record BalancerCommands(
                 c -> Answers.indented(List.copyOf(balancer.plans().keySet())));
     }
 
-    private Outcome status() {
-        return Answers.indented(Json.object()
-                .put("active", balancer.isActive())
-                .put("last_optimize_duration", balancer.lastDuration())
-                .put("last_optimize_started", balancer.lastStarted())
-                .put("mode", balancer.mode())
-                .put("no_optimization_needed", balancer.noOptimizationNeeded())
-                .put("optimize_result", balancer.result())
-                .put("plans", List.copyOf(balancer.plans().keySet())));
-    }
-
-    private void setOption(String name, String value) {
+    private Outcome setOption(String name, String value) {
         options.put("mgr/" + OPTION + name, value);
+        return Outcome.committed("");
     }
 
     private Outcome mode(CommandCall call) {
         CephRelease oldest = osdmap.map().requireMinCompatClient();
-        if (call.string("mode").equals("upmap") && !oldest.atLeast(CephRelease.LUMINOUS)) {
-            return Outcome.refused(
-                    Errno.EPERM,
-                    "min_compat_client \"" + oldest + "\" < \"luminous\", which is required for pg-upmap. Try \"ceph"
-                            + " osd set-require-min-compat-client luminous\" before enabling this mode");
-        }
-        setOption("mode", call.string("mode"));
-        return Outcome.committed("");
+        refuseIf(
+                call.string("mode").equals("upmap") && !oldest.atLeast(CephRelease.LUMINOUS),
+                Errno.EPERM,
+                "min_compat_client \"" + oldest + "\" < \"luminous\", which is required for pg-upmap. Try \"ceph"
+                        + " osd set-require-min-compat-client luminous\" before enabling this mode");
+        return setOption("mode", call.string("mode"));
     }
 
     private Outcome activate(boolean on) {
-        if (balancer.isActive() == on) {
-            return Outcome.text("");
-        }
-        setOption("active", Boolean.toString(on));
-        return Outcome.committed("");
+        return balancer.isActive() == on ? Outcome.text("") : setOption("active", Boolean.toString(on));
     }
 
     private List<String> poolIds() {
@@ -126,24 +113,22 @@ public record BalancerCommands(
                 ids.add(id);
             }
         }
-        if (!unknown.isEmpty() && !refusal.isEmpty()) {
-            throw new Refusal(Errno.EINVAL, refusal.replace("%s", "[" + String.join(", ", unknown) + "]"));
-        }
+        invalidIf(
+                !unknown.isEmpty() && !refusal.isEmpty(),
+                refusal.replace("%s", "[" + String.join(", ", unknown) + "]"));
         return ids;
     }
 
     private Outcome addPools(CommandCall call) {
         TreeSet<String> all = new TreeSet<>(poolIds());
         ids(call.strings("pools"), "pool(s) %s not found").forEach(id -> all.add(id.toString()));
-        setOption("pool_ids", String.join(",", all));
-        return Outcome.committed("");
+        return setOption("pool_ids", String.join(",", all));
     }
 
     private Outcome removePools(CommandCall call) {
         TreeSet<String> all = new TreeSet<>(poolIds());
         ids(call.strings("pools"), "").forEach(id -> all.remove(id.toString()));
-        setOption("pool_ids", String.join(",", all));
-        return Outcome.committed("");
+        return setOption("pool_ids", String.join(",", all));
     }
 
     private Outcome evaluate(CommandCall call) {
@@ -172,27 +157,18 @@ public record BalancerCommands(
     }
 
     private Outcome optimize(CommandCall call) {
-        if (balancer.isActive()) {
-            return Outcome.refused(Errno.EINVAL, "Balancer enabled, disable to optimize manually");
-        }
+        invalidIf(balancer.isActive(), "Balancer enabled, disable to optimize manually");
         List<Long> pools = ids(call.strings("pools"), "pools %s not found");
-        Balancer.Attempt attempt = balancer.optimize(call.string("plan"), pools);
-        return attempt.errno() == 0 ? Outcome.text("") : Outcome.refused(attempt.errno(), attempt.text());
+        return balancer.optimize(call.string("plan"), pools);
     }
 
     private Balancer.Plan plan(CommandCall call) {
         call.require("plan");
-        Balancer.Plan plan = balancer.plans().get(call.text("plan"));
-        if (plan == null) {
-            throw new Refusal(Errno.ENOENT, "plan " + call.text("plan") + " not found");
-        }
-        return plan;
+        return orMissing(balancer.plans().get(call.text("plan")), "plan " + call.text("plan") + " not found");
     }
 
     private Outcome execute(CommandCall call) {
-        if (balancer.isActive()) {
-            return Outcome.refused(Errno.EINVAL, "Balancer enabled, disable to execute a plan");
-        }
+        invalidIf(balancer.isActive(), "Balancer enabled, disable to execute a plan");
         balancer.execute(plan(call));
         balancer.remove(call.string("plan"));
         return Outcome.committed("");

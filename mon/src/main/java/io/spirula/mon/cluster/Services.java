@@ -43,4 +43,8 @@ public record Services(
         Proposals proposals,
         PaxosDriver paxos,
         Supplier<QuorumStatus> quorum,
-        Supplier<TimeCheck.Status> clocks) {}
+        Supplier<TimeCheck.Status> clocks) {
+    public long paxosVersion() {
+        return paxos.lastCommitted();
+    }
+}

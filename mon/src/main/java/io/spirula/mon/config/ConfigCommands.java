@@ -1,5 +1,8 @@
 package io.spirula.mon.config;
 
+import static io.spirula.mon.service.Refusals.invalidIf;
+import static io.spirula.mon.service.Refusals.orMissing;
+
 import io.spirula.common.command.CommandCall;
 import io.spirula.common.command.Json;
 import io.spirula.common.command.Outcome;
@@ -16,10 +19,11 @@ import io.spirula.common.types.EntityType;
 import io.spirula.common.types.Errno;
 import io.spirula.mon.service.Answers;
 import io.spirula.mon.service.CommandCatalog;
-import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.function.Supplier;
+import java.util.function.ToIntFunction;
 
 /**
  * The commands of {@code ceph config}, which manage the central configuration. Source of their answers:
@@ -62,9 +66,7 @@ public record ConfigCommands(ConfigService config, Supplier<MonMap> monMap) {
             } catch (InvalidValue e) {
                 return Outcome.refused(e.errno(), "error parsing value: " + e.text());
             }
-            if (option.isKeptByNobody()) {
-                return Outcome.refused(Errno.EINVAL, name + " is special and cannot be stored by the mon");
-            }
+            invalidIf(option.isKeptByNobody(), name + " is special and cannot be stored by the mon");
         }
         ConfigTarget target = target(call);
         config.put(ConfigService.key(target, name), value);
@@ -118,10 +120,7 @@ public record ConfigCommands(ConfigService config, Supplier<MonMap> monMap) {
         if (entry != null) {
             return entry.value();
         }
-        Option option = OptionTable.find(key);
-        if (option == null) {
-            throw new Refusal(Errno.ENOENT, "unrecognized key '" + key + "'");
-        }
+        Option option = orMissing(OptionTable.find(key), "unrecognized key '" + key + "'");
         return option.defaultFor(name.type() != EntityType.CLIENT);
     }
 
@@ -160,25 +159,15 @@ public record ConfigCommands(ConfigService config, Supplier<MonMap> monMap) {
      * a section they are ordered by option.
      */
     private List<ConfigService.Entry> inOrder() {
-        List<ConfigService.Entry> all = new ArrayList<>();
-        addSection("global", all);
-        for (String type : List.of("mon", "mgr", "osd", "mds", "client")) {
-            addSection(type, all);
-            config.entries().values().stream()
-                    .map(e -> e.target().section())
-                    .filter(s -> s.startsWith(type + "."))
-                    .distinct()
-                    .sorted()
-                    .forEach(s -> addSection(s, all));
-        }
-        return all;
-    }
-
-    private void addSection(String section, List<ConfigService.Entry> to) {
-        config.entries().values().stream()
-                .filter(e -> e.target().section().equals(section))
-                .sorted(java.util.Comparator.comparing(ConfigService.Entry::option))
-                .forEach(to::add);
+        List<String> types = List.of("global", "mon", "mgr", "osd", "mds", "client");
+        ToIntFunction<ConfigService.Entry> type =
+                e -> types.indexOf(e.target().section().split("\\.", 2)[0]);
+        return config.entries().values().stream()
+                .filter(e -> type.applyAsInt(e) >= 0)
+                .sorted(Comparator.comparingInt(type)
+                        .thenComparing(e -> e.target().section())
+                        .thenComparing(ConfigService.Entry::option))
+                .toList();
     }
 
     private Outcome dump(CommandCall call) {
@@ -207,16 +196,8 @@ public record ConfigCommands(ConfigService config, Supplier<MonMap> monMap) {
     }
 
     private Outcome help(CommandCall call) {
-        Option option = find(option(call, "key"));
+        Option option = orMissing(OptionTable.find(option(call, "key")), "");
         return Answers.of(call, () -> OptionDescription.text(option), () -> OptionDescription.json(option));
-    }
-
-    private static Option find(String name) {
-        Option option = OptionTable.find(name);
-        if (option == null) {
-            throw new Refusal(Errno.ENOENT, "");
-        }
-        return option;
     }
 
     private Outcome list(CommandCall call) {

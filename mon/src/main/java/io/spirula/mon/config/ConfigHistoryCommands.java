@@ -1,5 +1,7 @@
 package io.spirula.mon.config;
 
+import static io.spirula.mon.service.Refusals.invalidIf;
+
 import io.spirula.common.command.CommandCall;
 import io.spirula.common.command.Json;
 import io.spirula.common.command.Outcome;
@@ -83,9 +85,7 @@ public record ConfigHistoryCommands(ConfigService config) {
 
     private Outcome reset(CommandCall call) {
         long to = call.integer("num", -1);
-        if (to < 0 || to > config.version()) {
-            return Outcome.refused(Errno.EINVAL, NO_VERSION);
-        }
+        invalidIf(to < 0 || to > config.version(), NO_VERSION);
         Map<String, Optional<String>> undone = new TreeMap<>();
         for (long v = config.version(); v > to; v--) {
             ConfigService.Revision revision = config.revision(v);

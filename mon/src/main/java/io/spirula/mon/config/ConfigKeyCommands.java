@@ -1,5 +1,7 @@
 package io.spirula.mon.config;
 
+import static io.spirula.mon.service.Refusals.refuseIf;
+
 import io.spirula.common.command.CommandCall;
 import io.spirula.common.command.Json;
 import io.spirula.common.command.Outcome;
@@ -38,12 +40,11 @@ public record ConfigKeyCommands(ConfigKeyService keys, Config config) {
         String key = call.string("key");
         Bytes value = call.has("val") ? Bytes.of(call.string("val")) : call.input();
         long limit = config.integer(SIZE_LIMIT, 65_536);
-        if (value.size() > limit) {
-            return Outcome.refused(
-                    Errno.EFBIG,
-                    "error: entry size limited to " + limit
-                            + " bytes. Use 'mon config key max entry size' to manually adjust");
-        }
+        refuseIf(
+                value.size() > limit,
+                Errno.EFBIG,
+                "error: entry size limited to " + limit
+                        + " bytes. Use 'mon config key max entry size' to manually adjust");
         keys.put(key, value);
         return Outcome.committed("set " + key);
     }

@@ -1,10 +1,12 @@
 package io.spirula.mon.crush;
 
+import static io.spirula.mon.service.Refusals.invalidIf;
+import static io.spirula.mon.service.Refusals.orMissing;
+
 import io.spirula.common.command.CommandCall;
 import io.spirula.common.command.Outcome;
 import io.spirula.common.command.Refusal;
 import io.spirula.common.types.Errno;
-import io.spirula.crush.CrushContent;
 import io.spirula.crush.CrushEditException;
 import io.spirula.crush.CrushEditor;
 import io.spirula.crush.CrushMap;
@@ -36,13 +38,8 @@ public record CrushBucketCommands(CrushEdits crush) {
             return Outcome.text("bucket '" + name + "' already exists");
         }
         int type = map.typeId(call.string("type"));
-        if (type <= 0) {
-            return Outcome.refused(
-                    Errno.EINVAL,
-                    type < 0
-                            ? "type '" + call.string("type") + "' does not exist"
-                            : "type '" + call.string("type") + "' is for devices, not buckets");
-        }
+        invalidIf(type < 0, "type '" + call.string("type") + "' does not exist");
+        invalidIf(type == 0, "type '" + call.string("type") + "' is for devices, not buckets");
         crush.change(editor -> {
             int id = editor.addBucket(0, Optional.empty(), type, new int[0], new int[0]);
             named(editor, id, name);
@@ -76,14 +73,6 @@ public record CrushBucketCommands(CrushEdits crush) {
         return Outcome.committed("renamed bucket " + from + " into " + to);
     }
 
-    private static int item(CrushContent map, String name) {
-        Integer id = map.itemId(name);
-        if (id == null) {
-            throw new Refusal(Errno.ENOENT, "item " + name + " does not exist");
-        }
-        return id;
-    }
-
     /** Places an item at a location: a move or an additional link. */
     private interface Placing {
         void place(CrushEditor editor, int id, Map<String, String> location);
@@ -103,7 +92,7 @@ public record CrushBucketCommands(CrushEdits crush) {
         String name = call.string("name");
         CrushMap map = crush.pending();
         call.strings("args"); // Refuses a wrong type of argument first; its contents are checked later.
-        int id = item(map, name);
+        int id = orMissing(map.itemId(name), "item " + name + " does not exist");
         Map<String, String> location = CrushEdits.location(call);
         String what =
                 "item id " + id + " name '" + name + "' to location " + Answers.braced(location) + " in crush map";
@@ -119,14 +108,8 @@ public record CrushBucketCommands(CrushEdits crush) {
         String dest = call.string("dest");
         boolean sure = call.flag("yes_i_really_mean_it");
         CrushMap map = crush.pending();
-        Integer from = map.itemId(source);
-        Integer to = map.itemId(dest);
-        if (from == null) {
-            return Outcome.refused(Errno.ENOENT, "source item " + source + " does not exist");
-        }
-        if (to == null) {
-            return Outcome.refused(Errno.ENOENT, "dest item " + dest + " does not exist");
-        }
+        int from = orMissing(map.itemId(source), "source item " + source + " does not exist");
+        int to = orMissing(map.itemId(dest), "dest item " + dest + " does not exist");
         if (map.parent(from) != null && !sure) {
             return Outcome.refused(
                     Errno.EPERM,
@@ -153,12 +136,9 @@ public record CrushBucketCommands(CrushEdits crush) {
         try {
             crush.tryChange(editor -> {
                 if (call.has("ancestor")) {
-                    Integer ancestor = map.itemId(call.string("ancestor"));
-                    if (ancestor == null) {
-                        throw new Refusal(
-                                Errno.ENOENT,
-                                "ancestor item '" + call.string("ancestor") + "' does not appear in the crush map");
-                    }
+                    int ancestor = orMissing(
+                            map.itemId(call.string("ancestor")),
+                            "ancestor item '" + call.string("ancestor") + "' does not appear in the crush map");
                     editor.removeItemUnder(id, ancestor, unlinkOnly);
                 } else {
                     editor.removeItem(id, unlinkOnly);

@@ -1,5 +1,8 @@
 package io.spirula.mon.crush;
 
+import static io.spirula.mon.service.Refusals.invalidIf;
+import static io.spirula.mon.service.Refusals.refuseIf;
+
 import io.spirula.common.command.CommandCall;
 import io.spirula.common.command.Json;
 import io.spirula.common.command.Outcome;
@@ -47,11 +50,10 @@ public record CrushClassCommands(OsdmapService osdmap, CrushEdits crush) {
             return Outcome.text("");
         }
         List<String> rules = new io.spirula.crush.CrushEditor(map).rulesUsingClass(id);
-        if (!rules.isEmpty()) {
-            return Outcome.refused(
-                    Errno.EBUSY,
-                    "class '" + name + "' still referenced by crush_rule(s): '" + String.join("','", rules) + "'");
-        }
+        refuseIf(
+                !rules.isEmpty(),
+                Errno.EBUSY,
+                "class '" + name + "' still referenced by crush_rule(s): '" + String.join("','", rules) + "'");
         crush.apply(e -> e.removeClass(name));
         return Outcome.committed("removed class " + name + " with id " + id + " from crush map");
     }
@@ -89,9 +91,7 @@ public record CrushClassCommands(OsdmapService osdmap, CrushEdits crush) {
         StringBuilder out = new StringBuilder();
         List<Object> list = new ArrayList<>();
         for (String id : ids) {
-            if (!OsdIds.isOne(id)) {
-                return Outcome.refused(Errno.EINVAL, "unable to parse osd id:'" + id + "'");
-            }
+            invalidIf(!OsdIds.isOne(id), "unable to parse osd id:'" + id + "'");
         }
         for (int osd : OsdIds.all(ids, osds)) {
             String name = map.itemClass(osd);
@@ -118,15 +118,7 @@ public record CrushClassCommands(OsdmapService osdmap, CrushEdits crush) {
                 text.append("', unable to parse osd id:\"").append(id).append("\". ");
             }
         }
-        List<Integer> found = new ArrayList<>();
-        for (int osd : OsdIds.all(readable, map)) {
-            if (map.exists(osd)) {
-                found.add(osd);
-            } else {
-                text.append("osd.").append(osd).append(" does not exist. ");
-            }
-        }
-        return found;
+        return OsdIds.existing(map, OsdIds.all(readable, map), text);
     }
 
     private Outcome set(CommandCall call) {
@@ -160,14 +152,10 @@ public record CrushClassCommands(OsdmapService osdmap, CrushEdits crush) {
     }
 
     private Outcome unset(CommandCall call) {
-        if (call.strings("ids").isEmpty()) {
-            return Outcome.refused(Errno.EINVAL, "must specify at least one osd");
-        }
+        invalidIf(call.strings("ids").isEmpty(), "must specify at least one osd");
         StringBuilder text = new StringBuilder();
         List<Integer> wanted = existing(call, text);
-        if (call.strings("ids").stream().noneMatch(id -> OsdIds.isAll(id) || OsdIds.isOne(id))) {
-            return Outcome.refused(Errno.EINVAL, text.toString());
-        }
+        invalidIf(call.strings("ids").stream().noneMatch(id -> OsdIds.isAll(id) || OsdIds.isOne(id)), text.toString());
         List<String> changed = crush.change(editor -> {
             List<String> done = new ArrayList<>();
             for (int osd : wanted) {

@@ -1,6 +1,10 @@
 package io.spirula.mon.crush;
 
+import static io.spirula.mon.service.Refusals.orMissing;
+import static io.spirula.mon.service.Refusals.refuseIf;
+
 import io.spirula.common.command.CommandCall;
+import io.spirula.common.command.Json;
 import io.spirula.common.command.Outcome;
 import io.spirula.common.command.Refusal;
 import io.spirula.common.config.Config;
@@ -30,10 +34,10 @@ public record CrushDeviceCommands(OsdmapService osdmap, CrushEdits crush, Config
 
     private int device(CommandCall call, String create) {
         int osd = OsdIds.of(call);
-        if (!osdmap.pendingMap().exists(osd)) {
-            throw new Refusal(
-                    Errno.ENOENT, "osd." + osd + " does not exist. " + create + " it before updating the crush map");
-        }
+        refuseIf(
+                !osdmap.pendingMap().exists(osd),
+                Errno.ENOENT,
+                "osd." + osd + " does not exist. " + create + " it before updating the crush map");
         return osd;
     }
 
@@ -67,7 +71,7 @@ public record CrushDeviceCommands(OsdmapService osdmap, CrushEdits crush, Config
     }
 
     private static String placed(int osd, double weight, Map<String, String> location) {
-        return " item id " + osd + " name 'osd." + osd + "' weight " + CrushEdits.number(weight) + " at location "
+        return " item id " + osd + " name 'osd." + osd + "' weight " + Json.number(weight, 6) + " at location "
                 + Answers.braced(location);
     }
 
@@ -77,7 +81,7 @@ public record CrushDeviceCommands(OsdmapService osdmap, CrushEdits crush, Config
         Map<String, String> location = CrushEdits.location(call);
         boolean changed = crush.changeIf(
                 e -> e.createOrMoveItem(osd, (float) weight, "osd." + osd, location, updateWeightSets()));
-        String what = " item name 'osd." + osd + "' weight " + CrushEdits.number(weight) + " at location "
+        String what = " item name 'osd." + osd + "' weight " + Json.number(weight, 6) + " at location "
                 + Answers.braced(location) + " to crush map";
         return changed
                 ? Outcome.committed("create-or-move updating" + what)
@@ -91,10 +95,7 @@ public record CrushDeviceCommands(OsdmapService osdmap, CrushEdits crush, Config
 
     private Outcome reweight(CommandCall call, boolean subtree) {
         String name = call.string("name");
-        Integer id = crush.pending().itemId(name);
-        if (id == null) {
-            return Outcome.refused(Errno.ENOENT, "device '" + name + "' does not appear in the crush map");
-        }
+        int id = orMissing(crush.pending().itemId(name), "device '" + name + "' does not appear in the crush map");
         if (subtree != (id < 0)) {
             String kind = subtree ? "subtree" : "leaf";
             return Outcome.refused(Errno.EINVAL, "device '" + name + "' is not a " + kind + " in the crush map");
@@ -104,6 +105,6 @@ public record CrushDeviceCommands(OsdmapService osdmap, CrushEdits crush, Config
                 ? e.adjustSubtreeWeight(id, (float) weight, updateWeightSets())
                 : e.adjustItemWeight(id, (float) weight, updateWeightSets()));
         return Outcome.committed("reweighted " + (subtree ? "subtree" : "item") + " id " + id + " name '" + name
-                + "' to " + CrushEdits.number(weight) + " in crush map");
+                + "' to " + Json.number(weight, 6) + " in crush map");
     }
 }

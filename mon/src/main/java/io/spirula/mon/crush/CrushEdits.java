@@ -1,11 +1,11 @@
 package io.spirula.mon.crush;
 
+import static io.spirula.mon.service.Refusals.invalidIf;
+
 import io.spirula.common.command.CommandCall;
-import io.spirula.common.command.Json;
 import io.spirula.common.command.Refusal;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.maps.CephRelease;
-import io.spirula.common.maps.OsdMap;
 import io.spirula.common.types.Errno;
 import io.spirula.crush.ChooseArgs;
 import io.spirula.crush.CrushEditException;
@@ -22,16 +22,12 @@ import java.util.function.Predicate;
 /** Reads and changes the CRUSH map for commands. */
 public record CrushEdits(OsdmapService osdmap) {
     CrushMap committed() {
-        return decoded(osdmap.map());
+        return osdmap.map().crushMap();
     }
 
     /** Returns the CRUSH map with the pending changes. */
     public CrushMap pending() {
-        return decoded(osdmap.pendingMap());
-    }
-
-    public static CrushMap decoded(OsdMap map) {
-        return CrushMap.decode(map.crush().toArray());
+        return osdmap.pendingMap().crushMap();
     }
 
     /**
@@ -114,12 +110,9 @@ public record CrushEdits(OsdmapService osdmap) {
     private void requireOldClients(CrushMap map) {
         CephRelease supported = osdmap.pendingMap().requireMinCompatClient();
         CephRelease needed = osdmap.pendingMap().minCompatClient(map);
-        if (supported != CephRelease.UNKNOWN && !supported.atLeast(needed)) {
-            throw new Refusal(
-                    Errno.EINVAL,
-                    "new crush map requires client version " + needed + " but require_min_compat_client is "
-                            + supported);
-        }
+        invalidIf(
+                supported != CephRelease.UNKNOWN && !supported.atLeast(needed),
+                "new crush map requires client version " + needed + " but require_min_compat_client is " + supported);
     }
 
     static Refusal refusal(CrushEditException e) {
@@ -138,16 +131,9 @@ public record CrushEdits(OsdmapService osdmap) {
         Map<String, String> location = new TreeMap<>();
         for (String word : call.strings("args")) {
             int equals = word.indexOf('=');
-            if (equals <= 0 || equals == word.length() - 1) {
-                throw new Refusal(Errno.EINVAL, "(22) Invalid argument");
-            }
+            invalidIf(equals <= 0 || equals == word.length() - 1, "(22) Invalid argument");
             location.put(word.substring(0, equals), word.substring(equals + 1));
         }
         return location;
-    }
-
-    /** Formats a number as C++ streams do. */
-    static String number(double value) {
-        return Json.number(value, 6);
     }
 }

@@ -1,5 +1,7 @@
 package io.spirula.mon.crush;
 
+import static io.spirula.mon.service.Refusals.refuseIf;
+
 import io.spirula.common.command.CommandCall;
 import io.spirula.common.command.Outcome;
 import io.spirula.common.maps.OsdMap;
@@ -27,12 +29,10 @@ public record CrushMapCommands(OsdmapService osdmap, CrushEdits crush) {
         if (prior >= 0 && prior == osdmap.map().crushVersion() - 1L && sameAsCommitted(map)) {
             return Outcome.text(Integer.toString(osdmap.map().crushVersion()));
         }
-        if (prior >= 0 && prior != osdmap.map().crushVersion()) {
-            return Outcome.refused(
-                    Errno.EPERM,
-                    "prior_version " + prior + " != crush version "
-                            + osdmap.map().crushVersion());
-        }
+        refuseIf(
+                prior >= 0 && prior != osdmap.map().crushVersion(),
+                Errno.EPERM,
+                "prior_version " + prior + " != crush version " + osdmap.map().crushVersion());
         PoolRules.requireForAll(map, pending);
         crush.put(map);
         return Outcome.committed(Integer.toString(osdmap.map().crushVersion() + 1));

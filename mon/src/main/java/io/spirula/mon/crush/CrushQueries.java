@@ -1,10 +1,12 @@
 package io.spirula.mon.crush;
 
+import static io.spirula.mon.service.Refusals.orMissing;
+
 import io.spirula.common.command.CommandCall;
 import io.spirula.common.command.Json;
 import io.spirula.common.command.Outcome;
 import io.spirula.common.format.TextTable;
-import io.spirula.common.types.Errno;
+import io.spirula.common.maps.FormatterSink;
 import io.spirula.crush.Bucket;
 import io.spirula.crush.ChooseArgs;
 import io.spirula.crush.CrushDump;
@@ -16,6 +18,7 @@ import io.spirula.mon.service.MapPrinting;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.IntStream;
 
 /** The commands that show the CRUSH map. Source of their answers: mon/OSDMonitor.cc, crush/CrushTreeDumper.h. */
 public record CrushQueries(CrushEdits crush) {
@@ -28,8 +31,7 @@ public record CrushQueries(CrushEdits crush) {
                 "osd crush weight-set dump",
                 c -> Json.answer(
                         c,
-                        MapPrinting.written(
-                                f -> new CrushDump(crush.committed(), new MapPrinting.Sink(f)).chooseArgs())));
+                        MapPrinting.written(f -> new CrushDump(crush.committed(), new FormatterSink(f)).chooseArgs())));
     }
 
     private Outcome tree(CommandCall call) {
@@ -38,8 +40,7 @@ public record CrushQueries(CrushEdits crush) {
         return Answers.of(
                 call,
                 () -> treeText(map, shadow),
-                () -> MapPrinting.dumped(
-                        f -> CrushTree.dump(map, shadow, crush::weightSetName, new MapPrinting.Sink(f))));
+                () -> MapPrinting.dumped(f -> CrushTree.dump(map, shadow, crush::weightSetName, new FormatterSink(f))));
     }
 
     /** Returns the hierarchy as a table, with a column for each weight set. */
@@ -82,20 +83,15 @@ public record CrushQueries(CrushEdits crush) {
         CrushMap map = crush.committed();
         call.require("node");
         String name = call.string("node");
-        Integer id = map.itemId(name);
-        if (id == null) {
-            return Outcome.refused(Errno.ENOENT, "node '" + name + "' does not exist");
-        }
-        List<String> names = new ArrayList<>();
+        int id = orMissing(map.itemId(name), "node '" + name + "' does not exist");
         Bucket bucket = map.bucket(id);
-        if (bucket == null) {
-            names.add(name);
-        } else {
-            for (int item : bucket.items()) {
-                names.add(String.valueOf(map.itemName(item)));
-            }
-        }
-        return Answers.lines(call, names);
+        return Answers.lines(
+                call,
+                bucket == null
+                        ? List.of(name)
+                        : IntStream.of(bucket.items())
+                                .mapToObj(item -> String.valueOf(map.itemName(item)))
+                                .toList());
     }
 
     private Outcome weightSets(CommandCall call) {

@@ -1,9 +1,13 @@
 package io.spirula.mon.crush;
 
+import static io.spirula.mon.service.Refusals.invalidIf;
+import static io.spirula.mon.service.Refusals.refuseIf;
+
 import io.spirula.common.command.CommandCall;
 import io.spirula.common.command.Json;
 import io.spirula.common.command.Outcome;
 import io.spirula.common.config.Config;
+import io.spirula.common.maps.FormatterSink;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.types.Errno;
 import io.spirula.crush.CrushDump;
@@ -38,14 +42,10 @@ public record CrushRuleCommands(OsdmapService osdmap, CrushEdits crush, Config c
 
     private Outcome listByClass(CommandCall call) {
         String name = call.string("class");
-        if (name.isEmpty()) {
-            return Outcome.refused(Errno.EINVAL, "no class specified");
-        }
+        invalidIf(name.isEmpty(), "no class specified");
         CrushMap map = crush.committed();
         int id = map.classId(name);
-        if (id < 0) {
-            return Outcome.refused(Errno.ENOENT, "failed to get rules by class '" + name + "'");
-        }
+        refuseIf(id < 0, Errno.ENOENT, "failed to get rules by class '" + name + "'");
         return Answers.lines(call, new CrushEditor(map).rulesUsingClass(id));
     }
 
@@ -61,7 +61,7 @@ public record CrushRuleCommands(OsdmapService osdmap, CrushEdits crush, Config c
     }
 
     private static Object rule(CrushMap map, int number) {
-        return MapPrinting.written(f -> new CrushDump(map, new MapPrinting.Sink(f)).rule(number));
+        return MapPrinting.written(f -> new CrushDump(map, new FormatterSink(f)).rule(number));
     }
 
     private Outcome create(CommandCall call, String mode, String deviceClass) {
@@ -104,9 +104,7 @@ public record CrushRuleCommands(OsdmapService osdmap, CrushEdits crush, Config c
     private Outcome rename(CommandCall call) {
         String from = call.string("srcname");
         String to = call.string("dstname");
-        if (from.isEmpty() || to.isEmpty()) {
-            return Outcome.refused(Errno.EINVAL, "must specify both source rule name and destination rule name");
-        }
+        invalidIf(from.isEmpty() || to.isEmpty(), "must specify both source rule name and destination rule name");
         CrushMap map = crush.pending();
         if (map.ruleId(from) < 0 && map.ruleId(to) >= 0) {
             return Outcome.text("already renamed to '" + to + "'");

@@ -1,5 +1,7 @@
 package io.spirula.mon.crush;
 
+import static io.spirula.mon.service.Refusals.invalidIf;
+
 import io.spirula.common.command.CommandCall;
 import io.spirula.common.command.Json;
 import io.spirula.common.command.Outcome;
@@ -39,18 +41,14 @@ public record CrushTunableCommands(CrushEdits crush) {
 
     private Outcome set(CommandCall call) {
         long value = call.integer("value", -1);
-        if (value != 0 && value != 1) {
-            return Outcome.refused(Errno.EINVAL, "value must be 0 or 1; got " + value);
-        }
+        invalidIf(value != 0 && value != 1, "value must be 0 or 1; got " + value);
         crush.apply(e -> e.setTunables(e.tunables().withStrawCalcVersion((int) value)));
         return Outcome.committed("adjusted tunable straw_calc_version to " + value);
     }
 
     private Outcome get(CommandCall call) {
         String tunable = call.string("tunable");
-        if (!tunable.equals("straw_calc_version")) {
-            return Outcome.refused(Errno.EINVAL, "unrecognized tunable '" + CommandCall.shown(tunable) + "'");
-        }
+        invalidIf(!tunable.equals("straw_calc_version"), "unrecognized tunable '" + CommandCall.shown(tunable) + "'");
         int version = crush.committed().tunables().strawCalcVersion();
         return Answers.of(call, () -> version + "\n", () -> Json.object().put("straw_calc_version", version));
     }

@@ -1,5 +1,9 @@
 package io.spirula.mon.crush;
 
+import static io.spirula.mon.service.Refusals.invalidIf;
+import static io.spirula.mon.service.Refusals.orMissing;
+import static io.spirula.mon.service.Refusals.refuseIf;
+
 import io.spirula.common.command.CommandCall;
 import io.spirula.common.command.Outcome;
 import io.spirula.common.command.Refusal;
@@ -33,22 +37,19 @@ public record CrushWeightSetCommands(OsdmapService osdmap, CrushEdits crush) {
     private long pool(CommandCall call) {
         String name = call.string("pool");
         long id = osdmap.pendingMap().poolId(name);
-        if (id < 0) {
-            throw new Refusal(Errno.ENOENT, "pool '" + name + "' not found");
-        }
+        refuseIf(id < 0, Errno.ENOENT, "pool '" + name + "' not found");
         return id;
     }
 
     private Outcome createForPool(CommandCall call) {
         requireStraw2();
         OsdMap map = osdmap.pendingMap();
-        if (!map.requireMinCompatClient().atLeast(CephRelease.LUMINOUS)) {
-            return Outcome.refused(
-                    Errno.EPERM,
-                    "require_min_compat_client " + map.requireMinCompatClient()
-                            + " < luminous, which is required for per-pool weight-sets. Try 'ceph osd"
-                            + " set-require-min-compat-client luminous' before using the new interface");
-        }
+        refuseIf(
+                !map.requireMinCompatClient().atLeast(CephRelease.LUMINOUS),
+                Errno.EPERM,
+                "require_min_compat_client " + map.requireMinCompatClient()
+                        + " < luminous, which is required for per-pool weight-sets. Try 'ceph osd"
+                        + " set-require-min-compat-client luminous' before using the new interface");
         long id = pool(call);
         int size = Objects.requireNonNull(map.pool(id)).size();
         return create(id, call.string("mode").equals("flat") ? 1 : size);
@@ -80,26 +81,20 @@ public record CrushWeightSetCommands(OsdmapService osdmap, CrushEdits crush) {
     private Outcome reweight(CommandCall call, LongSupplier wanted) {
         String name = call.string("item");
         List<String> words = call.strings("weight");
-        if (call.has("weight") && (words.isEmpty() || words.contains(""))) {
-            return Outcome.refused(Errno.EINVAL, "bad or missing field 'weight'");
-        }
+        invalidIf(call.has("weight") && (words.isEmpty() || words.contains("")), "bad or missing field 'weight'");
         long pool = wanted.getAsLong();
         CrushMap map = crush.pending();
-        if (map.chooseArgs().get(pool) == null) {
-            return Outcome.refused(
-                    Errno.ENOENT,
-                    pool == ChooseArgs.DEFAULT
-                            ? "no backward-compatible weight-set"
-                            : "no weight-set for pool '" + crush.weightSetName(pool) + "'");
-        }
-        Integer item = map.itemId(name);
-        if (item == null) {
-            return Outcome.refused(Errno.ENOENT, "item '" + name + "' does not exist");
-        }
+        refuseIf(
+                map.chooseArgs().get(pool) == null,
+                Errno.ENOENT,
+                pool == ChooseArgs.DEFAULT
+                        ? "no backward-compatible weight-set"
+                        : "no weight-set for pool '" + crush.weightSetName(pool) + "'");
+        int item = orMissing(map.itemId(name), "item '" + name + "' does not exist");
         int positions = Objects.requireNonNull(map.chooseArgs().get(pool)).positions();
-        if (pool != ChooseArgs.DEFAULT && words.size() != positions) {
-            return Outcome.refused(Errno.EINVAL, "must specify exact " + positions + " weight values");
-        }
+        invalidIf(
+                pool != ChooseArgs.DEFAULT && words.size() != positions,
+                "must specify exact " + positions + " weight values");
         int[] weights = new int[words.size()];
         for (int i = 0; i < weights.length; i++) {
             weights[i] = (int) (Float.parseFloat(words.get(i)) * 0x10000);

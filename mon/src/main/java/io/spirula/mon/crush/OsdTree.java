@@ -5,6 +5,7 @@ import io.spirula.common.command.Refusal;
 import io.spirula.common.format.TextTable;
 import io.spirula.common.maps.Osd;
 import io.spirula.common.maps.OsdMap;
+import io.spirula.common.maps.OsdState;
 import io.spirula.common.types.Errno;
 import io.spirula.crush.Bucket;
 import io.spirula.crush.CrushMap;
@@ -38,7 +39,7 @@ public final class OsdTree {
     public OsdTree(OsdMap map, List<String> states, String bucket) {
         this.map = map;
         this.states = states;
-        crush = CrushEdits.decoded(map);
+        crush = map.crushMap();
         Integer root = bucket.isEmpty() ? null : crush.itemId(bucket);
         if (!bucket.isEmpty() && root == null) {
             throw new Refusal(Errno.ENOENT, "bucket '" + bucket + "' does not exist");
@@ -66,7 +67,7 @@ public final class OsdTree {
                     case "down" -> row.exists() && !row.isUp();
                     case "in" -> row.isIn();
                     case "out" -> row.exists() && !row.isIn();
-                    case "destroyed" -> row.has(io.spirula.common.maps.OsdState.DESTROYED);
+                    case "destroyed" -> row.has(OsdState.DESTROYED);
                     default -> true;
                 });
     }
@@ -90,9 +91,7 @@ public final class OsdTree {
     }
 
     private String status(int osd) {
-        return map.isUp(osd)
-                ? "up"
-                : map.osd(osd).has(io.spirula.common.maps.OsdState.DESTROYED) ? "destroyed" : "down";
+        return map.isUp(osd) ? "up" : map.osd(osd).has(OsdState.DESTROYED) ? "destroyed" : "down";
     }
 
     public static String fixed(double value) {
@@ -128,12 +127,7 @@ public final class OsdTree {
     }
 
     public Json json() {
-        List<Object> shown = new ArrayList<>();
-        for (CrushTree.Node node : nodes) {
-            if (wanted(node)) {
-                shown.add(node(node));
-            }
-        }
+        List<Json> shown = nodes.stream().filter(this::wanted).map(this::node).toList();
         List<Object> stray = Json.list(stray(), osd -> osd(strayJson(crush, osd), osd));
         Json json = Json.object().put("nodes", shown);
         return whole ? json.put("stray", stray) : json;

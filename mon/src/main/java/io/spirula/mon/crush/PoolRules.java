@@ -1,5 +1,7 @@
 package io.spirula.mon.crush;
 
+import static io.spirula.mon.service.Refusals.invalidIf;
+
 import io.spirula.common.command.Refusal;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.types.Errno;
@@ -19,12 +21,8 @@ public final class PoolRules {
         if (rule == null || !rule.isFor(poolType)) {
             throw new Refusal(Errno.EINVAL, "(22) Invalid argument");
         }
-        if (size < rule.minSize()) {
-            throw new Refusal(Errno.EINVAL, "pool size is smaller than the crush rule min size");
-        }
-        if (size > rule.maxSize()) {
-            throw new Refusal(Errno.EINVAL, "pool size is bigger than the crush rule max size");
-        }
+        invalidIf(size < rule.minSize(), "pool size is smaller than the crush rule min size");
+        invalidIf(size > rule.maxSize(), "pool size is bigger than the crush rule max size");
     }
 
     /** Throws a Refusal if a CRUSH map has no suitable rule for one of the pools. */

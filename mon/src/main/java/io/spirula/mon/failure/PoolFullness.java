@@ -16,23 +16,23 @@ import java.util.TreeMap;
  * reached its quota stays full regardless of its OSDs. Source: OSDMonitor::encode_pending, OSDMap::get_full_pools.
  */
 public final class PoolFullness {
+    private static final int[] WORST_FIRST = {OsdState.FULL, OsdState.BACKFILLFULL, OsdState.NEARFULL};
+
     private final OsdMap map;
-    private final List<Integer> full = new ArrayList<>();
-    private final List<Integer> backfillfull = new ArrayList<>();
-    private final List<Integer> nearfull = new ArrayList<>();
+
+    /** The OSDs that are up, in and short of space, by their worst state. */
+    private final TreeMap<Integer, List<Integer>> osdsByState = new TreeMap<>();
+
     private final TreeMap<Integer, Integer> stateByRule = new TreeMap<>();
 
     private PoolFullness(OsdMap map) {
         this.map = map;
         for (int osd = 0; osd < map.maxOsd(); osd++) {
             Osd row = map.osd(osd);
-            if (row.isUp() && row.isIn()) {
-                if (row.has(OsdState.FULL)) {
-                    full.add(osd);
-                } else if (row.has(OsdState.BACKFILLFULL)) {
-                    backfillfull.add(osd);
-                } else if (row.has(OsdState.NEARFULL)) {
-                    nearfull.add(osd);
+            for (int state : WORST_FIRST) {
+                if (row.isUp() && row.isIn() && row.has(state)) {
+                    osdsByState.computeIfAbsent(state, s -> new ArrayList<>()).add(osd);
+                    break;
                 }
             }
         }
@@ -64,19 +64,16 @@ public final class PoolFullness {
 
     /** Returns the worst state among the OSDs that the pool's rule may choose. */
     private int state(PgPool pool) {
-        if (full.isEmpty() && backfillfull.isEmpty() && nearfull.isEmpty()) {
-            return 0;
-        }
-        return stateByRule.computeIfAbsent(pool.crushRule(), this::stateOfRule);
+        return osdsByState.isEmpty() ? 0 : stateByRule.computeIfAbsent(pool.crushRule(), this::stateOfRule);
     }
 
     private int stateOfRule(int rule) {
-        if (map.crushMap().rule(rule) == null) {
-            return 0;
+        for (int state : WORST_FIRST) {
+            if (map.crushMap().rule(rule) != null && reaches(rule, osdsByState.getOrDefault(state, List.of()))) {
+                return state;
+            }
         }
-        return reaches(rule, full)
-                ? OsdState.FULL
-                : reaches(rule, backfillfull) ? OsdState.BACKFILLFULL : reaches(rule, nearfull) ? OsdState.NEARFULL : 0;
+        return 0;
     }
 
     private boolean reaches(int rule, List<Integer> osds) {

@@ -1,8 +1,9 @@
 package io.spirula.mon.fs;
 
+import static io.spirula.mon.service.Refusals.invalidIf;
+
 import io.spirula.common.command.CommandCall;
 import io.spirula.common.command.Outcome;
-import io.spirula.common.command.Refusal;
 import io.spirula.common.maps.fs.FsMap;
 import io.spirula.common.types.Errno;
 import io.spirula.mon.auth.AuthCommands;
@@ -61,14 +62,10 @@ public record FsAuthorize(Services services) {
         if (letters.equals("r") || letters.equals("*")) {
             return letters;
         }
-        if (!letters.startsWith("rw")) {
-            throw new Refusal(Errno.EINVAL, "Permission flags must start with 'r' or 'rw'.");
-        }
+        invalidIf(!letters.startsWith("rw"), "Permission flags must start with 'r' or 'rw'.");
         for (int i = 2; i < letters.length(); i++) {
             char letter = letters.charAt(i);
-            if (letter != 'p' && letter != 's') {
-                throw new Refusal(Errno.EINVAL, "Unknown permission flag '" + letter + "'.");
-            }
+            invalidIf(letter != 'p' && letter != 's', "Unknown permission flag '" + letter + "'.");
         }
         return letters;
     }

@@ -1,5 +1,10 @@
 package io.spirula.mon.fs;
 
+import static io.spirula.mon.service.Refusals.invalidIf;
+import static io.spirula.mon.service.Refusals.orMissing;
+import static io.spirula.mon.service.Refusals.refuseIf;
+import static io.spirula.mon.service.Refusals.requireSure;
+
 import io.spirula.common.command.CommandCall;
 import io.spirula.common.command.Outcome;
 import io.spirula.common.command.Refusal;
@@ -47,9 +52,7 @@ public record FsCommands(Services services, MdsmapService mdsmap, FsLookup looku
 
     private long poolNamed(String name) {
         long id = services.osdmap().pendingMap().poolId(name);
-        if (id < 0) {
-            throw new Refusal(Errno.ENOENT, "pool '" + name + "' does not exist");
-        }
+        refuseIf(id < 0, Errno.ENOENT, "pool '" + name + "' does not exist");
         return id;
     }
 
@@ -64,9 +67,7 @@ public record FsCommands(Services services, MdsmapService mdsmap, FsLookup looku
         lookup.checkChange(call, name);
         long metadata = poolNamed(call.string("metadata"));
         long data = poolNamed(call.string("data"));
-        if (name.isEmpty()) {
-            return Outcome.refused(Errno.EINVAL, "Filesystem name may not be empty");
-        }
+        invalidIf(name.isEmpty(), "Filesystem name may not be empty");
         FsMap before = mdsmap.pending();
         MdsMap existing = before.fileSystems().get(before.idOf(name));
         if (existing != null) {
@@ -97,20 +98,16 @@ public record FsCommands(Services services, MdsmapService mdsmap, FsLookup looku
     private void checkNew(CommandCall call, long metadata, long data) {
         FsMap map = mdsmap.pending();
         boolean force = call.flag("force");
-        if (metadata == data) {
-            throw new Refusal(Errno.EINVAL, "the metadata pool and the data pool must be different pools");
-        }
+        invalidIf(metadata == data, "the metadata pool and the data pool must be different pools");
         if (!force && services.pgMap().pool(metadata).get(ObjectStats.Counter.OBJECTS) > 0) {
             throw new Refusal(
                     Errno.EINVAL,
                     "pool '" + call.string("metadata") + "' already contains some objects. Use an empty pool instead.");
         }
-        if (!map.fileSystems().isEmpty() && !map.multipleEnabled()) {
-            throw new Refusal(
-                    Errno.EINVAL,
-                    "Creation of multiple filesystems is disabled.  To enable this experimental feature, use"
-                            + " 'ceph fs flag set enable_multiple true'");
-        }
+        invalidIf(
+                !map.fileSystems().isEmpty() && !map.multipleEnabled(),
+                "Creation of multiple filesystems is disabled.  To enable this experimental feature, use"
+                        + " 'ceph fs flag set enable_multiple true'");
         if ((map.usesPool(data) || map.usesPool(metadata)) && !call.flag("allow_dangerous_metadata_overlay")) {
             throw new Refusal(
                     Errno.EEXIST,
@@ -118,24 +115,16 @@ public record FsCommands(Services services, MdsmapService mdsmap, FsLookup looku
                             + " This should ONLY be done in emergencies and after careful reading of the documentation."
                             + " Pass --allow-dangerous-metadata-overlay to permit this.");
         }
-        if (!call.flag("recover") && !call.flag("allow_dangerous_metadata_overlay") && mayHoldFileSystem(metadata)) {
-            throw new Refusal(
-                    Errno.EINVAL,
-                    "pool '" + call.string("metadata")
-                            + "' may hold the metadata of an earlier file system: bring that back"
-                            + " with --force --recover, or overwrite it with --force --allow-dangerous-metadata-overlay");
-        }
+        invalidIf(
+                !call.flag("recover") && !call.flag("allow_dangerous_metadata_overlay") && mayHoldFileSystem(metadata),
+                "pool '" + call.string("metadata")
+                        + "' may hold the metadata of an earlier file system: bring that back"
+                        + " with --force --recover, or overwrite it with --force --allow-dangerous-metadata-overlay");
         if (call.has("fscid")) {
             long id = call.integer("fscid", 0);
-            if (!force) {
-                throw new Refusal(Errno.EINVAL, "Pass --force to create a file system with a specific ID");
-            }
-            if (!FsLookup.isNumber(Long.toString(id))) {
-                throw new Refusal(Errno.EINVAL, "the ID of a file system has at most 9 digits");
-            }
-            if (map.fileSystems().containsKey((int) id)) {
-                throw new Refusal(Errno.EINVAL, "filesystem already exists with id '" + id + "'");
-            }
+            invalidIf(!force, "Pass --force to create a file system with a specific ID");
+            invalidIf(!FsLookup.isNumber(Long.toString(id)), "the ID of a file system has at most 9 digits");
+            invalidIf(map.fileSystems().containsKey((int) id), "filesystem already exists with id '" + id + "'");
         }
         checkPool(data, Use.FIRST_DATA, force);
         checkPool(metadata, Use.METADATA, force);
@@ -167,32 +156,24 @@ public record FsCommands(Services services, MdsmapService mdsmap, FsLookup looku
 
     private void checkPool(long id, Use use, boolean force) {
         OsdMap map = services.osdmap().pendingMap();
-        PgPool pool = map.pool(id);
-        if (pool == null) {
-            throw new Refusal(Errno.ENOENT, "pool id '" + id + "' does not exist");
-        }
+        PgPool pool = orMissing(map.pool(id), "pool id '" + id + "' does not exist");
         String it = "pool '" + map.poolName(id) + "' (id '" + id + "')";
         String erasure = it + " is an erasure-coded pool";
-        if (pool.isErasure() && use == Use.METADATA) {
-            throw new Refusal(
-                    Errno.EINVAL, erasure + ".  Use of erasure-coded pools for CephFS metadata is not permitted");
-        }
-        if (pool.isErasure() && use == Use.FIRST_DATA && !force) {
-            throw new Refusal(
-                    Errno.EINVAL,
-                    erasure + ". Use of an EC pool for the default data pool is discouraged;"
-                            + " see the online CephFS documentation for more information. Use --force to override.");
-        }
-        if (pool.isErasure() && !pool.has(PoolFlag.EC_OVERWRITES)) {
-            throw new Refusal(Errno.EINVAL, erasure + ", with no overwrite support");
-        }
+        invalidIf(
+                pool.isErasure() && use == Use.METADATA,
+                erasure + ".  Use of erasure-coded pools for CephFS metadata is not permitted");
+        invalidIf(
+                pool.isErasure() && use == Use.FIRST_DATA && !force,
+                erasure + ". Use of an EC pool for the default data pool is discouraged;"
+                        + " see the online CephFS documentation for more information. Use --force to override.");
+        invalidIf(pool.isErasure() && !pool.has(PoolFlag.EC_OVERWRITES), erasure + ", with no overwrite support");
         if (!force && !pool.applications().isEmpty() && !pool.applications().containsKey(APPLICATION)) {
             throw new Refusal(Errno.EINVAL, " " + it + " has a non-CephFS application enabled.");
         }
-        if (use != Use.METADATA && pool.isPoolSnapsMode()) {
-            throw new Refusal(
-                    Errno.EOPNOTSUPP, "pool(" + id + ") already has mon-managed snaps; can't attach pool to fs");
-        }
+        refuseIf(
+                use != Use.METADATA && pool.isPoolSnapsMode(),
+                Errno.EOPNOTSUPP,
+                "pool(" + id + ") already has mon-managed snaps; can't attach pool to fs");
     }
 
     /** Marks a pool as a file system's, which capabilities such as {@code tag cephfs data=NAME} match. */
@@ -225,17 +206,13 @@ public record FsCommands(Services services, MdsmapService mdsmap, FsLookup looku
             return Outcome.committed("filesystem '" + CommandCall.shown(call.string("fs_name")) + "' does not exist");
         }
         int id = lookup.toChange(call);
-        if (!mdsmap.pending().fileSystem(id).up().isEmpty()) {
-            return Outcome.refused(
-                    Errno.EINVAL,
-                    "all MDS daemons must be inactive/failed before removing filesystem. See `ceph fs fail`.");
-        }
-        if (!call.flag("yes_i_really_mean_it")) {
-            return Outcome.refused(
-                    Errno.EPERM,
-                    "this is a DESTRUCTIVE operation and will make data in your filesystem permanently"
-                            + " inaccessible.  " + SURE);
-        }
+        invalidIf(
+                !mdsmap.pending().fileSystem(id).up().isEmpty(),
+                "all MDS daemons must be inactive/failed before removing filesystem. See `ceph fs fail`.");
+        requireSure(
+                call,
+                "this is a DESTRUCTIVE operation and will make data in your filesystem permanently" + " inaccessible.  "
+                        + SURE);
         mdsmap.change(map -> map.with(b -> {
             b.fileSystems.remove(id);
             b.defaultId = b.defaultId == id ? FsMap.NONE : b.defaultId;
@@ -246,18 +223,14 @@ public record FsCommands(Services services, MdsmapService mdsmap, FsLookup looku
     private Outcome reset(CommandCall call) {
         int id = lookup.toChange(call);
         MdsMap old = mdsmap.pending().fileSystem(id);
-        if (!old.up().isEmpty()) {
-            return Outcome.refused(
-                    Errno.EINVAL,
-                    "all MDS daemons must be inactive before resetting filesystem: set the cluster_down flag"
-                            + " and use `ceph mds fail` to make this so");
-        }
-        if (!call.flag("yes_i_really_mean_it")) {
-            return Outcome.refused(
-                    Errno.EPERM,
-                    "this is a potentially destructive operation, only for use by experts in disaster" + " recovery.  "
-                            + SURE);
-        }
+        invalidIf(
+                !old.up().isEmpty(),
+                "all MDS daemons must be inactive before resetting filesystem: set the cluster_down flag"
+                        + " and use `ceph mds fail` to make this so");
+        requireSure(
+                call,
+                "this is a potentially destructive operation, only for use by experts in disaster" + " recovery.  "
+                        + SURE);
         MdsMap reset = fresh(old.name(), old.metadataPool(), old.dataPools()).with(fs -> {
             // The pools keep their format, and the last daemon may still be running.
             fs.compat = old.compat();
@@ -282,10 +255,9 @@ public record FsCommands(Services services, MdsmapService mdsmap, FsLookup looku
         if (fs.dataPools().contains(pool)) {
             return Outcome.committed("data pool " + pool + " is already on fs " + fs.name());
         }
-        if (mdsmap.pending().usesPool(pool)) {
-            return Outcome.refused(
-                    Errno.EINVAL, "pool '" + call.string("pool") + "' is already in use by a file system");
-        }
+        invalidIf(
+                mdsmap.pending().usesPool(pool),
+                "pool '" + call.string("pool") + "' is already in use by a file system");
         tag(pool, "data", fs.name());
         mdsmap.change(id, b -> b.dataPools.add(pool));
         return Outcome.committed("added data pool " + pool + " to fsmap");
@@ -295,9 +267,7 @@ public record FsCommands(Services services, MdsmapService mdsmap, FsLookup looku
         int id = lookup.toChange(call);
         long pool = poolNamedOrNumbered(call.string("pool"));
         int index = mdsmap.pending().fileSystem(id).dataPools().indexOf(pool);
-        if (index == 0) {
-            return Outcome.refused(Errno.EINVAL, "cannot remove default data pool");
-        }
+        invalidIf(index == 0, "cannot remove default data pool");
         if (index < 0) {
             return Outcome.committed("");
         }

@@ -1,5 +1,8 @@
 package io.spirula.mon.fs;
 
+import static io.spirula.mon.service.Refusals.invalidIf;
+import static io.spirula.mon.service.Refusals.refuseIf;
+
 import io.spirula.common.command.CommandCall;
 import io.spirula.common.command.Refusal;
 import io.spirula.common.maps.fs.FsMap;
@@ -35,18 +38,14 @@ public record FsLookup(Services services) {
     int toChange(CommandCall call) {
         String name = call.string("fs_name");
         int id = pending(call).idOf(name);
-        if (id == FsMap.NONE) {
-            throw new Refusal(Errno.ENOENT, "Filesystem not found: '" + name + "'");
-        }
+        refuseIf(id == FsMap.NONE, Errno.ENOENT, "Filesystem not found: '" + name + "'");
         checkChange(call, name);
         return id;
     }
 
     /** Throws a Refusal unless the sender may change the file system with a name. Standby daemons have an empty one. */
     void checkChange(CommandCall call, String name) {
-        if (!call.sender().caps().changesFileSystem(name)) {
-            throw new Refusal(Errno.EPERM, "Permission denied: '" + name + "'");
-        }
+        refuseIf(!call.sender().caps().changesFileSystem(name), Errno.EPERM, "Permission denied: '" + name + "'");
     }
 
     /**
@@ -55,23 +54,18 @@ public record FsLookup(Services services) {
      */
     static Role role(FsMap map, String text) {
         int colon = text.indexOf(':');
-        if (colon < 0 && map.defaultId() == FsMap.NONE) {
-            throw new Refusal(Errno.ENOENT, "No filesystem selected");
-        }
+        refuseIf(colon < 0 && map.defaultId() == FsMap.NONE, Errno.ENOENT, "No filesystem selected");
         String name = colon < 0 ? Integer.toString(map.defaultId()) : text.substring(0, colon);
         int id = isNumber(name) && map.fileSystems().containsKey(Integer.parseInt(name))
                 ? Integer.parseInt(name)
                 : map.idOf(name);
-        if (id == FsMap.NONE) {
-            throw new Refusal(Errno.ENOENT, "Invalid filesystem");
-        }
+        refuseIf(id == FsMap.NONE, Errno.ENOENT, "Invalid filesystem");
         String rank = text.substring(colon + 1);
-        if (!isNumber(rank)) {
-            throw new Refusal(Errno.EINVAL, "Invalid rank '" + rank + "'");
-        }
-        if (!map.fileSystem(id).in().contains(Integer.parseInt(rank))) {
-            throw new Refusal(Errno.ENOENT, "Rank '" + rank + "' not found");
-        }
+        invalidIf(!isNumber(rank), "Invalid rank '" + rank + "'");
+        refuseIf(
+                !map.fileSystem(id).in().contains(Integer.parseInt(rank)),
+                Errno.ENOENT,
+                "Rank '" + rank + "' not found");
         return new Role(id, Integer.parseInt(rank));
     }
 

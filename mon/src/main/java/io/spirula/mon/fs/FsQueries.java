@@ -1,9 +1,11 @@
 package io.spirula.mon.fs;
 
+import static io.spirula.mon.service.Refusals.orMissing;
+import static io.spirula.mon.service.Refusals.refuseIf;
+
 import io.spirula.common.command.CommandCall;
 import io.spirula.common.command.Json;
 import io.spirula.common.command.Outcome;
-import io.spirula.common.command.Refusal;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.maps.fs.FsFeatures;
@@ -59,9 +61,7 @@ public record FsQueries(Services services, MdsmapService mdsmap, FsLookup lookup
 
     private int named(CommandCall call) {
         int id = lookup.committed(call).idOf(call.string("fs_name"));
-        if (id == FsMap.NONE) {
-            throw new Refusal(Errno.ENOENT, "filesystem '" + call.string("fs_name") + "' not found");
-        }
+        refuseIf(id == FsMap.NONE, Errno.ENOENT, "filesystem '" + call.string("fs_name") + "' not found");
         return id;
     }
 
@@ -72,10 +72,7 @@ public record FsQueries(Services services, MdsmapService mdsmap, FsLookup lookup
 
     private Outcome dump(CommandCall call) {
         long epoch = MapPrinting.epoch(call, mdsmap.map().epoch());
-        FsMap stored = mdsmap.mapOf(epoch);
-        if (stored == null) {
-            return Outcome.refused(Errno.ENOENT, "there is no map for epoch " + epoch);
-        }
+        FsMap stored = orMissing(mdsmap.mapOf(epoch), "there is no map for epoch " + epoch);
         FsMap map = lookup.visible(call, stored);
         return answer(call, FsMapText.of(map), FsMapJson.of(map)).withText("dumped fsmap epoch " + epoch);
     }
@@ -163,12 +160,11 @@ public record FsQueries(Services services, MdsmapService mdsmap, FsLookup lookup
                 active.add(daemon.gid());
             }
         }
-        if (map.standbys().size() - standby.size() < active.size()) {
-            return Outcome.refused(
-                    Errno.EBUSY,
-                    "insufficent standby MDS daemons to stop active gids " + Answers.joined(active)
-                            + " and/or standby gids " + Answers.joined(standby));
-        }
+        refuseIf(
+                map.standbys().size() - standby.size() < active.size(),
+                Errno.EBUSY,
+                "insufficent standby MDS daemons to stop active gids " + Answers.joined(active)
+                        + " and/or standby gids " + Answers.joined(standby));
         return Outcome.text("should be safe to stop [" + String.join(",", call.strings("ids")) + "]");
     }
 }

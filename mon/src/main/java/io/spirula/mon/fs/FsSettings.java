@@ -1,5 +1,8 @@
 package io.spirula.mon.fs;
 
+import static io.spirula.mon.service.Refusals.invalidIf;
+import static io.spirula.mon.service.Refusals.refuseIf;
+
 import io.spirula.common.command.CommandCall;
 import io.spirula.common.command.Outcome;
 import io.spirula.common.command.Refusal;
@@ -87,9 +90,7 @@ public record FsSettings(MdsmapService mdsmap, FsLookup lookup) {
             throw new Refusal(Errno.EINVAL, call.string("var") + " requires an integer value");
         }
         long number = Long.parseLong(call.string("val"));
-        if (number < least) {
-            throw new Refusal(Errno.ERANGE, call.string("var") + " must " + rule);
-        }
+        refuseIf(number < least, Errno.ERANGE, call.string("var") + " must " + rule);
         return number;
     }
 
@@ -110,17 +111,10 @@ public record FsSettings(MdsmapService mdsmap, FsLookup lookup) {
     }
 
     private Outcome maxMds(int id, String value) {
-        if (!value.matches("[+-]?\\d{1,18}")) {
-            return Outcome.refused(Errno.EINVAL, "Expected option value to be integer, got '" + value + "'");
-        }
+        invalidIf(!value.matches("[+-]?\\d{1,18}"), "Expected option value to be integer, got '" + value + "'");
         long count = Long.parseLong(value);
-        if (count <= 0 || count > MAX_RANKS) {
-            return Outcome.refused(
-                    Errno.EINVAL,
-                    count <= 0
-                            ? "You must specify at least one MDS"
-                            : "may not have more than " + MAX_RANKS + " MDS ranks");
-        }
+        invalidIf(count <= 0, "You must specify at least one MDS");
+        invalidIf(count > MAX_RANKS, "may not have more than " + MAX_RANKS + " MDS ranks");
         return change(id, "", fs -> {
             fs.flag(MdsMap.NOT_JOINABLE, false);
             fs.maxMds = (int) count;
@@ -129,12 +123,11 @@ public record FsSettings(MdsmapService mdsmap, FsLookup lookup) {
 
     private Outcome inlineData(int id, CommandCall call) {
         boolean enable = FsLookup.bool(call.string("val"));
-        if (enable && !call.flag("yes_i_really_really_mean_it")) {
-            return Outcome.refused(
-                    Errno.EPERM,
-                    "Inline data support is deprecated and will be removed in a future release. "
-                            + "Add --yes-i-really-really-mean-it if you are certain you want this enabled.");
-        }
+        refuseIf(
+                enable && !call.flag("yes_i_really_really_mean_it"),
+                Errno.EPERM,
+                "Inline data support is deprecated and will be removed in a future release. "
+                        + "Add --yes-i-really-really-mean-it if you are certain you want this enabled.");
         return change(id, "inline data " + (enable ? "enabled" : "disabled"), fs -> fs.inlineData = enable);
     }
 
@@ -168,9 +161,7 @@ public record FsSettings(MdsmapService mdsmap, FsLookup lookup) {
                 .mapToInt(CephRelease::number)
                 .findFirst()
                 .orElse(0);
-        if (release <= 0) {
-            return Outcome.refused(Errno.EINVAL, "version " + name + " is not recognized");
-        }
+        invalidIf(release <= 0, "version " + name + " is not recognized");
         // The features that stand for jewel, kraken, luminous, mimic, nautilus and octopus.
         int[] bits = {5, 6, 7, 8, 12, 13};
         int index = Math.min(release - CephRelease.JEWEL.number(), bits.length - 1);
@@ -206,12 +197,11 @@ public record FsSettings(MdsmapService mdsmap, FsLookup lookup) {
         int id = lookup.toChange(call);
         MdsMap fs = mdsmap.pending().fileSystem(id);
         long feature = call.integer("feature", 0);
-        if (feature <= 0 || feature >= Long.SIZE) {
-            return Outcome.refused(Errno.EINVAL, "Invalid feature");
-        }
-        if (!fs.up().isEmpty()) {
-            return Outcome.refused(Errno.EBUSY, "file system must be failed or down; use `ceph fs fail` to bring down");
-        }
+        invalidIf(feature <= 0 || feature >= Long.SIZE, "Invalid feature");
+        refuseIf(
+                !fs.up().isEmpty(),
+                Errno.EBUSY,
+                "file system must be failed or down; use `ceph fs fail` to bring down");
         boolean incompatible = call.string("subop").endsWith("incompat");
         String kind = incompatible ? "incompat feature " : "compat feature ";
         String known = (incompatible ? fs.compat().incompat() : fs.compat().compat()).get(feature);
@@ -222,9 +212,7 @@ public record FsSettings(MdsmapService mdsmap, FsLookup lookup) {
                     b -> b.compat = withFeature(b.compat, incompatible, feature, null));
         }
         String name = call.string("feature_str");
-        if (name.isEmpty()) {
-            return Outcome.refused(Errno.EINVAL, "adding a feature requires a feature string");
-        }
+        invalidIf(name.isEmpty(), "adding a feature requires a feature string");
         if (known != null) {
             return known.equals(name)
                     ? Outcome.committed("feature already exists")
@@ -241,9 +229,8 @@ public record FsSettings(MdsmapService mdsmap, FsLookup lookup) {
         String value = call.string("val");
         boolean numbered = value.matches("-?\\d{1,9}");
         int bit = numbered ? Integer.parseInt(value) : value.equals("reserved") ? -1 : FsFeatures.NAMES.indexOf(value);
-        if (bit < 0 || bit >= FsFeatures.NAMES.size()) {
-            return Outcome.refused(Errno.EINVAL, "Invalid feature " + (numbered ? "id: " : "name: ") + value);
-        }
+        invalidIf(
+                bit < 0 || bit >= FsFeatures.NAMES.size(), "Invalid feature " + (numbered ? "id: " : "name: ") + value);
         boolean add = call.string("subop").equals("add");
         String feature = "feature '" + FsFeatures.NAMES.get(bit) + "'";
         if (add == ((mdsmap.pending().fileSystem(id).requiredClientFeatures() >>> bit & 1) != 0)) {

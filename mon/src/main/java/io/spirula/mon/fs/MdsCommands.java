@@ -1,5 +1,8 @@
 package io.spirula.mon.fs;
 
+import static io.spirula.mon.service.Refusals.refuseIf;
+import static io.spirula.mon.service.Refusals.requireSure;
+
 import io.spirula.common.command.CommandCall;
 import io.spirula.common.command.Outcome;
 import io.spirula.common.command.Refusal;
@@ -78,9 +81,10 @@ public record MdsCommands(Services services, MdsmapService mdsmap, FsLookup look
         if (daemon == null || daemon.gid() != gid) {
             return Outcome.text("mds gid " + gid + " does not exist");
         }
-        if (daemon.state().code() > 0) {
-            return Outcome.refused(Errno.EBUSY, "cannot remove active mds." + daemon.name() + " rank " + daemon.rank());
-        }
+        refuseIf(
+                daemon.state().code() > 0,
+                Errno.EBUSY,
+                "cannot remove active mds." + daemon.name() + " rank " + daemon.rank());
         mdsmap.fail(daemon);
         return Outcome.committed("removed mds gid " + gid);
     }
@@ -98,12 +102,10 @@ public record MdsCommands(Services services, MdsmapService mdsmap, FsLookup look
     }
 
     private Outcome removeFailed(CommandCall call) {
-        if (!call.flag("yes_i_really_mean_it")) {
-            return Outcome.refused(
-                    Errno.EPERM,
-                    "WARNING: this can make your filesystem inaccessible! "
-                            + "Add --yes-i-really-mean-it if you are sure you wish to continue.");
-        }
+        requireSure(
+                call,
+                "WARNING: this can make your filesystem inaccessible! "
+                        + "Add --yes-i-really-mean-it if you are sure you wish to continue.");
         FsLookup.Role role;
         try {
             role = toChange(call);

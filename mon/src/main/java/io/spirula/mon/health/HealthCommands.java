@@ -1,5 +1,7 @@
 package io.spirula.mon.health;
 
+import static io.spirula.mon.service.Refusals.invalidIf;
+
 import io.spirula.common.command.CommandCall;
 import io.spirula.common.command.Json;
 import io.spirula.common.command.Outcome;
@@ -103,15 +105,11 @@ public record HealthCommands(HealthService health, Clock clock) {
 
     private Outcome mute(CommandCall call) {
         String code = call.string("code");
-        if (code.isEmpty()) {
-            return Outcome.refused(Errno.EINVAL, "must specify an alert code to mute");
-        }
+        invalidIf(code.isEmpty(), "must specify an alert code to mute");
         Instant until = Instant.EPOCH;
         if (call.has("ttl")) {
             String ttl = call.string("ttl");
-            if (ttl.isEmpty()) {
-                return Outcome.refused(Errno.EINVAL, "invalid duration:  (timespan = 0)");
-            }
+            invalidIf(ttl.isEmpty(), "invalid duration:  (timespan = 0)");
             try {
                 until = clock.now().plusSeconds(Long.parseLong(OptionType.SECS.normalized(ttl)));
             } catch (InvalidValue e) {

@@ -28,8 +28,6 @@ import org.jspecify.annotations.Nullable;
  * no such command.
  */
 public final class PgExplanation {
-    /** The entry for a missing OSD in acting sets. Ceph: CRUSH_ITEM_NONE. */
-    private static final int NOBODY = 0x7fffffff;
 
     private final PgId pg;
     private final PgPool pool;
@@ -124,7 +122,7 @@ public final class PgExplanation {
                 primary,
                 map.isUp(primary) ? "up but not connected to the manager" : "down");
         List<Integer> others = stats.mapping().acting().stream()
-                .filter(osd -> osd >= 0 && osd != NOBODY && osd != primary)
+                .filter(osd -> osd >= 0 && osd != UpActing.NONE && osd != primary)
                 .toList();
         say("Start osd.%d%s.", primary, others.isEmpty() ? "" : ", or another OSD that has a copy: " + osds(others));
     }
@@ -172,7 +170,8 @@ public final class PgExplanation {
 
     /** Says so if CRUSH finds no OSD for some shards, whether OSDs are up or not. Returns whether that is the case. */
     private boolean unplacedShards() {
-        long placed = map.pgToRawOsds(pg).stream().filter(osd -> osd != NOBODY).count();
+        long placed =
+                map.pgToRawOsds(pg).stream().filter(osd -> osd != UpActing.NONE).count();
         if (placed < pool.size()) {
             say(
                     "CRUSH rule %d finds OSDs for only %d of its %d shards. Add failure domains, such as hosts, or give"
@@ -311,7 +310,7 @@ public final class PgExplanation {
 
     private int present() {
         return (int) stats.mapping().acting().stream()
-                .filter(osd -> osd >= 0 && osd != NOBODY)
+                .filter(osd -> osd >= 0 && osd != UpActing.NONE)
                 .count();
     }
 
@@ -319,7 +318,7 @@ public final class PgExplanation {
         TreeSet<Integer> sorted = new TreeSet<>();
         ids.forEach(sorted::add);
         return sorted.stream()
-                .filter(osd -> osd >= 0 && osd != NOBODY)
+                .filter(osd -> osd >= 0 && osd != UpActing.NONE)
                 .map(osd -> "osd." + osd)
                 .collect(Collectors.joining(", "));
     }

@@ -15,7 +15,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /** Checks for slow heartbeats between OSDs. */
-public final class PingHealth {
+public record PingHealth(HealthInput input, Consumer<HealthCheck> checks) {
     private static final int MOST_DETAILS = 10;
 
     /**
@@ -30,35 +30,29 @@ public final class PingHealth {
             .thenComparingInt(Slow::to)
             .reversed();
 
-    private PingHealth() {}
-
     public static void check(HealthInput input, Consumer<HealthCheck> checks) {
-        double limitMicros = limitMicros(input);
+        PingHealth health = new PingHealth(input, checks);
+        double limitMicros = health.limitMicros();
         if (limitMicros > 0) {
-            check(input, limitMicros, "back", OsdStat.PingTimes::back, checks);
-            check(input, limitMicros, "front", OsdStat.PingTimes::front, checks);
+            health.check(limitMicros, "back", OsdStat.PingTimes::back);
+            health.check(limitMicros, "front", OsdStat.PingTimes::front);
         }
     }
 
-    private static Duration grace(HealthInput input) {
+    private Duration grace() {
         return input.config().span("osd_heartbeat_grace", Duration.ofSeconds(20));
     }
 
-    private static double limitMicros(HealthInput input) {
+    private double limitMicros() {
         double millis = input.config().real("mon_warn_on_slow_ping_time", 0);
         return millis != 0
                 ? millis * 1000
-                : grace(input).toSeconds() * 1e6 * input.config().real("mon_warn_on_slow_ping_ratio", 0.05);
+                : grace().toSeconds() * 1e6 * input.config().real("mon_warn_on_slow_ping_ratio", 0.05);
     }
 
-    private static void check(
-            HealthInput input,
-            double limitMicros,
-            String network,
-            Function<OsdStat.PingTimes, OsdStat.Network> side,
-            Consumer<HealthCheck> checks) {
+    private void check(double limitMicros, String network, Function<OsdStat.PingTimes, OsdStat.Network> side) {
         List<Slow> slow = new ArrayList<>();
-        long oldest = input.now().getEpochSecond() - grace(input).toSeconds() * 60;
+        long oldest = input.now().getEpochSecond() - grace().toSeconds() * 60;
         input.pgs()
                 .osds()
                 .forEach((from, stat) -> stat.pingTimes().forEach((to, times) -> {
@@ -75,8 +69,8 @@ public final class PingHealth {
         slow.sort(SLOWEST_FIRST);
         List<String> details = new ArrayList<>();
         for (Slow s : slow.subList(0, Math.min(slow.size(), MOST_DETAILS))) {
-            details.add("Slow OSD heartbeats on " + network + " from " + where(input, s.from) + " to "
-                    + where(input, s.to) + " " + millis(s.micros) + " msec"
+            details.add("Slow OSD heartbeats on " + network + " from " + where(s.from) + " to "
+                    + where(s.to) + " " + millis(s.micros) + " msec"
                     + (s.improving ? " possibly improving" : ""));
         }
         if (slow.size() > MOST_DETAILS) {
@@ -92,7 +86,7 @@ public final class PingHealth {
     }
 
     /** Returns an OSD with its location, which is the buckets above it without the root and the failure domains. */
-    private static String where(HealthInput input, int osd) {
+    private String where(int osd) {
         String level = input.config().string("mon_osd_reporter_subtree_level", "host");
         TreeSet<String> above = new TreeSet<>();
         for (CrushContent.Location at : input.map().crushMap().fullLocation(osd)) {

@@ -3,6 +3,7 @@ package io.spirula.mon.health;
 import io.spirula.common.maps.HealthCheck;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.crush.CrushMap;
+import io.spirula.mon.osdmap.OsdIds;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -32,13 +33,11 @@ public final class PlacementHealth {
                 .forEach(root -> reachable.addAll(crush.leaves(root.id())));
         crush.takes().forEach(taken -> reachable.addAll(crush.leaves(taken)));
         List<String> detail = new ArrayList<>();
-        for (int osd = 0; osd < map.maxOsd(); osd++) {
-            if (map.isUp(osd) && map.isIn(osd) && !reachable.contains(osd)) {
-                String location = crush.fullLocation(osd).reversed().stream()
-                        .map(l -> l.type() + "=" + l.name())
-                        .collect(Collectors.joining(","));
-                detail.add("osd." + osd + (location.isEmpty() ? " is not in the CRUSH tree" : " is in " + location));
-            }
+        for (int osd : OsdIds.existing(map, o -> map.isUp(o) && map.isIn(o) && !reachable.contains(o))) {
+            String location = crush.fullLocation(osd).reversed().stream()
+                    .map(l -> l.type() + "=" + l.name())
+                    .collect(Collectors.joining(","));
+            detail.add("osd." + osd + (location.isEmpty() ? " is not in the CRUSH tree" : " is in " + location));
         }
         String summary = detail.size() + " OSDs are up but below no root of the CRUSH tree, and get no data";
         Warnings.ifAny(checks, "OSD_NOT_PLACED", summary, detail);

@@ -4,7 +4,6 @@ import io.spirula.common.format.Times;
 import io.spirula.common.maps.HealthCheck;
 import io.spirula.common.maps.pool.PgPool;
 import io.spirula.common.pg.ScrubHistory;
-import io.spirula.common.types.PgId;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -16,32 +15,27 @@ import java.util.function.Function;
  * Checks for placement groups with overdue scrubs, and for OSDs with many repaired objects. Source:
  * PGMap::get_health_checks.
  */
-public final class ScrubHealth {
-    private ScrubHealth() {}
+public record ScrubHealth(HealthInput input, Consumer<HealthCheck> checks) {
 
     public static void check(HealthInput input, Consumer<HealthCheck> checks) {
-        repairs(input, checks);
-        overdue(
-                input,
-                checks,
-                "PG_NOT_SCRUBBED",
-                "scrubbed",
-                input.config().real("mon_warn_pg_not_scrubbed_ratio", 0.5),
-                "scrub_max_interval",
-                input.config().real("osd_scrub_max_interval", 7 * 86400),
-                ScrubHistory::lastScrubStamp);
-        overdue(
-                input,
-                checks,
+        ScrubHealth health = new ScrubHealth(input, checks);
+        health.repairs();
+        double ratio = input.config().real("mon_warn_pg_not_scrubbed_ratio", 0.5);
+        double interval = input.config().real("osd_scrub_max_interval", 7 * 86400);
+        health.overdue(
+                "PG_NOT_SCRUBBED", "scrubbed", ratio, "scrub_max_interval", interval, ScrubHistory::lastScrubStamp);
+        ratio = input.config().real("mon_warn_pg_not_deep_scrubbed_ratio", 0.75);
+        interval = input.config().real("osd_deep_scrub_interval", 7 * 86400);
+        health.overdue(
                 "PG_NOT_DEEP_SCRUBBED",
                 "deep-scrubbed",
-                input.config().real("mon_warn_pg_not_deep_scrubbed_ratio", 0.75),
+                ratio,
                 "deep_scrub_interval",
-                input.config().real("osd_deep_scrub_interval", 7 * 86400),
+                interval,
                 ScrubHistory::lastDeepScrubStamp);
     }
 
-    private static void repairs(HealthInput input, Consumer<HealthCheck> checks) {
+    private void repairs() {
         long most = input.config().integer("mon_osd_warn_num_repaired", 10);
         List<String> details = new ArrayList<>();
         input.pgs().osds().forEach((osd, stat) -> {
@@ -58,9 +52,7 @@ public final class ScrubHealth {
      *
      * @param ratio the share of the interval by which a scrub may be late; 0 disables the check
      */
-    private static void overdue(
-            HealthInput input,
-            Consumer<HealthCheck> checks,
+    private void overdue(
             String code,
             String what,
             double ratio,
@@ -80,7 +72,7 @@ public final class ScrubHealth {
             }
             count++;
             if (details.size() < input.mostDetails()) {
-                details.add(line(e.getKey(), what, stamp));
+                details.add("pg " + e.getKey() + " not " + what + " since " + Times.local(stamp));
             }
         }
         if (count > details.size()) {
@@ -95,9 +87,5 @@ public final class ScrubHealth {
     private static Duration age(PgPool pool, String option, double interval, double ratio) {
         double seconds = pool.options().value(option) instanceof Double own && own > 0 ? own : interval;
         return Duration.ofMillis((long) (seconds * (1 + ratio) * 1000));
-    }
-
-    private static String line(PgId pg, String what, Instant since) {
-        return "pg " + pg + " not " + what + " since " + Times.local(since);
     }
 }

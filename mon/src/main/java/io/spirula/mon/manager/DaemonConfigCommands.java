@@ -1,9 +1,11 @@
 package io.spirula.mon.manager;
 
+import static io.spirula.mon.service.Refusals.invalidIf;
+import static io.spirula.mon.service.Refusals.orMissing;
+
 import io.spirula.common.command.CommandCall;
 import io.spirula.common.command.Json;
 import io.spirula.common.command.Outcome;
-import io.spirula.common.command.Refusal;
 import io.spirula.common.config.Config;
 import io.spirula.common.config.Option;
 import io.spirula.common.config.OptionTable;
@@ -43,13 +45,8 @@ public record DaemonConfigCommands(DaemonConfigs daemons, List<Config> here) {
                 return withIgnored(new DaemonConfigs.State(config.levels(), new TreeMap<>(config.ignored())));
             }
         }
-        if (!isDaemonName(who)) {
-            throw new Refusal(Errno.EINVAL, "invalid daemon name: use <type>.<id>");
-        }
-        DaemonConfigs.State state = daemons.of(who);
-        if (state == null) {
-            throw new Refusal(Errno.ENOENT, "no config state for daemon " + who);
-        }
+        invalidIf(!isDaemonName(who), "invalid daemon name: use <type>.<id>");
+        DaemonConfigs.State state = orMissing(daemons.of(who), "no config state for daemon " + who);
         return withIgnored(state);
     }
 

@@ -1,5 +1,7 @@
 package io.spirula.mon.manager;
 
+import static io.spirula.mon.service.Refusals.invalidIf;
+
 import io.spirula.common.command.CommandCall;
 import io.spirula.common.command.Json;
 import io.spirula.common.command.Outcome;
@@ -42,9 +44,9 @@ public record ManagerCommands(Services services) {
     }
 
     private static Outcome devicesOf(CommandCall call) {
-        if (!DaemonConfigCommands.isDaemonName(call.string("who"))) {
-            return Outcome.refused(Errno.EINVAL, call.string("who") + " is not a valid daemon name");
-        }
+        invalidIf(
+                !DaemonConfigCommands.isDaemonName(call.string("who")),
+                call.string("who") + " is not a valid daemon name");
         return noDevices(call, "DEVICE", "HOST:DEV", "EXPECTED FAILURE");
     }
 
@@ -54,9 +56,7 @@ public record ManagerCommands(Services services) {
      */
     private Outcome iostat(CommandCall call) {
         long width = call.integer("width", 80);
-        if (width < 0 || width > 10_000) {
-            return Outcome.refused(Errno.EINVAL, "no terminal is " + width + " columns wide");
-        }
+        invalidIf(width < 0 || width > 10_000, "no terminal is " + width + " columns wide");
         PgMap.Delta now = services.pgMap().delta(null);
         ObjectStats s = now.stats();
         long read = now.rate(s.get(ObjectStats.Counter.READ_KIB) << 10);

@@ -142,7 +142,7 @@ public record OfflineReport(
      */
     public OfflineReport grown(int max, OsdMap map, PgMap pgMap) {
         OfflineReport best = this;
-        CrushMap crush = CrushMap.decode(map.crush().toArray());
+        CrushMap crush = map.crushMap();
         Bucket parent = osds.isEmpty() ? null : crush.parent(osds.first());
         while (parent != null && best.osds.size() < max) {
             for (int osd : crush.leaves(parent.id())) {

@@ -8,6 +8,7 @@ import io.spirula.common.pg.PgState;
 import io.spirula.common.pg.PgStats;
 import io.spirula.common.types.PgId;
 import io.spirula.common.types.Uuid;
+import io.spirula.mon.osdmap.OsdIds;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
@@ -20,7 +21,6 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.random.RandomGenerator;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -273,11 +273,8 @@ public final class Progress {
      */
     private void resume(OsdMap map, Map<PgId, PgStats> groups) {
         List<Osd> rows = new ArrayList<>(map.osds());
-        List<Integer> out = IntStream.range(0, rows.size())
-                .filter(osd -> map.exists(osd) && !map.isIn(osd))
-                .filter(osd -> events.values().stream().noneMatch(t -> isOf(t.event, osd)))
-                .boxed()
-                .toList();
+        List<Integer> out = OsdIds.existing(
+                map, osd -> !map.isIn(osd) && events.values().stream().noneMatch(t -> isOf(t.event, osd)));
         if (out.isEmpty()) {
             return;
         }

@@ -1,9 +1,11 @@
 package io.spirula.mon.monitors;
 
+import static io.spirula.mon.service.Refusals.invalidIf;
+import static io.spirula.mon.service.Refusals.refuseIf;
+
 import io.spirula.common.command.CommandCall;
 import io.spirula.common.command.Json;
 import io.spirula.common.command.Outcome;
-import io.spirula.common.command.Refusal;
 import io.spirula.common.maps.mgr.MgrMap;
 import io.spirula.common.types.Errno;
 import io.spirula.mon.cluster.Services;
@@ -84,20 +86,17 @@ public record MonCommands(Services services, Map<String, String> metadata) {
             return Outcome.text("module '" + module + "' is already enabled");
         }
         boolean force = call.string("force").equals("--force");
-        if (!MgrmapService.OPTIONAL.contains(module) && !force) {
-            return Outcome.refused(
-                    Errno.ENOENT,
-                    "all mgr daemons do not support module '" + module + "', pass --force to force enablement");
-        }
+        refuseIf(
+                !MgrmapService.OPTIONAL.contains(module) && !force,
+                Errno.ENOENT,
+                "all mgr daemons do not support module '" + module + "', pass --force to force enablement");
         services.mgrmap().enable(module, true);
         return Outcome.committed("");
     }
 
     private Outcome disable(CommandCall call) {
         String module = module(call);
-        if (MgrmapService.ALWAYS_ON.contains(module)) {
-            return Outcome.refused(Errno.EINVAL, "module '" + module + "' cannot be disabled (always-on)");
-        }
+        invalidIf(MgrmapService.ALWAYS_ON.contains(module), "module '" + module + "' cannot be disabled (always-on)");
         if (!services.mgrmap().map().modules().contains(module)) {
             return Outcome.text("module '" + module + "' is already disabled");
         }
@@ -107,9 +106,7 @@ public record MonCommands(Services services, Map<String, String> metadata) {
 
     private static String module(CommandCall call) {
         String module = call.string("module");
-        if (module.isEmpty()) {
-            throw new Refusal(Errno.EINVAL, "a module has a name");
-        }
+        invalidIf(module.isEmpty(), "a module has a name");
         return module;
     }
 
@@ -135,9 +132,7 @@ public record MonCommands(Services services, Map<String, String> metadata) {
     private Outcome mgrMetadata(CommandCall call) {
         String active = services.mgrmap().map().activeName();
         String who = call.string("who");
-        if (!who.isEmpty() && !who.equals(active)) {
-            return Outcome.refused(Errno.ENOENT, "mgr." + who + " does not exist");
-        }
+        refuseIf(!who.isEmpty() && !who.equals(active), Errno.ENOENT, "mgr." + who + " does not exist");
         return Json.answer(call, who.isEmpty() ? List.of(mgrMetadata()) : mgrMetadata());
     }
 

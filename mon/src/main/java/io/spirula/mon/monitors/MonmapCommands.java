@@ -1,5 +1,8 @@
 package io.spirula.mon.monitors;
 
+import static io.spirula.mon.service.Refusals.invalidIf;
+import static io.spirula.mon.service.Refusals.orMissing;
+
 import io.spirula.common.command.CommandCall;
 import io.spirula.common.command.Json;
 import io.spirula.common.command.Outcome;
@@ -16,7 +19,6 @@ import io.spirula.mon.service.Answers;
 import io.spirula.mon.service.CommandCatalog;
 import io.spirula.mon.service.DaemonMetadata;
 import io.spirula.mon.service.MapPrinting;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -85,33 +87,27 @@ public record MonmapCommands(Services services) {
     }
 
     private Outcome dump(CommandCall call) {
-        MonMap map = map();
-        long epoch = MapPrinting.epoch(call, 0);
-        if (epoch > 0) {
-            MonMap older = services.monmap().mapOf(epoch);
-            if (older == null) {
-                return Outcome.refused(Errno.ENOENT, "there is no map for epoch " + epoch);
-            }
-            map = older;
-        }
+        MonMap map = map(call);
         String text = "dumped monmap epoch " + map.epoch();
         if (call.format().equals("plain")) {
             return Outcome.output(map.print()).withText(text);
         }
-        MonMap shown = map;
         Object json = MapPrinting.dumped(f -> {
-            shown.dump(f);
+            map.dump(f);
             f.array("quorum", () -> services.quorum().get().quorum().forEach(rank -> f.put("mon", rank)));
         });
         return Json.answer(call, json).withText(text);
     }
 
     private Outcome getMap(CommandCall call) {
+        MonMap map = map(call);
+        return Outcome.output(map.encoded()).withText("got monmap epoch " + map.epoch());
+    }
+
+    /** Returns the map of the epoch that a command names, or the newest. */
+    private MonMap map(CommandCall call) {
         long epoch = MapPrinting.epoch(call, 0);
-        MonMap map = epoch > 0 ? services.monmap().mapOf(epoch) : map();
-        return map == null
-                ? Outcome.refused(Errno.ENOENT, "there is no map for epoch " + epoch)
-                : Outcome.output(map.encoded()).withText("got monmap epoch " + map.epoch());
+        return epoch > 0 ? orMissing(services.monmap().mapOf(epoch), "there is no map for epoch " + epoch) : map();
     }
 
     /**
@@ -162,20 +158,8 @@ public record MonmapCommands(Services services) {
         if (map.rank(name) < 0) {
             return Outcome.text("mon." + name + " does not exist or has already been removed");
         }
-        if (map.size() == 1) {
-            return Outcome.refused(Errno.EINVAL, "error: refusing removal of last monitor " + name);
-        }
+        invalidIf(map.size() == 1, "error: refusing removal of last monitor " + name);
         services.monmap().change(map.without(name));
         return Outcome.committed("");
-    }
-
-    /** Returns the monitors by host, as {@code node ls} shows them. */
-    public static Json byHost(Services services) {
-        Map<String, List<String>> hosts = new TreeMap<>();
-        for (String monitor : services.monmap().map().ranks()) {
-            String host = services.monmap().metadata(monitor).getOrDefault("hostname", "unknown");
-            hosts.computeIfAbsent(host, h -> new ArrayList<>()).add(monitor);
-        }
-        return Answers.object(hosts);
     }
 }

@@ -1,9 +1,12 @@
 package io.spirula.mon.monitors;
 
+import static io.spirula.mon.service.Refusals.invalidIf;
+import static io.spirula.mon.service.Refusals.orMissing;
+import static io.spirula.mon.service.Refusals.refuseIf;
+
 import io.spirula.common.command.CommandCall;
 import io.spirula.common.command.Json;
 import io.spirula.common.command.Outcome;
-import io.spirula.common.command.Refusal;
 import io.spirula.common.maps.mon.MonInfo;
 import io.spirula.common.maps.mon.MonMap;
 import io.spirula.common.types.EntityAddrs;
@@ -84,9 +87,7 @@ public record MonmapSettings(Services services) {
     private Outcome setFeature(CommandCall call) {
         call.require("feature_name");
         String feature = call.string("feature_name");
-        if (!MonMap.FEATURE_NAMES.contains(feature)) {
-            return Outcome.refused(Errno.ENOENT, "unknown feature '" + feature + "'");
-        }
+        refuseIf(!MonMap.FEATURE_NAMES.contains(feature), Errno.ENOENT, "unknown feature '" + feature + "'");
         String shown = "feature 'mon_feature_t([" + feature + "])'";
         return call.flag("yes_i_really_mean_it")
                 ? Outcome.text("setting " + shown)
@@ -105,21 +106,15 @@ public record MonmapSettings(Services services) {
                 location.put(word.substring(0, equals), word.substring(equals + 1));
             }
         }
-        if (location.isEmpty()) {
-            throw new Refusal(
-                    Errno.EINVAL,
-                    "We could not parse your input location to anything real; ["
-                            + String.join(",", call.strings(argument)) + "] turned into an empty map!");
-        }
+        invalidIf(
+                location.isEmpty(),
+                "We could not parse your input location to anything real; [" + String.join(",", call.strings(argument))
+                        + "] turned into an empty map!");
         return Collections.unmodifiableNavigableMap(location);
     }
 
     private static MonInfo known(MonMap map, String name) {
-        MonInfo info = map.monitors().get(name);
-        if (info == null) {
-            throw new Refusal(Errno.ENOENT, "mon." + name + " does not exist");
-        }
-        return info;
+        return orMissing(map.monitors().get(name), "mon." + name + " does not exist");
     }
 
     private Outcome change(CommandCall call, UnaryOperator<MonInfo> how) {
@@ -127,11 +122,7 @@ public record MonmapSettings(Services services) {
         MonMap map = services.monmap().pendingMap();
         MonInfo before = known(map, call.string("name"));
         MonInfo after = how.apply(before);
-        if (after.equals(before)) {
-            return Outcome.text("");
-        }
-        services.monmap().change(map.replacing(after));
-        return Outcome.committed("");
+        return after.equals(before) ? Outcome.text("") : commit(map.replacing(after));
     }
 
     private Outcome weight(CommandCall call) {
@@ -147,9 +138,7 @@ public record MonmapSettings(Services services) {
         String text = call.string("addrs");
         known(map, name);
         List<EntityAddrs> parsed = MonmapCommands.literals(text);
-        if (parsed.isEmpty() || parsed.get(0).msgr2() == null) {
-            return Outcome.refused(Errno.EINVAL, "failed to parse addrs '" + text + "'");
-        }
+        invalidIf(parsed.isEmpty() || parsed.get(0).msgr2() == null, "failed to parse addrs '" + text + "'");
         EntityAddrs addrs = parsed.get(0);
         int other = map.rank(addrs);
         if (other >= 0 && !map.ranks().get(other).equals(name)) {
@@ -164,47 +153,37 @@ public record MonmapSettings(Services services) {
         MonMap map = services.monmap().pendingMap();
         String name = call.string("name");
         long rank = call.integer("rank", 0);
-        if (map.rank(name) < 0) {
-            return Outcome.refused(Errno.ENOENT, "mon." + name + " does not exist in monmap");
-        }
+        refuseIf(map.rank(name) < 0, Errno.ENOENT, "mon." + name + " does not exist in monmap");
         List<String> ranks = new ArrayList<>(map.ranks());
         ranks.remove(name);
         ranks.add(Math.clamp(rank, 0, ranks.size()), name);
-        if (ranks.equals(map.ranks())) {
-            return Outcome.text("");
-        }
-        services.monmap().change(map.withRanks(ranks));
-        return Outcome.committed("");
+        return ranks.equals(map.ranks()) ? Outcome.text("") : commit(map.withRanks(ranks));
     }
 
     private Outcome strategy(CommandCall call) {
         int strategy = STRATEGIES.indexOf(call.string("strategy"));
-        if (strategy <= 0) {
-            return Outcome.refused(Errno.EINVAL, "");
-        }
+        invalidIf(strategy <= 0, "");
         MonMap map = services.monmap().pendingMap();
-        if (strategy == map.strategy()) {
-            return Outcome.text("");
-        }
-        services.monmap().change(map.withElections(strategy, map.disallowedLeaders()));
-        return Outcome.committed("");
+        return strategy == map.strategy()
+                ? Outcome.text("")
+                : commit(map.withElections(strategy, map.disallowedLeaders()));
     }
 
     private Outcome disallow(String name, boolean disallowed) {
         MonMap map = services.monmap().pendingMap();
-        if (map.strategy() == MonMap.CLASSIC) {
-            return Outcome.refused(Errno.EINVAL, "You cannot disallow monitors in your current election mode");
-        }
+        invalidIf(map.strategy() == MonMap.CLASSIC, "You cannot disallow monitors in your current election mode");
         known(map, name);
         NavigableSet<String> names = new TreeSet<>(map.disallowedLeaders());
         boolean changed = disallowed ? names.add(name) : names.remove(name);
         if (!changed) {
             return Outcome.text("mon." + name + (disallowed ? " is already disallowed" : " is already allowed"));
         }
-        if (names.size() >= map.size()) {
-            return Outcome.refused(Errno.EINVAL, "mon." + name + " is the only remaining allowed leader!");
-        }
-        services.monmap().change(map.withElections(map.strategy(), Collections.unmodifiableNavigableSet(names)));
+        invalidIf(names.size() >= map.size(), "mon." + name + " is the only remaining allowed leader!");
+        return commit(map.withElections(map.strategy(), Collections.unmodifiableNavigableSet(names)));
+    }
+
+    private Outcome commit(MonMap changed) {
+        services.monmap().change(changed);
         return Outcome.committed("");
     }
 }

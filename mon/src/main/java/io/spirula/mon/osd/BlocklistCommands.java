@@ -1,5 +1,7 @@
 package io.spirula.mon.osd;
 
+import static io.spirula.mon.service.Refusals.invalidIf;
+
 import io.spirula.common.command.CommandCall;
 import io.spirula.common.command.Json;
 import io.spirula.common.command.Outcome;
@@ -56,12 +58,9 @@ public record BlocklistCommands(OsdmapService osdmap, Config config, Clock clock
 
     /** Checks the address of a network, whose nonce is the prefix length. */
     private static EntityAddr network(EntityAddr network, String text) {
-        if (text.indexOf('/') < 0) {
-            throw new Refusal(
-                    Errno.EINVAL,
-                    "You specified a range command, but v2:" + network.hostPortNonce()
-                            + " does not parse as a CIDR range");
-        }
+        invalidIf(
+                text.indexOf('/') < 0,
+                "You specified a range command, but v2:" + network.hostPortNonce() + " does not parse as a CIDR range");
         if (Integer.compareUnsigned(network.nonce(), network.host().contains(":") ? 128 : 32) > 0) {
             throw new Refusal(Errno.EINVAL, "Too many bits in range for that protocol!");
         }

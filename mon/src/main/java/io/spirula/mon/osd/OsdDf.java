@@ -11,7 +11,6 @@ import io.spirula.common.pg.stats.StoreStatfs;
 import io.spirula.common.types.Errno;
 import io.spirula.crush.CrushMap;
 import io.spirula.crush.CrushTree;
-import io.spirula.mon.crush.CrushEdits;
 import io.spirula.mon.crush.OsdTree;
 import io.spirula.mon.mgr.PgMap;
 import java.util.ArrayList;
@@ -50,7 +49,7 @@ final class OsdDf {
     OsdDf(OsdMap map, PgMap pgMap, String filter, boolean byClass) {
         this.map = map;
         this.pgMap = pgMap;
-        crush = CrushEdits.decoded(map);
+        crush = map.crushMap();
         shown = shown(filter, byClass);
         Integer node = byClass ? null : crush.itemId(filter);
         nodes = CrushTree.of(crush, false).stream()

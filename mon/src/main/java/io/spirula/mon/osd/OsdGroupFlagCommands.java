@@ -1,16 +1,16 @@
 package io.spirula.mon.osd;
 
+import static io.spirula.mon.service.Refusals.invalidIf;
+
 import io.spirula.common.command.Outcome;
 import io.spirula.common.command.Refusal;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.maps.OsdState;
 import io.spirula.common.types.Errno;
 import io.spirula.crush.CrushMap;
-import io.spirula.mon.crush.CrushEdits;
 import io.spirula.mon.osdmap.OsdIds;
 import io.spirula.mon.osdmap.OsdmapService;
 import io.spirula.mon.service.CommandCatalog;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
@@ -66,16 +66,15 @@ public record OsdGroupFlagCommands(OsdmapService osdmap) {
 
     private Targets targets(List<String> words, StringBuilder text) {
         OsdMap map = osdmap.pendingMap();
-        CrushMap crush = CrushEdits.decoded(map);
+        CrushMap crush = map.crushMap();
         Targets targets = new Targets(new TreeSet<>(), new TreeSet<>(), new TreeSet<>());
         for (String word : words) {
             Integer node = crush.itemId(word);
-            String number = word.startsWith("osd.") ? word.substring(4) : word;
             if (OsdIds.isAll(word)) {
                 targets.osds.addAll(OsdIds.existing(map));
                 break;
-            } else if (number.matches("\\d{1,9}")) {
-                targets.osds.add(Integer.parseInt(number));
+            } else if (OsdIds.isOne(word)) {
+                targets.osds.add(OsdIds.parse(word));
             } else if (node != null) {
                 targets.nodes.add(node);
             } else if (crush.classId(word) >= 0) {
@@ -89,23 +88,11 @@ public record OsdGroupFlagCommands(OsdmapService osdmap) {
 
     private Outcome group(int bits, List<String> who, boolean set) {
         StringBuilder text = new StringBuilder();
-        if (who.isEmpty()) {
-            return Outcome.refused(Errno.EINVAL, "must specify at least one or more targets to set/unset");
-        }
+        invalidIf(who.isEmpty(), "must specify at least one or more targets to set/unset");
         Targets targets = targets(who, text);
-        if (targets.isEmpty()) {
-            return Outcome.refused(Errno.EINVAL, text.toString());
-        }
+        invalidIf(targets.isEmpty(), text.toString());
         OsdMap map = osdmap.pendingMap();
-        List<Integer> osds = new ArrayList<>();
-        for (int osd : targets.osds) {
-            if (map.exists(osd)) {
-                osds.add(osd);
-            } else {
-                text.append("osd.").append(osd).append(" does not exist. ");
-            }
-        }
-        Outcome outcome = changeStates(osds, bits, set, text);
+        Outcome outcome = changeStates(OsdIds.existing(map, targets.osds, text), bits, set, text);
         osdmap.change(inc -> {
             targets.nodes.forEach(node ->
                     inc.putCrushNodeFlags(node, changed(map.crushNodeFlags().getOrDefault(node, 0), bits, set)));

@@ -1,5 +1,9 @@
 package io.spirula.mon.osd;
 
+import static io.spirula.mon.service.Refusals.invalidIf;
+import static io.spirula.mon.service.Refusals.refuseIf;
+import static io.spirula.mon.service.Refusals.requireSure;
+
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -27,7 +31,7 @@ import io.spirula.mon.service.CommandCatalog;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
+import java.util.function.IntFunction;
 
 /** The commands that create, destroy, purge and remove OSDs. Source of their answers: mon/OSDMonitor.cc. */
 public record OsdLifeCommands(OsdmapService osdmap, AuthService auth, CrushEdits crush, Config config) {
@@ -42,27 +46,26 @@ public record OsdLifeCommands(OsdmapService osdmap, AuthService auth, CrushEdits
         commands.on("osd create", this::create);
         commands.on("osd new", this::makeNew);
         commands.on("osd rm", this::remove);
-        commands.on("osd destroy-actual", this::destroy);
-        commands.on("osd purge-actual", this::purge);
-        commands.on("osd purge-new", this::purgeNew);
+        commands.on("osd destroy-actual", c -> ifDown(c, this::destroyed));
+        commands.on("osd purge-actual", c -> ifDown(c, this::purged));
+        commands.on("osd purge-new", c -> ifDown(c, this::purgeNew));
     }
 
     private Outcome setMaxOsd(CommandCall call) {
         call.require("newmax");
         long count = call.integer("newmax", -1);
         long most = config.integer("mon_max_osd", 10000);
-        if (count > most) {
-            return Outcome.refused(
-                    Errno.ERANGE, "cannot set max_osd to " + count + " which is > conf.mon_max_osd (" + most + ")");
-        }
+        refuseIf(
+                count > most,
+                Errno.ERANGE,
+                "cannot set max_osd to " + count + " which is > conf.mon_max_osd (" + most + ")");
         OsdMap map = osdmap.pendingMap();
         for (int osd = (int) count; osd < map.maxOsd(); osd++) {
-            if (map.exists(osd)) {
-                return Outcome.refused(
-                        Errno.EBUSY,
-                        "cannot shrink max_osd to " + count + " because osd." + osd
-                                + " (and possibly others) still in use");
-            }
+            refuseIf(
+                    map.exists(osd),
+                    Errno.EBUSY,
+                    "cannot shrink max_osd to " + count + " because osd." + osd
+                            + " (and possibly others) still in use");
         }
         osdmap.change(inc -> inc.newMaxOsd((int) count));
         return Outcome.committed("set new max_osd = " + count);
@@ -87,9 +90,8 @@ public record OsdLifeCommands(OsdmapService osdmap, AuthService auth, CrushEdits
                     ? Outcome.refused(Errno.EINVAL, "uuid " + uuid + " already in use for different id " + known)
                     : Outcome.output(created(call, known));
         }
-        if (wanted >= 0 && map.exists(wanted)) {
-            return Outcome.refused(Errno.EINVAL, "id " + wanted + " already in use and does not match uuid " + uuid);
-        }
+        invalidIf(
+                wanted >= 0 && map.exists(wanted), "id " + wanted + " already in use and does not match uuid " + uuid);
         int osd = wanted >= 0 ? wanted : free(map);
         add(map, osd, uuid);
         return Outcome.committed("", created(call, osd));
@@ -104,9 +106,7 @@ public record OsdLifeCommands(OsdmapService osdmap, AuthService auth, CrushEdits
     }
 
     private void add(OsdMap map, int osd, Uuid uuid) {
-        if (osd >= config.integer("mon_max_osd", 10000)) {
-            throw new Refusal(Errno.ERANGE, "osd id " + osd + " is out of range");
-        }
+        refuseIf(osd >= config.integer("mon_max_osd", 10000), Errno.ERANGE, "osd id " + osd + " is out of range");
         osdmap.change(inc -> {
             if (osd >= map.maxOsd()) {
                 inc.newMaxOsd(osd + 1);
@@ -131,9 +131,7 @@ public record OsdLifeCommands(OsdmapService osdmap, AuthService auth, CrushEdits
         OsdMap map = osdmap.pendingMap();
         Uuid uuid = Uuid.parse(call.string("uuid"));
         long wanted = call.has("id") ? OsdIds.of(call) : -1;
-        if (call.has("id") && wanted < 0) {
-            return Outcome.refused(Errno.EINVAL, "invalid OSD id; must be greater or equal than zero.");
-        }
+        invalidIf(call.has("id") && wanted < 0, "invalid OSD id; must be greater or equal than zero.");
         JsonNode secrets = secrets(call.input());
         CryptoKey key = key(secrets.path("cephx_secret").asText(""));
         int known = identified(map, uuid);
@@ -207,12 +205,6 @@ public record OsdLifeCommands(OsdmapService osdmap, AuthService auth, CrushEdits
         });
     }
 
-    private Outcome destroy(CommandCall call) {
-        int osd = OsdIds.of(call);
-        Outcome refusal = obstacle(call, osd);
-        return refusal == null ? destroyed(osd) : refusal;
-    }
-
     /** Destroys an OSD that is down: removes its keys, but keeps its id and its CRUSH location. */
     Outcome destroyed(int osd) {
         if (osdmap.pendingMap().osd(osd).has(OsdState.DESTROYED)) {
@@ -235,38 +227,22 @@ public record OsdLifeCommands(OsdmapService osdmap, AuthService auth, CrushEdits
         }
     }
 
-    private Outcome purge(CommandCall call) {
-        int osd = OsdIds.of(call);
-        Outcome refusal = obstacle(call, osd);
-        return refusal == null ? purged(osd) : refusal;
-    }
-
-    private Outcome purgeNew(CommandCall call) {
-        int osd = OsdIds.of(call);
-        Outcome refusal = obstacle(call, osd);
-        if (refusal != null) {
-            return refusal;
-        }
-        if (!osdmap.pendingMap().osd(osd).has(OsdState.NEW)) {
-            return Outcome.refused(Errno.EPERM, "osd." + osd + " is not new");
-        }
+    private Outcome purgeNew(int osd) {
+        refuseIf(!osdmap.pendingMap().osd(osd).has(OsdState.NEW), Errno.EPERM, "osd." + osd + " is not new");
         return purged(osd);
     }
 
-    /** Returns the answer if an OSD cannot be destroyed or purged or does not exist, or null if it can. */
-    private @Nullable Outcome obstacle(CommandCall call, int osd) {
+    /** Destroys or purges the OSD that a command names, if the sender is sure and the OSD exists and is down. */
+    private Outcome ifDown(CommandCall call, IntFunction<Outcome> removal) {
+        int osd = OsdIds.of(call);
         call.require("id");
-        if (!call.flag("yes_i_really_mean_it")) {
-            return Outcome.refused(Errno.EPERM, SURE);
-        }
+        requireSure(call, SURE);
         OsdMap map = osdmap.pendingMap();
         if (!map.exists(osd)) {
             return Outcome.text("osd." + osd + " does not exist");
         }
-        if (map.isUp(osd)) {
-            return Outcome.refused(Errno.EBUSY, "osd." + osd + " is not `down`.");
-        }
-        return null;
+        refuseIf(map.isUp(osd), Errno.EBUSY, "osd." + osd + " is not `down`.");
+        return removal.apply(osd);
     }
 
     /** Removes all traces of an OSD that is down: its keys, its CRUSH location and its id. */

@@ -1,5 +1,7 @@
 package io.spirula.mon.osd;
 
+import static io.spirula.mon.service.Refusals.refuseIf;
+
 import io.spirula.common.command.CommandCall;
 import io.spirula.common.command.Json;
 import io.spirula.common.command.Outcome;
@@ -52,9 +54,7 @@ public record OsdLimitCommands(OsdmapService osdmap, Sessions sessions) {
         if (!call.flag(SURE) && osdmap.map().numUpOsds() == 0) {
             return OsdFlagCommands.notAdvisable();
         }
-        if (!release.atLeast(now)) {
-            return Outcome.refused(Errno.EPERM, "require_osd_release cannot be lowered once it has been set");
-        }
+        refuseIf(!release.atLeast(now), Errno.EPERM, "require_osd_release cannot be lowered once it has been set");
         osdmap.change(inc -> inc.newRequireOsdRelease(release));
         return Outcome.committed("");
     }
@@ -75,19 +75,17 @@ public record OsdLimitCommands(OsdmapService osdmap, Sessions sessions) {
         }
         OsdMap map = osdmap.pendingMap();
         CephRelease needed = map.minCompatClient();
-        if (!release.atLeast(needed)) {
-            return Outcome.refused(
-                    Errno.EPERM,
-                    "osdmap current utilizes features that require " + needed
-                            + "; cannot set require_min_compat_client below that to " + release);
-        }
+        refuseIf(
+                !release.atLeast(needed),
+                Errno.EPERM,
+                "osdmap current utilizes features that require " + needed
+                        + "; cannot set require_min_compat_client below that to " + release);
         String tooOld = call.flag(SURE) ? "" : tooOld(sessions.features(), release);
-        if (!tooOld.isEmpty()) {
-            return Outcome.refused(
-                    Errno.EPERM,
-                    "cannot set require_min_compat_client to " + release + ": " + tooOld
-                            + "; add --yes-i-really-mean-it to do it anyway");
-        }
+        refuseIf(
+                !tooOld.isEmpty(),
+                Errno.EPERM,
+                "cannot set require_min_compat_client to " + release + ": " + tooOld
+                        + "; add --yes-i-really-mean-it to do it anyway");
         osdmap.change(inc -> inc.newRequireMinCompatClient(release));
         return Outcome.committed("set require_min_compat_client to " + release);
     }

@@ -1,9 +1,12 @@
 package io.spirula.mon.osd;
 
+import static io.spirula.mon.service.Refusals.invalidIf;
+import static io.spirula.mon.service.Refusals.orMissing;
+import static io.spirula.mon.service.Refusals.refuseIf;
+
 import io.spirula.common.command.CommandCall;
 import io.spirula.common.command.Json;
 import io.spirula.common.command.Outcome;
-import io.spirula.common.command.Refusal;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.format.TextTable;
 import io.spirula.common.maps.Osd;
@@ -17,7 +20,6 @@ import io.spirula.crush.CrushContent;
 import io.spirula.crush.CrushMap;
 import io.spirula.mon.cluster.ClusterUsage;
 import io.spirula.mon.cluster.Services;
-import io.spirula.mon.crush.CrushEdits;
 import io.spirula.mon.crush.OsdTree;
 import io.spirula.mon.osdmap.OsdIds;
 import io.spirula.mon.osdmap.OsdmapService;
@@ -66,11 +68,7 @@ public record OsdQueries(Services services) {
     /** Returns the map of the epoch that a command names, or the newest. Throws Refusal if the map does not exist. */
     private OsdMap map(CommandCall call) {
         long epoch = MapPrinting.epoch(call, map().epoch());
-        OsdMap older = services.osdmap().mapOf(epoch);
-        if (older == null) {
-            throw new Refusal(Errno.ENOENT, "there is no map for epoch " + epoch);
-        }
-        return older;
+        return orMissing(services.osdmap().mapOf(epoch), "there is no map for epoch " + epoch);
     }
 
     public static Json statJson(OsdMap map, int remapped) {
@@ -115,13 +113,13 @@ public record OsdQueries(Services services) {
 
     private Outcome dump(CommandCall call) {
         OsdMap map = map(call);
-        return Answers.of(call, () -> map.print().replaceAll("\n+", "\n"), () -> MapPrinting.osdMap(map));
+        return Answers.of(call, () -> map.print().replaceAll("\n+", "\n"), () -> MapPrinting.dumped(map::dump));
     }
 
     private Outcome tree(CommandCall call) {
         OsdMap map = map(call);
         boolean below = call.prefix().equals("osd tree-from");
-        if (below && CrushEdits.decoded(map).itemId(call.string("bucket")) == null) {
+        if (below && map.crushMap().itemId(call.string("bucket")) == null) {
             return Outcome.refused(Errno.ENOENT, "bucket '" + call.string("bucket") + "' does not exist");
         }
         List<String> states = call.strings("states");
@@ -129,28 +127,19 @@ public record OsdQueries(Services services) {
                 .filter(st -> List.of("up", "down", "destroyed").contains(st))
                 .count();
         for (String state : states) {
-            if (!STATES.contains(state)) {
-                return Outcome.refused(Errno.EINVAL, "unrecognized state '" + CommandCall.shown(state) + "'");
-            }
+            invalidIf(!STATES.contains(state), "unrecognized state '" + CommandCall.shown(state) + "'");
         }
-        if (states.contains("in") && states.contains("out")) {
-            return Outcome.refused(Errno.EINVAL, "cannot specify both 'in' and 'out'");
-        }
-        if (life > 1) {
-            return Outcome.refused(Errno.EINVAL, "can specify only one of 'up', 'down' and 'destroyed'");
-        }
+        invalidIf(states.contains("in") && states.contains("out"), "cannot specify both 'in' and 'out'");
+        invalidIf(life > 1, "can specify only one of 'up', 'down' and 'destroyed'");
         OsdTree tree = new OsdTree(map, states, call.string("bucket", ""));
         return Answers.of(call, tree::text, tree::json);
     }
 
     private Outcome listTree(CommandCall call) {
         OsdMap map = map(call);
-        CrushMap crush = CrushEdits.decoded(map);
+        CrushMap crush = map.crushMap();
         String name = call.string("name");
-        Integer id = crush.itemId(name);
-        if (id == null) {
-            return Outcome.refused(Errno.ENOENT, '"' + name + "\" does not exist");
-        }
+        int id = orMissing(crush.itemId(name), '"' + name + "\" does not exist");
         List<Integer> osds = crush.leaves(id).stream()
                 .filter(map::exists)
                 .sorted()
@@ -161,9 +150,7 @@ public record OsdQueries(Services services) {
 
     private Outcome lastStatistics(CommandCall call) {
         int osd = OsdIds.of(call);
-        if (osd < 0) {
-            return Outcome.refused(Errno.ENOENT, "osd." + osd + " does not exist");
-        }
+        refuseIf(osd < 0, Errno.ENOENT, "osd." + osd + " does not exist");
         var stat = services.pgMap().osds().get(osd);
         long sequence = stat == null ? 0 : stat.sequence();
         return call.format().equals("plain") ? Outcome.output(sequence + "\n") : Outcome.output("");
@@ -175,19 +162,14 @@ public record OsdQueries(Services services) {
 
     private Outcome info(CommandCall call) {
         OsdMap map = map();
-        if (call.has("id") && !map.exists(OsdIds.of(call))) {
-            return Outcome.refused(Errno.EINVAL, "osd." + OsdIds.of(call) + " does not exist");
-        }
+        invalidIf(call.has("id") && !map.exists(OsdIds.of(call)), "osd." + OsdIds.of(call) + " does not exist");
         if (!call.format().equals("plain")) {
             return call.has("id")
                     ? Json.answer(call, osdJson(map, OsdIds.of(call)))
                     : Json.answer(call, Json.list(OsdIds.existing(map), osd -> osdJson(map, osd)));
         }
-        StringBuilder out = new StringBuilder();
-        for (int osd : call.has("id") ? List.of(OsdIds.of(call)) : OsdIds.existing(map)) {
-            out.append(map.printOsd(osd)).append('\n');
-        }
-        return Outcome.output(out.toString());
+        List<Integer> osds = call.has("id") ? List.of(OsdIds.of(call)) : OsdIds.existing(map);
+        return Answers.lines(call, Json.list(osds, map::printOsd));
     }
 
     private Outcome list(CommandCall call) {
@@ -215,9 +197,7 @@ public record OsdQueries(Services services) {
 
     private int existing(CommandCall call) {
         int osd = OsdIds.of(call);
-        if (!map().exists(osd)) {
-            throw new Refusal(Errno.ENOENT, "osd." + osd + " does not exist");
-        }
+        refuseIf(!map().exists(osd), Errno.ENOENT, "osd." + osd + " does not exist");
         return osd;
     }
 
@@ -230,19 +210,13 @@ public record OsdQueries(Services services) {
                 .put("osd", osd)
                 .put("addrs", MapPrinting.addrs(row.client()))
                 .put("osd_fsid", row.uuid().toString());
-        for (String[] pair : new String[][] {
-            {"hostname", "host"},
-            {"pod_name", "pod_name"},
-            {"pod_namespace", "pod_namespace"},
-            {"container_name", "container_name"}
-        }) {
-            if (metadata.containsKey(pair[0])) {
-                json.put(pair[1], metadata.get(pair[0]));
+        for (String key : List.of("hostname", "pod_name", "pod_namespace", "container_name")) {
+            if (metadata.containsKey(key)) {
+                json.put(key.equals("hostname") ? "host" : key, metadata.get(key));
             }
         }
-
         TreeMap<String, String> sorted = new TreeMap<>();
-        for (CrushContent.Location l : CrushMap.decode(map().crush().toArray()).fullLocation(osd)) {
+        for (CrushContent.Location l : map().crushMap().fullLocation(osd)) {
             sorted.put(l.type(), l.name());
         }
 
@@ -282,10 +256,7 @@ public record OsdQueries(Services services) {
         String object = call.string("object");
         String namespace = call.string("nspace");
         long id = map.poolId(name);
-        PgPool pool = map.pool(id);
-        if (pool == null) {
-            return Outcome.refused(Errno.ENOENT, "pool " + name + " does not exist");
-        }
+        PgPool pool = orMissing(map.pool(id), "pool " + name + " does not exist");
         int hash = pool.hashKey(Bytes.of(object), Bytes.of(namespace));
         PgId raw = new PgId(id, hash);
         PgId pg = new PgId(id, pool.pgOf(hash));
@@ -315,10 +286,7 @@ public record OsdQueries(Services services) {
     private Outcome mapPg(CommandCall call) {
         OsdMap map = map();
         PgId raw = PgId.parse(call.string("pgid"));
-        PgPool pool = map.pool(raw.pool());
-        if (pool == null) {
-            return Outcome.refused(Errno.ENOENT, "pg '" + raw + "' does not exist");
-        }
+        refuseIf(map.pool(raw.pool()) == null, Errno.ENOENT, "pg '" + raw + "' does not exist");
         PgId pg = map.rawPgToPg(raw);
         UpActing where = map.pgToUpActing(pg);
         if (call.format().equals("plain")) {

@@ -1,9 +1,11 @@
 package io.spirula.mon.osd;
 
+import static io.spirula.mon.service.Refusals.invalidIf;
+import static io.spirula.mon.service.Refusals.refuseIf;
+
 import io.spirula.common.command.CommandCall;
 import io.spirula.common.command.Json;
 import io.spirula.common.command.Outcome;
-import io.spirula.common.command.Refusal;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.types.Errno;
@@ -30,15 +32,11 @@ public record OsdSafetyCommands(Services services, OsdLifeCommands life) {
     }
 
     private TreeSet<Integer> osds(CommandCall call) {
-        if (call.strings("ids").isEmpty()) {
-            throw new Refusal(Errno.EINVAL, "must specify one or more OSDs");
-        }
+        invalidIf(call.strings("ids").isEmpty(), "must specify one or more OSDs");
         for (String id : call.strings("ids")) {
-            if (!OsdIds.isAll(id) && !OsdIds.isOne(id)) {
-                throw new Refusal(
-                        Errno.EINVAL,
-                        "Expected option value to be integer, got '" + id + "'invalid osd id '" + id + "'");
-            }
+            invalidIf(
+                    !OsdIds.isAll(id) && !OsdIds.isOne(id),
+                    "Expected option value to be integer, got '" + id + "'invalid osd id '" + id + "'");
         }
         return new TreeSet<>(OsdIds.all(call.strings("ids"), services.osdmap().map()));
     }
@@ -161,9 +159,7 @@ public record OsdSafetyCommands(Services services, OsdLifeCommands life) {
                                 + " mean real, permanent data loss.");
             }
         }
-        if (map.isUp(osd)) {
-            return Outcome.refused(Errno.EBUSY, "osd." + osd + " is not `down`.");
-        }
+        refuseIf(map.isUp(osd), Errno.EBUSY, "osd." + osd + " is not `down`.");
         return purge ? life.purged(osd) : life.destroyed(osd);
     }
 }

@@ -1,9 +1,12 @@
 package io.spirula.mon.osd;
 
+import static io.spirula.mon.service.Refusals.invalidIf;
+import static io.spirula.mon.service.Refusals.refuseIf;
+import static io.spirula.mon.service.Refusals.requireSure;
+
 import io.spirula.common.command.CommandCall;
 import io.spirula.common.command.Json;
 import io.spirula.common.command.Outcome;
-import io.spirula.common.command.Refusal;
 import io.spirula.common.maps.Osd;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.maps.OsdMapIncremental;
@@ -118,17 +121,13 @@ public record OsdStateCommands(OsdmapService osdmap, ClusterLog log) {
     private int existing(CommandCall call) {
         call.require("id");
         int osd = OsdIds.of(call);
-        if (!osdmap.pendingMap().exists(osd)) {
-            throw new Refusal(Errno.ENOENT, "osd." + osd + " does not exist");
-        }
+        refuseIf(!osdmap.pendingMap().exists(osd), Errno.ENOENT, "osd." + osd + " does not exist");
         return osd;
     }
 
     private static double weight(CommandCall call) {
         double weight = call.real("weight", 1);
-        if (weight < 0) {
-            throw new Refusal(Errno.EINVAL, "weight must be >= 0");
-        }
+        invalidIf(weight < 0, "weight must be >= 0");
         return weight;
     }
 
@@ -153,9 +152,7 @@ public record OsdStateCommands(OsdmapService osdmap, ClusterLog log) {
                 weights.put(Integer.parseInt(m.group(1)), Integer.parseInt(m.group(2)));
             }
         }
-        if (!valid) {
-            return Outcome.refused(Errno.EINVAL, "unable to parse 'weights' value '" + text + "'");
-        }
+        invalidIf(!valid, "unable to parse 'weights' value '" + text + "'");
         for (int osd : weights.keySet()) {
             if (!osdmap.pendingMap().exists(osd)) {
                 // Pacific has the same message here, with another errno.
@@ -179,17 +176,13 @@ public record OsdStateCommands(OsdmapService osdmap, ClusterLog log) {
     private Outcome lost(CommandCall call) {
         call.require("id");
         OsdIds.of(call); // Refuses an invalid id before it asks for confirmation.
-        if (!call.flag("yes_i_really_mean_it")) {
-            return Outcome.refused(
-                    Errno.EPERM,
-                    "are you SURE?  this might mean real, permanent data loss.  pass --yes-i-really-mean-it if you"
-                            + " really do.");
-        }
+        requireSure(
+                call,
+                "are you SURE?  this might mean real, permanent data loss.  pass --yes-i-really-mean-it if you"
+                        + " really do.");
         int osd = existing(call);
         OsdMap map = osdmap.pendingMap();
-        if (!map.isDown(osd)) {
-            return Outcome.refused(Errno.EBUSY, "osd." + osd + " is not down");
-        }
+        refuseIf(!map.isDown(osd), Errno.EBUSY, "osd." + osd + " is not down");
         int downAt = map.osd(osd).info().downAt();
         osdmap.change(inc -> inc.putLost(osd, downAt));
         return Outcome.committed("marked osd lost in epoch " + Integer.toUnsignedString(downAt));

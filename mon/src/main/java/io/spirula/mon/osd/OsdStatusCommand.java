@@ -10,7 +10,6 @@ import io.spirula.common.maps.OsdState;
 import io.spirula.common.pg.stats.StoreStatfs;
 import io.spirula.crush.CrushMap;
 import io.spirula.mon.cluster.Services;
-import io.spirula.mon.crush.CrushEdits;
 import io.spirula.mon.osdmap.OsdIds;
 import io.spirula.mon.service.CommandCatalog;
 import java.util.HashSet;
@@ -26,7 +25,7 @@ public record OsdStatusCommand(Services services) {
     /** Returns the table. Like pacific's module, ignores the requested format. */
     private Outcome status(CommandCall call) {
         OsdMap map = services.osdmap().map();
-        CrushMap crush = CrushEdits.decoded(map);
+        CrushMap crush = map.crushMap();
         String bucket = call.string("bucket", "");
         Integer root = crush.itemId(bucket);
         if (call.has("bucket") && root == null) {

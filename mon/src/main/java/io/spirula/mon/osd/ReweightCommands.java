@@ -1,9 +1,11 @@
 package io.spirula.mon.osd;
 
+import static io.spirula.mon.service.Refusals.invalidIf;
+import static io.spirula.mon.service.Refusals.refuseIf;
+
 import io.spirula.common.command.CommandCall;
 import io.spirula.common.command.Json;
 import io.spirula.common.command.Outcome;
-import io.spirula.common.command.Refusal;
 import io.spirula.common.config.Config;
 import io.spirula.common.maps.Osd;
 import io.spirula.common.maps.OsdMap;
@@ -12,7 +14,6 @@ import io.spirula.common.pg.stats.StoreStatfs;
 import io.spirula.common.types.Errno;
 import io.spirula.crush.CrushMap;
 import io.spirula.mon.cluster.Services;
-import io.spirula.mon.crush.CrushEdits;
 import io.spirula.mon.service.Answers;
 import io.spirula.mon.service.CommandCatalog;
 import java.util.ArrayList;
@@ -49,28 +50,20 @@ public record ReweightCommands(Services services, Config config) {
         OsdMap map = services.osdmap().pendingMap();
         List<Long> pools = new ArrayList<>();
         for (String name : call.strings("pools")) {
-            if (map.poolId(name) < 0) {
-                return Outcome.refused(Errno.ENOENT, "pool '" + name + "' does not exist");
-            }
+            refuseIf(map.poolId(name) < 0, Errno.ENOENT, "pool '" + name + "' does not exist");
             pools.add(map.poolId(name));
         }
         int overload = (int) call.integer("oload", 120);
         double maxChange = call.real("max_change", config.real("mon_reweight_max_change", 0.05));
         long maxOsds = call.integer("max_osds", config.integer("mon_reweight_max_osds", 4));
         boolean increasing = !call.flag("no_increasing");
-        if (maxChange <= 0) {
-            return Outcome.refused(Errno.EINVAL, "max_change " + Json.number(maxChange, 6) + " must be positive");
-        }
-        if (maxOsds <= 0) {
-            return Outcome.refused(Errno.EINVAL, "max_osds " + maxOsds + " must be positive");
-        }
-        if (overload <= 100) {
-            return Outcome.refused(
-                    Errno.EINVAL,
-                    "You must give a percentage higher than 100. The reweighting threshold will be calculated as"
-                            + " <average-utilization> times <input-percentage>. For example, an argument of 200 would"
-                            + " reweight OSDs which are twice as utilized as the average OSD." + FAILED);
-        }
+        invalidIf(maxChange <= 0, "max_change " + Json.number(maxChange, 6) + " must be positive");
+        invalidIf(maxOsds <= 0, "max_osds " + maxOsds + " must be positive");
+        invalidIf(
+                overload <= 100,
+                "You must give a percentage higher than 100. The reweighting threshold will be calculated as"
+                        + " <average-utilization> times <input-percentage>. For example, an argument of 200 would"
+                        + " reweight OSDs which are twice as utilized as the average OSD." + FAILED);
         Collection<Long> counted = pools.isEmpty() ? map.pools().keySet() : pools;
         Loads loads = byGroups ? byGroups(map, counted) : bySpace();
         double threshold = loads.average * overload / 100.0;
@@ -134,18 +127,17 @@ public record ReweightCommands(Services services, Config config) {
         int osds = Math.max(1, load.size());
         for (boolean used : new boolean[] {false, true}) {
             long bytes = used ? sum.usedRaw() : sum.total();
-            if (bytes / osds < least) {
-                throw new Refusal(
-                        Errno.EDOM,
-                        "Refusing to reweight: we only have " + (bytes >> 10) + " kb " + (used ? "used " : "")
-                                + "across all osds!" + FAILED);
-            }
+            refuseIf(
+                    bytes / osds < least,
+                    Errno.EDOM,
+                    "Refusing to reweight: we only have " + (bytes >> 10) + " kb " + (used ? "used " : "")
+                            + "across all osds!" + FAILED);
         }
         return new Loads(load, (double) sum.usedRaw() / sum.total());
     }
 
     private Loads byGroups(OsdMap map, Collection<Long> pools) {
-        CrushMap crush = CrushEdits.decoded(map);
+        CrushMap crush = map.crushMap();
         Map<Integer, Integer> groups = new TreeMap<>();
         for (long pool : pools) {
             map.poolToUpActing(pool).forEach(w -> w.up().forEach(osd -> groups.merge(osd, 1, Integer::sum)));
@@ -161,11 +153,10 @@ public record ReweightCommands(Services services, Config config) {
                 load.put(e.getKey(), e.getValue() / (fixed / 65536.0));
             }
         }
-        if (load.isEmpty() || copies / load.size() < config.integer("mon_reweight_min_pgs_per_osd", 10)) {
-            throw new Refusal(
-                    Errno.EDOM,
-                    "Refusing to reweight: we only have " + copies + " PGs across " + load.size() + " osds!" + FAILED);
-        }
+        refuseIf(
+                load.isEmpty() || copies / load.size() < config.integer("mon_reweight_min_pgs_per_osd", 10),
+                Errno.EDOM,
+                "Refusing to reweight: we only have " + copies + " PGs across " + load.size() + " osds!" + FAILED);
         return new Loads(load, copies / weights);
     }
 

@@ -1,5 +1,7 @@
 package io.spirula.mon.osdmap;
 
+import static io.spirula.mon.service.Refusals.invalidIf;
+
 import io.spirula.common.command.Refusal;
 import io.spirula.common.config.Config;
 import io.spirula.common.maps.OsdMap;
@@ -79,8 +81,10 @@ public record ErasureCodeProfile(NavigableMap<String, String> values, ErasureCod
         if (mapping != null && !mapping.isEmpty()) {
             // Ceph initializes the plugin twice, and then finds each chunk twice in a mapping of the right length.
             int mapped = mapping.length() == chunks ? 2 * chunks : mapping.length();
-            throw refused("mapping " + mapping + " maps " + mapped + " chunks instead of the expected " + chunks
-                    + " and will be ignored");
+            throw new Refusal(
+                    Errno.EINVAL,
+                    "mapping " + mapping + " maps " + mapped + " chunks instead of the expected " + chunks
+                            + " and will be ignored");
         }
         TreeMap<String, String> values = new TreeMap<>(checked.settings());
         orDefault(values, "crush-root", "default");
@@ -107,17 +111,13 @@ public record ErasureCodeProfile(NavigableMap<String, String> values, ErasureCod
         values.merge(key, fallback, (old, f) -> old.isEmpty() ? f : old);
     }
 
-    private static Refusal refused(String text) {
-        return new Refusal(Errno.EINVAL, text);
-    }
-
     /** Checks that the code can process the stripe unit without padding. */
     private void checkStripeUnit() {
         int unit = (int) stripeUnit();
         int padded = code.chunkSize(unit * code.dataChunks());
-        if (padded != unit) {
-            throw refused("stripe_unit " + unit + " does not match ec profile alignment. Would be padded to " + padded);
-        }
+        invalidIf(
+                padded != unit,
+                "stripe_unit " + unit + " does not match ec profile alignment. Would be padded to " + padded);
     }
 
     /** Returns the size in bytes of the part of an object that is stored in one chunk, or 0 if it is not set. */
@@ -127,7 +127,7 @@ public record ErasureCodeProfile(NavigableMap<String, String> values, ErasureCod
             return text == null ? 0 : StrictNumbers.bytes(text, "stripe_unit");
         } catch (Refusal e) {
             String reason = e.text().substring(e.text().indexOf("': ") + 3);
-            throw refused("could not parse stripe_unit '" + text + "': " + reason);
+            throw new Refusal(Errno.EINVAL, "could not parse stripe_unit '" + text + "': " + reason);
         }
     }
 
@@ -154,18 +154,17 @@ public record ErasureCodeProfile(NavigableMap<String, String> values, ErasureCod
      * groups never have all their chunks.
      */
     private void checkSpread(int domains, int devicesPerDomain, boolean isDevice) {
-        if (devicesPerDomain > 1 && domains == 0) {
-            throw refused("crush-num-failure-domains " + domains
-                    + " must be >= 1 if crush-osds-per-failure-domain specified");
-        }
-        if (devicesPerDomain > 1 && isDevice) {
-            throw refused("crush-osds-per-failure-domain " + devicesPerDomain
-                    + " needs a crush-failure-domain that has several OSDs");
-        }
-        if (domains > 0 && (long) domains * devicesPerDomain < code.chunks()) {
-            throw refused(domains + " failure domains with " + devicesPerDomain + " OSD(s) each are too few for "
-                    + code.chunks() + " chunks");
-        }
+        invalidIf(
+                devicesPerDomain > 1 && domains == 0,
+                "crush-num-failure-domains " + domains + " must be >= 1 if crush-osds-per-failure-domain specified");
+        invalidIf(
+                devicesPerDomain > 1 && isDevice,
+                "crush-osds-per-failure-domain " + devicesPerDomain
+                        + " needs a crush-failure-domain that has several OSDs");
+        invalidIf(
+                domains > 0 && (long) domains * devicesPerDomain < code.chunks(),
+                domains + " failure domains with " + devicesPerDomain + " OSD(s) each are too few for " + code.chunks()
+                        + " chunks");
     }
 
     private int number(String setting) {

@@ -1,5 +1,6 @@
 package io.spirula.mon.osdmap;
 
+import io.spirula.common.command.Json;
 import io.spirula.common.config.Config;
 import io.spirula.common.env.Clock;
 import io.spirula.common.maps.Osd;
@@ -11,7 +12,6 @@ import io.spirula.common.message.osd.OsdFailure;
 import io.spirula.common.message.osd.OsdMarkMeDead;
 import io.spirula.common.message.osd.OsdMarkMeDown;
 import io.spirula.common.types.EntityAddr;
-import io.spirula.crush.CrushContent;
 import io.spirula.mon.failure.Beacons;
 import io.spirula.mon.failure.CurrentTime;
 import io.spirula.mon.failure.DownOsds;
@@ -19,12 +19,11 @@ import io.spirula.mon.failure.FailureReports;
 import io.spirula.mon.failure.FailureSettings;
 import io.spirula.mon.failure.MarkLimits;
 import io.spirula.mon.log.LogService;
+import io.spirula.mon.service.Answers;
 import io.spirula.mon.service.Proposals;
 import io.spirula.mon.session.Session;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -164,10 +163,7 @@ final class OsdFailures {
     }
 
     private static String location(OsdMap map, int osd) {
-        List<CrushContent.Location> path = new ArrayList<>(map.crushMap().fullLocation(osd));
-        Collections.reverse(path);
-        return String.join(
-                ",", path.stream().map(l -> l.type() + "=" + l.name()).toList());
+        return Answers.joined(Json.list(map.crushMap().fullLocation(osd).reversed(), l -> l.type() + "=" + l.name()));
     }
 
     void markMeDown(Session session, int osd, OsdMarkMeDown m) {

@@ -91,6 +91,19 @@ public final class OsdIds {
         return List.copyOf(ids);
     }
 
+    /** Returns those of some OSDs that exist. Appends a sentence about each other one to {@code text}. */
+    public static List<Integer> existing(OsdMap map, Iterable<Integer> osds, StringBuilder text) {
+        List<Integer> found = new ArrayList<>();
+        for (int osd : osds) {
+            if (map.exists(osd)) {
+                found.add(osd);
+            } else {
+                text.append("osd.").append(osd).append(" does not exist. ");
+            }
+        }
+        return found;
+    }
+
     public static List<Integer> existing(OsdMap map) {
         return existing(map, osd -> true);
     }

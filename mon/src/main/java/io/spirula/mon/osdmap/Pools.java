@@ -1,9 +1,9 @@
 package io.spirula.mon.osdmap;
 
-import io.spirula.common.command.Refusal;
+import static io.spirula.mon.service.Refusals.orMissing;
+
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.maps.pool.PgPool;
-import io.spirula.common.types.Errno;
 import io.spirula.common.types.PgId;
 
 /** Finds pools and their placement groups in an OSD map. */
@@ -16,10 +16,7 @@ public final class Pools {
     /** Returns the pool that a command names. Refuses the command if there is none. */
     public static Named named(OsdMap map, String name) {
         long id = map.poolId(name);
-        PgPool pool = map.pool(id);
-        if (pool == null) {
-            throw new Refusal(Errno.ENOENT, "unrecognized pool '" + name + "'");
-        }
+        PgPool pool = orMissing(map.pool(id), "unrecognized pool '" + name + "'");
         return new Named(id, name, pool);
     }
 

@@ -48,7 +48,8 @@ public record PgDumpCommands(Services services, ClusterUsage usage) {
     public void register(CommandCatalog commands) {
         commands.on("pg stat", this::stat);
         commands.on("pg dump", this::dump);
-        commands.on("pg dump_json", this::dumpJson);
+        // Pacific's manager dumps everything regardless of the arguments.
+        commands.on("pg dump_json", c -> json(c, List.of("all")));
         commands.on("pg dump_pools_json", c -> json(c, List.of("pools")));
     }
 
@@ -81,11 +82,6 @@ public record PgDumpCommands(Services services, ClusterUsage usage) {
         return call.format().equals("plain")
                 ? Outcome.output(text(what)).withText("dumped " + String.join(",", what))
                 : json(call, what);
-    }
-
-    /** Dumps everything regardless of the arguments, as pacific's manager does. */
-    private Outcome dumpJson(CommandCall call) {
-        return json(call, List.of("all"));
     }
 
     private Outcome json(CommandCall call, List<String> what) {

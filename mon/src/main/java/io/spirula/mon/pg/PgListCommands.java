@@ -1,5 +1,7 @@
 package io.spirula.mon.pg;
 
+import static io.spirula.mon.service.Refusals.invalidIf;
+
 import io.spirula.common.command.CommandCall;
 import io.spirula.common.command.Json;
 import io.spirula.common.command.Outcome;
@@ -23,6 +25,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 
 /**
@@ -78,11 +81,7 @@ public final class PgListCommands {
         return services.pgMap();
     }
 
-    private interface OfOsd {
-        boolean test(PgStats stats, int osd);
-    }
-
-    private Outcome listedOf(CommandCall call, OfOsd wanted) {
+    private Outcome listedOf(CommandCall call, BiPredicate<PgStats, Integer> wanted) {
         int osd = OsdIds.of(call, "osd");
         long pool = call.integer("pool", -1);
         call.strings("states"); // Refuses a wrong type of this argument before it checks the others.
@@ -188,9 +187,7 @@ public final class PgListCommands {
 
     private Outcome debug(CommandCall call) {
         List<String> known = List.of("unfound_objects_exist", "degraded_pgs_exist");
-        if (!known.contains(call.string("debugop", known.get(0)))) {
-            return Outcome.refused(Errno.EINVAL, "no handler found for 'pg debug'");
-        }
+        invalidIf(!known.contains(call.string("debugop", known.get(0))), "no handler found for 'pg debug'");
         Counter counted = call.string("debugop").equals("unfound_objects_exist")
                 ? Counter.OBJECTS_UNFOUND
                 : Counter.OBJECTS_DEGRADED;

@@ -1,8 +1,10 @@
 package io.spirula.mon.pg;
 
+import static io.spirula.mon.service.Refusals.invalidIf;
+import static io.spirula.mon.service.Refusals.refuseIf;
+
 import io.spirula.common.command.CommandCall;
 import io.spirula.common.command.Outcome;
-import io.spirula.common.command.Refusal;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.message.Message;
 import io.spirula.common.message.pg.OsdForceRecovery;
@@ -58,9 +60,7 @@ public record PgOrderCommands(Services services, OsdSender osds) {
 
     private List<PgId> groupsOfPools(CommandCall call) {
         List<PgId> groups = new ArrayList<>();
-        if (call.strings("who").isEmpty()) {
-            throw new Refusal(Errno.EINVAL, "must specify one or more pool names");
-        }
+        invalidIf(call.strings("who").isEmpty(), "must specify one or more pool names");
         for (String name : call.strings("who")) {
             Pools.Named named = Pools.named(map(), name);
             for (int seed = 0; seed < named.pool().pgNum(); seed++) {
@@ -72,17 +72,13 @@ public record PgOrderCommands(Services services, OsdSender osds) {
 
     private Outcome scrubGroup(CommandCall call, String what) {
         PgId pg = PgId.parse(call.string("pgid"));
-        if (!Pools.contain(map(), pg)) {
-            return Outcome.refused(Errno.ENOENT, "pg " + pg + " does not exist");
-        }
+        refuseIf(!Pools.contain(map(), pg), Errno.ENOENT, "pg " + pg + " does not exist");
         int primary = map().pgToUpActing(pg).actingPrimary();
-        if (primary < 0) {
-            return Outcome.refused(Errno.EAGAIN, "pg " + pg + " has no primary osd");
-        }
-        if (!scrub(primary, List.of(pg), what)) {
-            return Outcome.refused(
-                    Errno.EAGAIN, "pg " + pg + " primary osd." + primary + " is not currently connected");
-        }
+        refuseIf(primary < 0, Errno.EAGAIN, "pg " + pg + " has no primary osd");
+        refuseIf(
+                !scrub(primary, List.of(pg), what),
+                Errno.EAGAIN,
+                "pg " + pg + " primary osd." + primary + " is not currently connected");
         return Outcome.text("instructing pg " + map().primaryShard(pg) + " on osd." + primary + " to " + what);
     }
 
@@ -129,9 +125,7 @@ public record PgOrderCommands(Services services, OsdSender osds) {
             }
         }
         wanted.removeAll(silent);
-        if (wanted.isEmpty()) {
-            return Outcome.refused(Errno.EAGAIN, "osd(s) " + Answers.joined(silent) + " are not connected");
-        }
+        refuseIf(wanted.isEmpty(), Errno.EAGAIN, "osd(s) " + Answers.joined(silent) + " are not connected");
         return Outcome.text("instructed osd(s) " + Answers.joined(wanted) + " to " + what
                 + (silent.isEmpty() ? "" : "; osd(s) " + Answers.joined(silent) + " were not connected"));
     }
@@ -176,14 +170,13 @@ public record PgOrderCommands(Services services, OsdSender osds) {
 
     private static String needless(long state, int options) {
         boolean backfill = (options & OsdForceRecovery.BACKFILL) != 0;
+        long forced = backfill ? PgState.FORCED_BACKFILL : PgState.FORCED_RECOVERY;
         if ((options & OsdForceRecovery.CANCEL) != 0) {
-            long forced = backfill ? PgState.FORCED_BACKFILL : PgState.FORCED_RECOVERY;
             return (state & forced) != 0 ? "" : (backfill ? "backfill" : "recovery") + " not forced";
         }
         long needing = backfill
                 ? PgState.DEGRADED | PgState.BACKFILL_WAIT | PgState.BACKFILLING
                 : PgState.DEGRADED | PgState.RECOVERY_WAIT | PgState.RECOVERING;
-        long forced = backfill ? PgState.FORCED_BACKFILL : PgState.FORCED_RECOVERY;
         if ((state & needing) == 0) {
             return "doesn't require " + (backfill ? "backfilling" : "recovery");
         }

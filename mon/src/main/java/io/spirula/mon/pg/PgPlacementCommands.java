@@ -1,9 +1,12 @@
 package io.spirula.mon.pg;
 
+import static io.spirula.mon.service.Refusals.invalidIf;
+import static io.spirula.mon.service.Refusals.refuseIf;
+import static io.spirula.mon.service.Refusals.requireSure;
+
 import io.spirula.common.command.CommandCall;
 import io.spirula.common.command.Json;
 import io.spirula.common.command.Outcome;
-import io.spirula.common.command.Refusal;
 import io.spirula.common.maps.CephRelease;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.maps.OsdMapIncremental;
@@ -43,22 +46,16 @@ public record PgPlacementCommands(OsdmapService osdmap) {
 
     private PgId pg(CommandCall call) {
         PgId pg = PgId.parse(call.string("pgid"));
-        if (!Pools.contain(osdmap.pendingMap(), pg)) {
-            throw new Refusal(Errno.ENOENT, "pg " + pg + " does not exist");
-        }
+        refuseIf(!Pools.contain(osdmap.pendingMap(), pg), Errno.ENOENT, "pg " + pg + " does not exist");
         return pg;
     }
 
     private List<Integer> osds(CommandCall call) {
         List<Integer> osds = new ArrayList<>();
-        if (call.has("id") && call.strings("id").isEmpty()) {
-            throw new Refusal(Errno.EINVAL, "bad or missing field 'id'");
-        }
+        invalidIf(call.has("id") && call.strings("id").isEmpty(), "bad or missing field 'id'");
         for (String text : call.strings("id")) {
             int osd = text.equals("-1") ? -1 : OsdIds.parse(text);
-            if (osd >= 0 && !osdmap.pendingMap().exists(osd)) {
-                throw new Refusal(Errno.ENOENT, "osd." + osd + " does not exist");
-            }
+            refuseIf(osd >= 0 && !osdmap.pendingMap().exists(osd), Errno.ENOENT, "osd." + osd + " does not exist");
             osds.add(osd);
         }
         return osds;
@@ -93,12 +90,11 @@ public record PgPlacementCommands(OsdmapService osdmap) {
 
     private void requireUpmapClients(String what) {
         CephRelease least = osdmap.pendingMap().requireMinCompatClient();
-        if (!least.atLeast(CephRelease.LUMINOUS)) {
-            throw new Refusal(
-                    Errno.EPERM,
-                    "min_compat_client " + least + " < luminous, which is required for " + what
-                            + ". Try 'ceph osd set-require-min-compat-client luminous' before using the new interface");
-        }
+        refuseIf(
+                !least.atLeast(CephRelease.LUMINOUS),
+                Errno.EPERM,
+                "min_compat_client " + least + " < luminous, which is required for " + what
+                        + ". Try 'ceph osd set-require-min-compat-client luminous' before using the new interface");
     }
 
     private Outcome upmap(CommandCall call) {
@@ -107,26 +103,20 @@ public record PgPlacementCommands(OsdmapService osdmap) {
         PgPool pool = Objects.requireNonNull(osdmap.pendingMap().pool(pg.pool()));
         int size = pool.size();
         List<Integer> wanted = call.strings("id").stream().map(OsdIds::parse).toList();
-        if (wanted.size() > size) {
-            return Outcome.refused(Errno.EINVAL, "num of osds (" + wanted.size() + ") > pool size (" + size + ")");
-        }
+        invalidIf(wanted.size() > size, "num of osds (" + wanted.size() + ") > pool size (" + size + ")");
         List<Integer> target = new ArrayList<>();
         StringBuilder text = new StringBuilder();
         for (int osd : wanted) {
-            if (!osdmap.pendingMap().exists(osd)) {
-                return Outcome.refused(Errno.ENOENT, "osd." + osd + " does not exist");
-            }
+            refuseIf(!osdmap.pendingMap().exists(osd), Errno.ENOENT, "osd." + osd + " does not exist");
             if (target.contains(osd)) {
                 text.append("osd.").append(osd).append(" already exists, ");
             } else {
                 target.add(osd);
             }
         }
-        if (target.size() < pool.minSize()) {
-            return Outcome.refused(
-                    Errno.EINVAL,
-                    text + "num of osds (" + target.size() + ") < pool min size (" + pool.minSize() + ")");
-        }
+        invalidIf(
+                target.size() < pool.minSize(),
+                text + "num of osds (" + target.size() + ") < pool min size (" + pool.minSize() + ")");
         osdmap.change(inc -> inc.putPgUpmap(pg, target));
         return Outcome.committed(text + "set " + pg + " pg_upmap mapping to " + OsdIds.members(target));
     }
@@ -136,13 +126,8 @@ public record PgPlacementCommands(OsdmapService osdmap) {
         PgId pg = pg(call);
         List<Integer> ids = call.strings("id").stream().map(OsdIds::parse).toList();
         int size = Objects.requireNonNull(osdmap.pendingMap().pool(pg.pool())).size();
-        if (ids.size() % 2 != 0) {
-            return Outcome.refused(Errno.EINVAL, "you must specify pairs of osd ids to be remapped");
-        }
-        if (ids.size() / 2 > size) {
-            return Outcome.refused(
-                    Errno.EINVAL, "num of osd pairs (" + ids.size() / 2 + ") > pool size (" + size + ")");
-        }
+        invalidIf(ids.size() % 2 != 0, "you must specify pairs of osd ids to be remapped");
+        invalidIf(ids.size() / 2 > size, "num of osd pairs (" + ids.size() / 2 + ") > pool size (" + size + ")");
         List<UpmapItem> items = new ArrayList<>();
         StringBuilder text = new StringBuilder();
         for (int i = 0; i < ids.size(); i += 2) {
@@ -156,9 +141,7 @@ public record PgPlacementCommands(OsdmapService osdmap) {
                 text.append(problem).append(", ");
             }
         }
-        if (items.isEmpty()) {
-            return Outcome.refused(Errno.EINVAL, text + "no valid upmap items(pairs) is specified");
-        }
+        invalidIf(items.isEmpty(), text + "no valid upmap items(pairs) is specified");
         osdmap.change(inc -> inc.putPgUpmapItems(pg, items));
         String shown = Answers.joined(Json.list(items, i -> i.from() + "->" + i.to()));
         return Outcome.committed(text + "set " + pg + " pg_upmap_items mapping to [" + shown + "]");
@@ -179,17 +162,13 @@ public record PgPlacementCommands(OsdmapService osdmap) {
 
     private Outcome forceCreate(CommandCall call) {
         PgId pg = PgId.parse(call.string("pgid"));
-        if (!Pools.contain(osdmap.pendingMap(), pg)) {
-            return Outcome.refused(Errno.ENOENT, "pg " + pg + " should not exist");
-        }
-        if (!call.flag("yes_i_really_mean_it")) {
-            return Outcome.refused(
-                    Errno.EPERM,
-                    "This command will recreate a lost (as in data lost) PG with data in it, such that the cluster will"
-                            + " give up ever trying to recover the lost data.  Do this only if you are certain that all"
-                            + " copies of the PG are in fact lost and you are willing to accept that the data is"
-                            + " permanently destroyed.  Pass --yes-i-really-mean-it to proceed.");
-        }
+        refuseIf(!Pools.contain(osdmap.pendingMap(), pg), Errno.ENOENT, "pg " + pg + " should not exist");
+        requireSure(
+                call,
+                "This command will recreate a lost (as in data lost) PG with data in it, such that the cluster will"
+                        + " give up ever trying to recover the lost data.  Do this only if you are certain that all"
+                        + " copies of the PG are in fact lost and you are willing to accept that the data is"
+                        + " permanently destroyed.  Pass --yes-i-really-mean-it to proceed.");
         return osdmap.createAgain(pg)
                 ? Outcome.committed("pg " + pg + " now creating, ok")
                 : Outcome.text("pg " + pg + " already creating");
@@ -201,9 +180,7 @@ public record PgPlacementCommands(OsdmapService osdmap) {
     private Outcome repeer(CommandCall call) {
         PgId pg = PgId.parse(call.string("pgid"));
         OsdMap map = osdmap.pendingMap();
-        if (!Pools.contain(map, pg)) {
-            return Outcome.refused(Errno.ENOENT, "pg '" + pg + "' does not exist");
-        }
+        refuseIf(!Pools.contain(map, pg), Errno.ENOENT, "pg '" + pg + "' does not exist");
         UpActing where = map.pgToUpActing(pg);
         if (where.acting().isEmpty() || where.acting().equals(map.pgTemp().get(pg))) {
             return Outcome.refused(Errno.EAGAIN, "pg '" + pg + "' is remapped already");

@@ -1,8 +1,9 @@
 package io.spirula.mon.pool;
 
+import static io.spirula.mon.service.Refusals.refuseIf;
+
 import io.spirula.common.command.CommandCall;
 import io.spirula.common.command.Outcome;
-import io.spirula.common.command.Refusal;
 import io.spirula.common.types.Errno;
 import io.spirula.mon.osdmap.OsdmapService;
 import io.spirula.mon.service.CommandCatalog;
@@ -28,9 +29,7 @@ public record CacheTierCommands(OsdmapService osdmap) {
 
     private String pool(CommandCall call, String argument) {
         String name = call.string(argument);
-        if (osdmap.map().poolId(name) < 0) {
-            throw new Refusal(Errno.ENOENT, "unrecognized pool '" + CommandCall.shown(name) + "'");
-        }
+        refuseIf(osdmap.map().poolId(name) < 0, Errno.ENOENT, "unrecognized pool '" + CommandCall.shown(name) + "'");
         return name;
     }
 

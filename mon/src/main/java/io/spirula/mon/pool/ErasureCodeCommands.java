@@ -1,12 +1,15 @@
 package io.spirula.mon.pool;
 
+import static io.spirula.mon.service.Refusals.invalidIf;
+import static io.spirula.mon.service.Refusals.orMissing;
+import static io.spirula.mon.service.Refusals.refuseIf;
+
 import io.spirula.common.command.CommandCall;
 import io.spirula.common.command.Outcome;
 import io.spirula.common.command.Refusal;
 import io.spirula.common.config.Config;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.types.Errno;
-import io.spirula.mon.crush.CrushEdits;
 import io.spirula.mon.osdmap.ErasureCodeProfile;
 import io.spirula.mon.osdmap.OsdmapService;
 import io.spirula.mon.service.Answers;
@@ -35,10 +38,7 @@ public record ErasureCodeCommands(OsdmapService osdmap, Config config) {
     private Outcome get(CommandCall call) {
         String name = call.string("name");
         NavigableMap<String, String> profile =
-                osdmap.map().erasureCodeProfiles().get(name);
-        if (profile == null) {
-            return Outcome.refused(Errno.ENOENT, "unknown erasure code profile '" + name + "'");
-        }
+                orMissing(osdmap.map().erasureCodeProfiles().get(name), "unknown erasure code profile '" + name + "'");
         StringBuilder text = new StringBuilder();
         profile.forEach((k, v) -> text.append(k + "=" + v + "\n"));
         return Answers.of(call, text::toString, () -> Answers.object(profile));
@@ -46,9 +46,7 @@ public record ErasureCodeCommands(OsdmapService osdmap, Config config) {
 
     private Outcome set(CommandCall call) {
         String name = call.string("name");
-        if (name.isEmpty()) {
-            return Outcome.refused(Errno.EINVAL, "(22) Invalid argument");
-        }
+        invalidIf(name.isEmpty(), "(22) Invalid argument");
         NavigableMap<String, String> wanted = ErasureCodeProfile.settings(call.strings("profile"));
         boolean force = wanted.remove("--force") != null || call.flag("force");
         for (String key : wanted.keySet()) {
@@ -65,12 +63,10 @@ public record ErasureCodeCommands(OsdmapService osdmap, Config config) {
         }
         checkFailureDomain(wanted);
         ErasureCodeProfile checked = ErasureCodeProfile.of(wanted);
-        if (checked.stripeUnit() % BEST_STRIPE_UNIT != 0 && !force) {
-            return Outcome.refused(
-                    Errno.EINVAL,
-                    "stripe_unit should be a multiple of 4096 bytes for best performance.use --force to override this"
-                            + " check");
-        }
+        invalidIf(
+                checked.stripeUnit() % BEST_STRIPE_UNIT != 0 && !force,
+                "stripe_unit should be a multiple of 4096 bytes for best performance.use --force to override this"
+                        + " check");
         NavigableMap<String, String> profile = checked.values();
         NavigableMap<String, String> known = completed(name);
         if (profile.equals(known)) {
@@ -84,12 +80,11 @@ public record ErasureCodeCommands(OsdmapService osdmap, Config config) {
                             + Answers.braced(profile));
         }
         String using = poolsUsing(name);
-        if (known != null && !using.isEmpty() && !codeSettings(known).equals(codeSettings(profile))) {
-            return Outcome.refused(
-                    Errno.EBUSY,
-                    using + " pool(s) are using the erasure code profile '" + name
-                            + "' and could not be read with another code; only its crush-* settings can change");
-        }
+        refuseIf(
+                known != null && !using.isEmpty() && !codeSettings(known).equals(codeSettings(profile)),
+                Errno.EBUSY,
+                using + " pool(s) are using the erasure code profile '" + name
+                        + "' and could not be read with another code; only its crush-* settings can change");
         osdmap.change(inc -> inc.putErasureCodeProfile(name, profile));
         return Outcome.committed("");
     }
@@ -123,12 +118,10 @@ public record ErasureCodeCommands(OsdmapService osdmap, Config config) {
 
     private void checkFailureDomain(Map<String, String> profile) {
         String domain = profile.getOrDefault("crush-failure-domain", "");
-        if (!domain.isEmpty() && CrushEdits.decoded(osdmap.pendingMap()).typeId(domain) < 0) {
-            throw new Refusal(
-                    Errno.EINVAL,
-                    "erasure-code-profile " + Answers.braced(profile) + " contains an invalid failure-domain \""
-                            + domain + "\"");
-        }
+        invalidIf(
+                !domain.isEmpty() && osdmap.pendingMap().crushMap().typeId(domain) < 0,
+                "erasure-code-profile " + Answers.braced(profile) + " contains an invalid failure-domain \"" + domain
+                        + "\"");
     }
 
     private Outcome remove(CommandCall call) {
@@ -137,9 +130,7 @@ public record ErasureCodeCommands(OsdmapService osdmap, Config config) {
             return Outcome.text("erasure-code-profile " + name + " does not exist");
         }
         String using = poolsUsing(name);
-        if (!using.isEmpty()) {
-            return Outcome.refused(Errno.EBUSY, using + " pool(s) are using the erasure code profile '" + name + "'");
-        }
+        refuseIf(!using.isEmpty(), Errno.EBUSY, using + " pool(s) are using the erasure code profile '" + name + "'");
         osdmap.change(inc -> inc.removeErasureCodeProfile(name));
         return Outcome.committed("");
     }

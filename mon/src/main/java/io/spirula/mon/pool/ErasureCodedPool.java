@@ -1,5 +1,8 @@
 package io.spirula.mon.pool;
 
+import static io.spirula.mon.service.Refusals.invalidIf;
+import static io.spirula.mon.service.Refusals.refuseIf;
+
 import io.spirula.common.command.CommandCall;
 import io.spirula.common.command.Refusal;
 import io.spirula.common.config.Config;
@@ -34,9 +37,7 @@ record ErasureCodedPool(
         // Pools with the default profile have a common rule. The rule of another pool is named after it.
         String own = profileName.equals(ErasureCodeProfile.DEFAULT) ? "erasure-code" : pool;
         int known = crush.pending().ruleId(rule.isEmpty() ? own : rule);
-        if (known < 0 && !rule.isEmpty()) {
-            throw new Refusal(Errno.ENOENT, "specified rule " + rule + " doesn't exist");
-        }
+        refuseIf(known < 0 && !rule.isEmpty(), Errno.ENOENT, "specified rule " + rule + " doesn't exist");
         ErasureCode code = profile.code();
         int k = code.dataChunks();
         int size = code.chunks();
@@ -49,12 +50,8 @@ record ErasureCodedPool(
         long stripeUnit = profile.values().containsKey("stripe_unit")
                 ? profile.stripeUnit()
                 : config.integer("osd_pool_erasure_code_stripe_unit", 4096);
-        if (stripeUnit < 1) {
-            throw new Refusal(Errno.EINVAL, "stripe_unit " + stripeUnit + " must be positive");
-        }
-        if (stripeUnit > Integer.MAX_VALUE / (2L * k)) {
-            throw new Refusal(Errno.EINVAL, "stripe_unit " + stripeUnit + " is too large");
-        }
+        invalidIf(stripeUnit < 1, "stripe_unit " + stripeUnit + " must be positive");
+        invalidIf(stripeUnit > Integer.MAX_VALUE / (2L * k), "stripe_unit " + stripeUnit + " is too large");
         int stripeWidth = k * code.chunkSize((int) stripeUnit * k);
         int minSize = k + Math.min(1, size - k - 1);
         return new ErasureCodedPool(profileName, profile, size, minSize, stripeWidth, rule.isEmpty() ? own : rule);

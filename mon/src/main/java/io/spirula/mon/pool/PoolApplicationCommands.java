@@ -1,9 +1,13 @@
 package io.spirula.mon.pool;
 
+import static io.spirula.mon.service.Refusals.invalidIf;
+import static io.spirula.mon.service.Refusals.orMissing;
+import static io.spirula.mon.service.Refusals.refuseIf;
+import static io.spirula.mon.service.Refusals.requireSure;
+
 import io.spirula.common.command.CommandCall;
 import io.spirula.common.command.Json;
 import io.spirula.common.command.Outcome;
-import io.spirula.common.command.Refusal;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.maps.pool.PgPool;
 import io.spirula.common.types.Errno;
@@ -34,18 +38,15 @@ public record PoolApplicationCommands(OsdmapService osdmap) {
         String name = call.string("pool");
         PgPool pool = Pools.named(osdmap.pendingMap(), name).pool();
         String app = call.string("app");
-        if (app.isEmpty()) {
-            return Outcome.refused(Errno.EINVAL, "application name must be provided");
-        }
+        invalidIf(app.isEmpty(), "application name must be provided");
         if (pool.applications().containsKey(app)) {
             return Outcome.text("enabled application '" + app + "' on pool '" + name + "'");
         }
-        if (!pool.applications().isEmpty() && !call.flag("yes_i_really_mean_it")) {
-            return Outcome.refused(
-                    Errno.EPERM,
-                    "Are you SURE? Pool '" + name
-                            + "' already has an enabled application; pass --yes-i-really-mean-it to proceed anyway");
-        }
+        refuseIf(
+                !pool.applications().isEmpty() && !call.flag("yes_i_really_mean_it"),
+                Errno.EPERM,
+                "Are you SURE? Pool '" + name
+                        + "' already has an enabled application; pass --yes-i-really-mean-it to proceed anyway");
         put(name, app, Collections.emptyNavigableMap());
         return Outcome.committed("enabled application '" + app + "' on pool '" + name + "'");
     }
@@ -54,12 +55,10 @@ public record PoolApplicationCommands(OsdmapService osdmap) {
         String name = call.string("pool");
         PgPool pool = Pools.named(osdmap.pendingMap(), name).pool();
         String app = call.string("app");
-        if (!call.flag("yes_i_really_mean_it")) {
-            return Outcome.refused(
-                    Errno.EPERM,
-                    "Are you SURE? Disabling an application within a pool might result in loss of application"
-                            + " functionality; pass --yes-i-really-mean-it to proceed anyway");
-        }
+        requireSure(
+                call,
+                "Are you SURE? Disabling an application within a pool might result in loss of application"
+                        + " functionality; pass --yes-i-really-mean-it to proceed anyway");
         if (!pool.applications().containsKey(app)) {
             return Outcome.text("application '" + app + "' is not enabled on pool '" + name + "'");
         }
@@ -68,11 +67,8 @@ public record PoolApplicationCommands(OsdmapService osdmap) {
     }
 
     private NavigableMap<String, String> application(PgPool pool, String name, String app) {
-        NavigableMap<String, String> keys = pool.applications().get(app);
-        if (keys == null) {
-            throw new Refusal(Errno.ENOENT, "application '" + app + "' is not enabled on pool '" + name + "'");
-        }
-        return keys;
+        return orMissing(
+                pool.applications().get(app), "application '" + app + "' is not enabled on pool '" + name + "'");
     }
 
     private Outcome changeApplicationKey(CommandCall call, boolean set) {
@@ -114,10 +110,8 @@ public record PoolApplicationCommands(OsdmapService osdmap) {
         if (!call.has("app")) {
             return Json.answer(call, applications(pool));
         }
-        NavigableMap<String, String> keys = pool.applications().get(app);
-        if (keys == null) {
-            return Outcome.refused(Errno.ENOENT, "pool '" + name + "' has no application '" + app + "'");
-        }
+        NavigableMap<String, String> keys =
+                orMissing(pool.applications().get(app), "pool '" + name + "' has no application '" + app + "'");
         if (!call.has("key")) {
             return Json.answer(call, Answers.object(keys));
         }

@@ -41,15 +41,9 @@ public final class PoolAutoscale {
         }
         long perOsd = config.integer("mon_target_pg_per_osd", 100);
         for (Autoscaler.Advice advice : Autoscaler.advise(osdmap.pendingMap(), pgMap, pgMap::bytes, perOsd)) {
-            if (advice.wouldAdjust()) {
-                adjust(advice);
+            if (advice.wouldAdjust() && numbers.change(osdmap, advice.pool(), "pg_num", advice.finalPgNum())) {
+                LOG.info("pool {}: pg_num {} -> {}", advice.name(), advice.pgNumTarget(), advice.finalPgNum());
             }
-        }
-    }
-
-    private void adjust(Autoscaler.Advice advice) {
-        if (numbers.change(osdmap, advice.pool(), "pg_num", advice.finalPgNum())) {
-            LOG.info("pool {}: pg_num {} -> {}", advice.name(), advice.pgNumTarget(), advice.finalPgNum());
         }
     }
 }

@@ -1,5 +1,7 @@
 package io.spirula.mon.pool;
 
+import static io.spirula.mon.service.Refusals.refuseIf;
+
 import io.spirula.common.command.CommandCall;
 import io.spirula.common.command.Json;
 import io.spirula.common.command.Outcome;
@@ -56,26 +58,22 @@ public record PoolCommands(OsdmapService osdmap, MdsmapService mdsmap, Config co
         }
         boolean sure = again.equals(name)
                 && (call.flag("yes_i_really_really_mean_it") || call.flag("yes_i_really_really_mean_it_not_faking"));
-        if (!sure) {
-            return Outcome.refused(
-                    Errno.EPERM,
-                    "WARNING: this will *PERMANENTLY DESTROY* all data stored in pool " + name
-                            + ".  If you are *ABSOLUTELY CERTAIN* that is what you want, pass the pool name *twice*,"
-                            + " followed by --yes-i-really-really-mean-it.");
-        }
-        if (mdsmap.pending().usesPool(id)) {
-            return Outcome.refused(Errno.EBUSY, "pool '" + name + "' is in use by CephFS");
-        }
-        if (!config.bool("mon_allow_pool_delete", false)) {
-            return Outcome.refused(
-                    Errno.EPERM,
-                    "pool deletion is disabled; you must first set the mon_allow_pool_delete config option to true"
-                            + " before you can destroy a pool");
-        }
-        if (Pools.named(osdmap.pendingMap(), name).pool().has(PoolFlag.NODELETE)) {
-            return Outcome.refused(
-                    Errno.EPERM, "pool deletion is disabled; you must unset nodelete flag for the pool first");
-        }
+        refuseIf(
+                !sure,
+                Errno.EPERM,
+                "WARNING: this will *PERMANENTLY DESTROY* all data stored in pool " + name
+                        + ".  If you are *ABSOLUTELY CERTAIN* that is what you want, pass the pool name *twice*,"
+                        + " followed by --yes-i-really-really-mean-it.");
+        refuseIf(mdsmap.pending().usesPool(id), Errno.EBUSY, "pool '" + name + "' is in use by CephFS");
+        refuseIf(
+                !config.bool("mon_allow_pool_delete", false),
+                Errno.EPERM,
+                "pool deletion is disabled; you must first set the mon_allow_pool_delete config option to true"
+                        + " before you can destroy a pool");
+        refuseIf(
+                Pools.named(osdmap.pendingMap(), name).pool().has(PoolFlag.NODELETE),
+                Errno.EPERM,
+                "pool deletion is disabled; you must unset nodelete flag for the pool first");
         osdmap.change(inc -> inc.removePool(id));
         return Outcome.committed("pool '" + name + "' removed");
     }
@@ -91,9 +89,7 @@ public record PoolCommands(OsdmapService osdmap, MdsmapService mdsmap, Config co
                             "pool '" + from + "' does not exist; pool '" + to + "' does -- assuming successful rename")
                     : Outcome.refused(Errno.ENOENT, "unrecognized pool '" + from + "'");
         }
-        if (map.poolId(to) >= 0) {
-            return Outcome.refused(Errno.EEXIST, "pool '" + to + "' already exists");
-        }
+        refuseIf(map.poolId(to) >= 0, Errno.EEXIST, "pool '" + to + "' already exists");
         osdmap.change(inc -> inc.putPoolName(id, to));
         return Outcome.committed("pool '" + from + "' renamed to '" + to + "'");
     }

@@ -1,5 +1,8 @@
 package io.spirula.mon.pool;
 
+import static io.spirula.mon.service.Refusals.invalidIf;
+import static io.spirula.mon.service.Refusals.refuseIf;
+
 import io.spirula.common.command.CommandCall;
 import io.spirula.common.command.Outcome;
 import io.spirula.common.command.Refusal;
@@ -45,21 +48,13 @@ public record PoolCreateCommand(OsdmapService osdmap, CrushEdits crush, Config c
                     ? Outcome.refused(Errno.EINVAL, "pool '" + name + "' cannot change to type " + type)
                     : Outcome.text("pool '" + name + "' already exists");
         }
-        if (!erasure && !type.equals("replicated")) {
-            return Outcome.refused(Errno.EINVAL, "unknown pool type '" + CommandCall.shown(type) + "'");
-        }
-        if (name.isEmpty()) {
-            return Outcome.refused(Errno.EINVAL, "(22) Invalid argument");
-        }
-        if (expectedObjects(call) < 0) {
-            return Outcome.refused(Errno.EINVAL, "'expected_num_objects' must be non-negative");
-        }
+        invalidIf(!erasure && !type.equals("replicated"), "unknown pool type '" + CommandCall.shown(type) + "'");
+        invalidIf(name.isEmpty(), "(22) Invalid argument");
+        invalidIf(expectedObjects(call) < 0, "'expected_num_objects' must be non-negative");
         ErasureCodedPool coded = erasure ? ErasureCodedPool.of(call, map, crush, config) : null;
         PgPool pool = newPool(call, coded, map);
         boolean printable = name.chars().noneMatch(c -> c < 0x20 || c == 0x7f);
-        if (name.length() > MAX_NAME || !printable) {
-            return Outcome.refused(Errno.EINVAL, "(22) Invalid argument");
-        }
+        invalidIf(name.length() > MAX_NAME || !printable, "(22) Invalid argument");
         PgPool complete = coded == null
                 ? pool
                 : pool.toBuilder().crushRule(coded.crushRule(crush)).build();
@@ -73,12 +68,8 @@ public record PoolCreateCommand(OsdmapService osdmap, CrushEdits crush, Config c
 
     /** Refuses arguments of a wrong type before anything else is checked. */
     private static void requireTypes(CommandCall call) {
-        for (String number : NUMBERS) {
-            call.integer(number, 0);
-        }
-        for (String text : TEXTS) {
-            call.string(text);
-        }
+        NUMBERS.forEach(number -> call.integer(number, 0));
+        TEXTS.forEach(call::string);
         call.real("target_size_ratio", 0);
         call.flag("bulk");
     }
@@ -98,12 +89,10 @@ public record PoolCreateCommand(OsdmapService osdmap, CrushEdits crush, Config c
         int ruleId = coded == null ? rule(call, map) : 0;
         int pgNum = checkedPgNum(call, "pg_num", (int) config.integer("osd_pool_default_pg_num", 32));
         int pgpNum = checkedPgNum(call, "pgp_num", defaultPgpNum(pgNum));
-        if (pgpNum > pgNum) {
-            throw new Refusal(
-                    Errno.ERANGE,
-                    "'pgp_num' must be greater than 0 and lower or equal than 'pg_num', which in this case is "
-                            + pgNum);
-        }
+        refuseIf(
+                pgpNum > pgNum,
+                Errno.ERANGE,
+                "'pgp_num' must be greater than 0 and lower or equal than 'pg_num', which in this case is " + pgNum);
         int size = coded == null ? size(call, map.crushMap(), ruleId) : coded.size();
         new PoolPgNums(config).checkPgsPerOsd(map, -1, pgNum, size);
         String mode = call.string("autoscale_mode", config.string("osd_pool_default_pg_autoscale_mode", "on"));
@@ -159,12 +148,8 @@ public record PoolCreateCommand(OsdmapService osdmap, CrushEdits crush, Config c
 
     private int checkedPgNum(CommandCall call, String argument, int fallback) {
         long given = call.integer(argument, 0);
-        long max = config.integer("mon_max_pool_pg_num", 65536);
-        if (given < 0 || given > max) {
-            throw new Refusal(
-                    Errno.ERANGE,
-                    "'" + argument + "' must be greater than 0 and less than or equal to " + max
-                            + " (you may adjust 'mon max pool pg num' for higher values)");
+        if (given != 0) {
+            new PoolPgNums(config).checkRange(argument, given);
         }
         return given == 0 ? fallback : (int) given;
     }
@@ -175,14 +160,12 @@ public record PoolCreateCommand(OsdmapService osdmap, CrushEdits crush, Config c
     }
 
     private int rule(CommandCall call, OsdMap map) {
-        CrushMap crush = CrushEdits.decoded(map);
+        CrushMap crush = map.crushMap();
         // In the short form for replicated pools, the rule takes the place of the profile's name.
         String name = call.string("erasure_code_profile", call.string("rule", ""));
         if (!name.isEmpty()) {
             int id = crush.ruleId(name);
-            if (id < 0) {
-                throw new Refusal(Errno.ENOENT, "specified rule " + name + " doesn't exist");
-            }
+            refuseIf(id < 0, Errno.ENOENT, "specified rule " + name + " doesn't exist");
             return id;
         }
         int configured = (int) config.integer("osd_pool_default_crush_rule", -1);

@@ -8,7 +8,6 @@ import io.spirula.common.maps.pool.PgPool;
 import io.spirula.common.maps.pool.PoolFlag;
 import io.spirula.common.maps.pool.PoolOptions;
 import io.spirula.common.types.Errno;
-import io.spirula.mon.crush.CrushEdits;
 import io.spirula.mon.osdmap.OsdmapService;
 import io.spirula.mon.osdmap.Pools;
 import io.spirula.mon.service.Answers;
@@ -87,7 +86,7 @@ public record PoolGetCommand(OsdmapService osdmap) {
         all.put("min_size", pool.minSize());
         all.put("pg_num", pool.pgNum());
         all.put("pgp_num", pool.pgpNum());
-        String rule = CrushEdits.decoded(map).ruleName(pool.crushRule());
+        String rule = map.crushMap().ruleName(pool.crushRule());
         all.put("crush_rule", rule == null ? Integer.toString(pool.crushRule()) : rule);
         for (PoolFlag flag : FLAGS) {
             all.put(flag.toString(), pool.has(flag));

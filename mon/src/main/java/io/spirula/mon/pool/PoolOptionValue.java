@@ -1,9 +1,9 @@
 package io.spirula.mon.pool;
 
-import io.spirula.common.command.Refusal;
+import static io.spirula.mon.service.Refusals.invalidIf;
+
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.maps.pool.PgPool;
-import io.spirula.common.types.Errno;
 import io.spirula.mon.service.StrictNumbers;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -28,23 +28,17 @@ record PoolOptionValue(OsdMap map, PgPool pool) {
                 unlessZero(StrictNumbers.real(text));
             case "compression_required_ratio" -> {
                 double ratio = StrictNumbers.real(text);
-                if (ratio < 0 || ratio > 1) {
-                    throw refused("compression_required_ratio is out of range (0-1): '" + text + "'");
-                }
+                invalidIf(ratio < 0 || ratio > 1, "compression_required_ratio is out of range (0-1): '" + text + "'");
                 yield unlessZero(ratio);
             }
             case "target_size_ratio" -> {
                 double ratio = StrictNumbers.real(text);
-                if (ratio < 0) {
-                    throw refused("target_size_ratio cannot be negative");
-                }
+                invalidIf(ratio < 0, "target_size_ratio cannot be negative");
                 yield unlessZero(ratio);
             }
             case "pg_autoscale_bias" -> {
                 double bias = StrictNumbers.real(text);
-                if (bias < 0 || bias > 1000) {
-                    throw refused("pg_autoscale_bias must be between 0 and 1000");
-                }
+                invalidIf(bias < 0 || bias > 1000, "pg_autoscale_bias must be between 0 and 1000");
                 yield unlessZero(bias);
             }
             case "compression_mode" -> oneOf(COMPRESSION_MODES, text, "unrecognized compression mode '" + text + "'");
@@ -56,9 +50,7 @@ record PoolOptionValue(OsdMap map, PgPool pool) {
             }
             case "fingerprint_algorithm", "dedup_chunk_algorithm" -> text;
             case "dedup_tier" -> {
-                if (map.poolId(text) < 0) {
-                    throw refused("expecting value 'pool name'");
-                }
+                invalidIf(map.poolId(text) < 0, "expecting value 'pool name'");
                 yield map.poolId(text);
             }
             case "target_size_bytes" -> unlessZero(StrictNumbers.bytes(text, "unit"));
@@ -72,21 +64,14 @@ record PoolOptionValue(OsdMap map, PgPool pool) {
 
     private long number(String key, long n) {
         switch (key) {
-            case "recovery_priority" -> {
-                if (n < -10 || n > 10) {
-                    throw refused("pool recovery_priority must be between -10 and 10");
-                }
-            }
-            case "pg_num_min" -> {
-                if (n > pool.pgNumTarget()) {
-                    throw refused("specified pg_num_min " + n + " > pg_num " + pool.pgNumTarget());
-                }
-            }
-            case "pg_num_max" -> {
-                if (n != 0 && n < pool.pgNumTarget()) {
-                    throw refused("specified pg_num_max " + n + " < pg_num " + pool.pgNumTarget());
-                }
-            }
+            case "recovery_priority" ->
+                invalidIf(n < -10 || n > 10, "pool recovery_priority must be between -10 and 10");
+            case "pg_num_min" ->
+                invalidIf(n > pool.pgNumTarget(), "specified pg_num_min " + n + " > pg_num " + pool.pgNumTarget());
+            case "pg_num_max" ->
+                invalidIf(
+                        n != 0 && n < pool.pgNumTarget(),
+                        "specified pg_num_max " + n + " < pg_num " + pool.pgNumTarget());
             default -> {}
         }
         return n;
@@ -101,13 +86,7 @@ record PoolOptionValue(OsdMap map, PgPool pool) {
     }
 
     private static String oneOf(List<String> known, String text, String complaint) {
-        if (!known.contains(text)) {
-            throw refused(complaint);
-        }
+        invalidIf(!known.contains(text), complaint);
         return text;
-    }
-
-    private static Refusal refused(String text) {
-        return new Refusal(Errno.EINVAL, text);
     }
 }

@@ -1,5 +1,8 @@
 package io.spirula.mon.pool;
 
+import static io.spirula.mon.service.Refusals.invalidIf;
+import static io.spirula.mon.service.Refusals.refuseIf;
+
 import io.spirula.common.command.Refusal;
 import io.spirula.common.config.Config;
 import io.spirula.common.maps.OsdMap;
@@ -47,12 +50,11 @@ record PoolPgNums(Config config) {
      */
     PgPool.Builder set(OsdMap map, long id, PgPool pool, String variable, String value, int epoch) {
         boolean placement = variable.startsWith("pgp");
-        if (pool.has(PoolFlag.NOPGCHANGE) && !variable.equals("pg_num_actual")) {
-            throw new Refusal(
-                    Errno.EPERM,
-                    "pool " + (placement ? "pgp_num" : "pg_num")
-                            + " change is disabled; you must unset nopgchange flag for the pool first");
-        }
+        refuseIf(
+                pool.has(PoolFlag.NOPGCHANGE) && !variable.equals("pg_num_actual"),
+                Errno.EPERM,
+                "pool " + (placement ? "pgp_num" : "pg_num")
+                        + " change is disabled; you must unset nopgchange flag for the pool first");
         long wanted = StrictNumbers.integer(value);
         return switch (variable) {
             case "pg_num" -> target(map, id, pool, wanted);
@@ -72,18 +74,14 @@ record PoolPgNums(Config config) {
         if (wanted == pool.pgNumTarget()) {
             return pool.toBuilder();
         }
-        checkRange(wanted);
+        checkRange("pg_num", wanted);
         if (wanted > pool.pgNumTarget()) {
             checkPgsPerOsd(map, id, (int) wanted, pool.size());
         }
         long least = option(pool, "pg_num_min");
         long most = option(pool, "pg_num_max");
-        if (least != 0 && wanted < least) {
-            throw new Refusal(Errno.EINVAL, "specified pg_num " + wanted + " < pg_num_min " + least);
-        }
-        if (most != 0 && wanted > most) {
-            throw new Refusal(Errno.EINVAL, "specified pg_num " + wanted + " < pg_num_max " + most);
-        }
+        invalidIf(least != 0 && wanted < least, "specified pg_num " + wanted + " < pg_num_min " + least);
+        invalidIf(most != 0 && wanted > most, "specified pg_num " + wanted + " < pg_num_max " + most);
         // pgp_num follows pg_num, unless it was set to another value.
         boolean together = pool.pgpNumTarget() == pool.pgNumTarget();
         return pool.toBuilder().pgNumTarget((int) wanted).pgpNumTarget(together ? (int) wanted : pool.pgpNumTarget());
@@ -93,14 +91,13 @@ record PoolPgNums(Config config) {
         return pool.options().value(name) instanceof Number n ? n.longValue() : 0;
     }
 
-    private void checkRange(long wanted) {
+    void checkRange(String name, long wanted) {
         long max = config.integer("mon_max_pool_pg_num", 65536);
-        if (wanted <= 0 || wanted > max) {
-            throw new Refusal(
-                    Errno.ERANGE,
-                    "'pg_num' must be greater than 0 and less than or equal to " + max
-                            + " (you may adjust 'mon max pool pg num' for higher values)");
-        }
+        refuseIf(
+                wanted <= 0 || wanted > max,
+                Errno.ERANGE,
+                "'" + name + "' must be greater than 0 and less than or equal to " + max
+                        + " (you may adjust 'mon max pool pg num' for higher values)");
     }
 
     /**
@@ -110,10 +107,8 @@ record PoolPgNums(Config config) {
         if (wanted == pool.pgNum()) {
             return pool.toBuilder();
         }
-        checkRange(wanted);
-        if (pool.has(PoolFlag.CREATING)) {
-            throw new Refusal(Errno.EBUSY, "cannot adjust pg_num while initial PGs are being created");
-        }
+        checkRange("pg_num", wanted);
+        refuseIf(pool.has(PoolFlag.CREATING), Errno.EBUSY, "cannot adjust pg_num while initial PGs are being created");
         // Old clients must resend their operations: those before luminous do not detect a split, and those before
         // nautilus do not detect a pending merge.
         PgPool.Builder b = pool.toBuilder().lastForceOpResendPreluminous(epoch);
@@ -121,25 +116,17 @@ record PoolPgNums(Config config) {
             int since = pool.pgNum() == pool.pgNumPending() ? pool.lastForceOpResendPrenautilus() : epoch;
             return b.pgNum((int) wanted).pgNumPending((int) wanted).lastForceOpResendPrenautilus(since);
         }
-        if (wanted < pool.pgpNum()) {
-            throw new Refusal(Errno.EINVAL, "specified pg_num " + wanted + " < pgp_num " + pool.pgpNum());
-        }
-        if (wanted < pool.pgNum() - 1) {
-            throw new Refusal(
-                    Errno.EINVAL,
-                    "specified pg_num " + wanted + " < pg_num (" + pool.pgNum()
-                            + ") - 1; only single pg decrease is currently supported");
-        }
+        invalidIf(wanted < pool.pgpNum(), "specified pg_num " + wanted + " < pgp_num " + pool.pgpNum());
+        invalidIf(
+                wanted < pool.pgNum() - 1,
+                "specified pg_num " + wanted + " < pg_num (" + pool.pgNum()
+                        + ") - 1; only single pg decrease is currently supported");
         return b.pgNumPending((int) wanted).lastForceOpResendPrenautilus(epoch);
     }
 
     private static void checkPlacement(long wanted, int pgNum) {
-        if (wanted <= 0) {
-            throw new Refusal(Errno.EINVAL, "specified pgp_num must > 0, but you set to " + wanted);
-        }
-        if (wanted > pgNum) {
-            throw new Refusal(Errno.EINVAL, "specified pgp_num " + wanted + " > pg_num " + pgNum);
-        }
+        invalidIf(wanted <= 0, "specified pgp_num must > 0, but you set to " + wanted);
+        invalidIf(wanted > pgNum, "specified pgp_num " + wanted + " > pg_num " + pgNum);
     }
 
     /** Throws Refusal if a pool would give the OSDs too many placement groups. {@code id} is -1 for a new pool. */
@@ -152,12 +139,11 @@ record PoolPgNums(Config config) {
         }
         long perOsd = config.integer("mon_max_pg_per_osd", 250);
         int osds = Math.max(map.numInOsds(), 3);
-        if (projected > perOsd * osds) {
-            throw new Refusal(
-                    Errno.ERANGE,
-                    (id < 0 ? "" : "pool id " + id) + " pg_num " + pgNum + " size " + size + " would mean " + projected
-                            + " total pgs, which exceeds max " + perOsd * osds + " (mon_max_pg_per_osd " + perOsd
-                            + " * num_in_osds " + osds + ")");
-        }
+        refuseIf(
+                projected > perOsd * osds,
+                Errno.ERANGE,
+                (id < 0 ? "" : "pool id " + id) + " pg_num " + pgNum + " size " + size + " would mean " + projected
+                        + " total pgs, which exceeds max " + perOsd * osds + " (mon_max_pg_per_osd " + perOsd
+                        + " * num_in_osds " + osds + ")");
     }
 }

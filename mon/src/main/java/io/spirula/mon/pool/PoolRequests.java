@@ -1,9 +1,14 @@
 package io.spirula.mon.pool;
 
+import static io.spirula.mon.service.Refusals.invalidIf;
+import static io.spirula.mon.service.Refusals.orMissing;
+import static io.spirula.mon.service.Refusals.refuseIf;
+
 import io.spirula.common.auth.EntityAuth;
 import io.spirula.common.auth.caps.OsdCaps;
 import io.spirula.common.command.CommandCall;
 import io.spirula.common.command.Outcome;
+import io.spirula.common.command.Refusal;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Encoder;
 import io.spirula.common.env.Clock;
@@ -183,67 +188,44 @@ public final class PoolRequests {
     }
 
     private void snapshot(Session session, PoolOp m) {
-        OsdMap map = osdmap.pendingMap();
-        PgPool pool = map.pool(m.pool());
-        if (pool == null) {
-            reply(session, m, -Errno.ENOENT, null);
-            return;
-        }
-        switch (m.op()) {
-            case PoolOp.CREATE_UNMANAGED_SNAP -> {
-                if (pool.isPoolSnapsMode()) {
-                    reply(session, m, -Errno.EINVAL, null);
-                    return;
-                }
-                long id = snaps.createSelfManaged(m.pool(), pool);
-                Bytes response = new Encoder(8).u64(id).toBytes();
-                proposals.whenCommitted(() -> reply(session, m, 0, response));
-            }
-            case PoolOp.DELETE_UNMANAGED_SNAP -> {
-                int refusal = deleteSelfManaged(m, pool);
-                if (refusal > 0) {
-                    reply(session, m, -refusal, null);
-                } else {
-                    proposals.whenCommitted(() -> reply(session, m, 0, null));
-                }
-            }
-            case PoolOp.CREATE_SNAP, PoolOp.DELETE_SNAP -> {
-                boolean isNew = m.op() == PoolOp.CREATE_SNAP;
-                if (isNew && mdsmap.pending().usesPool(m.pool())) {
-                    reply(session, m, -Errno.EOPNOTSUPP, null);
-                    return;
-                }
-                if (pool.isUnmanagedSnapsMode() || isNew && pool.isTier()) {
-                    reply(session, m, -Errno.EINVAL, null);
-                    return;
-                }
-                // As in Ceph, it is no error if the snapshot exists or is missing. Clients check that in their map.
-                if (isNew) {
-                    snaps.create(m.pool(), pool, m.name());
-                } else {
-                    snaps.remove(m.pool(), pool, m.name());
-                }
-                proposals.whenCommitted(() -> reply(session, m, 0, null));
-            }
-            default -> reply(session, m, -Errno.EINVAL, null);
+        try {
+            Bytes response = changeSnapshots(m);
+            proposals.whenCommitted(() -> reply(session, m, 0, response));
+        } catch (Refusal r) {
+            reply(session, m, -r.errno(), null);
         }
     }
 
-    /** Removes a self-managed snapshot. Returns 0 or an errno. */
-    private int deleteSelfManaged(PoolOp m, PgPool pool) {
-        if (pool.isPoolSnapsMode()) {
-            return Errno.EINVAL;
+    /** Creates or removes a snapshot. Returns the data for the reply, or null. Throws Refusal. */
+    private @Nullable Bytes changeSnapshots(PoolOp m) {
+        PgPool pool = orMissing(osdmap.pendingMap().pool(m.pool()), "no such pool");
+        switch (m.op()) {
+            case PoolOp.CREATE_UNMANAGED_SNAP -> {
+                invalidIf(pool.isPoolSnapsMode(), "the pool has pool snapshots");
+                return new Encoder(8)
+                        .u64(snaps.createSelfManaged(m.pool(), pool))
+                        .toBytes();
+            }
+            case PoolOp.DELETE_UNMANAGED_SNAP -> {
+                invalidIf(pool.isPoolSnapsMode(), "the pool has pool snapshots");
+                if (!osdmap.isRemovedSnap(m.pool(), m.snap())) {
+                    refuseIf(!pool.isUnmanagedSnapsMode(), Errno.EOPNOTSUPP, "the pool has no self-managed snapshots");
+                    refuseIf(Long.compareUnsigned(m.snap(), pool.snapSeq()) > 0, Errno.ENOENT, "no such snapshot");
+                    snaps.removeSelfManaged(m.pool(), pool, m.snap());
+                }
+            }
+            // As in Ceph, it is no error if a pool snapshot exists or is missing. Clients check that in their map.
+            case PoolOp.CREATE_SNAP -> {
+                refuseIf(mdsmap.pending().usesPool(m.pool()), Errno.EOPNOTSUPP, "a file system uses the pool");
+                invalidIf(pool.isUnmanagedSnapsMode() || pool.isTier(), "the pool cannot have pool snapshots");
+                snaps.create(m.pool(), pool, m.name());
+            }
+            case PoolOp.DELETE_SNAP -> {
+                invalidIf(pool.isUnmanagedSnapsMode(), "the pool cannot have pool snapshots");
+                snaps.remove(m.pool(), pool, m.name());
+            }
+            default -> throw new Refusal(Errno.EINVAL, "unknown operation");
         }
-        if (osdmap.isRemovedSnap(m.pool(), m.snap())) {
-            return 0;
-        }
-        if (!pool.isUnmanagedSnapsMode()) {
-            return Errno.EOPNOTSUPP;
-        }
-        if (Long.compareUnsigned(m.snap(), pool.snapSeq()) > 0) {
-            return Errno.ENOENT;
-        }
-        snaps.removeSelfManaged(m.pool(), pool, m.snap());
-        return 0;
+        return null;
     }
 }

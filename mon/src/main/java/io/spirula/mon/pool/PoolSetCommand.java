@@ -1,5 +1,9 @@
 package io.spirula.mon.pool;
 
+import static io.spirula.mon.service.Refusals.invalidIf;
+import static io.spirula.mon.service.Refusals.refuseIf;
+import static io.spirula.mon.service.Refusals.requireSure;
+
 import io.spirula.common.command.CommandCall;
 import io.spirula.common.command.Outcome;
 import io.spirula.common.command.Refusal;
@@ -52,9 +56,7 @@ public record PoolSetCommand(OsdmapService osdmap, Config config) {
         PgPool pool = named.pool();
         String variable = call.string("var");
         String value = call.string("val");
-        if (TIERS.contains(variable) && !pool.isTier()) {
-            return Outcome.refused(Errno.EACCES, "(13) Permission denied");
-        }
+        refuseIf(TIERS.contains(variable) && !pool.isTier(), Errno.EACCES, "(13) Permission denied");
         int epoch = osdmap.map().epoch() + 1;
         PgPool.Builder changed = PG_NUMS.contains(variable)
                 ? new PoolPgNums(config).set(map, id, pool, variable, value, epoch)
@@ -72,12 +74,11 @@ public record PoolSetCommand(OsdmapService osdmap, Config config) {
         PgPool.Builder b = pool.toBuilder();
         PoolFlag flag = flag(variable);
         if (flag != null) {
-            if (flag == PoolFlag.HASHPSPOOL && !call.flag("yes_i_really_mean_it")) {
-                throw new Refusal(
-                        Errno.EPERM,
-                        "are you SURE?  this will remap all placement groups in this pool, this triggers large data"
-                                + " movement, pass --yes-i-really-mean-it if you really do.");
-            }
+            refuseIf(
+                    flag == PoolFlag.HASHPSPOOL && !call.flag("yes_i_really_mean_it"),
+                    Errno.EPERM,
+                    "are you SURE?  this will remap all placement groups in this pool, this triggers large data"
+                            + " movement, pass --yes-i-really-mean-it if you really do.");
             return b.flag(flag, onOrOff(value));
         }
         if (PoolOptions.KEYS.contains(variable)) {
@@ -88,32 +89,22 @@ public record PoolSetCommand(OsdmapService osdmap, Config config) {
             case "min_size" -> minSize(map, pool, StrictNumbers.integer(value));
             case "crush_rule" -> {
                 int rule = map.crushMap().ruleId(value);
-                if (rule < 0) {
-                    throw new Refusal(Errno.ENOENT, "crush rule " + value + " does not exist");
-                }
+                refuseIf(rule < 0, Errno.ENOENT, "crush rule " + value + " does not exist");
                 PoolRules.require(map.crushMap(), pool.type(), rule, pool.size());
                 yield b.crushRule(rule);
             }
             case "pg_autoscale_mode" -> {
                 int mode = PgPool.AUTOSCALE_MODES.indexOf(value);
-                if (mode < 0) {
-                    throw new Refusal(Errno.EINVAL, "specified invalid mode " + value);
-                }
+                invalidIf(mode < 0, "specified invalid mode " + value);
                 yield b.autoscaleMode(mode);
             }
             case "fast_read" -> {
-                if (!pool.isErasure()) {
-                    throw new Refusal(Errno.EINVAL, "fast read is not supported in replication pool");
-                }
+                invalidIf(!pool.isErasure(), "fast read is not supported in replication pool");
                 yield b.fastRead(onOrOff(value));
             }
             case "allow_ec_overwrites" -> {
-                if (!pool.isErasure()) {
-                    throw new Refusal(Errno.EINVAL, "ec overwrites can only be enabled for an erasure coded pool");
-                }
-                if (!onOrOff(value)) {
-                    throw new Refusal(Errno.EINVAL, "ec overwrites cannot be disabled once enabled");
-                }
+                invalidIf(!pool.isErasure(), "ec overwrites can only be enabled for an erasure coded pool");
+                invalidIf(!onOrOff(value), "ec overwrites cannot be disabled once enabled");
                 yield b.flag(PoolFlag.EC_OVERWRITES, true);
             }
             default -> throw new Refusal(Errno.EINVAL, "unrecognized variable '" + variable + "'");
@@ -121,43 +112,34 @@ public record PoolSetCommand(OsdmapService osdmap, Config config) {
     }
 
     private static PgPool.Builder minSize(OsdMap map, PgPool pool, long wanted) {
-        if (pool.has(PoolFlag.NOSIZECHANGE)) {
-            throw new Refusal(
-                    Errno.EPERM,
-                    "pool min size change is disabled; you must unset nosizechange flag for the pool first");
-        }
+        refuseIf(
+                pool.has(PoolFlag.NOSIZECHANGE),
+                Errno.EPERM,
+                "pool min size change is disabled; you must unset nosizechange flag for the pool first");
         int least = map.dataShards(pool);
-        if (wanted < least || wanted > pool.size()) {
-            throw new Refusal(
-                    Errno.EINVAL,
-                    "pool min_size must be between " + least + " and size, which is set to " + pool.size());
-        }
+        invalidIf(
+                wanted < least || wanted > pool.size(),
+                "pool min_size must be between " + least + " and size, which is set to " + pool.size());
         return pool.toBuilder().minSize((int) wanted);
     }
 
     private PgPool.Builder size(CommandCall call, OsdMap map, long id, PgPool pool, String value) {
-        if (pool.has(PoolFlag.NOSIZECHANGE)) {
-            throw new Refusal(
-                    Errno.EPERM, "pool size change is disabled; you must unset nosizechange flag for the pool first");
-        }
-        if (pool.isErasure()) {
-            throw new Refusal(Errno.EOPNOTSUPP, "can not change the size of an erasure-coded pool");
-        }
+        refuseIf(
+                pool.has(PoolFlag.NOSIZECHANGE),
+                Errno.EPERM,
+                "pool size change is disabled; you must unset nosizechange flag for the pool first");
+        refuseIf(pool.isErasure(), Errno.EOPNOTSUPP, "can not change the size of an erasure-coded pool");
         long wanted = StrictNumbers.integer(value);
-        if (wanted <= 0 || wanted > 10) {
-            throw new Refusal(Errno.EINVAL, "pool size must be between 1 and 10");
-        }
+        invalidIf(wanted <= 0 || wanted > 10, "pool size must be between 1 and 10");
         int size = (int) wanted;
         if (size == 1) {
             if (!config.bool("mon_allow_pool_size_one", false)) {
                 throw new Refusal(Errno.EPERM, "configuring pool size as 1 is disabled by default.");
             }
-            if (!call.flag("yes_i_really_mean_it")) {
-                throw new Refusal(
-                        Errno.EPERM,
-                        "WARNING: setting pool size 1 could lead to data loss without recovery. If you are *ABSOLUTELY"
-                                + " CERTAIN* that is what you want, pass the flag --yes-i-really-mean-it.");
-            }
+            requireSure(
+                    call,
+                    "WARNING: setting pool size 1 could lead to data loss without recovery. If you are *ABSOLUTELY"
+                            + " CERTAIN* that is what you want, pass the flag --yes-i-really-mean-it.");
         }
         PoolRules.require(map.crushMap(), pool.type(), pool.crushRule(), size);
         new PoolPgNums(config).checkPgsPerOsd(map, id, pool.pgNum(), size);

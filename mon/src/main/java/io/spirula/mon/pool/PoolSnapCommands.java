@@ -1,8 +1,9 @@
 package io.spirula.mon.pool;
 
+import static io.spirula.mon.service.Refusals.invalidIf;
+
 import io.spirula.common.command.CommandCall;
 import io.spirula.common.command.Outcome;
-import io.spirula.common.command.Refusal;
 import io.spirula.common.env.Clock;
 import io.spirula.common.maps.pool.PgPool;
 import io.spirula.common.maps.pool.PoolFlag;
@@ -23,9 +24,7 @@ public record PoolSnapCommands(OsdmapService osdmap, MdsmapService mdsmap, Clock
     private PgPool pool(CommandCall call) {
         String name = call.string("pool");
         PgPool pool = Pools.named(osdmap.pendingMap(), name).pool();
-        if (pool.has(PoolFlag.SELFMANAGED_SNAPS)) {
-            throw new Refusal(Errno.EINVAL, "pool " + name + " is in unmanaged snaps mode");
-        }
+        invalidIf(pool.has(PoolFlag.SELFMANAGED_SNAPS), "pool " + name + " is in unmanaged snaps mode");
         return pool;
     }
 
@@ -36,9 +35,7 @@ public record PoolSnapCommands(OsdmapService osdmap, MdsmapService mdsmap, Clock
         }
         PgPool pool = pool(call);
         String name = call.string("pool");
-        if (pool.isTier()) {
-            throw new Refusal(Errno.EINVAL, "pool " + name + " is a cache tier");
-        }
+        invalidIf(pool.isTier(), "pool " + name + " is a cache tier");
         String snap = call.string("snap");
         PoolSnaps snaps = new PoolSnaps(osdmap, clock);
         return snaps.create(osdmap.pendingMap().poolId(name), pool, snap)

@@ -1,5 +1,8 @@
 package io.spirula.mon.rbd;
 
+import static io.spirula.mon.service.Refusals.invalidIf;
+import static io.spirula.mon.service.Refusals.refuseIf;
+
 import io.spirula.common.command.Json;
 import io.spirula.common.command.Refusal;
 import io.spirula.common.types.Errno;
@@ -37,9 +40,7 @@ record Schedule(List<Period> periods) {
         /** Throws Refusal if a text is invalid. {@code start} may be empty. */
         static Period parse(String interval, String start) {
             Matcher length = INTERVAL.matcher(interval);
-            if (!length.matches() || Long.parseLong(length.group(1)) == 0) {
-                throw new Refusal(Errno.EINVAL, "Invalid interval (" + interval + ")");
-            }
+            invalidIf(!length.matches() || Long.parseLong(length.group(1)) == 0, "Invalid interval (" + interval + ")");
             long minutes = Long.parseLong(length.group(1))
                     * switch (length.group(2)) {
                         case "d" -> DAY;
@@ -93,9 +94,7 @@ record Schedule(List<Period> periods) {
 
     Schedule with(Period period) {
         List<Period> more = new ArrayList<>(without(period).periods);
-        if (more.size() >= PERIODS_MAX) {
-            throw new Refusal(Errno.E2BIG, "a schedule has at most " + PERIODS_MAX + " intervals");
-        }
+        refuseIf(more.size() >= PERIODS_MAX, Errno.E2BIG, "a schedule has at most " + PERIODS_MAX + " intervals");
         more.add(period);
         return new Schedule(more);
     }

@@ -1,5 +1,7 @@
 package io.spirula.mon.rbd;
 
+import static io.spirula.mon.service.Refusals.refuseIf;
+
 import io.spirula.common.command.CommandCall;
 import io.spirula.common.command.Json;
 import io.spirula.common.command.Outcome;
@@ -54,10 +56,10 @@ public final class TaskCommands {
     private CompletableFuture<Outcome> add(String text, boolean fromTrash, Predicate<ImageSpec> allowed) {
         ImageSpec spec = ImageSpec.parse(text, config.string("rbd_default_pool", "rbd"));
         spec.authorize(allowed);
-        if (services.osdmap().map().poolId(spec.pool()) < 0) {
-            throw new Refusal(
-                    Errno.ENOENT, "[errno 2] RADOS object not found (error opening pool '" + spec.pool() + "')");
-        }
+        refuseIf(
+                services.osdmap().map().poolId(spec.pool()) < 0,
+                Errno.ENOENT,
+                "[errno 2] RADOS object not found (error opening pool '" + spec.pool() + "')");
         return client.connect()
                 .thenCompose(images -> queue(images).add(spec, fromTrash))
                 .thenApply(task -> Outcome.output(task.line()));

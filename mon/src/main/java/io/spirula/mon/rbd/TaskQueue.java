@@ -1,5 +1,7 @@
 package io.spirula.mon.rbd;
 
+import static io.spirula.mon.service.Refusals.refuseIf;
+
 import io.spirula.common.command.Refusal;
 import io.spirula.common.env.Reactor;
 import io.spirula.common.types.Errno;
@@ -90,9 +92,7 @@ final class TaskQueue {
         if (refusal != null) {
             throw refusal;
         }
-        if (tasks.size() >= TASKS_MAX) {
-            throw new Refusal(Errno.EAGAIN, TASKS_MAX + " tasks are waiting already, try again");
-        }
+        refuseIf(tasks.size() >= TASKS_MAX, Errno.EAGAIN, TASKS_MAX + " tasks are waiting already, try again");
         Task task = new Task(++sequence, Uuid.random(random).toString(), fromTrash, spec, found.id());
         QueuedTask queued = new QueuedTask(task, new CompletableFuture<>());
         tasks.put(task.id(), queued);

@@ -4,13 +4,12 @@ import io.spirula.common.command.CommandCall;
 import io.spirula.common.command.Json;
 import io.spirula.common.format.Formatter;
 import io.spirula.common.format.JsonFormatter;
+import io.spirula.common.maps.FormatterSink;
 import io.spirula.common.maps.OsdMap;
-import io.spirula.common.maps.mon.MonMap;
 import io.spirula.common.maps.pool.PgPool;
 import io.spirula.common.types.EntityAddrs;
 import io.spirula.crush.CrushDump;
 import io.spirula.crush.CrushMap;
-import io.spirula.crush.DumpSink;
 import java.util.function.Consumer;
 
 /** Converts the dumps of maps to JSON for the answers of commands. */
@@ -35,15 +34,7 @@ public final class MapPrinting {
 
     /** Returns an object with the part of a CRUSH map's dump that {@code part} writes. */
     public static Object crushMap(CrushMap map, Consumer<CrushDump> part) {
-        return dumped(f -> part.accept(new CrushDump(map, new Sink(f))));
-    }
-
-    public static Object osdMap(OsdMap map) {
-        return dumped(map::dump);
-    }
-
-    public static Object monMap(MonMap map) {
-        return dumped(map::dump);
+        return dumped(f -> part.accept(new CrushDump(map, new FormatterSink(f))));
     }
 
     public static Object poolJson(OsdMap map, long id) {
@@ -63,38 +54,5 @@ public final class MapPrinting {
     /** Returns the epoch that a command names, of which only the lower 32 bits count, or {@code fallback}. */
     public static long epoch(CommandCall call, long fallback) {
         return call.integer("epoch", fallback) & 0xffff_ffffL;
-    }
-
-    /** Passes the dump of a CRUSH map to a formatter. */
-    public record Sink(Formatter f) implements DumpSink {
-        @Override
-        public void openObject(String name) {
-            f.openObject(name);
-        }
-
-        @Override
-        public void openArray(String name) {
-            f.openArray(name);
-        }
-
-        @Override
-        public void close() {
-            f.close();
-        }
-
-        @Override
-        public void put(String name, long value) {
-            f.put(name, value);
-        }
-
-        @Override
-        public void put(String name, double value) {
-            f.put(name, value);
-        }
-
-        @Override
-        public void put(String name, String value) {
-            f.put(name, value);
-        }
     }
 }

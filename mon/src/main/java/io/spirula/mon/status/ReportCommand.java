@@ -44,9 +44,9 @@ public record ReportCommand(Services services, Clock clock, HealthCommands healt
                 .put("health", health.json(true))
                 .put("monmap_first_committed", services.monmap().firstCommitted())
                 .put("monmap_last_committed", services.monmap().version())
-                .put("monmap", MapPrinting.monMap(mons))
+                .put("monmap", MapPrinting.dumped(mons::dump))
                 .put("quorum", List.copyOf(services.quorum().get().quorum()))
-                .put("osdmap", MapPrinting.osdMap(osds))
+                .put("osdmap", MapPrinting.dumped(osds::dump))
                 .put(
                         "osd_metadata",
                         Json.list(OsdIds.existing(osds), osd -> OsdQueries.metadataJson(services.osdmap(), osd)))

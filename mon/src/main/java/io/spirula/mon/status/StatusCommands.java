@@ -18,21 +18,23 @@ import io.spirula.mon.health.HealthCommands;
 import io.spirula.mon.manager.ProgressCommands;
 import io.spirula.mon.mdsmap.FsMapJson;
 import io.spirula.mon.mdsmap.FsMapText;
-import io.spirula.mon.monitors.MonmapCommands;
 import io.spirula.mon.monitors.QuorumCommands;
 import io.spirula.mon.osd.OsdQueries;
 import io.spirula.mon.osdmap.OsdIds;
 import io.spirula.mon.quorum.QuorumStatus;
 import io.spirula.mon.service.Answers;
 import io.spirula.mon.service.CommandCatalog;
+import io.spirula.mon.service.DaemonMetadata;
 import io.spirula.mon.service.MapPrinting;
 import io.spirula.mon.service.Stamps;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
@@ -45,7 +47,6 @@ public final class StatusCommands {
     private final Map<String, String> metadata;
     private final ClusterUsage usage;
     private final ProgressCommands progress;
-    private final DfCommand df;
     private final HealthCommands health;
 
     public StatusCommands(Services services, Clock clock, Map<String, String> metadata) {
@@ -54,7 +55,6 @@ public final class StatusCommands {
         this.metadata = metadata;
         usage = new ClusterUsage(services);
         progress = new ProgressCommands(services.progress(), services.config(), clock::now);
-        df = new DfCommand(services);
         health = new HealthCommands(services.health(), clock);
     }
 
@@ -71,7 +71,7 @@ public final class StatusCommands {
                                 .put("fsid", services.monmap().map().fsid().toString())));
         commands.on("version", StatusCommands::version);
         commands.on("status", this::status);
-        commands.on("df", df::handle);
+        commands.on("df", new DfCommand(services)::handle);
         commands.on("features", c -> Json.answer(c, FeatureMap.of(services)));
         commands.on("versions", this::versions);
         commands.on("report", new ReportCommand(services, clock, health)::handle);
@@ -116,9 +116,7 @@ public final class StatusCommands {
                                     .put("priority", "[" + e.level() + "]")
                                     .put("message", e.text())));
         }
-        StringBuilder out = new StringBuilder();
-        entries.forEach(e -> out.append(line(e)).append('\n'));
-        return Outcome.output(out.toString());
+        return Answers.lines(call, Json.list(entries, StatusCommands::line));
     }
 
     /** Formats an entry of the cluster log as Ceph does. */
@@ -194,7 +192,7 @@ public final class StatusCommands {
         return out.toString();
     }
 
-    private List<String> versionsOf(String kind) {
+    private List<Map<String, String>> metadataOf(String kind) {
         OsdMap osds = services.osdmap().map();
         Set<Long> gids = services.mdsmap().map().daemons().keySet();
         Stream<Map<String, String>> all = switch (kind) {
@@ -206,19 +204,18 @@ public final class StatusCommands {
             case "osd" -> OsdIds.existing(osds, osds::isUp).stream().map(services.osdmap()::metadata);
             default -> gids.stream().map(services.mdsmap()::metadata);
         };
-        return all.map(m -> m.getOrDefault("ceph_version", "unknown")).toList();
+        return all.toList();
     }
 
     private Outcome versions(CommandCall call) {
         Json all = Json.object();
-        Map<String, Integer> overall = new TreeMap<>();
+        List<Map<String, String>> overall = new ArrayList<>();
         for (String kind : List.of("mon", "mgr", "osd", "mds")) {
-            Map<String, Integer> versions = new TreeMap<>();
-            versionsOf(kind).forEach(v -> versions.merge(v, 1, Integer::sum));
-            all.put(kind, Answers.object(versions));
-            versions.forEach((v, n) -> overall.merge(v, n, Integer::sum));
+            List<Map<String, String>> daemons = metadataOf(kind);
+            all.put(kind, DaemonMetadata.count(daemons, "ceph_version"));
+            overall.addAll(daemons);
         }
-        return Json.answer(call, all.put("overall", Answers.object(overall)));
+        return Json.answer(call, all.put("overall", DaemonMetadata.count(overall, "ceph_version")));
     }
 
     /**
@@ -226,27 +223,30 @@ public final class StatusCommands {
      * request for them alone has an empty answer.
      */
     private Outcome nodes(CommandCall call) {
-        Json mons = MonmapCommands.byHost(services);
-        Json mgrs = Json.object()
-                .put(
-                        metadata.getOrDefault("hostname", "unknown"),
-                        List.of(services.mgrmap().map().activeName()));
-        Map<String, List<String>> byHost = new TreeMap<>();
-        for (MdsInfo daemon : services.mdsmap().map().daemons().values()) {
-            String host = services.mdsmap().metadata(daemon.gid()).getOrDefault("hostname", "unknown");
-            byHost.computeIfAbsent(host, h -> new ArrayList<>()).add(daemon.name());
-        }
-        Json mdss = Answers.object(byHost);
+        Json mons = byHost(services.monmap().map().ranks(), services.monmap()::metadata, name -> name);
+        Json mgrs = byHost(List.of(services.mgrmap().map().activeName()), name -> metadata, name -> name);
+        Collection<MdsInfo> servers = services.mdsmap().map().daemons().values();
+        Json mdss = byHost(servers, d -> services.mdsmap().metadata(d.gid()), MdsInfo::name);
         return switch (call.string("type", "all")) {
             case "mon" -> Json.answer(call, mons);
             case "osd" -> Json.answer(call, osdsByHost());
             case "mgr" -> Json.answer(call, mgrs);
-            case "mds" -> byHost.isEmpty() ? Outcome.text("") : Json.answer(call, mdss);
+            case "mds" -> servers.isEmpty() ? Outcome.text("") : Json.answer(call, mdss);
             default -> {
                 Json all = Json.object().put("mon", mons).put("osd", osdsByHost());
-                yield Json.answer(call, (byHost.isEmpty() ? all : all.put("mds", mdss)).put("mgr", mgrs));
+                yield Json.answer(call, (servers.isEmpty() ? all : all.put("mds", mdss)).put("mgr", mgrs));
             }
         };
+    }
+
+    private static <T> Json byHost(
+            Collection<T> daemons, Function<T, Map<String, String>> metadata, Function<T, String> name) {
+        Map<String, List<String>> hosts = new TreeMap<>();
+        for (T daemon : daemons) {
+            String host = metadata.apply(daemon).getOrDefault("hostname", "unknown");
+            hosts.computeIfAbsent(host, h -> new ArrayList<>()).add(name.apply(daemon));
+        }
+        return Answers.object(hosts);
     }
 
     private Json osdsByHost() {

@@ -1,5 +1,8 @@
 package io.spirula.mon.volume;
 
+import static io.spirula.mon.service.Refusals.orMissing;
+import static io.spirula.mon.service.Refusals.refuseIf;
+
 import io.spirula.common.command.CommandCall;
 import io.spirula.common.command.Json;
 import io.spirula.common.command.Outcome;
@@ -52,11 +55,10 @@ record VolumeCommands(Services services, Config config, CommandRunner commands) 
     }
 
     Outcome list(CommandCall call) {
-        return Answers.indented(Json.list(
-                MdsmapService.visible(services.mdsmap().map(), call.sender().caps())
-                        .fileSystems()
-                        .values(),
-                fs -> Json.object().put("name", fs.name())));
+        FsMap visible =
+                MdsmapService.visible(services.mdsmap().map(), call.sender().caps());
+        return Answers.indented(
+                Json.list(visible.fileSystems().values(), fs -> Json.object().put("name", fs.name())));
     }
 
     /** Creates a volume. If a step fails, the pools stay, and the same command completes the volume. */
@@ -81,24 +83,19 @@ record VolumeCommands(Services services, Config config, CommandRunner commands) 
 
     CompletableFuture<Outcome> remove(CommandCall call) {
         String name = call.string("vol_name");
-        if (!call.string("yes-i-really-mean-it").equals(SURE)) {
-            throw new Refusal(
-                    Errno.EPERM,
-                    "WARNING: this will *PERMANENTLY DESTROY* all data stored in the filesystem '" + name
-                            + "'. If you are *ABSOLUTELY CERTAIN* that is what you want, re-issue the command followed by "
-                            + SURE + ".");
-        }
-        if (!config.bool("mon_allow_pool_delete", false)) {
-            throw new Refusal(
-                    Errno.EPERM,
-                    "pool deletion is disabled; you must first set the mon_allow_pool_delete config option to true"
-                            + " before volumes can be deleted");
-        }
+        refuseIf(
+                !call.string("yes-i-really-mean-it").equals(SURE),
+                Errno.EPERM,
+                "WARNING: this will *PERMANENTLY DESTROY* all data stored in the filesystem '" + name
+                        + "'. If you are *ABSOLUTELY CERTAIN* that is what you want, re-issue the command followed by "
+                        + SURE + ".");
+        refuseIf(
+                !config.bool("mon_allow_pool_delete", false),
+                Errno.EPERM,
+                "pool deletion is disabled; you must first set the mon_allow_pool_delete config option to true"
+                        + " before volumes can be deleted");
         FsMap map = services.mdsmap().map();
-        MdsMap fs = map.fileSystems().get(map.idOf(name));
-        if (fs == null) {
-            throw new Refusal(Errno.ENOENT, "volume " + name + " doesn't exist");
-        }
+        MdsMap fs = orMissing(map.fileSystems().get(map.idOf(name)), "volume " + name + " doesn't exist");
         String metadata = pool(fs.metadataPool());
         List<String> data = fs.dataPools().stream().map(this::pool).toList();
         CompletableFuture<Outcome> steps = run("fs fail", Map.of("fs_name", name))

@@ -1,5 +1,7 @@
 package io.spirula.mon.volume;
 
+import static io.spirula.mon.service.Refusals.refuseIf;
+
 import io.spirula.common.auth.CryptoKey;
 import io.spirula.common.auth.caps.MonCaps;
 import io.spirula.common.command.CommandCall;
@@ -133,17 +135,15 @@ public final class VolumesModule {
             default -> {
                 String name = call.string("vol_name");
                 int id = services.mdsmap().map().idOf(name);
-                if (id == FsMap.NONE) {
-                    throw new Refusal(Errno.ENOENT, "FS '" + name + "' not found");
-                }
+                refuseIf(id == FsMap.NONE, Errno.ENOENT, "FS '" + name + "' not found");
                 MdsMap fs = services.mdsmap().map().fileSystem(id);
                 if (connector == null) {
                     throw new Refusal(Errno.EOPNOTSUPP, "this monitor was started without a client of file systems");
                 }
-                if (fs.up().isEmpty()) {
-                    throw new Refusal(
-                            Errno.EAGAIN, "FS '" + name + "' has no metadata server: start one, and try again");
-                }
+                refuseIf(
+                        fs.up().isEmpty(),
+                        Errno.EAGAIN,
+                        "FS '" + name + "' has no metadata server: start one, and try again");
                 yield moduleKey.created().thenCompose(v -> run(call, fs, volume(id)));
             }
         };

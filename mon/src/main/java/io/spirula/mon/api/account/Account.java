@@ -4,7 +4,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.spirula.common.command.CommandSpec;
 import io.spirula.common.command.Json;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -38,8 +37,8 @@ public record Account(
     }
 
     static Account of(JsonNode stored) {
-        List<String> roles = new ArrayList<>();
-        stored.path("roles").forEach(role -> roles.add(role.asText()));
+        List<String> roles =
+                stored.path("roles").valueStream().map(JsonNode::asText).toList();
         JsonNode expires = stored.path("pwdExpirationDate");
         return new Account(
                 stored.path("username").asText(),

@@ -1,9 +1,12 @@
 package io.spirula.mon.api.account;
 
+import static io.spirula.mon.service.Refusals.invalidIf;
+import static io.spirula.mon.service.Refusals.orMissing;
+import static io.spirula.mon.service.Refusals.refuseIf;
+
 import io.spirula.common.command.CommandCall;
 import io.spirula.common.command.Json;
 import io.spirula.common.command.Outcome;
-import io.spirula.common.command.Refusal;
 import io.spirula.common.env.Clock;
 import io.spirula.common.types.Errno;
 import io.spirula.mon.service.Answers;
@@ -42,11 +45,9 @@ public record AccountCommands(Accounts accounts, Clock clock) {
     }
 
     private Account account(CommandCall call) {
-        Account account = accounts.find(call.string("username"));
-        if (account == null) {
-            throw new Refusal(Errno.ENOENT, "User '" + CommandCall.shown(call.string("username")) + "' does not exist");
-        }
-        return account;
+        return orMissing(
+                accounts.find(call.string("username")),
+                "User '" + CommandCall.shown(call.string("username")) + "' does not exist");
     }
 
     /** Returns JSON in one line whatever format was requested, as Ceph's module does. */
@@ -61,10 +62,7 @@ public record AccountCommands(Accounts accounts, Clock clock) {
 
     private static String input(CommandCall call) {
         String text = call.input().utf8().strip();
-        if (text.isEmpty()) {
-            throw new Refusal(
-                    Errno.EINVAL, "Please specify the file containing the password/secret with \"-i\" option.");
-        }
+        invalidIf(text.isEmpty(), "Please specify the file containing the password/secret with \"-i\" option.");
         return text;
     }
 
@@ -73,52 +71,44 @@ public record AccountCommands(Accounts accounts, Clock clock) {
         String user = call.string("username").toLowerCase(Locale.ROOT);
         boolean weak = password.length() < MIN_PASSWORD
                 || password.toLowerCase(Locale.ROOT).contains(user);
-        if (password.length() > MAX_PASSWORD) {
-            throw new Refusal(Errno.EINVAL, "a password has at most " + MAX_PASSWORD + " characters");
-        }
-        if (weak && !call.flag("force_password")) {
-            throw new Refusal(
-                    Errno.EINVAL,
-                    "Password is too weak: it needs at least " + MIN_PASSWORD
-                            + " characters and must not contain the user's name");
-        }
+        invalidIf(password.length() > MAX_PASSWORD, "a password has at most " + MAX_PASSWORD + " characters");
+        invalidIf(
+                weak && !call.flag("force_password"),
+                "Password is too weak: it needs at least " + MIN_PASSWORD
+                        + " characters and must not contain the user's name");
         return password;
     }
 
     private static List<String> roleNames(CommandCall call) {
         List<String> names = call.strings("roles");
-        names.forEach(AccountCommands::checkRole);
+        names.forEach(AccountCommands::role);
         return names;
     }
 
-    private static void checkRole(String name) {
-        if (Role.find(name) == null) {
-            throw new Refusal(Errno.ENOENT, "Role '" + CommandCall.shown(name) + "' does not exist");
-        }
+    private static Role role(String name) {
+        return orMissing(Role.find(name), "Role '" + CommandCall.shown(name) + "' does not exist");
     }
 
     private Outcome setCredentials(CommandCall call) {
         String username = username(call);
         Account known = accounts.find(username);
-        Account account = known == null ? created(call, username, List.of(Role.ADMINISTRATOR.toString())) : known;
+        Account account = known == null ? created(call, username, "", List.of(Role.ADMINISTRATOR.toString())) : known;
         accounts.put(account.withPassword(accounts.hash(input(call)), clock.now()));
         return Outcome.committed("Username and password updated");
     }
 
     private static String username(CommandCall call) {
         String username = call.string("username");
-        if (username.isBlank() || username.length() > Account.MAX_NAME || call.isOdd()) {
-            throw new Refusal(
-                    Errno.EINVAL,
-                    "a user's name has 1 to " + Account.MAX_NAME + " characters and no control characters");
-        }
+        invalidIf(
+                username.isBlank() || username.length() > Account.MAX_NAME || call.isOdd(),
+                "a user's name has 1 to " + Account.MAX_NAME + " characters and no control characters");
         return username;
     }
 
-    private Account created(CommandCall call, String username, List<String> roles) {
+    private Account created(CommandCall call, String username, String hash, List<String> roles) {
         return new Account(
                 username,
-                "",
+                hash,
                 roles,
                 call.find("name"),
                 call.find("email"),
@@ -132,27 +122,16 @@ public record AccountCommands(Accounts accounts, Clock clock) {
         String username = username(call);
         String role = call.string("rolename");
         if (!role.isEmpty()) {
-            checkRole(role);
+            role(role);
         }
         String password = password(call);
         if (accounts.find(username) != null) {
             return Outcome.output("User '" + username + "' already exists");
         }
-        Account plain = created(call, username, role.isEmpty() ? List.of() : List.of(role));
-        if (!plain.isValid(clock.now()) && plain.enabled()) {
-            throw new Refusal(Errno.EINVAL, "The password expiration date must not be in the past");
-        }
-        Account account = new Account(
-                username,
-                accounts.hash(password),
-                plain.roles(),
-                plain.name(),
-                plain.email(),
-                plain.updatedAt(),
-                plain.enabled(),
-                plain.expiresAt(),
-                plain.mustChangePassword());
-        return change(account);
+        Account plain = created(call, username, "", role.isEmpty() ? List.of() : List.of(role));
+        invalidIf(
+                !plain.isValid(clock.now()) && plain.enabled(), "The password expiration date must not be in the past");
+        return change(created(call, username, accounts.hash(password), plain.roles()));
     }
 
     private Outcome delete(CommandCall call) {
@@ -165,19 +144,17 @@ public record AccountCommands(Accounts accounts, Clock clock) {
         Account account = account(call);
         List<String> rest = new ArrayList<>(account.roles());
         for (String role : roleNames(call)) {
-            if (!rest.remove(role)) {
-                throw new Refusal(
-                        Errno.ENOENT, "Role '" + role + "' is not associated with user '" + account.username() + "'");
-            }
+            refuseIf(
+                    !rest.remove(role),
+                    Errno.ENOENT,
+                    "Role '" + role + "' is not associated with user '" + account.username() + "'");
         }
         return change(account.withRoles(rest, clock.now()));
     }
 
     private Outcome setHash(CommandCall call) {
         String hash = input(call);
-        if (!Bcrypt.isHash(hash)) {
-            throw new Refusal(Errno.EINVAL, "Invalid password hash");
-        }
+        invalidIf(!Bcrypt.isHash(hash), "Invalid password hash");
         return change(account(call).withPassword(hash, clock.now()));
     }
 
@@ -190,13 +167,10 @@ public record AccountCommands(Accounts accounts, Clock clock) {
 
     private static Outcome roles(CommandCall call) {
         String name = call.string("rolename");
-        Role role = Role.find(name);
         if (name.isEmpty()) {
             return output(Arrays.stream(Role.values()).map(Role::toString).toList());
         }
-        if (role == null) {
-            throw new Refusal(Errno.ENOENT, "Role '" + CommandCall.shown(name) + "' does not exist");
-        }
+        Role role = role(name);
         return output(Json.object()
                 .put("name", name)
                 .put("description", role.description())

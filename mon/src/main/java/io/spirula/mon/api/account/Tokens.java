@@ -2,15 +2,14 @@ package io.spirula.mon.api.account;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.spirula.common.auth.CryptoKey;
 import io.spirula.common.command.Json;
+import io.spirula.common.encoding.Bytes;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.time.Instant;
 import java.util.Base64;
-import javax.crypto.Mac;
-import javax.crypto.spec.SecretKeySpec;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -70,13 +69,8 @@ final class Tokens {
     }
 
     private byte[] signature(String text) {
-        try {
-            Mac mac = Mac.getInstance("HmacSHA256");
-            mac.init(new SecretKeySpec(secret, "HmacSHA256"));
-            return mac.doFinal(text.getBytes(StandardCharsets.UTF_8));
-        } catch (GeneralSecurityException e) {
-            throw new IllegalStateException(e);
-        }
+        byte[] data = text.getBytes(StandardCharsets.UTF_8);
+        return CryptoKey.hmacSha256(Bytes.wrap(secret), data, data.length);
     }
 
     private static String encode(byte[] bytes) {
