@@ -144,9 +144,14 @@ public final class SimCluster {
         osds.stream().filter(osd -> !late.contains(osd)).forEach(SimOsd::restart);
     }
 
+    /** Runs a task after a delay, whichever hosts crash meanwhile. */
+    public void later(Duration delay, Runnable task) {
+        simulation.after(delay.toNanos(), operator, task);
+    }
+
     /** Starts an OSD after a delay, unless it is running then. */
     public void restartLater(SimOsd osd, Duration delay) {
-        simulation.after(delay.toNanos(), operator, osd::restart);
+        later(delay, osd::restart);
     }
 
     public PgMap pgMap() {

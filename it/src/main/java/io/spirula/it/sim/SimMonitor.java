@@ -70,6 +70,16 @@ public final class SimMonitor {
         afterWrite = task;
     }
 
+    /** Sets a task like that of {@link #afterWrite} that runs only once, after a number of writes. */
+    public void afterWrites(int count, Runnable task) {
+        int[] left = {count};
+        afterWrite = () -> {
+            if (--left[0] == 0) {
+                task.run();
+            }
+        };
+    }
+
     private MonDaemon.Env env() {
         return new MonDaemon.Env(
                 host,

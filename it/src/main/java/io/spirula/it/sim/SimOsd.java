@@ -28,6 +28,7 @@ import io.spirula.osd.store.StoreException;
 import io.spirula.osd.store.Transaction;
 import io.spirula.osd.store.memory.MemoryStore;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.random.RandomGenerator;
@@ -238,6 +239,13 @@ public final class SimOsd {
 
     public MemoryStore store() {
         return store;
+    }
+
+    /** Returns the objects of a collection, without the one that has its group's metadata. */
+    public List<ObjectId> objects(CollectionId collection) {
+        return store.list(collection, ObjectId.MIN, ObjectId.MAX, Integer.MAX_VALUE).stream()
+                .filter(object -> !object.name().isEmpty())
+                .toList();
     }
 
     public OsdDaemon daemon() {

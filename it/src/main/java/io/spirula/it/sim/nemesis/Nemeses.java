@@ -1,5 +1,10 @@
 package io.spirula.it.sim.nemesis;
 
+import static io.spirula.it.sim.nemesis.Nemesis.Kind.DAMAGES_COPIES;
+import static io.spirula.it.sim.nemesis.Nemesis.Kind.DROPS_REQUESTS;
+import static io.spirula.it.sim.nemesis.Nemesis.Kind.MOVES_DATA;
+import static io.spirula.it.sim.nemesis.Nemesis.Kind.PASSING;
+
 import io.spirula.osd.store.memory.MemoryStore;
 import java.util.ArrayList;
 import java.util.List;
@@ -9,57 +14,61 @@ import java.util.stream.Stream;
 /** All nemeses, and their names on the command line. */
 public final class Nemeses {
     public static final List<Nemesis> ALL = List.of(
-            new Crash.Osd(),
-            new CrashAtWrite(),
-            new CrashInState(),
-            new CrashEverything(),
-            new TakeTurns(),
-            new Crash.Client(),
-            new Crash.Monitor(),
-            new LoseDisk(),
-            new OldDisk(false),
-            Rot.of("rot-block", MemoryStore.Part.BLOCK),
-            Rot.of("rot-record", MemoryStore.Part.RECORD, MemoryStore.Part.PAIR),
-            new Scrub(),
-            new FillDisk(),
-            new Partition(Partition.Side.OSDS),
-            new Partition(Partition.Side.MONITORS),
-            new Partition(Partition.Side.CLIENTS),
-            new SplitNetwork(),
-            new LoseLink(),
-            new ForgetSession(),
-            new SlowNetwork(),
-            new SlowDisk(),
-            new FailDisk(),
-            new StallOsd(false),
-            new StallOsd(true),
-            new SkewClock(),
-            new OutOsd(),
-            new Reweight(),
-            new Upmap(),
-            new ResizePool(),
-            new PrimaryChanges(),
-            new MarkDown(),
-            new Flags(),
-            new OtherPools());
+            new Nemesis("crash-osd", PASSING, 3, Crashes::osd),
+            new Nemesis("crash-at-write", PASSING, 3, Crashes::atWrite),
+            new Nemesis("crash-in-state", PASSING, 3, Crashes::inState),
+            new Nemesis("crash-everything", PASSING, 3, Crashes::everything),
+            new Nemesis("take-turns", MOVES_DATA, 2, Crashes::inTurns),
+            new Nemesis("crash-client", PASSING, 1, Crashes::client),
+            new Nemesis("crash-monitor", PASSING, 1, Crashes::monitor),
+            new Nemesis("lose-disk", DAMAGES_COPIES, 1, HostFaults::loseDisk),
+            new Nemesis("old-disk", DAMAGES_COPIES, 1, new OldDisk(false)),
+            new Nemesis("rot-block", DAMAGES_COPIES, 1, Rot.of(MemoryStore.Part.BLOCK)),
+            new Nemesis("rot-record", DAMAGES_COPIES, 1, Rot.of(MemoryStore.Part.RECORD, MemoryStore.Part.PAIR)),
+            new Nemesis("scrub", PASSING, 1, OperatorActions::scrub),
+            new Nemesis("fill-disk", DROPS_REQUESTS, 1, HostFaults::fillDisk),
+            new Nemesis("cut-osds", PASSING, 1, new Partition(Partition.Side.OSDS)),
+            new Nemesis("cut-monitors", PASSING, 1, new Partition(Partition.Side.MONITORS)),
+            new Nemesis("cut-clients", PASSING, 1, new Partition(Partition.Side.CLIENTS)),
+            new Nemesis("split-network", PASSING, 3, NetworkFaults::split),
+            new Nemesis("lose-link", PASSING, 2, NetworkFaults::loseLink),
+            new Nemesis("forget-session", PASSING, 1, NetworkFaults::forgetSession),
+            new Nemesis("slow-network", PASSING, 1, NetworkFaults::slowDown),
+            new Nemesis("slow-disk", PASSING, 1, HostFaults::slowDisk),
+            new Nemesis("fail-disk", PASSING, 1, HostFaults::failDisk),
+            new Nemesis("stall-osd", PASSING, 1, (stage, random) -> HostFaults.stall(stage, random, false)),
+            new Nemesis("suspend-osd", PASSING, 1, (stage, random) -> HostFaults.stall(stage, random, true)),
+            new Nemesis("skew-clock", PASSING, 1, HostFaults::skewClock),
+            new Nemesis("out-osd", MOVES_DATA, 1, DataMoves::outOsd),
+            new Nemesis("reweight", MOVES_DATA, 1, DataMoves::reweight),
+            new Nemesis("upmap", MOVES_DATA, 1, DataMoves::upmap),
+            new Nemesis("pg-num", MOVES_DATA, 1, DataMoves::resizePool),
+            new Nemesis("primary", PASSING, 1, OperatorActions::changePrimary),
+            new Nemesis("mark-down", PASSING, 1, OperatorActions::markDown),
+            new Nemesis("flags", PASSING, 1, OperatorActions::setFlag),
+            new Nemesis("pools", PASSING, 1, OperatorActions::otherPools));
 
     /**
      * The additional nemeses for clusters whose OSDs share hosts. They are not in {@link #ALL}, because the length of
      * that list affects the runs of all seeds.
      */
-    public static final List<Nemesis> OF_SHARED_HOSTS =
-            List.of(new MapByHand(), new MoveOsd(), new DrainOsd(), new ChangeRule(), new Balance());
+    public static final List<Nemesis> OF_SHARED_HOSTS = List.of(
+            new Nemesis("map-by-hand", MOVES_DATA, 1, DataMoves::mapByHand),
+            new Nemesis("move-osd", MOVES_DATA, 1, DataMoves::moveOsd),
+            new Nemesis("drain-osd", MOVES_DATA, 1, DataMoves::drainOsd),
+            new Nemesis("change-rule", MOVES_DATA, 1, DataMoves::changeRule),
+            new Nemesis("balancer", MOVES_DATA, 1, DataMoves::balance));
 
     /**
      * The additional nemeses for erasure-coded pools. The size of a shard follows from the object's, while nobody can
      * tell which of several copies has the right size, and each shard has a position. Settled writes cannot be undone.
      */
     public static final List<Nemesis> OF_ERASURE_CODES = List.of(
-            Rot.of("wrong-size", MemoryStore.Part.LAST_BYTE, MemoryStore.Part.END),
-            Rot.ofPositions("wrong-shard"),
-            new OldDisk(true),
-            new OldShard(false),
-            new OldShard(true));
+            new Nemesis("wrong-size", DAMAGES_COPIES, 1, Rot.of(MemoryStore.Part.LAST_BYTE, MemoryStore.Part.END)),
+            new Nemesis("wrong-shard", DAMAGES_COPIES, 1, new Rot(Rot::misplace)),
+            new Nemesis("old-shards", DAMAGES_COPIES, 1, new OldDisk(true)),
+            new Nemesis("stale-shard", DAMAGES_COPIES, 1, new OldShard(false)),
+            new Nemesis("torn-shard", DAMAGES_COPIES, 1, new OldShard(true)));
 
     private Nemeses() {}
 

@@ -5,15 +5,20 @@ import java.util.random.RandomGenerator;
 /**
  * One kind of fault. It strikes at some moment of a run, uses only the random numbers of that strike, and ends by
  * itself after a while, or when all faults are ended.
+ *
+ * @param name the name on the command line
+ * @param weight how often the fault is chosen. Faults that make others' consequences likelier have a higher weight.
  */
-public interface Nemesis {
+public record Nemesis(String name, Kind kind, int weight, Fault fault) {
     /**
      * The effect of a strike on the copies of the data, which determines the strikes that it can be combined with
      * without a loss of data.
      */
-    enum Kind {
+    public enum Kind {
         /** Durable data remains where it is. */
         PASSING,
+        /** Durable data remains where it is, but OSDs drop requests, so that a client's later ones overtake them. */
+        DROPS_REQUESTS,
         /**
          * Data moves to other OSDs. Not allowed while a copy is damaged, because the remaining copies are needed where
          * they are.
@@ -26,22 +31,8 @@ public interface Nemesis {
         DAMAGES_COPIES
     }
 
-    /** Returns the name, in lower case with hyphens. */
-    String name();
-
-    default Kind kind() {
-        return Kind.PASSING;
+    /** Carries out one strike. */
+    public interface Fault {
+        void strike(Stage stage, RandomGenerator random);
     }
-
-    /** Returns how often the fault is chosen. Faults that make others' consequences likelier have a higher weight. */
-    default int weight() {
-        return 1;
-    }
-
-    /** Returns whether OSDs drop requests because of it, so that later ones of the same client overtake them. */
-    default boolean dropsRequests() {
-        return false;
-    }
-
-    void strike(Stage stage, RandomGenerator random);
 }

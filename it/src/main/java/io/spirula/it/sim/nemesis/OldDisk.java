@@ -21,32 +21,15 @@ import org.jspecify.annotations.Nullable;
 /**
  * Restores an OSD's disk to an earlier state, as from a backup or a snapshot. Ceph promises that the other copies' logs
  * win then, so they are complete when it happens.
+ *
+ * @param ofSettledWrites whether the fault waits until, in each erasure-coded group, the first write that the disk
+ *     loses has settled. Then no acknowledged write may be lost, whichever members are down.
  */
-final class OldDisk implements Nemesis {
+record OldDisk(boolean ofSettledWrites) implements Nemesis.Fault {
     private static final Duration AGAIN = Duration.ofMillis(200);
     private static final int ATTEMPTS = 50;
     /** The time within which a write settles. */
     private static final Duration SETTLING = Duration.ofSeconds(3);
-
-    private final boolean ofSettledWrites;
-
-    /**
-     * @param ofSettledWrites whether the fault waits until, in each erasure-coded group, the first write that the disk
-     *     loses has settled. Then no acknowledged write may be lost, whichever members are down.
-     */
-    OldDisk(boolean ofSettledWrites) {
-        this.ofSettledWrites = ofSettledWrites;
-    }
-
-    @Override
-    public String name() {
-        return ofSettledWrites ? "old-shards" : "old-disk";
-    }
-
-    @Override
-    public Kind kind() {
-        return Kind.DAMAGES_COPIES;
-    }
 
     @Override
     public void strike(Stage stage, RandomGenerator random) {
@@ -60,8 +43,8 @@ final class OldDisk implements Nemesis {
                     .all()
                     .forEach(pg -> heads.put(pg.id(), pg.members().log().head()));
         }
-        Duration age = Stage.aWhile(random, Duration.ofSeconds(20));
-        Duration away = Stage.aWhile(random, Duration.ofSeconds(20));
+        Duration age = Stage.aWhile(random, 20);
+        Duration away = Stage.aWhile(random, 20);
         if (ofSettledWrites) {
             stage.hurry();
             stage.letLast(age.plus(SETTLING));
@@ -77,8 +60,7 @@ final class OldDisk implements Nemesis {
             if (ofSettledWrites && random.nextBoolean()) {
                 // Otherwise the groups are likely to become active without the OSD, and then they ignore its log.
                 for (SimOsd other : stage.osds()) {
-                    other.crash();
-                    stage.trouble(Stage.aWhile(random, Duration.ofSeconds(10)), other::restart);
+                    stage.crashFor(other, Stage.aWhile(random, 10));
                 }
             }
             return true;

@@ -20,23 +20,7 @@ import org.jspecify.annotations.Nullable;
  * the object's last entry: runs with this nemesis have long logs, and it does not strike while groups merge. Nor does
  * it take the newest clones out of the first shard's snap set, because the primary would not find them when it trims.
  */
-public final class OldShard implements Nemesis {
-    private final boolean tears;
-
-    OldShard(boolean tears) {
-        this.tears = tears;
-    }
-
-    @Override
-    public String name() {
-        return tears ? "torn-shard" : "stale-shard";
-    }
-
-    @Override
-    public Kind kind() {
-        return Kind.DAMAGES_COPIES;
-    }
-
+public record OldShard(boolean tears) implements Nemesis.Fault {
     @Override
     public void strike(Stage stage, RandomGenerator random) {
         SimOsd osd = stage.anyOsd(random);
@@ -44,7 +28,7 @@ public final class OldShard implements Nemesis {
         Duration age = Duration.ofMillis(random.nextInt(200, 4000));
         stage.hurry();
         stage.letLast(age);
-        Rot rot = new Rot(name(), (same, victim, place, choices) -> goBack(victim, place, earlier, choices));
+        Rot rot = new Rot((same, victim, place, choices) -> goBack(victim, place, earlier, choices));
         stage.damage(age, () -> {
             if (stage.cluster().isClean()) {
                 rot.strike(stage, osd, place -> isSuitable(stage, osd, place, earlier), random);

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * Damages an object, or several, on one OSD's disk; another OSD may be down for a moment then. A read or a write
  * detects the damage, or otherwise a repair that the operator requests at the end.
  */
-final class Rot implements Nemesis {
+record Rot(Damage damage) implements Nemesis.Fault {
     private static final Duration BETWEEN_REPAIRS = Duration.ofSeconds(20);
 
     private static final int MOST_PLACES = 4;
@@ -41,28 +41,16 @@ final class Rot implements Nemesis {
         String strike(Stage stage, SimOsd osd, Place place, RandomGenerator random);
     }
 
-    private final String name;
-    private final Damage damage;
-
-    Rot(String name, Damage damage) {
-        this.name = name;
-        this.damage = damage;
-    }
-
     /** @param parts the parts of objects that it damages, each as likely as the others */
-    static Rot of(String name, MemoryStore.Part... parts) {
-        return new Rot(name, (stage, osd, place, random) -> {
+    static Rot of(MemoryStore.Part... parts) {
+        return new Rot((stage, osd, place, random) -> {
             MemoryStore.Part part = parts.length == 1 ? parts[0] : parts[random.nextInt(parts.length)];
             return osd.store().damage(place.collection, place.object, part) ? "rots: " + part : null;
         });
     }
 
-    /** Returns the nemesis that puts another OSD's shard of an object in the place of an OSD's own. */
-    static Rot ofPositions(String name) {
-        return new Rot(name, Rot::misplace);
-    }
-
-    private static @Nullable String misplace(Stage stage, SimOsd osd, Place place, RandomGenerator random) {
+    /** Puts another OSD's shard of an object in the place of an OSD's own. */
+    static @Nullable String misplace(Stage stage, SimOsd osd, Place place, RandomGenerator random) {
         List<SimOsd> others = new ArrayList<>(stage.osds());
         others.removeIf(other -> other == osd || shardOf(other, place) == null);
         if (others.isEmpty()) {
@@ -85,16 +73,6 @@ final class Rot implements Nemesis {
     }
 
     @Override
-    public String name() {
-        return name;
-    }
-
-    @Override
-    public Kind kind() {
-        return Kind.DAMAGES_COPIES;
-    }
-
-    @Override
     public void strike(Stage stage, RandomGenerator random) {
         strike(stage, stage.anyOsd(random), place -> true, random);
     }
@@ -105,7 +83,7 @@ final class Rot implements Nemesis {
         places.removeIf(place -> !suitable.test(place) || isBeingWritten(stage, osd, place));
         int times = random.nextInt(1, MOST_PLACES + 1);
         boolean another = random.nextBoolean();
-        Duration away = Stage.aWhile(random, Duration.ofSeconds(10));
+        Duration away = Stage.aWhile(random, 10);
         for (int i = 0; i < times && !places.isEmpty(); i++) {
             rot(stage, osd, places.remove(random.nextInt(places.size())), random);
         }
@@ -144,7 +122,7 @@ final class Rot implements Nemesis {
         }
         stage.note("osd." + osd.id() + "'s copy of " + place.object + " " + what);
         boolean[] asked = new boolean[1];
-        stage.damage(Stage.aWhile(random, Duration.ofSeconds(30)), () -> asked[0] = true);
+        stage.damage(Stage.aWhile(random, 30), () -> asked[0] = true);
         stage.cure(() -> groupOf(osd, place.object) == null);
         repair(stage, osd, place.object, asked);
     }
@@ -154,7 +132,7 @@ final class Rot implements Nemesis {
             ShardPgId pg = groupOf(osd, object);
             if (pg != null) {
                 if (asked[0]) {
-                    stage.command("pg repair", "pgid", Targets.text(pg.pg()));
+                    stage.command("pg repair", "pgid", pg.pg());
                 }
                 repair(stage, osd, object, asked);
             }
@@ -185,11 +163,7 @@ final class Rot implements Nemesis {
         List<Place> places = new ArrayList<>();
         for (CollectionId collection : osd.store().collections()) {
             if (collection.pg() != null) {
-                for (ObjectId object : osd.store().list(collection, ObjectId.MIN, ObjectId.MAX, Integer.MAX_VALUE)) {
-                    if (!object.name().isEmpty()) {
-                        places.add(new Place(collection, object));
-                    }
-                }
+                osd.objects(collection).forEach(object -> places.add(new Place(collection, object)));
             }
         }
         return places;

@@ -1,5 +1,7 @@
 package io.spirula.it.sim.nemesis;
 
+import io.spirula.common.types.PgId;
+import io.spirula.it.sim.Commands;
 import io.spirula.it.sim.SimCluster;
 import io.spirula.it.sim.SimHost;
 import io.spirula.it.sim.SimOsd;
@@ -14,6 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The target of the faults: the cluster, its clients, and an operator who gives commands. Keeps the current faults,
@@ -32,16 +35,7 @@ public final class Stage {
         void restart();
     }
 
-    private static final class Trouble {
-        private final Runnable mending;
-        private final boolean damages;
-        private boolean over;
-
-        Trouble(Runnable mending, boolean damages) {
-            this.mending = mending;
-            this.damages = damages;
-        }
-    }
+    private record Trouble(int number, Runnable mending, boolean damages) {}
 
     private final SimCluster cluster;
     private final CompletableFuture<Rados> operator;
@@ -50,6 +44,7 @@ public final class Stage {
     private final Set<Trouble> troubles = new LinkedHashSet<>();
     private final ArrayDeque<String> commands = new ArrayDeque<>();
     private final List<BooleanSupplier> cures = new ArrayList<>();
+    private int lastTrouble;
     private boolean commanding;
     private boolean damaged;
     private long undisturbedUntil;
@@ -91,27 +86,54 @@ public final class Stage {
         return cluster.osds().get(random.nextInt(cluster.osds().size()));
     }
 
-    /** Returns a random time up to {@code most}, rarely more than a quarter of it. */
-    static Duration aWhile(RandomGenerator random, Duration most) {
-        long millis = most.toMillis();
-        return Duration.ofMillis(
-                random.nextInt(4) == 0 ? random.nextLong(millis) : random.nextLong(Math.max(1, millis / 4)));
+    Client anyClient(RandomGenerator random) {
+        return clients.get(random.nextInt(clients.size()));
+    }
+
+    /** Returns any placement group, or null if there is none. */
+    @Nullable
+    PgId anyGroup(RandomGenerator random) {
+        var pools = List.copyOf(cluster.osdMap().pools().entrySet());
+        if (pools.isEmpty()) {
+            return null;
+        }
+        var pool = pools.get(random.nextInt(pools.size()));
+        return new PgId(pool.getKey(), random.nextInt(pool.getValue().pgNum()));
+    }
+
+    /** Returns a new list of the hosts of all OSDs and monitors. */
+    List<SimHost> daemonHosts() {
+        List<SimHost> hosts = new ArrayList<>();
+        osds().forEach(osd -> hosts.add(osd.host()));
+        cluster.monitors().forEach(monitor -> hosts.add(monitor.host()));
+        return hosts;
+    }
+
+    void crashFor(SimOsd osd, Duration span) {
+        osd.crash();
+        trouble(span, osd::restart);
+    }
+
+    /** Returns a random time up to a limit, rarely more than a quarter of it. */
+    static Duration aWhile(RandomGenerator random, int mostSeconds) {
+        long millis = mostSeconds * 1000L;
+        return Duration.ofMillis(random.nextLong(random.nextInt(4) == 0 ? millis : millis / 4));
     }
 
     /** Runs a task after a delay, even if the fault has ended by then. */
     void later(Duration delay, Runnable task) {
-        cluster.simulation().after(delay.toNanos(), cluster.operator(), task);
+        cluster.later(delay, task);
     }
 
     /** Begins a fault that ends after a while, or together with all others. */
     void trouble(Duration lasts, Runnable mending) {
-        trouble(lasts, new Trouble(mending, false));
+        trouble(lasts, new Trouble(++lastTrouble, mending, false));
     }
 
     /** Begins a fault that damages copies. They count as damaged until the cluster is clean after its end. */
     void damage(Duration lasts, Runnable mending) {
         damaged = true;
-        trouble(lasts, new Trouble(mending, true));
+        trouble(lasts, new Trouble(++lastTrouble, mending, true));
     }
 
     private void trouble(Duration lasts, Trouble trouble) {
@@ -120,9 +142,7 @@ public final class Stage {
     }
 
     private void mend(Trouble trouble) {
-        if (!trouble.over) {
-            trouble.over = true;
-            troubles.remove(trouble);
+        if (troubles.remove(trouble)) {
             trouble.mending.run();
         }
     }
@@ -166,25 +186,9 @@ public final class Stage {
     }
 
     /** Gives a command after all earlier ones have been answered. Refusals by the monitors are ignored. */
-    private void commandJson(String json) {
-        commands.add(json);
+    void command(String prefix, Object... arguments) {
+        commands.add(Commands.json(prefix, arguments));
         next();
-    }
-
-    /**
-     * Gives a command with a prefix and arguments: name, value, name, value. A value that is a number or true, or
-     * begins with a bracket or a quote, is JSON; any other is text, including the id of a group.
-     */
-    void command(String prefix, String... arguments) {
-        List<String> members = new ArrayList<>();
-        members.add("\"prefix\":\"" + prefix + "\"");
-        for (int i = 0; i < arguments.length; i += 2) {
-            String value = arguments[i + 1];
-            boolean isJson = value.matches("-?[0-9]+([.][0-9]+)?|true") && !arguments[i].equals("pgid")
-                    || "[\"".indexOf(value.charAt(0)) >= 0;
-            members.add("\"" + arguments[i] + "\":" + (isJson ? value : "\"" + value + "\""));
-        }
-        commandJson("{" + String.join(",", members) + "}");
     }
 
     private void next() {

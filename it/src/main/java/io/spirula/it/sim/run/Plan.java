@@ -162,7 +162,7 @@ record Plan(
                 code,
                 settings.calls() >= 0 ? settings.calls() > 0 : new SplittableRandom(seed ^ 0xca115).nextBoolean(),
                 settings.gateways(),
-                kinds.stream().anyMatch(OldShard.class::isInstance) ? 0 : logEntries,
+                kinds.stream().anyMatch(n -> n.fault() instanceof OldShard) ? 0 : logEntries,
                 actingCosts(new SplittableRandom(seed ^ 0xa57c)),
                 messageDelay,
                 List.copyOf(all));
@@ -184,7 +184,7 @@ record Plan(
      * Returns whether each client's operations take effect in order. They do not if a strike makes OSDs drop writes.
      */
     boolean keepsClientsOrder() {
-        return strikes.stream().noneMatch(s -> s.nemesis().dropsRequests());
+        return strikes.stream().noneMatch(s -> s.nemesis().kind() == Nemesis.Kind.DROPS_REQUESTS);
     }
 
     /** Returns whether a strike may damage copies. */

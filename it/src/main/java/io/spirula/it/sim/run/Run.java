@@ -306,7 +306,7 @@ public final class Run implements Session.Board, GatewayWorkload.Board {
         }
         watchFor(strike.after());
         boolean skipped = switch (strike.nemesis().kind()) {
-            case PASSING -> false;
+            case PASSING, DROPS_REQUESTS -> false;
             case MOVES_DATA -> stage.hasDamagedCopies();
             case DAMAGES_COPIES -> {
                 if (!cluster.isClean()) {
@@ -321,7 +321,7 @@ public final class Run implements Session.Board, GatewayWorkload.Board {
             sessions.forEach(Session::hurry);
             gateways.sessions().forEach(GatewaySession::hurry);
             watchFor(Duration.ofMillis(strike.hurryMillis()));
-            strike.nemesis().strike(stage, new SplittableRandom(strike.seed()));
+            strike.nemesis().fault().strike(stage, new SplittableRandom(strike.seed()));
         }
     }
 
