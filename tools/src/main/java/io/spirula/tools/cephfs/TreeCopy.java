@@ -110,7 +110,7 @@ final class TreeCopy {
         } else if (level.pages.hasNext()) {
             copyEntries(client, level, completed(client, level.path, level.pages.next(client)));
         } else {
-            requireIntact(client, level.path, level.pages.count() == level.entries);
+            requireIntact(client, level::path, level.pages.count() == level.entries);
             client.call(setattr(client, level.attributes, level.target));
             levels.removeLast();
         }
@@ -143,27 +143,27 @@ final class TreeCopy {
     /** Returns the final attributes of an inode in a snapshot. */
     static InodeStat stat(MdsClient client, FilePath path) {
         InodeStat inode = Directory.target(client.call(client.request(MdsOp.GETATTR, WHOLE, path)));
-        requireVersion(client, path, inode);
+        requireVersion(client, () -> path, inode);
         return inode;
     }
 
     /** Refuses an inode that a repair has restored. Older snapshots show it with its current size and owner. */
-    private static void requireVersion(MdsClient client, FilePath path, InodeStat inode) {
+    private static void requireVersion(MdsClient client, Supplier<FilePath> path, InodeStat inode) {
         requireIntact(client, path, !inode.snapTime().equals(Instant.EPOCH));
     }
 
     /** Fails the copy unless a check holds. Only Spirula's server promises exact counts and times in snapshots. */
-    private static void requireIntact(MdsClient client, FilePath path, boolean isIntact) {
+    private static void requireIntact(MdsClient client, Supplier<FilePath> path, boolean isIntact) {
         if (!isIntact && client.isServedBySpirula()) {
             throw new Refusal(
                     Errno.EIO,
                     "the snapshot is damaged at "
-                            + CommandCall.shown(path.path().utf8()));
+                            + CommandCall.shown(path.get().path().utf8()));
         }
     }
 
     private void copyEntries(MdsClient client, Level level, List<Listing.Entry> entries) {
-        entries.forEach(e -> requireVersion(client, below(level.path, e.name()), e.inode()));
+        entries.forEach(e -> requireVersion(client, () -> below(level.path, e.name()), e.inode()));
         client.callAll(entries, e -> creation(client, level.target, e));
         // A durable reply does not describe the new inode.
         List<ClientReply> created = client.callAll(
