@@ -11,15 +11,7 @@ import io.spirula.mds.state.Session;
 import java.util.Deque;
 
 /** Tells clients that their capabilities have moved between ranks. A capability that moves has no bits but the pin. */
-public final class CapMoves {
-    private final Metadata fs;
-    private final Coherence coherence;
-
-    public CapMoves(Metadata fs, Coherence coherence) {
-        this.fs = fs;
-        this.coherence = coherence;
-    }
-
+public record CapMoves(Metadata fs, Coherence coherence) {
     /** Takes the inodes off a list that nothing uses any more. Returns true if that is all, and else retries later. */
     public static boolean awaitIdle(Deque<Inode> frozen, Runnable retry) {
         for (; !frozen.isEmpty(); frozen.removeLast()) {

@@ -18,20 +18,13 @@ import java.time.Instant;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
-/** Handles what clients say about their capabilities: flushed attributes, wishes and releases. */
-public final class CapUpdates {
+/**
+ * Handles what clients say about their capabilities: flushed attributes, wishes and releases.
+ *
+ * @param written is told of each flush of writes to a file
+ */
+public record CapUpdates(Metadata fs, Capabilities caps, BiConsumer<Session, Inode> written) {
     private static final int MAX_INLINE_BYTES = 65536;
-
-    private final Metadata fs;
-    private final Capabilities caps;
-    private final BiConsumer<Session, Inode> written;
-
-    /** @param written is told of each flush of writes to a file */
-    public CapUpdates(Metadata fs, Capabilities caps, BiConsumer<Session, Inode> written) {
-        this.written = written;
-        this.fs = fs;
-        this.caps = caps;
-    }
 
     public void handle(Session session, ClientCaps message) {
         ClientCaps.State told = message.cap();
@@ -137,7 +130,7 @@ public final class CapUpdates {
         // The kernel's client leaves the number of the truncation at 0. Source: encode_cap_msg in fs/ceph/caps.c.
         boolean isCurrent = told.size().truncateSeq() == 0 || told.size().truncateSeq() == now.size.truncateSeq();
         if (now.isFile() && (dirty & ANY_FILE_WRITE) != 0 && isCurrent) {
-            long size = Math.min(told.size().bytes(), fs.fileSystem().maxFileBytes());
+            long size = Math.min(told.size().bytes(), fs.map().maxFileSize());
             now.size = now.size.withBytes(Math.max(now.size.bytes(), size));
             InlineData inline = told.inline();
             // Only a client that ignores the revocation of Fb gets this far beyond the limit.

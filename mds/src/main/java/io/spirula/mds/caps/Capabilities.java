@@ -12,7 +12,6 @@ import io.spirula.mds.state.Cap;
 import io.spirula.mds.state.Inode;
 import io.spirula.mds.state.Metadata;
 import io.spirula.mds.state.Session;
-import io.spirula.mds.store.ObjectPools;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -44,9 +43,9 @@ public final class Capabilities {
     private int epochBarrier;
     private boolean active;
 
-    public Capabilities(Metadata fs, ObjectPools pools) {
+    public Capabilities(Metadata fs) {
         this.fs = fs;
-        chores = new Chores(fs, pools, this::settle);
+        chores = new Chores(fs, this::settle);
         ranges = new WriteRanges(fs);
     }
 
@@ -57,7 +56,7 @@ public final class Capabilities {
     /** Begins to issue and revoke, when all clients have reported what they hold. */
     public void activate() {
         active = true;
-        lastId = (long) fs.fileSystem().epoch() << 40;
+        lastId = (long) fs.map().epoch() << 40;
         raiseEpochBarrier(fs.cluster().osdMap().epoch());
         chores.start();
     }
@@ -219,7 +218,7 @@ public final class Capabilities {
     public boolean dropIfExpired(Cap cap) {
         long silence = fs.nanoTime() - cap.session.renewedAtNanos;
         boolean expired = (cap.held() & ~cap.issued() & ANY_WRITE) == 0
-                && silence > cap.session.timeout(fs.fileSystem()).toNanos()
+                && silence > cap.session.timeout(fs.map()).toNanos()
                 && !fs.subtrees().isMoving(cap.inode); // A migration has to learn which files the client has open.
         if (expired && cap.session.expire()) {
             cap.confirm(cap.seq(), cap.issued());

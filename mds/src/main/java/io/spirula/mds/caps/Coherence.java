@@ -3,16 +3,14 @@ package io.spirula.mds.caps;
 import io.spirula.mds.state.Inode;
 import io.spirula.mds.state.Metadata;
 import io.spirula.mds.state.Session;
-import io.spirula.mds.store.ObjectPools;
 import java.util.Collection;
 import java.util.function.BiConsumer;
 
 /** The services that keep the caches of clients coherent. */
 public record Coherence(Capabilities caps, CapUpdates updates, Leases leases, Realms realms, FileLocks locks) {
     /** @param sessions a view of all sessions */
-    public static Coherence of(
-            Metadata fs, ObjectPools pools, Collection<Session> sessions, BiConsumer<Session, Inode> written) {
-        var caps = new Capabilities(fs, pools);
+    public static Coherence of(Metadata fs, Collection<Session> sessions, BiConsumer<Session, Inode> written) {
+        var caps = new Capabilities(fs);
         return new Coherence(
                 caps, new CapUpdates(fs, caps, written), new Leases(fs), new Realms(fs, sessions), new FileLocks());
     }

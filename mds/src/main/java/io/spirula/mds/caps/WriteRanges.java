@@ -11,14 +11,8 @@ import java.util.stream.Stream;
  * Keeps the sizes up to which clients may write. A client learns its limit only when the limit cannot be lost, so the
  * objects of a client that has failed can always be found.
  */
-public final class WriteRanges {
+public record WriteRanges(Metadata fs) {
     private static final long MAX_STEP_BYTES = 1L << 30;
-
-    private final Metadata fs;
-
-    WriteRanges(Metadata fs) {
-        this.fs = fs;
-    }
 
     /** Returns the range of a new file's creator. It is part of the creation, which the client would replay. */
     public static Inode.Range initial(Session creator, FileLayout layout) {
@@ -28,8 +22,8 @@ public final class WriteRanges {
     /** Raises a client's limit well above the file's size and {@code wanted}. Returns whether it has changed. */
     boolean extend(Cap cap, long wanted) {
         Inode inode = cap.inode;
-        long size = Math.max(
-                inode.now.size.bytes(), Math.clamp(wanted, 0, fs.fileSystem().maxFileBytes()));
+        long size =
+                Math.max(inode.now.size.bytes(), Math.clamp(wanted, 0, fs.map().maxFileSize()));
         long period = inode.now.layout.periodBytes();
         long limit = Math.ceilDiv(size + 1 + Math.min(size + 1, MAX_STEP_BYTES), period) * period;
         if (limit <= inode.maxSizeOf(cap.session.id)) {

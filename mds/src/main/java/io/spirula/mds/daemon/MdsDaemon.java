@@ -260,7 +260,7 @@ public final class MdsDaemon implements Dispatcher, MonClientListener, MetadataP
     private Rank newRank(int number) {
         var pools = new ObjecterPools(reactor, services.objecter, counters, this::refused);
         var pool = new MetadataPool(pools, map.metadataPool(), number, this);
-        return new Rank(Metadata.of(env.settings(), reactor, services, pool), pools, beacon, env.hooks(), counters);
+        return new Rank(Metadata.of(env.settings(), reactor, services, pool), beacon, env.hooks(), counters);
     }
 
     private Json status() {

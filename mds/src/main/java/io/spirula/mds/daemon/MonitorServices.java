@@ -28,7 +28,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.LongConsumer;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -45,7 +44,6 @@ final class MonitorServices implements Cluster, MapSource {
     private final MonClient monitors;
     private final ClusterLog log;
     private final Map<RemoveSnaps, Runnable> removals = new LinkedHashMap<>();
-    private @Nullable FileSystem fileSystem;
     private MdsMap mdsMap = MdsMap.EMPTY;
 
     MonitorServices(Reactor reactor, Messenger messenger, MonClient monitors, ClusterLog log) {
@@ -58,22 +56,6 @@ final class MonitorServices implements Cluster, MapSource {
 
     void follow(MdsMap map) {
         mdsMap = map;
-        fileSystem = new FileSystem(
-                map.name(),
-                map.epoch(),
-                map.metadataPool(),
-                map.dataPools(),
-                map.maxFileSize(),
-                Duration.ofSeconds(map.sessionTimeoutSeconds()),
-                Duration.ofSeconds(map.sessionAutocloseSeconds()),
-                map.inlineData(),
-                map.has(MdsMap.ALLOW_SNAPS),
-                map.requiredClientFeatures());
-    }
-
-    @Override
-    public FileSystem fileSystem() {
-        return requireNonNull(fileSystem);
     }
 
     @Override
@@ -130,7 +112,7 @@ final class MonitorServices implements Cluster, MapSource {
     @Override
     public void removeSnapshots(List<Long> snapshots, Runnable then) {
         Map<Integer, List<Long>> byPool = new TreeMap<>();
-        fileSystem().dataPools().forEach(pool -> byPool.put(pool.intValue(), snapshots));
+        mdsMap.dataPools().forEach(pool -> byPool.put(pool.intValue(), snapshots));
         var request = new RemoveSnaps(byPool);
         removals.put(request, then);
         sendUntilConfirmed(request);
@@ -156,7 +138,7 @@ final class MonitorServices implements Cluster, MapSource {
         String text = known == null ? "" : AuthCaps.decode(known.caps());
         return new Access(MdsCaps.of(
                 text,
-                fileSystem == null ? "" : fileSystem.name(),
+                mdsMap.epoch() == 0 ? "" : mdsMap.name(),
                 peer.socketAddr().ip()));
     }
 

@@ -28,16 +28,12 @@ record Backtrace(long ino, List<Inode.Link> links, long version, long pool) {
         return new Backtrace(inode.ino, links, version, inode.now.layout.pool());
     }
 
+    private void encode(Encoder out) {
+        out.u64(ino).list(links, this::encodeLink).u64(pool).u32(0);
+    }
+
     Bytes encode() {
-        return new Encoder()
-                .struct(
-                        5,
-                        4,
-                        out -> out.u64(ino)
-                                .list(links, this::encodeLink)
-                                .u64(pool)
-                                .u32(0))
-                .toBytes();
+        return new Encoder().struct(5, 4, this::encode).toBytes();
     }
 
     private void encodeLink(Inode.Link link, Encoder whole) {

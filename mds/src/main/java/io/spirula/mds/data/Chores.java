@@ -5,7 +5,6 @@ import io.spirula.common.types.Errno;
 import io.spirula.mds.state.Inode;
 import io.spirula.mds.state.Metadata;
 import io.spirula.mds.state.Namespace;
-import io.spirula.mds.store.ObjectPools;
 import io.spirula.mds.store.Table;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -55,10 +54,10 @@ public final class Chores {
     private boolean pumping;
 
     /** @param finished is called after each piece of work on an inode */
-    public Chores(Metadata fs, ObjectPools pools, Consumer<Inode> finished) {
+    public Chores(Metadata fs, Consumer<Inode> finished) {
         this.fs = fs;
         this.finished = finished;
-        objects = new FileObjects(pools, fs.snapshots(), this::postpone);
+        objects = new FileObjects(fs.pools(), fs.snapshots(), this::postpone);
     }
 
     /** Begins to work, when it is known which inodes clients still use. Is called again when inodes have arrived. */
@@ -235,7 +234,10 @@ public final class Chores {
                 inode.truncateFrom = 0;
             }));
         } else if (inode.needsRecovery()) {
-            recover(inode, done);
+            List<Inode.Range> abandoned =
+                    inode.ranges.stream().filter(inode::isAbandoned).toList();
+            var probe = new FileObjects.Probe();
+            objects.probe(inode, probe, ifSucceeded(inode, done, () -> recover(inode, probe, abandoned)));
         } else if (inode.now.inline.isLeaving()) {
             objects.writeInlineData(
                     inode,
@@ -247,35 +249,26 @@ public final class Chores {
         }
     }
 
-    private void recover(Inode inode, Runnable done) {
-        List<Inode.Range> abandoned =
-                inode.ranges.stream().filter(inode::isAbandoned).toList();
-        objects.probe(inode, probe -> {
-            if (postponed.contains(inode.ino)) {
-                done.run();
-                return;
+    private void recover(Inode inode, FileObjects.Probe probe, List<Inode.Range> abandoned) {
+        fs.namespace().update(inode, null, now -> {
+            if (probe.bytes > now.size.bytes()) {
+                now.size = now.size.withBytes(probe.bytes);
+                now.modified(Collections.max(List.of(probe.mtime, now.times.mtime())));
             }
-            fs.namespace().update(inode, null, now -> {
-                if (probe.bytes > now.size.bytes()) {
-                    now.size = now.size.withBytes(probe.bytes);
-                    now.modified(Collections.max(List.of(probe.mtime, now.times.mtime())));
-                }
-                if (probe.bytes > 0) {
-                    now.inline = InlineData.NONE; // The client has moved the data to the pool.
-                }
-            });
-            inode.hasObjects = true;
-            inode.ranges = inode.ranges.stream()
-                    .filter(range -> !abandoned.contains(range))
-                    .toList();
-            done.run();
+            if (probe.bytes > 0) {
+                now.inline = InlineData.NONE; // The client has moved the data to the pool.
+            }
         });
+        inode.hasObjects = true;
+        inode.ranges = inode.ranges.stream()
+                .filter(range -> !abandoned.contains(range))
+                .toList();
     }
 
     private void writeBacktrace(Inode inode, Runnable done) {
         List<Inode.Link> written = inode.links;
         // Only the time orders the backtraces that different ranks write in one epoch.
-        long version = (long) fs.fileSystem().epoch() << 32 | fs.now().getEpochSecond();
+        long version = (long) fs.map().epoch() << 32 | fs.now().getEpochSecond();
         objects.writeBacktrace(inode, version, ifSucceeded(inode, done, () -> {
             fs.namespace().save(inode);
             inode.hasObjects = true;

@@ -62,9 +62,9 @@ public final class DataScan {
     private long highest;
     private int errno;
 
-    public DataScan(Metadata fs, ObjectPools pools) {
+    public DataScan(Metadata fs) {
         this.fs = fs;
-        this.pools = pools;
+        pools = fs.pools();
     }
 
     public SortedMap<Long, File> files() {
@@ -87,53 +87,50 @@ public final class DataScan {
      * gets 0 or an errno.
      */
     public void findHighest(IntConsumer then) {
-        visitAll(
-                (object, ino, number, done) -> {
-                    highest = Math.max(highest, InodeNumbers.inFirstRange(ino));
-                    if (number > 0) {
-                        fs.reactor().execute(done);
-                        return;
-                    }
-                    readBacktrace(object, ino, backtrace -> {
-                        if (backtrace != null) {
-                            highest = backtrace.links().stream()
-                                    .mapToLong(Inode.Link::directory)
-                                    .filter(InodeNumbers::isPossible)
-                                    .map(InodeNumbers::inFirstRange)
-                                    .reduce(highest, Math::max);
-                        }
-                        done.run();
-                    });
-                },
-                () -> then.accept(errno));
+        Visitor visitor = (object, ino, number, done) -> {
+            highest = Math.max(highest, InodeNumbers.inFirstRange(ino));
+            if (number > 0) {
+                fs.reactor().execute(done);
+                return;
+            }
+            readBacktrace(object, ino, backtrace -> {
+                if (backtrace != null) {
+                    highest = backtrace.links().stream()
+                            .mapToLong(Inode.Link::directory)
+                            .filter(InodeNumbers::isPossible)
+                            .map(InodeNumbers::inFirstRange)
+                            .reduce(highest, Math::max);
+                }
+                done.run();
+            });
+        };
+        visitAll(visitor, () -> then.accept(errno));
     }
 
     /** Finds the files with the wanted numbers. {@code then} gets 0 or an errno. */
     public void findFiles(LongPredicate wanted, IntConsumer then) {
         Map<Group, File> groups = new LinkedHashMap<>();
-        visitAll(
-                (object, ino, number, done) -> {
-                    if (!wanted.test(ino)) {
-                        fs.reactor().execute(done);
-                        return;
-                    }
-                    FileLayout where = FileLayout.defaultIn(object.pool()).withNamespace(object.namespace());
-                    // A listing also has the objects that exist only in snapshots.
-                    pools.read(object, ObjectOps.STAT, answer -> {
-                        if (succeeded(answer)) {
-                            File file = groups.computeIfAbsent(new Group(ino, where), group -> new File(where));
-                            file.lastObject = Math.max(file.lastObject, number);
-                            Instant time = new Decoder(answer.output()).skip(8).time();
-                            file.mtime = time.isAfter(file.mtime) ? time : file.mtime;
-                        }
-                        done.run();
-                    });
-                },
-                () -> Window.run(
-                        OBJECTS_AT_ONCE,
-                        groups.entrySet().iterator(),
-                        (group, done) -> examine(group.getKey().ino, group.getValue(), done),
-                        () -> then.accept(errno)));
+        Visitor visitor = (object, ino, number, done) -> {
+            if (!wanted.test(ino)) {
+                fs.reactor().execute(done);
+                return;
+            }
+            FileLayout where = FileLayout.defaultIn(object.pool()).withNamespace(object.namespace());
+            // A listing also has the objects that exist only in snapshots.
+            pools.read(object, ObjectOps.STAT, answer -> {
+                if (succeeded(answer)) {
+                    File file = groups.computeIfAbsent(new Group(ino, where), group -> new File(where));
+                    file.lastObject = Math.max(file.lastObject, number);
+                    Instant time = new Decoder(answer.output()).skip(8).time();
+                    file.mtime = time.isAfter(file.mtime) ? time : file.mtime;
+                }
+                done.run();
+            });
+        };
+        BiConsumer<Map.Entry<Group, File>, Runnable> examine =
+                (group, done) -> examine(group.getKey().ino, group.getValue(), done);
+        Runnable end = () -> then.accept(errno);
+        visitAll(visitor, () -> Window.run(OBJECTS_AT_ONCE, groups.entrySet().iterator(), examine, end));
     }
 
     /** Returns the last error of the OSDs, or 0. */
@@ -142,7 +139,7 @@ public final class DataScan {
     }
 
     void visitAll(Visitor visitor, Runnable then) {
-        Window.run(1, fs.fileSystem().dataPools().iterator(), (pool, done) -> visitPool(pool, visitor, done), then);
+        Window.run(1, fs.map().dataPools().iterator(), (pool, done) -> visitPool(pool, visitor, done), then);
     }
 
     private void visitPool(long pool, Visitor visitor, Runnable then) {
@@ -215,7 +212,7 @@ public final class DataScan {
     /** Finds the size from the last set of objects. */
     private void measure(long ino, File file, Runnable then) {
         Striping striping = new Striping(file.layout);
-        long most = fs.fileSystem().maxFileBytes();
+        long most = fs.map().maxFileSize();
         long first = file.lastObject - file.lastObject % file.layout.stripeCount();
         BiConsumer<Long, Runnable> stat =
                 (object, done) -> pools.read(FileObjects.place(ino, file.layout, object), ObjectOps.STAT, answer -> {

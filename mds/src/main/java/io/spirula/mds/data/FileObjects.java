@@ -54,9 +54,8 @@ record FileObjects(ObjectPools pools, Snapshots snapshots, ObjIntConsumer<Inode>
         each(striping.firstObjectAt(size.truncateSize()), striping.objectCount(inode.truncateFrom), trim, then);
     }
 
-    void probe(Inode inode, Consumer<Probe> then) {
+    void probe(Inode inode, Probe probe, Runnable then) {
         Striping striping = new Striping(inode.now.layout);
-        Probe probe = new Probe();
         BiConsumer<Long, Runnable> stat = (object, done) -> pools.read(place(inode, object), ObjectOps.STAT, answer -> {
             if (answer.result() >= 0) {
                 Decoder in = new Decoder(answer.output());
@@ -67,7 +66,7 @@ record FileObjects(ObjectPools pools, Snapshots snapshots, ObjIntConsumer<Inode>
             finish(inode, answer, done);
         });
         long first = striping.firstObjectAt(inode.now.size.bytes());
-        each(first, striping.objectCount(inode.extentBytes()), stat, () -> then.accept(probe));
+        each(first, striping.objectCount(inode.extentBytes()), stat, then);
     }
 
     /** Writes the inline data to the first object, with the last truncation, which clients would otherwise repeat. */

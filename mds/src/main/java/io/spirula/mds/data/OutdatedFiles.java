@@ -8,10 +8,8 @@ import io.spirula.common.message.op.CopyChunk;
 import io.spirula.mds.state.Attributes;
 import io.spirula.mds.state.Inode;
 import io.spirula.mds.state.Metadata;
-import io.spirula.mds.store.ObjectPools;
 import io.spirula.mds.store.ObjectPools.Place;
 import io.spirula.mds.store.Table;
-import io.spirula.mds.store.Window;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
@@ -55,14 +53,12 @@ public final class OutdatedFiles {
     }
 
     private final Metadata fs;
-    private final ObjectPools pools;
     private final DataScan scan;
     private final SortedMap<Long, Evidence> outdated = new TreeMap<>();
 
-    public OutdatedFiles(Metadata fs, ObjectPools pools) {
+    public OutdatedFiles(Metadata fs) {
         this.fs = fs;
-        this.pools = pools;
-        scan = new DataScan(fs, pools);
+        scan = new DataScan(fs);
     }
 
     /** Corrects all outdated inodes. {@code then} gets 0, or an errno if the data pools cannot be read. */
@@ -90,12 +86,8 @@ public final class OutdatedFiles {
 
     private void measure(Place object, long ino, long number, Runnable done) {
         Evidence known = outdated.get(ino);
-        examine(
-                known == null ? null : known.inode,
-                object,
-                number,
-                done,
-                found -> outdated.merge(ino, found, Evidence::plus));
+        Inode file = known == null ? null : known.inode;
+        examine(file, object, number, done, found -> outdated.merge(ino, found, Evidence::plus));
     }
 
     private static @Nullable Inode decodeFile(long ino, Bytes record) {
@@ -114,7 +106,7 @@ public final class OutdatedFiles {
             return;
         }
         // Asks for an empty part of a copy, because no other operation tells the truncation.
-        pools.read(object, CopyChunk.Cursor.END.read(0), answer -> {
+        fs.pools().read(object, CopyChunk.Cursor.END.read(0), answer -> {
             if (scan.succeeded(answer)) {
                 found.accept(evidence(file, number, CopyChunk.CODEC.fromBytes(answer.output())));
             }
@@ -128,7 +120,7 @@ public final class OutdatedFiles {
         boolean awaitsTruncation =
                 size.truncateSize() >= 0 && object.truncateSequence() < Integer.toUnsignedLong(size.truncateSeq());
         long most = striping.objectBytes(
-                number, awaitsTruncation ? size.truncateSize() : fs.fileSystem().maxFileBytes());
+                number, awaitsTruncation ? size.truncateSize() : fs.map().maxFileSize());
         long end = striping.fileEnd(number, Math.min(object.size(), most));
         return new Evidence(file, end, object.mtime(), object.truncateSequence());
     }
@@ -139,15 +131,11 @@ public final class OutdatedFiles {
             return;
         }
         fs.log().warn(outdated.size() + " files are newer than their inodes, and get the sizes of their objects");
-        Window.run(
-                INODES_AT_ONCE,
-                outdated.values().iterator(),
-                (found, done) -> fs.cache().visit(found.inode.ino, cached -> update(cached, found), done),
-                () -> then.accept(0));
+        fs.cache().visit(INODES_AT_ONCE, outdated.values(), e -> e.inode.ino, this::update, () -> then.accept(0));
     }
 
     /** @param cached null if a directory above the file is lost, whose repair will count the new size */
-    private void update(@Nullable Inode cached, Evidence found) {
+    private void update(Evidence found, @Nullable Inode cached) {
         Inode file = Objects.requireNonNullElse(cached, found.inode);
         fs.namespace().update(file, null, now -> {
             now.size = found.showsTruncation()

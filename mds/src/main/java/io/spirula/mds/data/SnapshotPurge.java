@@ -1,11 +1,12 @@
 package io.spirula.mds.data;
 
 import io.spirula.common.encoding.Bytes;
+import io.spirula.mds.state.Inode;
 import io.spirula.mds.state.Metadata;
 import io.spirula.mds.state.Namespace;
 import io.spirula.mds.store.Table;
-import io.spirula.mds.store.Window;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** Frees what only removed snapshots contained: clones in the data pools, and the records of deleted inodes. */
 public final class SnapshotPurge {
@@ -33,16 +34,13 @@ public final class SnapshotPurge {
 
     private void releaseInodes(Runnable then) {
         fs.tables().readAll(Namespace.RETAINED, retained -> {
-            Window.run(INODES_AT_ONCE, retained.keySet().iterator(), this::release, then);
+            fs.cache().visit(INODES_AT_ONCE, retained.keySet(), Table::number, this::release, then);
         });
     }
 
-    private void release(Bytes key, Runnable done) {
-        fs.cache().find(Table.number(key), inode -> {
-            if (inode != null) {
-                fs.namespace().purge(inode);
-            }
-            fs.reactor().execute(done);
-        });
+    private void release(Bytes key, @Nullable Inode inode) {
+        if (inode != null) {
+            fs.namespace().purge(inode);
+        }
     }
 }

@@ -16,37 +16,32 @@ import java.time.Instant;
  */
 public record FsEvent(
         long seq, Instant time, String operation, String path, String source, String client, long uid, long gid) {
-    public static final Codec<FsEvent> CODEC = Codec.of(FsEvent::encode, FsEvent::decode);
+    public static final Codec<FsEvent> CODEC = Codec.struct(1, 1, FsEvent::encode, FsEvent::decode);
 
     public FsEvent withSeq(long position) {
         return new FsEvent(position, time, operation, path, source, client, uid, gid);
     }
 
-    private void encode(Encoder whole) {
-        whole.struct(
-                1,
-                1,
-                out -> out.u64(seq)
-                        .time(time)
-                        .string(operation)
-                        .bytes(EscapedUtf8.encode(path))
-                        .bytes(EscapedUtf8.encode(source))
-                        .string(client)
-                        .u32(uid)
-                        .u32(gid));
+    private void encode(Encoder out) {
+        out.u64(seq)
+                .time(time)
+                .string(operation)
+                .bytes(EscapedUtf8.encode(path))
+                .bytes(EscapedUtf8.encode(source))
+                .string(client)
+                .u32(uid)
+                .u32(gid);
     }
 
-    private static FsEvent decode(Decoder whole) {
-        return whole.struct(
-                1,
-                (in, version) -> new FsEvent(
-                        in.u64(),
-                        in.time(),
-                        in.string(),
-                        EscapedUtf8.decode(in.bytes()),
-                        EscapedUtf8.decode(in.bytes()),
-                        in.string(),
-                        in.u32(),
-                        in.u32()));
+    private static FsEvent decode(Decoder in) {
+        return new FsEvent(
+                in.u64(),
+                in.time(),
+                in.string(),
+                EscapedUtf8.decode(in.bytes()),
+                EscapedUtf8.decode(in.bytes()),
+                in.string(),
+                in.u32(),
+                in.u32());
     }
 }

@@ -6,7 +6,6 @@ import io.spirula.mds.data.OutdatedFiles;
 import io.spirula.mds.state.Inode;
 import io.spirula.mds.state.InodeNumbers;
 import io.spirula.mds.state.Metadata;
-import io.spirula.mds.store.ObjectPools;
 import io.spirula.mds.store.Table;
 import java.time.Duration;
 
@@ -22,11 +21,11 @@ final class EarlierFiles {
 
     private EarlierFiles() {}
 
-    static void avoid(Metadata fs, ObjectPools pools, Runnable then) {
-        var scan = new DataScan(fs, pools);
+    static void avoid(Metadata fs, Runnable then) {
+        var scan = new DataScan(fs);
         scan.findHighest(errno -> {
             if (errno != 0) {
-                retry(fs, errno, () -> avoid(fs, pools, then));
+                retry(fs, errno, () -> avoid(fs, then));
                 return;
             }
             fs.tables().ids(Table.Kind.INODES, tables -> {
@@ -39,9 +38,9 @@ final class EarlierFiles {
                     fs.numbers().skipPast(highest);
                     fs.snapshots().skipPast(fs.now().getEpochSecond() * SNAPSHOTS_PER_SECOND);
                     fs.log()
-                            .info("the pools of " + fs.fileSystem().name()
+                            .info("the pools of " + fs.map().name()
                                     + " have files already: the command 'data scan' adds those that the tree lacks");
-                    correct(fs, pools, then);
+                    correct(fs, then);
                 } else {
                     then.run();
                 }
@@ -49,12 +48,12 @@ final class EarlierFiles {
         });
     }
 
-    private static void correct(Metadata fs, ObjectPools pools, Runnable then) {
-        new OutdatedFiles(fs, pools).correct(errno -> {
+    private static void correct(Metadata fs, Runnable then) {
+        new OutdatedFiles(fs).correct(errno -> {
             if (errno == 0) {
                 fs.journal().flush(then);
             } else {
-                retry(fs, errno, () -> correct(fs, pools, then));
+                retry(fs, errno, () -> correct(fs, then));
             }
         });
     }

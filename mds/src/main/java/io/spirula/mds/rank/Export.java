@@ -115,7 +115,7 @@ final class Export implements Runnable {
         if (strangers.isEmpty() || fs.nanoTime() < nextIntroductionNanos) {
             return strangers.isEmpty();
         }
-        if (isReturn && ++introductions > fs.fileSystem().sessionTimeout().toSeconds()) {
+        if (isReturn && ++introductions > fs.map().sessionTimeoutSeconds()) {
             strangers.keySet().forEach(s -> rank.sessions.evict(s, "which opens no session with rank 0", () -> {}));
         } else {
             // The acknowledgements of flushes go first. A client is not to blame for the time that this takes.

@@ -23,34 +23,26 @@ record Handover(
         List<Subtree> subtrees,
         List<Claim> claims,
         List<FileLocks.Held> locks) {
-    static final Codec<Handover> CODEC = Codec.of(Handover::encode, Handover::decode);
+    static final Codec<Handover> CODEC = Codec.struct(1, 1, Handover::encode, Handover::decode);
 
     /** A capability that moves with its inode. */
     record Claim(long client, long ino, long capId, int wanted, boolean writable) {}
 
-    private void encode(Encoder whole) {
-        whole.struct(1, 1, out -> {
-            out.u64(number).u64(version).u32(osdMapEpoch).list(subtrees, Subtree.CODEC::encode);
-            out.list(
-                    claims,
-                    (c, o) -> o.u64(c.client)
-                            .u64(c.ino)
-                            .u64(c.capId)
-                            .u32(c.wanted)
-                            .bool(c.writable));
-            out.list(locks, (l, o) -> o.u64(l.ino()).u32(l.rule()).put(FileLock.CODEC, l.lock()));
-        });
+    private void encode(Encoder out) {
+        out.u64(number).u64(version).u32(osdMapEpoch).list(subtrees, Subtree.CODEC::encode);
+        out.list(
+                claims,
+                (c, o) -> o.u64(c.client).u64(c.ino).u64(c.capId).u32(c.wanted).bool(c.writable));
+        out.list(locks, (l, o) -> o.u64(l.ino()).u32(l.rule()).put(FileLock.CODEC, l.lock()));
     }
 
-    private static Handover decode(Decoder whole) {
-        return whole.struct(
-                1,
-                (in, structVersion) -> new Handover(
-                        in.u64(),
-                        in.u64(),
-                        in.i32(),
-                        in.list(Subtree.CODEC::decode),
-                        in.list(29, d -> new Claim(d.u64(), d.u64(), d.u64(), d.i32(), d.bool())),
-                        in.list(53, d -> new FileLocks.Held(d.u64(), d.i32(), d.get(FileLock.CODEC)))));
+    private static Handover decode(Decoder in) {
+        return new Handover(
+                in.u64(),
+                in.u64(),
+                in.i32(),
+                in.list(Subtree.CODEC::decode),
+                in.list(29, d -> new Claim(d.u64(), d.u64(), d.u64(), d.i32(), d.bool())),
+                in.list(53, d -> new FileLocks.Held(d.u64(), d.i32(), d.get(FileLock.CODEC))));
     }
 }

@@ -7,7 +7,6 @@ import io.spirula.mds.state.Metadata;
 import io.spirula.mds.state.Session;
 import io.spirula.mds.state.Subtree;
 import io.spirula.mds.store.Table;
-import io.spirula.mds.store.Window;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
@@ -67,19 +66,11 @@ final class Import implements Runnable {
                         .filter(Objects::nonNull)
                         .toList());
         // A flush may change the statistics, so the roots come first.
-        Window.run(
-                INODES_AT_ONCE,
-                subtrees.iterator(),
-                (subtree, done) -> fs.cache().visit(subtree.root, root -> take(subtree, root), done),
-                this::loadClaims);
+        fs.cache().visit(INODES_AT_ONCE, subtrees, subtree -> subtree.root, this::take, this::loadClaims);
     }
 
     private void loadClaims() {
-        Window.run(
-                INODES_AT_ONCE,
-                handover.claims().iterator(),
-                (claim, done) -> fs.cache().visit(claim.ino(), inode -> take(claim, inode), done),
-                this);
+        fs.cache().visit(INODES_AT_ONCE, handover.claims(), Handover.Claim::ino, this::take, this);
     }
 
     private void take(Subtree subtree, @Nullable Inode root) {

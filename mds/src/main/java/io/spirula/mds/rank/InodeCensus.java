@@ -11,6 +11,7 @@ import io.spirula.mds.store.Table;
 import io.spirula.mds.store.Window;
 import java.util.BitSet;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
@@ -55,10 +56,11 @@ final class InodeCensus {
     private void readTwice(Runnable then) {
         fs.tables().ids(Table.Kind.INODES, ids -> {
             read(ids, this::mark, () -> {
-                fs.cache().select(inode -> isMissing(inode.ino)).stream()
-                        .map(this::rescue)
-                        .toList()
-                        .forEach(this::claim);
+                // The inodes that only the cache has are stored again.
+                List<Inode> rescued = fs.cache().select(inode -> isMissing(inode.ino));
+                rescued.forEach(fs.namespace()::save);
+                rescued.forEach(this::mark);
+                rescued.forEach(this::claim);
                 read(ids, this::claim, then);
             });
         });
@@ -74,13 +76,6 @@ final class InodeCensus {
 
     void mark(Inode inode) {
         present.computeIfAbsent(inode.ino / PER_SET, id -> new BitSet()).set(Math.floorMod(inode.ino, PER_SET));
-    }
-
-    /** Stores an inode again that only the cache has. */
-    private Inode rescue(Inode inode) {
-        fs.namespace().save(inode);
-        mark(inode);
-        return inode;
     }
 
     private void claim(Inode inode) {

@@ -49,9 +49,9 @@ final class Migrator {
     private long reportedBatch;
     private boolean stopping;
 
-    Migrator(Rank rank, Metadata fs) {
+    Migrator(Rank rank) {
         this.rank = rank;
-        this.fs = fs;
+        fs = rank.fs;
         subtrees = fs.subtrees();
     }
 
@@ -62,7 +62,7 @@ final class Migrator {
         subtrees.all().stream()
                 .map(subtree -> subtree.rank)
                 .distinct()
-                .filter(other -> !fs.cluster().mdsMap().in().contains(other))
+                .filter(other -> !fs.map().in().contains(other))
                 .forEach(other -> fs.log()
                         .error("rank " + other + " holds subtrees, but does not exist: set max_mds to " + (other + 1)));
     }
@@ -74,7 +74,7 @@ final class Migrator {
     private List<Peer> peers() {
         return subtrees.self != 0
                 ? List.of(peer(0))
-                : fs.cluster().mdsMap().in().tailSet(1).stream().map(this::peer).toList();
+                : fs.map().in().tailSet(1).stream().map(this::peer).toList();
     }
 
     boolean isHandingOverTo(int other) {
@@ -118,7 +118,7 @@ final class Migrator {
 
     void tick() {
         if (subtrees.self == 0) {
-            int ranks = fs.cluster().mdsMap().maxMds();
+            int ranks = fs.map().maxMds();
             subtrees.recall(subtree -> subtree.spread != 0 && subtree.spread != ranks, "a change of max_mds");
             pauses.values().removeIf(pause -> !pause.isRemembered(fs.nanoTime()));
             exportUsedPins(ranks);

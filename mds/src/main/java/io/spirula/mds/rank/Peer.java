@@ -57,14 +57,13 @@ final class Peer {
     }
 
     private MdsState state() {
-        MdsInfo holder = fs.cluster().mdsMap().holder(rank);
+        MdsInfo holder = fs.map().holder(rank);
         return holder == null ? MdsState.NULL : holder.state();
     }
 
     /** Returns whether the daemon that holds the rank now has sent a status lately. */
     boolean isHeard() {
-        return gid == fs.cluster().mdsMap().up().getOrDefault(rank, -1L)
-                && fs.nanoTime() - heardAtNanos < SILENCE_NANOS;
+        return gid == fs.map().up().getOrDefault(rank, -1L) && fs.nanoTime() - heardAtNanos < SILENCE_NANOS;
     }
 
     /** Returns whether the rank can take subtrees. */
@@ -122,7 +121,7 @@ final class Peer {
     }
 
     void handle(PeerStatus status) {
-        gid = fs.cluster().mdsMap().up().getOrDefault(rank, 0L);
+        gid = fs.map().up().getOrDefault(rank, 0L);
         sessions = new HashSet<>(status.sessions());
         heardAtNanos = fs.nanoTime();
         mayStop = status.mayStop();

@@ -26,25 +26,21 @@ record PeerStatus(
         List<Long> recalled,
         boolean mayStop,
         Map<Long, Bytes> directories) {
-    static final Codec<PeerStatus> CODEC = Codec.of(PeerStatus::encode, PeerStatus::decode);
+    static final Codec<PeerStatus> CODEC = Codec.struct(1, 1, PeerStatus::encode, PeerStatus::decode);
 
-    private void encode(Encoder whole) {
-        whole.struct(1, 1, out -> {
-            out.list(sessions, (id, o) -> o.u64(id)).u64(taken).bytes(handover);
-            out.list(recalled, (id, o) -> o.u64(id)).bool(mayStop);
-            out.map(directories, (id, o) -> o.u64(id), (attributes, o) -> o.bytes(attributes));
-        });
+    private void encode(Encoder out) {
+        out.list(sessions, (id, o) -> o.u64(id)).u64(taken).bytes(handover);
+        out.list(recalled, (id, o) -> o.u64(id)).bool(mayStop);
+        out.map(directories, (id, o) -> o.u64(id), (attributes, o) -> o.bytes(attributes));
     }
 
-    private static PeerStatus decode(Decoder whole) {
-        return whole.struct(
-                1,
-                (in, version) -> new PeerStatus(
-                        in.list(8, Decoder::u64),
-                        in.u64(),
-                        in.bytes(),
-                        in.list(8, Decoder::u64),
-                        in.bool(),
-                        in.map(Decoder::u64, Decoder::name)));
+    private static PeerStatus decode(Decoder in) {
+        return new PeerStatus(
+                in.list(8, Decoder::u64),
+                in.u64(),
+                in.bytes(),
+                in.list(8, Decoder::u64),
+                in.bool(),
+                in.map(Decoder::u64, Decoder::name));
     }
 }

@@ -27,7 +27,6 @@ import io.spirula.mds.request.Server;
 import io.spirula.mds.state.Metadata;
 import io.spirula.mds.state.Session;
 import io.spirula.mds.state.Subtree;
-import io.spirula.mds.store.ObjectPools;
 import io.spirula.mds.store.Table;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -64,7 +63,6 @@ public final class Rank {
     final EventLog events;
     final CapMoves capMoves;
     final Migrator migrator;
-    final ObjectPools pools;
     final RepairMark repairMark;
     boolean isScrubbing;
 
@@ -80,20 +78,19 @@ public final class Rank {
     private long enteredAtNanos;
     private int blocklistEpoch;
 
-    public Rank(Metadata fs, ObjectPools pools, Beacon beacon, List<FsHook> installed, PerfRegistry registry) {
+    public Rank(Metadata fs, Beacon beacon, List<FsHook> installed, PerfRegistry registry) {
         this.fs = fs;
         this.beacon = beacon;
-        this.pools = pools;
         repairMark = new RepairMark(fs);
         SortedMap<Long, Session> byId = new TreeMap<>();
         var counters = new PerfCounters("mds");
         events = new EventLog(fs);
         var hooks = new Hooks(fs, events, installed);
-        coherence = Coherence.of(fs, pools, byId.values(), hooks::written);
+        coherence = Coherence.of(fs, byId.values(), hooks::written);
         sessions = new Sessions(fs, coherence, byId);
 
         capMoves = new CapMoves(fs, coherence);
-        migrator = new Migrator(this, fs);
+        migrator = new Migrator(this);
         server = new Server(fs, coherence, hooks, byId.values(), migrator::isHandingOverTo, counters);
         recovery = new Recovery(fs, coherence, server);
         watchdog = new Watchdog(fs, coherence, sessions, server);
@@ -241,7 +238,7 @@ public final class Rank {
                 if (state == MdsState.REPLAY) {
                     beacon.want(MdsState.RECONNECT);
                 } else if (state == MdsState.CREATING && fs.subtrees().self == 0) {
-                    EarlierFiles.avoid(fs, pools, this::start);
+                    EarlierFiles.avoid(fs, this::start);
                 } else {
                     start();
                 }

@@ -23,7 +23,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The commands of {@code ceph tell mds} that need an active rank. */
-public final class RankCommands {
+public record RankCommands(CommandTable table, Supplier<@Nullable Rank> current) {
     private static final String FILTERS = " name=filters,type=CephString,n=N,req=false";
 
     private interface Action {
@@ -33,14 +33,6 @@ public final class RankCommands {
     /** A command that answers at once, in JSON. */
     private interface Query {
         Object answer(Rank rank, CommandCall call);
-    }
-
-    private final CommandTable table;
-    private final Supplier<@Nullable Rank> current;
-
-    private RankCommands(CommandTable table, Supplier<@Nullable Rank> current) {
-        this.table = table;
-        this.current = current;
     }
 
     public static void register(CommandTable table, Supplier<@Nullable Rank> current) {
@@ -208,7 +200,7 @@ public final class RankCommands {
         List<Bytes> names = FilePath.of(0, path).components().stream()
                 .filter(n -> !n.isEmpty())
                 .toList();
-        var scrub = new Scrub(rank.fs, rank.coherence.caps(), rank.pools, rank.repairMark, options);
+        var scrub = new Scrub(rank, options);
         rank.migrator.withWholeTree(() -> scrub.start(names, FilePath.ROOT_INO, summary -> {
             rank.isScrubbing = false;
             done.accept(

@@ -15,7 +15,6 @@ import io.spirula.mds.state.Metadata;
 import io.spirula.mds.state.Session;
 import io.spirula.mds.store.Window;
 import java.util.ArrayList;
-import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -76,8 +75,7 @@ final class Recovery {
     }
 
     private void install(Runnable then) {
-        Iterator<Long> inodes = List.copyOf(claims.keySet()).iterator();
-        Window.run(4096, inodes, (ino, done) -> fs.cache().visit(ino, this::install, done), then);
+        fs.cache().visit(4096, List.copyOf(claims.keySet()), ino -> ino, (ino, inode) -> install(inode), then);
     }
 
     private void install(@Nullable Inode inode) {
@@ -97,7 +95,6 @@ final class Recovery {
     }
 
     private void install(Session session, Inode inode, ClientReconnect.Held held) {
-
         Cap cap = coherence.caps().add(session, inode, held.capId(), held.issued() | CapBits.PIN);
         cap.wanted = held.wanted();
         held.fcntl().forEach(lock -> relock(session, inode, RequestArgs.Lock.FCNTL, lock));

@@ -16,7 +16,6 @@ import io.spirula.mds.state.Directory;
 import io.spirula.mds.state.Inode;
 import io.spirula.mds.state.Metadata;
 import io.spirula.mds.state.Wait;
-import io.spirula.mds.store.ObjectPools;
 import io.spirula.mds.store.Table;
 import io.spirula.mds.store.Window;
 import java.util.HashSet;
@@ -67,12 +66,12 @@ final class Salvage {
     long restored;
     long dropped;
 
-    Salvage(Metadata fs, Capabilities caps, ObjectPools pools, Scrub scrub, RepairMark mark) {
+    Salvage(Metadata fs, Capabilities caps, Scrub scrub, RepairMark mark) {
         this.mark = mark;
         this.fs = fs;
         this.caps = caps;
         this.scrub = scrub;
-        data = new DataScan(fs, pools);
+        data = new DataScan(fs);
         census = new InodeCensus(fs, Set.of());
     }
 

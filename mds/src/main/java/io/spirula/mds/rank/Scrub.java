@@ -15,7 +15,6 @@ import io.spirula.mds.state.Directory;
 import io.spirula.mds.state.Inode;
 import io.spirula.mds.state.Metadata;
 import io.spirula.mds.state.Namespace;
-import io.spirula.mds.store.ObjectPools;
 import io.spirula.mds.store.Window;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -60,15 +59,15 @@ final class Scrub {
     private long repaired;
     private long outdatedBacktraces;
 
-    Scrub(Metadata fs, Capabilities caps, ObjectPools pools, RepairMark mark, List<String> options) {
-        this.mark = mark;
-        this.fs = fs;
-        this.caps = caps;
+    Scrub(Rank rank, List<String> options) {
+        fs = rank.fs;
+        caps = rank.coherence.caps();
+        mark = rank.repairMark;
         repairs = options.contains("repair");
         resumes = repairs && mark.isSet();
         recursive = resumes || options.contains("recursive");
         scansData = resumes || options.contains(SCAN_DATA);
-        salvage = new Salvage(fs, caps, pools, this, mark);
+        salvage = new Salvage(fs, caps, this, mark);
     }
 
     /** Scrubs the directory at a path. {@code then} gets a summary, or null if there is no such directory. */

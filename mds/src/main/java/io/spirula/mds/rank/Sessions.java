@@ -104,7 +104,7 @@ final class Sessions {
     private @Nullable String refusal(Connection client, ClientSession request, Access access) {
         Map<String, String> metadata = request.metadata();
         String root = metadata.getOrDefault("root", "/");
-        long missing = (fs.fileSystem().requiredClientFeatures() | ClientSession.REPLY_ENCODING) & ~request.features();
+        long missing = (fs.map().requiredClientFeatures() | ClientSession.REPLY_ENCODING) & ~request.features();
         if (fs.cluster().osdMap().isBlocklisted(client.peerAddrs())) {
             return "blocklisted (blacklisted)";
         } else if (missing != 0) {

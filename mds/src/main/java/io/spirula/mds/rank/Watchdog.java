@@ -55,9 +55,9 @@ final class Watchdog {
         }
         excuseRevocations(now - lastTickNanos);
         lastTickNanos = now;
+        Duration autoclose = Duration.ofSeconds(fs.map().sessionAutocloseSeconds());
         for (Session session : sessions.all()) {
-            if (session.isOpen()
-                    && isOlder(session.renewedAtNanos, fs.fileSystem().sessionAutoclose())) {
+            if (session.isOpen() && isOlder(session.renewedAtNanos, autoclose)) {
                 evictSilent(session);
             }
         }
@@ -95,13 +95,13 @@ final class Watchdog {
 
     private void watch(Cap cap) {
         Session session = cap.session;
-        Duration timeout = fs.fileSystem().sessionTimeout();
+        Duration timeout = Duration.ofSeconds(fs.map().sessionTimeoutSeconds());
         if (!session.isOpen()) {
             return;
         }
         if (coherence.caps().dropIfExpired(cap)) {
             coherence.caps().settle(cap.inode);
-        } else if (isOlder(session.renewedAtNanos, session.timeout(fs.fileSystem()))) {
+        } else if (isOlder(session.renewedAtNanos, session.timeout(fs.map()))) {
             evictSilent(session);
         } else if (isOlder(cap.revokedAtNanos, fs.settings().revokeTimeout())) {
             String bits = CapBits.text(cap.held() & ~cap.issued());

@@ -37,7 +37,7 @@ final class Creations {
         Attributes file = prepare(request, target, Ownership.FILE | args.mode() & PERMISSIONS);
         file.layout = Layouts.forNewFile(request, target.directory(), args.layout());
         // Files from mknod are never inline, because the manager writes the objects of a clone's files directly.
-        if (request.fs.fileSystem().inlineData()) {
+        if (request.fs.map().inlineData()) {
             file.inline = new InlineData(1, Bytes.EMPTY);
         }
         Inode inode = add(request, target, file);

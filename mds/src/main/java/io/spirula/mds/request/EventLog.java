@@ -6,6 +6,7 @@ import io.spirula.mds.state.Metadata;
 import io.spirula.mds.store.Table;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.function.Consumer;
 
 /** The ordered events of a file system. An event is durable together with its change. The newest million are kept. */
@@ -40,13 +41,10 @@ public final class EventLog {
         long end = last;
         long first = Math.max(Math.min(after, end) + 1, (end / PER_TABLE - TABLES + 1) * PER_TABLE);
         var table = new Table(Table.Kind.EVENTS, first / PER_TABLE);
-        fs.journal()
-                .sync(() -> fs.tables()
-                        .readAll(
-                                table,
-                                records -> then.accept(records.values().stream()
-                                        .map(FsEvent.CODEC::fromBytes)
-                                        .filter(e -> first <= e.seq() && e.seq() <= end)
-                                        .toList())));
+        Consumer<NavigableMap<Bytes, Bytes>> select = records -> then.accept(records.values().stream()
+                .map(FsEvent.CODEC::fromBytes)
+                .filter(e -> first <= e.seq() && e.seq() <= end)
+                .toList());
+        fs.journal().sync(() -> fs.tables().readAll(table, select));
     }
 }

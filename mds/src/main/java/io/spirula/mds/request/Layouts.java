@@ -70,7 +70,7 @@ final class Layouts {
     }
 
     private static FileLayout checked(Request request, FileLayout layout) {
-        boolean inDataPool = request.fs.fileSystem().dataPools().contains(layout.pool());
+        boolean inDataPool = request.fs.map().dataPools().contains(layout.pool());
         boolean isSmall =
                 layout.stripeCount() <= MAX_STRIPE_COUNT && layout.namespace().size() <= Target.MAX_NAME_BYTES;
         FsError.unless(layout.isValid() && inDataPool && isSmall, Errno.EINVAL);
@@ -153,7 +153,7 @@ final class Layouts {
         long pool = name.matches("\\d{1,9}")
                 ? Long.parseLong(name)
                 : cluster.osdMap().poolId(name);
-        if (!cluster.fileSystem().dataPools().contains(pool)) {
+        if (!cluster.mdsMap().dataPools().contains(pool)) {
             FsError.unless(!request.hasNewestOsdMap, Errno.EINVAL);
             request.hasNewestOsdMap = true;
             cluster.withNewestOsdMap(request);

@@ -55,7 +55,7 @@ final class Links {
         request.check(to, MdsCaps.WRITE);
         if (replaced == inode) {
             correctNames(request, inode);
-            return Result.of(Result.Effect.NONE, null);
+            return Result.EMPTY;
         }
         FsError.unless(!to.isIn(inode), Errno.EINVAL);
 
@@ -88,8 +88,8 @@ final class Links {
         }
         // Whether the move of a directory makes a cycle depends on other clients' moves, whose order a replay loses.
         // A name in the path of a client's key decides whether the replays of that client are permitted.
-        boolean replayable =
-                !inode.now.isDirectory() || from == to && !request.isInGrants(source) && !request.isInGrants(target);
+        boolean replayable = !inode.now.isDirectory()
+                || from == to && !request.server.isInGrants(source) && !request.server.isInGrants(target);
         if (!replayable) {
             request.fs.namespace().changeInheritance();
         }

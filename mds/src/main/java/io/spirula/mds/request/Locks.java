@@ -19,7 +19,7 @@ final class Locks {
                 wanted.start(), wanted.length(), wanted.client(), wanted.owner(), wanted.pid(), FileLock.UNLOCK);
         FileLock answer = Objects.requireNonNullElse(
                 request.coherence.locks().conflict(inode(request), args.rule(), wanted), free);
-        return Result.of(Result.Effect.NONE, null).withExtra(FileLock.CODEC.toBytes(answer));
+        return Result.EMPTY.withExtra(FileLock.CODEC.toBytes(answer));
     }
 
     /** Returns null if the request ends by itself. */
@@ -35,7 +35,7 @@ final class Locks {
                     if (errno == FileLocks.MOVED) {
                         request.fs.reactor().execute(request);
                     } else {
-                        request.finish(Result.error(errno));
+                        request.server.finish(request, Result.error(errno));
                     }
                 });
                 return null;
@@ -44,7 +44,7 @@ final class Locks {
             case RequestArgs.Lock.FLOCK_INTERRUPT -> locks.interrupt(ino, RequestArgs.Lock.FLOCK, lock);
             default -> throw new FsError(Errno.EOPNOTSUPP);
         }
-        return Result.of(Result.Effect.NONE, null);
+        return Result.EMPTY;
     }
 
     private static long inode(Request request) {

@@ -81,10 +81,7 @@ final class Lookups {
         if (request.op == MdsOp.LOOKUPINO || request.op == MdsOp.LOOKUPHASH) {
             return Result.read(inode, snapshot);
         }
-        Inode parent = inode.parent;
-        if (parent == null) {
-            throw new FsError(inode.isRoot() ? Errno.EINVAL : Errno.ESTALE);
-        }
+        Inode parent = FsError.ifNull(inode.parent, inode.isRoot() ? Errno.EINVAL : Errno.ESTALE);
         request.check(parent, 0);
         if (request.op == MdsOp.LOOKUPPARENT) {
             return Result.read(parent, InodeStat.HEAD);
@@ -125,7 +122,7 @@ final class Lookups {
                 if (room < 0 && !entries.isEmpty()) {
                     break;
                 }
-                InodeStat stat = request.replies().entry(request.session, directory, inode, target.snapshot());
+                InodeStat stat = request.server.replies.entry(request.session, directory, inode, target.snapshot());
                 entries.add(new Listing.Entry(name, LeaseStat.NONE, stat));
             } else if (target.snapshot() == InodeStat.HEAD) {
                 request.fs.damage().report(page.get(seen).ino, Damage.Kind.INODE, "a listing has left it out");
@@ -134,7 +131,7 @@ final class Lookups {
         boolean fromStart = last.isEmpty() && args.offsetHash() == 0;
         int flags = Listing.HASH_ORDER
                 | (seen < page.size() ? 0 : fromStart ? Listing.END | Listing.COMPLETE : Listing.END);
-        var listing = new Listing(request.replies().place(directory), flags, entries);
+        var listing = new Listing(request.server.replies.place(directory), flags, entries);
         Encoder out = new Encoder((entries.size() + 1) * ENTRY_BYTES).put(Listing.CODEC, listing);
         return Result.read(directory, target.snapshot()).withExtra(out.toBytes());
     }

@@ -47,7 +47,7 @@ final class Replies {
                 request.message.tid(),
                 request.message.code(),
                 -result.errno(),
-                fs.fileSystem().epoch(),
+                fs.map().epoch(),
                 safe,
                 target.parent() == null ? null : dentry(session, target, result.effect() != Result.Effect.NONE),
                 inode == null ? null : stat(session, inode, target.snapshot(), SHARED | result.offered()),
@@ -57,7 +57,7 @@ final class Replies {
 
     /** Returns a final reply that describes no inode. */
     ClientReply bare(ClientRequest request, int errno, Bytes extra) {
-        int epoch = fs.fileSystem().epoch();
+        int epoch = fs.map().epoch();
         return new ClientReply(request.tid(), request.code(), -errno, epoch, true, null, null, extra, Bytes.EMPTY);
     }
 
@@ -111,7 +111,7 @@ final class Replies {
             taken = fs.snapshots().get(snapshot);
         }
         session.observe(inode);
-        version = Math.max(version + 2, (long) fs.fileSystem().epoch() << 40);
+        version = Math.max(version + 2, (long) fs.map().epoch() << 40);
         String pin = a.policies.get(Pin.FIXED);
         return new InodeStat(
                 inode.ino,

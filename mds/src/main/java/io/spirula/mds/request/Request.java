@@ -35,6 +35,7 @@ import org.jspecify.annotations.Nullable;
 final class Request implements Runnable {
     private record Held(Inode inode, Inode.Hold hold) {}
 
+    final Server server;
     final Metadata fs;
     final Coherence coherence;
     final Session session;
@@ -61,7 +62,6 @@ final class Request implements Runnable {
     /** Whether the request needs subtrees that have to stay with rank 0 until it ends. */
     boolean crossesBorder;
 
-    private final Server server;
     private final List<Held> held = new ArrayList<>(0);
     private final List<Inode> unsettled = new ArrayList<>(2);
     private @Nullable Inode frozen;
@@ -253,18 +253,6 @@ final class Request implements Runnable {
         }
     }
 
-    boolean isInGrants(Target directory) {
-        return server.isInGrants(directory);
-    }
-
-    Hooks hooks() {
-        return server.hooks;
-    }
-
-    Replies replies() {
-        return server.replies;
-    }
-
     /** Schedules a check of an inode's capabilities and chores for after the reply. */
     void settleLater(Inode inode) {
         unsettled.add(inode);
@@ -288,10 +276,5 @@ final class Request implements Runnable {
     void settle() {
         unsettled.forEach(coherence.caps()::settle);
         unsettled.clear();
-    }
-
-    /** Ends a request that has returned no result because it has to wait for an advisory lock. */
-    void finish(Result result) {
-        server.finish(this, result);
     }
 }

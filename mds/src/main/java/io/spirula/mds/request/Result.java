@@ -12,6 +12,8 @@ import org.jspecify.annotations.Nullable;
  * @param created whether the request has created the inode
  */
 record Result(Effect effect, int errno, @Nullable Target target, int offered, Bytes extra, boolean created) {
+    static final Result EMPTY = of(Effect.NONE, null);
+
     /** The effect of a request, which decides when its reply may leave. */
     enum Effect {
         NONE,

@@ -176,7 +176,7 @@ public final class Server {
     }
 
     private void notePin(@Nullable Inode used) {
-        int ranks = fs.subtrees().self == 0 ? fs.cluster().mdsMap().maxMds() : 0;
+        int ranks = fs.subtrees().self == 0 ? fs.map().maxMds() : 0;
         Pin pin = used != null && ranks > 1 ? Pin.above(used, ranks) : null;
         if (pin != null && usedPins.size() < MAX_USED_PINS) {
             usedPins.add(pin.directory().ino);

@@ -28,8 +28,7 @@ final class Setattr {
         request.check(inode, MdsCaps.WRITE | chown | chgrp, wanted);
         if (args.has(LENGTH)) {
             FsError.unless(inode.now.isFile(), inode.now.isDirectory() ? Errno.EISDIR : Errno.EINVAL);
-            FsError.unless(
-                    args.size() >= 0 && args.size() <= request.fs.fileSystem().maxFileBytes(), Errno.EFBIG);
+            FsError.unless(args.size() >= 0 && args.size() <= request.fs.map().maxFileSize(), Errno.EFBIG);
             boolean cutsInline =
                     args.size() > 0 && args.size() < inode.now.inline.data().size();
             FsError.unless(!cutsInline || request.fs.namespace().hasRoom(inode), Errno.ENOSPC);

@@ -4,6 +4,7 @@ import io.spirula.common.auth.caps.MdsCaps;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Decoder;
 import io.spirula.common.encoding.MalformedInput;
+import io.spirula.common.maps.fs.MdsMap;
 import io.spirula.common.maps.pool.PgPool;
 import io.spirula.common.message.cephfs.ClientSnap;
 import io.spirula.common.message.cephfs.FilePath;
@@ -54,11 +55,7 @@ final class SnapshotOps {
     }
 
     static Snapshot find(Request request, Inode directory, Bytes name) {
-        Snapshot snapshot = visible(request, directory).get(name);
-        if (snapshot == null) {
-            throw new FsError(Errno.ENOENT);
-        }
-        return snapshot;
+        return FsError.ifNull(visible(request, directory).get(name), Errno.ENOENT);
     }
 
     static Result list(Request request) {
@@ -69,13 +66,13 @@ final class SnapshotOps {
         List<Listing.Entry> entries = new ArrayList<>();
         visible(request, directory).forEach((name, snapshot) -> {
             entries.add(new Listing.Entry(
-                    name, LeaseStat.NONE, request.replies().stat(request.session, directory, snapshot.id(), 0)));
+                    name, LeaseStat.NONE, request.server.replies.stat(request.session, directory, snapshot.id(), 0)));
             if (name.equals(last)) {
                 entries.clear();
             }
         });
         var listing = new Listing(
-                request.replies().place(directory),
+                request.server.replies.place(directory),
                 last.isEmpty() ? Listing.END | Listing.COMPLETE : Listing.END,
                 entries);
         return Result.read(directory, InodeStat.HEAD).withExtra(Listing.CODEC.toBytes(listing));
@@ -87,8 +84,7 @@ final class SnapshotOps {
         Snapshots snapshots = request.fs.snapshots();
         Inode subvolume = VirtualXattrs.subvolumeOf(directory);
         FsError.unless(
-                request.fs.fileSystem().allowsSnapshots() && (subvolume == null || subvolume == directory),
-                Errno.EPERM);
+                request.fs.map().has(MdsMap.ALLOW_SNAPS) && (subvolume == null || subvolume == directory), Errno.EPERM);
         FsError.unless(
                 snapshots.of(directory.ino).size() < request.fs.settings().snapshotsPerDirectory(), Errno.EMLINK);
         FsError.unless(snapshots.all().size() < MAX_SNAPSHOTS, Errno.EMLINK);
@@ -179,7 +175,7 @@ final class SnapshotOps {
     /** Returns an id that no data pool has used, not even before it belonged to this file system. */
     private static long nextId(Request request) {
         long last = request.fs.snapshots().seq();
-        for (long id : request.fs.fileSystem().dataPools()) {
+        for (long id : request.fs.map().dataPools()) {
             PgPool pool = request.fs.cluster().osdMap().pool(id);
             last = Math.max(last, pool == null ? 0 : pool.snapContext().sequence());
         }

@@ -104,10 +104,7 @@ record Target(@Nullable Inode parent, Bytes name, @Nullable Inode inode, long sn
 
     /** Returns the inode. Throws {@link FsError} if there is none. */
     Inode existing() {
-        if (inode == null) {
-            throw new FsError(Errno.ENOENT);
-        }
-        return inode;
+        return FsError.ifNull(inode, Errno.ENOENT);
     }
 
     /** Returns the inode for a change. Throws {@link FsError} if there is none, or if it is in a snapshot. */
@@ -118,10 +115,7 @@ record Target(@Nullable Inode parent, Bytes name, @Nullable Inode inode, long sn
 
     /** Returns the directory of the last name. Throws {@link FsError} if there is none. */
     Inode directory() {
-        if (parent == null) {
-            throw new FsError(Errno.EINVAL);
-        }
-        return parent;
+        return FsError.ifNull(parent, Errno.EINVAL);
     }
 
     Inode nearest() {

@@ -43,11 +43,9 @@ final class VirtualXattrs {
         String value = Layouts.isLayout(name, now)
                 ? Layouts.text(request, inode, target.snapshot(), name)
                 : now.isDirectory() ? now.policies.getOrDefault(name, DEFAULTS.get(name)) : null;
-        if (value == null) {
-            throw new FsError(Errno.ENODATA);
-        }
-        return Result.of(Result.Effect.NONE, null)
-                .withExtra(new Encoder().struct(1, 1, out -> out.string(value)).toBytes());
+        String found = FsError.ifNull(value, Errno.ENODATA);
+        return Result.EMPTY.withExtra(
+                new Encoder().struct(1, 1, out -> out.string(found)).toBytes());
     }
 
     /** @param value null to remove the attribute */
@@ -60,10 +58,7 @@ final class VirtualXattrs {
         if (name.startsWith(QUOTA)) {
             return setQuota(request, inode, quota(inode.now.quota, name, value));
         }
-        String usual = DEFAULTS.get(name);
-        if (usual == null) {
-            throw new FsError(value == null ? Errno.ENODATA : Errno.EINVAL);
-        }
+        String usual = FsError.ifNull(DEFAULTS.get(name), value == null ? Errno.ENODATA : Errno.EINVAL);
         String checked = value == null ? usual : checked(request, inode, name, value.strip());
         if (name.startsWith(PIN)) {
             checkPin(request, inode, name, checked);
@@ -80,7 +75,7 @@ final class VirtualXattrs {
         boolean valid = switch (name) {
             case PIN -> value.matches("-?\\d{1,3}") && !inode.isRoot();
             case PIN + ".random" -> value.matches("0(\\.\\d{1,9})?|1(\\.0{1,9})?");
-            case Hooks.HOOKS -> value.length() < 1024 && request.hooks().areInstalled(value);
+            case Hooks.HOOKS -> value.length() < 1024 && request.server.hooks.areInstalled(value);
             case SUBVOLUME -> value.equals("0") || value.equals("1") && subvolumeOf(inode.parent) == null;
             default -> value.matches("[01]");
         };

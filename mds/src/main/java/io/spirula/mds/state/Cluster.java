@@ -6,31 +6,11 @@ import io.spirula.common.maps.fs.MdsMap;
 import io.spirula.common.monclient.ClusterLog;
 import io.spirula.common.msgr.Connection;
 import io.spirula.common.types.EntityAddr;
-import java.time.Duration;
 import java.util.List;
 
 /** The settings of a file system and the services of the monitors, as a rank needs them. */
 public interface Cluster {
-    /**
-     * The parts of the MDS map that concern a rank.
-     *
-     * @param epoch the map's epoch, which is higher for each daemon that takes the rank
-     * @param dataPools the data pools, the default one first
-     */
-    record FileSystem(
-            String name,
-            int epoch,
-            long metadataPool,
-            List<Long> dataPools,
-            long maxFileBytes,
-            Duration sessionTimeout,
-            Duration sessionAutoclose,
-            boolean inlineData,
-            boolean allowsSnapshots,
-            long requiredClientFeatures) {}
-
-    FileSystem fileSystem();
-
+    /** Returns the map of the file system. Its epoch is higher for each daemon that takes the rank. */
     MdsMap mdsMap();
 
     /** Sends a message to the daemon that holds another rank. It may be lost. */

@@ -1,6 +1,7 @@
 package io.spirula.mds.state;
 
 import io.spirula.common.types.Errno;
+import org.jspecify.annotations.Nullable;
 
 /** Ends a request that has changed nothing with an error for the client. */
 public final class FsError extends RuntimeException {
@@ -21,5 +22,13 @@ public final class FsError extends RuntimeException {
         if (!condition) {
             throw new FsError(errno);
         }
+    }
+
+    /** Returns a value, or throws if it is null. */
+    public static <T> T ifNull(@Nullable T value, int errno) {
+        if (value == null) {
+            throw new FsError(errno);
+        }
+        return value;
     }
 }

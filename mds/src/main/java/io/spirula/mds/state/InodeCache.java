@@ -9,16 +9,20 @@ import io.spirula.common.types.Errno;
 import io.spirula.mds.store.Journal;
 import io.spirula.mds.store.Table;
 import io.spirula.mds.store.Tables;
+import io.spirula.mds.store.Window;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -97,12 +101,18 @@ public final class InodeCache {
         findWithCopies(ino, inode -> then.accept(inode == null || inode.isCopy ? null : inode));
     }
 
-    /** Passes an inode on as {@link #find} does, and then runs {@code done} in a later task. */
-    public void visit(long ino, Consumer<@Nullable Inode> action, Runnable done) {
-        find(ino, inode -> {
-            action.accept(inode);
+    /** Finds the inodes of some items as {@link #find} does, {@code width} at a time, and then runs a task. */
+    public <T> void visit(
+            int width,
+            Collection<T> items,
+            ToLongFunction<T> ino,
+            BiConsumer<T, @Nullable Inode> action,
+            Runnable then) {
+        BiConsumer<T, Runnable> step = (item, done) -> find(ino.applyAsLong(item), inode -> {
+            action.accept(item, inode);
             reactor.execute(done);
         });
+        Window.run(width, items.iterator(), step, then);
     }
 
     private void findWithCopies(long ino, Consumer<@Nullable Inode> then) {

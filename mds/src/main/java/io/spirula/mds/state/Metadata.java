@@ -1,6 +1,7 @@
 package io.spirula.mds.state;
 
 import io.spirula.common.env.Reactor;
+import io.spirula.common.maps.fs.MdsMap;
 import io.spirula.common.message.cephfs.FileLayout;
 import io.spirula.common.message.cephfs.FilePath;
 import io.spirula.common.message.cephfs.FileTimes;
@@ -8,6 +9,7 @@ import io.spirula.common.message.cephfs.Ownership;
 import io.spirula.common.monclient.ClusterLog;
 import io.spirula.mds.store.Journal;
 import io.spirula.mds.store.MetadataPool;
+import io.spirula.mds.store.ObjectPools;
 import io.spirula.mds.store.Tables;
 import java.time.Instant;
 
@@ -16,6 +18,7 @@ public record Metadata(
         MdsSettings settings,
         Reactor reactor,
         Cluster cluster,
+        ObjectPools pools,
         Journal journal,
         Tables tables,
         InodeCache cache,
@@ -24,7 +27,6 @@ public record Metadata(
         InodeNumbers numbers,
         Damage damage,
         Subtrees subtrees) {
-
     private static final int ROOT_MODE = Ownership.DIRECTORY | 0x1ed;
 
     public static Metadata of(MdsSettings settings, Reactor reactor, Cluster cluster, MetadataPool pool) {
@@ -38,6 +40,7 @@ public record Metadata(
                 settings,
                 reactor,
                 cluster,
+                pool.pools(),
                 journal,
                 tables,
                 cache,
@@ -60,13 +63,13 @@ public record Metadata(
         return cluster.log();
     }
 
-    public Cluster.FileSystem fileSystem() {
-        return cluster.fileSystem();
+    public MdsMap map() {
+        return cluster.mdsMap();
     }
 
     /** Returns the layout of files for which no directory has another one. */
     public FileLayout defaultLayout() {
-        return FileLayout.defaultIn(fileSystem().dataPools().getFirst());
+        return FileLayout.defaultIn(map().dataPools().getFirst());
     }
 
     /** Creates an empty root directory. */

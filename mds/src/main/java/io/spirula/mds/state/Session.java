@@ -6,6 +6,7 @@ import io.spirula.common.command.CommandCall;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Decoder;
 import io.spirula.common.encoding.Encoder;
+import io.spirula.common.maps.fs.MdsMap;
 import io.spirula.common.message.Message;
 import io.spirula.common.message.mon.MdsMapMessage;
 import io.spirula.common.msgr.Connection;
@@ -30,7 +31,6 @@ import org.jspecify.annotations.Nullable;
  * any more: they are durable, or this client itself would replay them.
  */
 public final class Session implements Journal.Saved {
-
     /** The key in the metadata for the name with which the client has authenticated. */
     public static final String ENTITY = "entity_name";
 
@@ -109,10 +109,10 @@ public final class Session implements Journal.Saved {
     }
 
     /** Returns for how long the client may be silent. An NFS server asks for more time than the file system gives. */
-    public Duration timeout(Cluster.FileSystem settings) {
+    public Duration timeout(MdsMap settings) {
         String asked = metadata.get("timeout");
-        long usual = settings.sessionTimeout().toSeconds();
-        long most = settings.sessionAutoclose().toSeconds();
+        long usual = settings.sessionTimeoutSeconds();
+        long most = settings.sessionAutocloseSeconds();
         boolean isValid = asked != null && asked.matches("\\d{1,9}");
         return Duration.ofSeconds(isValid ? Math.max(usual, Math.min(Long.parseLong(asked), most)) : usual);
     }

@@ -13,7 +13,7 @@ import java.util.stream.Collectors;
  * deleted in it meanwhile belong to it, too. Its path, and all that it inherits, stay the same.
  */
 public final class Subtree {
-    public static final Codec<Subtree> CODEC = Codec.of(Subtree::encode, Subtree::decode);
+    public static final Codec<Subtree> CODEC = Codec.struct(1, 1, Subtree::encode, Subtree::decode);
 
     /** The place of a subtree, as one of its two ranks sees it. */
     public enum Phase {
@@ -73,20 +73,16 @@ public final class Subtree {
         return root == directory || path.stream().anyMatch(link -> link.directory() == directory);
     }
 
-    private void encode(Encoder whole) {
-        whole.struct(1, 1, out -> {
-            out.u64(id).u64(root).u32(rank).u32(spread);
-            out.list(path, (link, o) -> o.u64(link.directory()).bytes(link.name()));
-            out.put(TreeStats.CODEC, counted);
-        });
+    private void encode(Encoder out) {
+        out.u64(id).u64(root).u32(rank).u32(spread);
+        out.list(path, (link, o) -> o.u64(link.directory()).bytes(link.name()));
+        out.put(TreeStats.CODEC, counted);
     }
 
-    private static Subtree decode(Decoder whole) {
-        return whole.struct(1, (in, version) -> {
-            var subtree = new Subtree(
-                    in.u64(), in.u64(), in.i32(), in.i32(), in.list(12, d -> new Inode.Link(d.u64(), d.name())));
-            subtree.counted = in.get(TreeStats.CODEC);
-            return subtree;
-        });
+    private static Subtree decode(Decoder in) {
+        var subtree = new Subtree(
+                in.u64(), in.u64(), in.i32(), in.i32(), in.list(12, d -> new Inode.Link(d.u64(), d.name())));
+        subtree.counted = in.get(TreeStats.CODEC);
+        return subtree;
     }
 }

@@ -68,7 +68,7 @@ public final class Journal {
 
     /** Returns the rank whose changes the journal holds. */
     public int rank() {
-        return pool.rank;
+        return pool.rank();
     }
 
     /** Starts the journal of a new rank, unless the pool has one. A journal that has lost its head gets one. */

@@ -17,7 +17,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** The objects of the metadata pool. Any error but a missing object stops the rank: its callback never runs. */
-public final class MetadataPool {
+public record MetadataPool(ObjectPools pools, long id, int rank, Failures failures) {
     /** Handles the failures after which a rank cannot continue. */
     public interface Failures {
         /** Called if an OSD refuses a call, for example because this daemon is blocklisted. */
@@ -25,18 +25,6 @@ public final class MetadataPool {
 
         /** Called if the journal or a table of the whole file system cannot be decoded. */
         void damaged(String why);
-    }
-
-    private final ObjectPools pools;
-    private final long id;
-    final int rank;
-    private final Failures failures;
-
-    public MetadataPool(ObjectPools pools, long id, int rank, Failures failures) {
-        this.rank = rank;
-        this.pools = pools;
-        this.id = id;
-        this.failures = failures;
     }
 
     String segment(long number) {

@@ -46,28 +46,22 @@ public final class ObjectOps {
     }
 
     static ObjectOp page(Bytes after, int max) {
-        return new ObjectOp(
-                OsdOpCode.OMAPGETVALS,
-                new Encoder().bytes(after).u64(max).bytes(Bytes.EMPTY).toBytes());
+        return op(OsdOpCode.OMAPGETVALS, new Encoder().bytes(after).u64(max).bytes(Bytes.EMPTY));
     }
 
     static ObjectOp values(Collection<Bytes> keys) {
-        return new ObjectOp(
-                OsdOpCode.OMAPGETVALSBYKEYS,
-                new Encoder().list(keys, (k, o) -> o.bytes(k)).toBytes());
+        return op(OsdOpCode.OMAPGETVALSBYKEYS, new Encoder().list(keys, (k, o) -> o.bytes(k)));
     }
 
     static ObjectOp set(Map<Bytes, Bytes> entries) {
-        return new ObjectOp(
-                OsdOpCode.OMAPSETVALS,
-                new Encoder()
-                        .map(entries, (k, o) -> o.bytes(k), (v, o) -> o.bytes(v))
-                        .toBytes());
+        return op(OsdOpCode.OMAPSETVALS, new Encoder().map(entries, (k, o) -> o.bytes(k), (v, o) -> o.bytes(v)));
     }
 
     static ObjectOp remove(Collection<Bytes> keys) {
-        return new ObjectOp(
-                OsdOpCode.OMAPRMKEYS,
-                new Encoder().list(keys, (k, o) -> o.bytes(k)).toBytes());
+        return op(OsdOpCode.OMAPRMKEYS, new Encoder().list(keys, (k, o) -> o.bytes(k)));
+    }
+
+    private static ObjectOp op(OsdOpCode code, Encoder input) {
+        return new ObjectOp(code, input.toBytes());
     }
 }

@@ -16,16 +16,8 @@ import java.util.stream.Stream;
  * Reads tables: the entries of their objects, with the journal's changes on top. A read returns the state at its start,
  * or a newer one of each key. Callbacks run in a later task.
  */
-public final class Tables {
+public record Tables(MetadataPool pool, Journal journal) {
     private static final int PAGE = 1024;
-
-    private final MetadataPool pool;
-    private final Journal journal;
-
-    public Tables(MetadataPool pool, Journal journal) {
-        this.pool = pool;
-        this.journal = journal;
-    }
 
     /** Lists the tables of a kind that have an object. Those that only the journal has are missing. */
     public void ids(Table.Kind kind, Consumer<NavigableSet<Long>> then) {
