@@ -18,6 +18,7 @@ import io.spirula.common.pg.ListWatchersResponse;
 import io.spirula.common.pg.LockInfo;
 import io.spirula.common.pg.LockType;
 import io.spirula.common.pg.NotifyReplies;
+import io.spirula.common.pg.PgNlsResponse;
 import io.spirula.common.types.EntityId;
 import io.spirula.common.types.Errno;
 import io.spirula.common.types.ObjectId;
@@ -92,6 +93,10 @@ public final class AsyncIoCtx {
 
     Duration timeout() {
         return settings.timeout();
+    }
+
+    private <T> CompletableFuture<T> call(Supplier<CompletableFuture<T>> start) {
+        return client.call(start, callbacks);
     }
 
     private What what(Bytes object) {
@@ -253,7 +258,7 @@ public final class AsyncIoCtx {
         if (request.existing()) {
             op.assertExists();
         }
-        op.exec("lock", "lock", request.encode(type));
+        op.exec("lock", "lock", lockInput(out -> request.encode(type, out)));
         return run(object, op);
     }
 
@@ -271,17 +276,18 @@ public final class AsyncIoCtx {
 
     private CompletableFuture<Void> callLock(Bytes object, String method, Consumer<Encoder> input) {
         WriteOperation op = new WriteOperation();
-        op.exec("lock", method, new Encoder().struct(1, 1, input).toBytes());
+        op.exec("lock", method, lockInput(input));
         return run(object, op);
+    }
+
+    private static Bytes lockInput(Consumer<Encoder> fields) {
+        return new Encoder().struct(1, 1, fields).toBytes();
     }
 
     /** Returns the type and the lockers of a lock. It has no lockers if it is free or was never taken. */
     public CompletableFuture<LockInfo> lockInfo(Bytes object, String name) {
         ReadOperation op = new ReadOperation();
-        Step<Bytes> info = op.exec(
-                "lock",
-                "get_info",
-                new Encoder().struct(1, 1, out -> out.string(name)).toBytes());
+        Step<Bytes> info = op.exec("lock", "get_info", lockInput(out -> out.string(name)));
         return start(
                 object, op, OsdOp.FLAG_READ, reply -> LockInfo.CODEC.fromBytes(new OperationResult(reply).get(info)));
     }
@@ -317,20 +323,18 @@ public final class AsyncIoCtx {
      * snapshots are self-managed.
      */
     public CompletableFuture<PoolSnap> createSnapshot(String name) {
-        return client.call(
-                () -> client.newestMap().thenCompose(map -> {
-                    if (find(map, name).isPresent()) {
-                        throw new RadosException(Errno.EEXIST, what(name));
-                    }
-                    return client.changePool(PoolOp.CREATE_SNAP, pool.id, 0, name, what(name))
-                            .thenCompose(reply -> findSnapshot(name));
-                }),
-                callbacks);
+        return call(() -> client.newestMap().thenCompose(map -> {
+            if (find(map, name).isPresent()) {
+                throw new RadosException(Errno.EEXIST, what(name));
+            }
+            return client.changePool(PoolOp.CREATE_SNAP, pool.id, 0, name, what(name))
+                    .thenCompose(reply -> findSnapshot(name));
+        }));
     }
 
     /** Returns a snapshot of the whole pool. Fails with ENOENT if it does not exist. */
     public CompletableFuture<PoolSnap> snapshot(String name) {
-        return client.call(() -> findSnapshot(name), callbacks);
+        return call(() -> findSnapshot(name));
     }
 
     private CompletableFuture<PoolSnap> findSnapshot(String name) {
@@ -355,13 +359,10 @@ public final class AsyncIoCtx {
     }
 
     /** Removes a snapshot of the whole pool. Fails with ENOENT if it does not exist. */
-    @SuppressWarnings("NullAway") // the only value of Void
     public CompletableFuture<Void> removeSnapshot(String name) {
-        return client.call(
-                () -> findSnapshot(name)
-                        .thenCompose(s -> client.changePool(PoolOp.DELETE_SNAP, pool.id, 0, name, what(name)))
-                        .thenApply(reply -> null),
-                callbacks);
+        return call(() -> findSnapshot(name)
+                .thenCompose(s -> client.changePool(PoolOp.DELETE_SNAP, pool.id, 0, name, what(name)))
+                .thenAccept(reply -> {}));
     }
 
     /**
@@ -370,21 +371,15 @@ public final class AsyncIoCtx {
      */
     public CompletableFuture<Long> createSelfManagedSnapshot() {
         String what = "a snapshot in pool '" + pool.name + "'";
-        return client.call(
-                () -> client.changePool(PoolOp.CREATE_UNMANAGED_SNAP, pool.id, 0, "", what)
-                        .thenApply(
-                                reply -> new Decoder(Objects.requireNonNullElse(reply.response(), Bytes.EMPTY)).u64()),
-                callbacks);
+        return call(() -> client.changePool(PoolOp.CREATE_UNMANAGED_SNAP, pool.id, 0, "", what)
+                .thenApply(reply -> new Decoder(Objects.requireNonNullElse(reply.response(), Bytes.EMPTY)).u64()));
     }
 
     /** Removes a self-managed snapshot. The cluster deletes its data. */
-    @SuppressWarnings("NullAway") // the only value of Void
     public CompletableFuture<Void> removeSelfManagedSnapshot(long snapshot) {
         String what = "snapshot " + Long.toUnsignedString(snapshot) + " in pool '" + pool.name + "'";
-        return client.call(
-                () -> client.changePool(PoolOp.DELETE_UNMANAGED_SNAP, pool.id, snapshot, "", what)
-                        .thenApply(reply -> null),
-                callbacks);
+        return call(() -> client.changePool(PoolOp.DELETE_UNMANAGED_SNAP, pool.id, snapshot, "", what)
+                .thenAccept(reply -> {}));
     }
 
     /** Gives an object the contents that it had in a snapshot. Removes it if it did not exist then. */
@@ -515,7 +510,7 @@ public final class AsyncIoCtx {
             throw new IllegalArgumentException("max is " + max);
         }
         EventReads reads = new EventReads(this, max);
-        return client.call(() -> CompletableFuture.completedFuture(after).thenCompose(reads::read), callbacks);
+        return call(() -> CompletableFuture.completedFuture(after).thenCompose(reads::read));
     }
 
     /**
@@ -524,7 +519,7 @@ public final class AsyncIoCtx {
      */
     public CompletableFuture<Void> acknowledgeEvents(EventPosition upTo) {
         EventReads reads = new EventReads(this, 1);
-        return client.call(() -> CompletableFuture.completedFuture(upTo).thenCompose(reads::acknowledge), callbacks);
+        return call(() -> CompletableFuture.completedFuture(upTo).thenCompose(reads::acknowledge));
     }
 
     /** One page of a listing, and the position of the next one. */
@@ -560,16 +555,10 @@ public final class AsyncIoCtx {
                 AsyncIoCtx::readListing);
     }
 
-    /** Ceph: pg_nls_response_t. */
     private static Listing readListing(OsdOpReply reply) {
-        return new Decoder(firstOutput(reply)).struct(1, (in, version) -> {
-            ObjectCursor next = new ObjectCursor(in.get(ObjectId.CODEC));
-            int count = in.count(12);
-            List<ListedObject> objects = new ArrayList<>(count);
-            for (int i = 0; i < count; i++) {
-                objects.add(new ListedObject(in.name(), in.name(), in.name()));
-            }
-            return new Listing(objects, next);
-        });
+        PgNlsResponse page = PgNlsResponse.CODEC.fromBytes(firstOutput(reply));
+        List<ListedObject> objects = new ArrayList<>(page.entries().size());
+        page.entries().forEach(e -> objects.add(new ListedObject(e.namespace(), e.name(), e.locator())));
+        return new Listing(objects, new ObjectCursor(page.handle()));
     }
 }

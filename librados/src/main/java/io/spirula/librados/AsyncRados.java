@@ -102,10 +102,9 @@ public final class AsyncRados {
         return call(() -> idOf(name).thenCompose(id -> change(PoolOp.DELETE, id, name)));
     }
 
-    @SuppressWarnings("NullAway") // the only value of Void
     private CompletableFuture<Void> change(int op, long pool, String name) {
         return client.changePool(op, pool, 0, op == PoolOp.DELETE ? "delete" : name, "pool '" + name + "'")
-                .thenApply(reply -> null);
+                .thenAccept(reply -> {});
     }
 
     // The cluster.

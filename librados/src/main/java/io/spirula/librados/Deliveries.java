@@ -60,14 +60,12 @@ final class Deliveries {
     }
 
     private void run() {
-        Runnable next = next();
-        while (next != null) {
+        for (Runnable next = next(); next != null; next = next()) {
             try {
                 next.run();
             } catch (RuntimeException e) {
                 LOG.warn("a watch's handler failed", e);
             }
-            next = next();
         }
     }
 

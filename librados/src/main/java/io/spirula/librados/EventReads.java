@@ -13,7 +13,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.function.Function;
 
 /**
@@ -53,15 +52,14 @@ final class EventReads {
         PgPool pool = pool();
         int merge = pool.lastPgMergeMeta().readyEpoch();
         if (merge != from.merge()) {
-            return findLocators(ObjectCursor.START, new TreeMap<>())
-                    .thenCompose(found -> read(withLocators(from, merge, found)));
+            return findLocators(ObjectCursor.START, new TreeMap<>(from.newest()))
+                    .thenCompose(found -> read(new EventPosition(merge, found)));
         }
         TreeMap<String, String> newest = new TreeMap<>(from.newest());
         EventObjects.locators(pool, pool.pgNum()).forEach(locator -> newest.putIfAbsent(locator.utf8(), ""));
         List<GroupRead> groups = new ArrayList<>();
         newest.forEach((locator, key) -> groups.add(new GroupRead(Bytes.of(locator), key)));
-        CompletableFuture<?>[] reads = groups.stream().map(GroupRead::start).toArray(CompletableFuture[]::new);
-        return CompletableFuture.allOf(reads).thenCompose(all -> {
+        return all(groups, GroupRead::start).thenCompose(all -> {
             // If groups merged meanwhile, older events may have been added to an object that was read before them.
             return pool().pgNum() == pool.pgNum() ? CompletableFuture.completedFuture(merge(groups, from)) : read(from);
         });
@@ -73,15 +71,10 @@ final class EventReads {
      */
     private CompletableFuture<TreeMap<String, String>> findLocators(ObjectCursor from, TreeMap<String, String> found) {
         return io.list(from, LISTING_PAGE).thenCompose(page -> {
-            page.objects().forEach(object -> found.put(object.locatorKey().utf8(), ""));
+            page.objects()
+                    .forEach(object -> found.putIfAbsent(object.locatorKey().utf8(), ""));
             return page.next().isEnd() ? CompletableFuture.completedFuture(found) : findLocators(page.next(), found);
         });
-    }
-
-    private static EventPosition withLocators(EventPosition from, int merge, TreeMap<String, String> found) {
-        TreeMap<String, String> newest = new TreeMap<>(found);
-        newest.putAll(from.newest());
-        return new EventPosition(merge, newest);
     }
 
     private static EventPage merge(List<GroupRead> groups, EventPosition from) {
@@ -155,14 +148,8 @@ final class EventReads {
 
     /** Ignores a missing event object, because another reader may have removed it. */
     private static <T> CompletableFuture<T> ignoringAbsence(CompletableFuture<T> operation, T instead) {
-        return operation.exceptionally(error -> {
-            Throwable cause =
-                    error instanceof CompletionException && error.getCause() != null ? error.getCause() : error;
-            if (cause instanceof RadosException failure && failure.is(Errno.ENOENT)) {
-                return instead;
-            }
-            throw new CompletionException(cause);
-        });
+        return operation.exceptionallyCompose(error ->
+                RadosException.of(error).is(Errno.ENOENT) ? CompletableFuture.completedFuture(instead) : operation);
     }
 
     /** The events that were read from the event objects with one locator key. */

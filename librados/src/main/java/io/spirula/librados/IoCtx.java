@@ -38,7 +38,7 @@ public final class IoCtx {
     private static final int OMAP_PAGE = 1000;
 
     /** Completes its futures on the reactor: the builder's executor may have no thread left but the one that waits. */
-    private final AsyncIoCtx async;
+    final AsyncIoCtx async;
 
     IoCtx(AsyncIoCtx async) {
         this.async = async;
@@ -378,10 +378,6 @@ public final class IoCtx {
 
     public OperationResult operate(Bytes object, WriteOperation operation) {
         return await(() -> async.operate(object, operation));
-    }
-
-    OperationResult operate(Bytes object, WriteOperation operation, int flags) {
-        return await(() -> async.operate(object, operation, flags));
     }
 
     /** Lists the objects of this namespace in the order of their placement. The stream fetches them page by page. */

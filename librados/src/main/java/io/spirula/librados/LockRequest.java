@@ -1,6 +1,5 @@
 package io.spirula.librados;
 
-import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Encoder;
 import io.spirula.common.pg.LockType;
 import java.time.Duration;
@@ -80,18 +79,8 @@ public record LockRequest(
     }
 
     /** Ceph: cls_lock_lock_op. */
-    Bytes encode(LockType type) {
-        return new Encoder()
-                .struct(
-                        1,
-                        1,
-                        out -> out.string(name)
-                                .u8(type.code())
-                                .string(cookie)
-                                .string(tag)
-                                .string(description)
-                                .span(duration)
-                                .u8(renewal.flag))
-                .toBytes();
+    void encode(LockType type, Encoder out) {
+        out.string(name).u8(type.code()).string(cookie).string(tag).string(description);
+        out.span(duration).u8(renewal.flag);
     }
 }

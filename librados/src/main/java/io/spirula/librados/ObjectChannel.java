@@ -93,14 +93,10 @@ public final class ObjectChannel implements SeekableByteChannel {
         byte[] data = new byte[Math.min(source.remaining(), MAX_BYTES)];
         source.get(source.position(), data);
         if (data.length > 0) {
-            call(() -> {
-                if (appends) {
-                    io.append(object, Bytes.wrap(data));
-                } else {
-                    io.write(object, position, Bytes.wrap(data));
-                }
-                return data;
-            });
+            WriteOperation op = appends
+                    ? new WriteOperation().append(Bytes.wrap(data))
+                    : new WriteOperation().write(position, Bytes.wrap(data));
+            call(() -> io.operate(object, op));
         }
         source.position(source.position() + data.length);
         position += data.length;
@@ -138,10 +134,7 @@ public final class ObjectChannel implements SeekableByteChannel {
             throw new IllegalArgumentException("a size of " + size);
         }
         if (size < size()) {
-            call(() -> {
-                io.truncate(object, size);
-                return object;
-            });
+            call(() -> io.operate(object, new WriteOperation().truncate(size)));
         }
         position = Math.min(position, size);
         return this;

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 
 /**
@@ -78,14 +79,8 @@ public abstract sealed class ObjectOperation<SELF extends ObjectOperation<SELF>>
      * object does not exist. A missing key counts as an empty value.
      */
     public SELF compareOmap(Map<Bytes, Bytes> expected) {
-        return add(new ObjectOp(
-                OsdOpCode.OMAP_CMP,
-                new Encoder()
-                        .map(
-                                new TreeMap<>(expected),
-                                (k, o) -> o.bytes(k),
-                                (v, o) -> o.bytes(v).u32(Comparison.EQUAL.code))
-                        .toBytes()));
+        BiConsumer<Bytes, Encoder> isEqual = (value, out) -> out.bytes(value).u32(Comparison.EQUAL.code);
+        return add(OsdOpCode.OMAP_CMP, new Encoder().map(new TreeMap<>(expected), (k, o) -> o.bytes(k), isEqual));
     }
 
     /** Calls a method of an object class. */
@@ -114,6 +109,10 @@ public abstract sealed class ObjectOperation<SELF extends ObjectOperation<SELF>>
 
     SELF add(OsdOpCode code) {
         return add(new ObjectOp(code));
+    }
+
+    SELF add(OsdOpCode code, Encoder input) {
+        return add(new ObjectOp(code, input.toBytes()));
     }
 
     SELF add(ObjectOp op) {

@@ -68,16 +68,12 @@ public final class Rados implements AutoCloseable {
 
     /** Returns the cluster's id. */
     public Uuid fsid() {
-        return osdMap().fsid();
+        return client.osdMap().fsid();
     }
 
     /** Returns this client's number in the cluster. */
     public long instanceId() {
         return client.globalId();
-    }
-
-    OsdMap osdMap() {
-        return client.osdMap();
     }
 
     OsdMap latestOsdMap() {
@@ -105,7 +101,7 @@ public final class Rados implements AutoCloseable {
 
     /** Returns the names of all pools, in the order of their ids. */
     public List<String> pools() {
-        return List.copyOf(osdMap().poolNames().values());
+        return List.copyOf(client.osdMap().poolNames().values());
     }
 
     /** Returns a pool's id. Fails with ENOENT if the pool does not exist. */

@@ -19,7 +19,6 @@ import io.spirula.common.message.mon.MgrMapMessage;
 import io.spirula.common.message.mon.PoolOp;
 import io.spirula.common.message.mon.PoolOpReply;
 import io.spirula.common.monclient.InitialMonitors;
-import io.spirula.common.monclient.MapVersions;
 import io.spirula.common.monclient.MonClient;
 import io.spirula.common.monclient.MonClientListener;
 import io.spirula.common.monclient.MonClientSettings;
@@ -95,7 +94,7 @@ final class RadosClient implements Dispatcher, MonClientListener, MapSource, Aut
         settings = RadosSettings.of(config);
         List<MonInfo> monitors = InitialMonitors.find(config, names(given));
         AuthSettings authSettings = AuthSettings.configured(EntityType.CLIENT, config);
-        Keyring keyring = Credentials.keyring(config);
+        Keyring keyring = RadosInternals.keyring(config);
         RadosEnvironment environment;
         if (given == null) {
             NettyStartupLogs.clientStarts();
@@ -162,11 +161,10 @@ final class RadosClient implements Dispatcher, MonClientListener, MapSource, Aut
 
     /** @param where completes the returned future; null for the reactor */
     <T> CompletableFuture<T> call(Supplier<CompletableFuture<T>> start, @Nullable Executor where) {
-        CompletableFuture<T> result = new CompletableFuture<>();
         if (closed) {
-            result.completeExceptionally(closedException());
-            return result;
+            return CompletableFuture.failedFuture(closedException());
         }
+        CompletableFuture<T> result = new CompletableFuture<>();
         reactor.execute(() -> (closed ? CompletableFuture.<T>failedFuture(closedException()) : start.get())
                 .whenComplete((value, error) -> on(where, () -> finish(result, value, error))));
         return result;
@@ -336,11 +334,7 @@ final class RadosClient implements Dispatcher, MonClientListener, MapSource, Aut
 
     @Override
     public void newestEpoch(LongConsumer answer) {
-        monClient.versions("osdmap", settings.monitorTimeout()).whenComplete((MapVersions v, Throwable e) -> {
-            if (v != null) {
-                answer.accept(v.newest());
-            }
-        });
+        monClient.versions("osdmap", settings.monitorTimeout()).thenAccept(v -> answer.accept(v.newest()));
     }
 
     // Monitors and other daemons: used within call().
@@ -359,11 +353,6 @@ final class RadosClient implements Dispatcher, MonClientListener, MapSource, Aut
         logSubscription = "log-" + level;
         logLine = line;
         monClient.subscribe(logSubscription, 0);
-    }
-
-    private void takeLog(LogMessage log) {
-        monClient.got(logSubscription, log.version());
-        log.entries().forEach(logLine);
     }
 
     // Events.
@@ -395,7 +384,8 @@ final class RadosClient implements Dispatcher, MonClientListener, MapSource, Aut
             monClient.got("mgrmap", map.epoch());
             daemonCommands.managerIs(map);
         } else if (message instanceof LogMessage log) {
-            takeLog(log);
+            monClient.got(logSubscription, log.version());
+            log.entries().forEach(logLine);
         } else if (!daemonCommands.dispatch(message)) {
             objecter.dispatch(connection, message);
         }
@@ -409,16 +399,12 @@ final class RadosClient implements Dispatcher, MonClientListener, MapSource, Aut
     }
 
     @Override
-    public void reset(Connection connection) {
-        lost(connection);
+    public void refused(Connection connection) {
+        reset(connection);
     }
 
     @Override
-    public void refused(Connection connection) {
-        lost(connection);
-    }
-
-    private void lost(Connection connection) {
+    public void reset(Connection connection) {
         boolean toMonitors = monClient.reset(connection);
         if (!daemonCommands.reset(connection) && !toMonitors) {
             objecter.reset(connection);

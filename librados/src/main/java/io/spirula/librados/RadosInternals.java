@@ -2,10 +2,12 @@ package io.spirula.librados;
 
 import io.spirula.common.auth.AuthClient;
 import io.spirula.common.auth.Keyring;
+import io.spirula.common.auth.UnknownKeyType;
 import io.spirula.common.config.Config;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.DataBuffers;
 import io.spirula.common.encoding.LentBuffer;
+import io.spirula.common.encoding.MalformedInput;
 import io.spirula.common.env.Reactor;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.message.mgr.MgrOpen;
@@ -15,6 +17,9 @@ import io.spirula.common.msgr.MessengerOptions;
 import io.spirula.common.msgr.netty.NettyReactor;
 import io.spirula.common.pg.stats.PoolStats;
 import io.spirula.common.types.EntityId;
+import io.spirula.common.types.Errno;
+import java.io.IOException;
+import java.nio.file.NoSuchFileException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -27,6 +32,9 @@ import java.util.random.RandomGenerator;
  * class is not part of the public API and may change in any release.
  */
 public final class RadosInternals {
+    private static final String KEYRINGS =
+            "/etc/ceph/$cluster.$name.keyring,/etc/ceph/$cluster.keyring,/etc/ceph/keyring,/etc/ceph/keyring.bin";
+
     private RadosInternals() {}
 
     /** Creates messengers on an environment's reactor. */
@@ -60,14 +68,27 @@ public final class RadosInternals {
         return RadosEnvironment.on(reactor, DataBuffers.create());
     }
 
-    /** Returns the keys that a client with a configuration would use. */
+    /**
+     * Returns the keyring from the option {@code key}, else from the file {@code keyfile}, else from the first existing
+     * file of {@code keyring}. The keyring is empty if there is no such source. Throws RadosException.
+     */
     public static Keyring keyring(Config config) {
-        return Credentials.keyring(config);
+        try {
+            return Keyring.configured(config, KEYRINGS);
+        } catch (NoSuchFileException e) {
+            throw new RadosException(Errno.ENOENT, "no key file " + e.getFile());
+        } catch (IOException e) {
+            throw new RadosException(Errno.EACCES, "can't read the key: " + e.getMessage(), e);
+        } catch (UnknownKeyType e) {
+            throw new RadosException(Errno.EINVAL, String.valueOf(e.getMessage()), e);
+        } catch (MalformedInput | IllegalArgumentException e) {
+            throw new RadosException(Errno.EINVAL, "not a key: " + e.getMessage(), e);
+        }
     }
 
     /** Returns the newest OSD map that has arrived. */
     public static OsdMap osdMap(Rados rados) {
-        return rados.osdMap();
+        return rados.client.osdMap();
     }
 
     /** Waits for an OSD map that is as new as the monitors' newest one now. */
@@ -81,7 +102,7 @@ public final class RadosInternals {
 
     /** @param flags additional flags {@code OsdOp.FLAG_*}, such as FLAG_FULL_TRY */
     public static OperationResult operate(IoCtx io, Bytes object, WriteOperation operation, int flags) {
-        return io.operate(object, operation, flags);
+        return io.await(() -> io.async.operate(object, operation, flags));
     }
 
     /** @param flags additional flags {@code OsdOp.FLAG_*}, such as FLAG_FULL_TRY */

@@ -3,7 +3,6 @@ package io.spirula.librados;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Decoder;
 import io.spirula.common.encoding.Encoder;
-import io.spirula.common.message.op.ObjectOp;
 import io.spirula.common.message.op.OsdOpCode;
 import io.spirula.common.pg.ListSnapsResponse;
 import io.spirula.common.pg.ListWatchersResponse;
@@ -78,15 +77,12 @@ public final class ReadOperation extends ObjectOperation<ReadOperation> {
     }
 
     <T> Step<T> omap(Bytes after, Bytes prefix, int max, Function<Decoder, T> decode) {
-        add(new ObjectOp(
-                OsdOpCode.OMAPGETVALS,
-                new Encoder().bytes(after).u64(max).bytes(prefix).toBytes()));
+        add(OsdOpCode.OMAPGETVALS, new Encoder().bytes(after).u64(max).bytes(prefix));
         return step(out -> decode.apply(new Decoder(out)));
     }
 
     public Step<OmapKeys> omapKeys(Bytes after, int max) {
-        add(new ObjectOp(
-                OsdOpCode.OMAPGETKEYS, new Encoder().bytes(after).u64(max).toBytes()));
+        add(OsdOpCode.OMAPGETKEYS, new Encoder().bytes(after).u64(max));
         return step(out -> {
             Decoder in = new Decoder(out);
             List<Bytes> keys = in.list(Decoder::name);
@@ -96,9 +92,7 @@ public final class ReadOperation extends ObjectOperation<ReadOperation> {
 
     /** Reads the values of the given keys. Missing keys are left out. */
     public Step<Map<Bytes, Bytes>> omapValues(Collection<Bytes> keys) {
-        add(new ObjectOp(
-                OsdOpCode.OMAPGETVALSBYKEYS,
-                new Encoder().list(new ArrayList<>(keys), (k, o) -> o.bytes(k)).toBytes()));
+        add(OsdOpCode.OMAPGETVALSBYKEYS, new Encoder().list(new ArrayList<>(keys), (k, o) -> o.bytes(k)));
         return step(out -> sorted(new Decoder(out)));
     }
 

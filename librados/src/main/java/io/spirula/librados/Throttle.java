@@ -91,12 +91,8 @@ final class Throttle {
         }
         Reactor.Timer deadline = reactor.schedule(timeout, () -> {
             waiters.removeIf(w -> w.admission == admission);
-            refuse(
-                    admission,
-                    new RadosException(
-                            Errno.ETIMEDOUT,
-                            "waited " + timeout.toMillis() / 1000.0 + " s for room among the operations in flight: "
-                                    + what));
+            String waited = "waited " + timeout.toMillis() / 1000.0 + " s for room among the operations in flight: ";
+            refuse(admission, new RadosException(Errno.ETIMEDOUT, waited + what));
             admit();
         });
         waiters.add(new Waiter(cost, admission, deadline));

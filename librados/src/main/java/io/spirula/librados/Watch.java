@@ -1,7 +1,6 @@
 package io.spirula.librados;
 
 import io.spirula.common.encoding.Bytes;
-import io.spirula.common.message.op.OsdOpReply;
 import io.spirula.common.message.op.WatchNotify;
 import io.spirula.common.types.Errno;
 import io.spirula.librados.objecter.ObjectWatch;
@@ -18,12 +17,14 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Watch implements AutoCloseable {
     private final RadosClient client;
+    private final Object what;
     private final Duration timeout;
     private final Deliveries deliveries;
     private final CompletableFuture<Watch> registered = new CompletableFuture<>();
     private @Nullable ObjectWatch core;
 
-    private Watch(RadosClient client, Duration timeout, WatchHandler handler) {
+    private Watch(RadosClient client, Object what, Duration timeout, WatchHandler handler) {
+        this.what = what;
         this.client = client;
         this.timeout = timeout;
         deliveries = new Deliveries(handler, client.handlers);
@@ -37,20 +38,14 @@ public final class Watch implements AutoCloseable {
             Duration life,
             Duration timeout,
             WatchHandler handler) {
-        Watch watch = new Watch(client, timeout, handler);
+        Watch watch = new Watch(client, what, timeout, handler);
         watch.core = client.objecter
                 .lingers()
-                .watch(object, Math.clamp(life.toSeconds(), 0, Integer.MAX_VALUE), timeout, watch.new Events(what));
+                .watch(object, Math.clamp(life.toSeconds(), 0, Integer.MAX_VALUE), timeout, watch.new Events());
         return watch.registered;
     }
 
     private final class Events implements ObjectWatch.Listener {
-        private final Object what;
-
-        Events(Object what) {
-            this.what = what;
-        }
-
         @Override
         public void registered() {
             registered.complete(Watch.this);
@@ -109,22 +104,15 @@ public final class Watch implements AutoCloseable {
         deliveries.close();
         CompletableFuture<Void> done = new CompletableFuture<>();
         return client.call(() -> {
-            core().end(new Operation.Listener() {
-                @Override
-                @SuppressWarnings("NullAway") // the only value of Void
-                public void answered(OsdOpReply reply) {
-                    if (reply.result() < 0 && reply.result() != -Errno.ENOENT) {
-                        done.completeExceptionally(new RadosException(-reply.result(), "ending a watch"));
-                    } else {
-                        done.complete(null); // an object's watches end with the object
-                    }
-                }
-
-                @Override
-                public void failed(int errno, String reason) {
-                    done.completeExceptionally(new RadosException(errno, reason));
-                }
-            });
+            core().end(Operation.Listener.of(
+                    reply -> {
+                        if (reply.result() < 0 && reply.result() != -Errno.ENOENT) {
+                            done.completeExceptionally(new RadosException(-reply.result(), "ending a watch"));
+                        } else {
+                            done.complete(null); // an object's watches end with the object
+                        }
+                    },
+                    (errno, reason) -> done.completeExceptionally(new RadosException(errno, reason))));
             return done;
         });
     }

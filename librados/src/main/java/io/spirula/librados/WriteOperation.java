@@ -67,23 +67,18 @@ public final class WriteOperation extends ObjectOperation<WriteOperation> {
     }
 
     public WriteOperation setOmap(Map<Bytes, Bytes> entries) {
-        return add(new ObjectOp(
+        return add(
                 OsdOpCode.OMAPSETVALS,
-                new Encoder()
-                        .map(new TreeMap<>(entries), (k, o) -> o.bytes(k), (v, o) -> o.bytes(v))
-                        .toBytes()));
+                new Encoder().map(new TreeMap<>(entries), (k, o) -> o.bytes(k), (v, o) -> o.bytes(v)));
     }
 
     public WriteOperation removeOmap(Collection<Bytes> keys) {
-        return add(new ObjectOp(
-                OsdOpCode.OMAPRMKEYS,
-                new Encoder().list(new TreeSet<>(keys), (k, o) -> o.bytes(k)).toBytes()));
+        return add(OsdOpCode.OMAPRMKEYS, new Encoder().list(new TreeSet<>(keys), (k, o) -> o.bytes(k)));
     }
 
     /** Removes the omap's keys from {@code from} on and before {@code to}. */
     public WriteOperation removeOmapRange(Bytes from, Bytes to) {
-        return add(new ObjectOp(
-                OsdOpCode.OMAPRMKEYRANGE, new Encoder().bytes(from).bytes(to).toBytes()));
+        return add(OsdOpCode.OMAPRMKEYRANGE, new Encoder().bytes(from).bytes(to));
     }
 
     public WriteOperation clearOmap() {

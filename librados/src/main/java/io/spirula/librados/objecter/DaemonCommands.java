@@ -34,15 +34,13 @@ import org.jspecify.annotations.Nullable;
 public final class DaemonCommands {
     private static final Duration RETRY = Duration.ofMillis(250);
 
-    private sealed interface Target {
-        record OfOsd(int osd) implements Target {}
-
-        record OfPg(PgId pg) implements Target {}
-
-        record Manager(boolean tell) implements Target {}
-
-        record Monitor(String name, EntityAddrs addrs) implements Target {}
-    }
+    /**
+     * The receiver of a command.
+     *
+     * @param connection returns null while the daemon cannot be reached
+     * @param waitingFor describes the daemon for the error at a timeout
+     */
+    private record Target(Supplier<@Nullable Connection> connection, Supplier<String> waitingFor) {}
 
     private static final class Pending {
         final Target target;
@@ -84,7 +82,8 @@ public final class DaemonCommands {
         if (map != null && !map.isUp(osd)) {
             return failed(Errno.ENXIO, "osd." + osd + " is down");
         }
-        return submit(new Target.OfOsd(osd), json, input, timeout);
+        var target = new Target(() -> objecter.connectionTo(osd), () -> "from osd." + osd);
+        return submit(target, false, json, input, timeout);
     }
 
     public CompletableFuture<CommandOutcome> pg(PgId pg, List<String> json, Bytes input, Duration timeout) {
@@ -92,7 +91,8 @@ public final class DaemonCommands {
         if (map != null && map.pool(pg.pool()) == null) {
             return failed(Errno.ENOENT, "placement group " + pg + " does not exist");
         }
-        return submit(new Target.OfPg(pg), json, input, timeout);
+        var target = new Target(() -> objecter.connectionTo(pg), () -> "from the primary OSD of placement group " + pg);
+        return submit(target, false, json, input, timeout);
     }
 
     /**
@@ -100,7 +100,9 @@ public final class DaemonCommands {
      *     Source: mgr/MgrClient.cc
      */
     public CompletableFuture<CommandOutcome> manager(List<String> json, Bytes input, boolean tell, Duration timeout) {
-        return submit(new Target.Manager(tell), json, input, timeout);
+        Supplier<String> waitingFor = () ->
+                managerAddrs.isEmpty() ? "because there is no active manager" : "from the manager at " + managerAddrs;
+        return submit(new Target(this::managerConnection, waitingFor), !tell, json, input, timeout);
     }
 
     /** Sends a command to one monitor, given by its name or rank. */
@@ -111,27 +113,30 @@ public final class DaemonCommands {
             name = map.ranks().get(Integer.parseInt(name));
         }
         EntityAddrs addrs = map.addrs(name);
-        return addrs == null
-                ? failed(Errno.ENOENT, "there is no monitor " + nameOrRank)
-                : submit(new Target.Monitor(name, addrs), json, input, timeout);
+        if (addrs == null) {
+            return failed(Errno.ENOENT, "there is no monitor " + nameOrRank);
+        }
+        String from = "from mon." + name + " at " + addrs;
+        var target = new Target(() -> messenger.connect(EntityType.MON, addrs), () -> from);
+        return submit(target, false, json, input, timeout);
     }
 
     private static CompletableFuture<CommandOutcome> failed(int errno, String what) {
         return CompletableFuture.failedFuture(new MonClientException(errno, what));
     }
 
-    private CompletableFuture<CommandOutcome> submit(Target target, List<String> json, Bytes input, Duration timeout) {
+    private CompletableFuture<CommandOutcome> submit(
+            Target target, boolean forModules, List<String> json, Bytes input, Duration timeout) {
         long tid = ++lastTid;
-        Message message = target instanceof Target.Manager m && !m.tell
-                ? new MgrCommand(tid, fsid.get(), json, input)
-                : new Command(tid, fsid.get(), json, input);
+        Message message =
+                forModules ? new MgrCommand(tid, fsid.get(), json, input) : new Command(tid, fsid.get(), json, input);
         Pending command = new Pending(target, message);
         pending.put(tid, command);
         command.deadline = reactor.schedule(timeout, () -> {
             if (pending.remove(tid) != null) {
                 command.answer.completeExceptionally(new MonClientException(
                         Errno.ETIMEDOUT,
-                        "no answer within " + timeout.toMillis() / 1000.0 + " s " + waitingFor(target)
+                        "no answer within " + timeout.toMillis() / 1000.0 + " s " + target.waitingFor.get()
                                 + " to the command " + String.join(" ", json)));
             }
         });
@@ -139,20 +144,10 @@ public final class DaemonCommands {
         return command.answer;
     }
 
-    private String waitingFor(Target target) {
-        return switch (target) {
-            case Target.OfOsd o -> "from osd." + o.osd;
-            case Target.OfPg p -> "from the primary OSD of placement group " + p.pg;
-            case Target.Monitor m -> "from mon." + m.name + " at " + m.addrs;
-            case Target.Manager m ->
-                managerAddrs.isEmpty() ? "because there is no active manager" : "from the manager at " + managerAddrs;
-        };
-    }
-
     private void sendWhatCanBeSent() {
         boolean waiting = false;
         for (Pending command : pending.values()) {
-            Connection connection = connection(command.target);
+            Connection connection = command.target.connection.get();
             if (connection != null && connection != command.sentOn) {
                 command.sentOn = connection;
                 connection.send(command.message);
@@ -172,15 +167,6 @@ public final class DaemonCommands {
                 sendWhatCanBeSent();
             });
         }
-    }
-
-    private @Nullable Connection connection(Target target) {
-        return switch (target) {
-            case Target.OfOsd o -> objecter.connectionTo(o.osd);
-            case Target.OfPg p -> objecter.connectionTo(p.pg);
-            case Target.Monitor m -> messenger.connect(EntityType.MON, m.addrs);
-            case Target.Manager m -> managerConnection();
-        };
     }
 
     @Nullable

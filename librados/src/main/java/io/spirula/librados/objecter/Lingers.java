@@ -1,6 +1,5 @@
 package io.spirula.librados.objecter;
 
-import io.spirula.common.env.Reactor;
 import io.spirula.common.message.op.WatchNotify;
 import io.spirula.common.msgr.Connection;
 import java.time.Duration;
@@ -23,15 +22,13 @@ public final class Lingers {
      */
     private static final Duration TICK = Duration.ofSeconds(5);
 
-    private final Reactor reactor;
     private final Objecter objecter;
     private final SortedMap<Long, Linger> byCookie = new TreeMap<>();
     private final SortedSet<Long> sendAgain = new TreeSet<>();
     private long lastCookie;
     private boolean ticking;
 
-    Lingers(Reactor reactor, Objecter objecter) {
-        this.reactor = reactor;
+    Lingers(Objecter objecter) {
         this.objecter = objecter;
     }
 
@@ -44,7 +41,7 @@ public final class Lingers {
      */
     public ObjectWatch watch(
             OperationTarget.OfObject object, int seconds, Duration timeout, ObjectWatch.Listener listener) {
-        ObjectWatch watch = new ObjectWatch(++lastCookie, object, seconds, timeout, reactor, objecter, listener);
+        ObjectWatch watch = new ObjectWatch(++lastCookie, object, seconds, timeout, objecter, listener);
         begin(watch);
         return watch;
     }
@@ -52,7 +49,7 @@ public final class Lingers {
     /** Notifies all watchers of an object. {@code listener} gets their replies. */
     public void notify(
             OperationTarget.OfObject object, ObjectNotify.Question question, ObjectNotify.Listener listener) {
-        begin(new ObjectNotify(++lastCookie, object, question, reactor, objecter, listener));
+        begin(new ObjectNotify(++lastCookie, object, question, objecter, listener));
     }
 
     private void begin(Linger linger) {
@@ -96,15 +93,7 @@ public final class Lingers {
         }
     }
 
-    boolean use(OsdSession session) {
-        return !at(session).isEmpty();
-    }
-
-    void sendAgain(OsdSession session) {
-        at(session).forEach(Linger::send);
-    }
-
-    private List<Linger> at(OsdSession session) {
+    List<Linger> at(OsdSession session) {
         return byCookie.values().stream()
                 .filter(l -> l.registration().session == session)
                 .toList();
@@ -113,7 +102,7 @@ public final class Lingers {
     private void startTicking() {
         if (!ticking) {
             ticking = true;
-            reactor.schedule(TICK, () -> {
+            objecter.reactor.schedule(TICK, () -> {
                 ticking = false;
                 if (!byCookie.isEmpty()) {
                     objecter.requestNewerMap();

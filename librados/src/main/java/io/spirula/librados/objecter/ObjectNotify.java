@@ -5,7 +5,6 @@ import io.spirula.common.encoding.Decoder;
 import io.spirula.common.encoding.Encoder;
 import io.spirula.common.encoding.MalformedInput;
 import io.spirula.common.env.Reactor;
-import io.spirula.common.maps.pool.SnapContext;
 import io.spirula.common.message.op.ObjectOp;
 import io.spirula.common.message.op.ObjectOpArgs;
 import io.spirula.common.message.op.OsdOp;
@@ -14,16 +13,13 @@ import io.spirula.common.message.op.OsdOpReply;
 import io.spirula.common.message.op.WatchNotify;
 import io.spirula.common.pg.NotifyReplies;
 import io.spirula.common.types.Errno;
-import io.spirula.common.types.ObjectId;
 import java.time.Duration;
-import java.time.Instant;
-import java.util.List;
 
 /**
  * A notification, until its watchers have replied or its timeout has passed. A new primary does not know it, so it is
  * sent there again under a new number.
  */
-public final class ObjectNotify implements Linger {
+public final class ObjectNotify extends Linger {
     private static final int OBSOLETE_VERSION = 1;
 
     /**
@@ -43,10 +39,7 @@ public final class ObjectNotify implements Linger {
         void failed(int errno, String reason);
     }
 
-    private final long cookie;
-    private final OperationTarget.OfObject object;
     private final Question question;
-    private final Objecter objecter;
     private final Listener listener;
     private final Reactor.Timer deadline;
     private Operation registration;
@@ -54,28 +47,16 @@ public final class ObjectNotify implements Linger {
     private long id;
 
     ObjectNotify(
-            long cookie,
-            OperationTarget.OfObject object,
-            Question question,
-            Reactor reactor,
-            Objecter objecter,
-            Listener listener) {
-        this.cookie = cookie;
-        this.object = object;
+            long cookie, OperationTarget.OfObject object, Question question, Objecter objecter, Listener listener) {
+        super(cookie, object, question.timeout, objecter);
         this.question = question;
-        this.objecter = objecter;
         this.listener = listener;
         registration = ask();
-        deadline = reactor.schedule(
+        deadline = objecter.reactor.schedule(
                 question.timeout,
                 () -> fail(
                         Errno.ETIMEDOUT,
                         "waited " + question.timeout.toMillis() / 1000.0 + " s for the watchers of " + object));
-    }
-
-    @Override
-    public long cookie() {
-        return cookie;
     }
 
     @Override
@@ -97,30 +78,16 @@ public final class ObjectNotify implements Linger {
                 .u32(question.seconds)
                 .bytes(question.payload)
                 .toBytes();
-        return new Operation(
-                object,
-                List.of(new ObjectOp(OsdOpCode.NOTIFY, new ObjectOpArgs.Notify(cookie), input)),
-                OsdOp.FLAG_READ,
-                SnapContext.EMPTY,
-                ObjectId.HEAD,
-                Instant.EPOCH,
-                question.timeout,
-                new Operation.Listener() {
-                    @Override
-                    public void answered(OsdOpReply reply) {
-                        if (reply.result() < 0) {
-                            fail(-reply.result(), object.toString());
-                        } else if (!reply.ops().isEmpty()
-                                && reply.ops().get(0).output().size() >= 8) {
-                            id = new Decoder(reply.ops().get(0).output()).u64();
-                        }
-                    }
+        ObjectOp op = new ObjectOp(OsdOpCode.NOTIFY, new ObjectOpArgs.Notify(cookie), input);
+        return operation(op, OsdOp.FLAG_READ, Operation.Listener.of(this::answered, this::fail));
+    }
 
-                    @Override
-                    public void failed(int errno, String reason) {
-                        fail(errno, reason);
-                    }
-                });
+    private void answered(OsdOpReply reply) {
+        if (reply.result() < 0) {
+            fail(-reply.result(), object.toString());
+        } else if (!reply.ops().isEmpty() && reply.ops().get(0).output().size() >= 8) {
+            id = new Decoder(reply.ops().get(0).output()).u64();
+        }
     }
 
     @Override

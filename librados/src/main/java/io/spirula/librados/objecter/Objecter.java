@@ -33,12 +33,11 @@ import org.jspecify.annotations.Nullable;
  * <p>Source: Ceph's osdc/Objecter.cc; the names follow it.
  */
 public final class Objecter {
-
     private static final Duration TICK = Duration.ofMillis(250);
     /** The duration of an operation after which a newer map is requested. Ceph: objecter_timeout. */
     private static final Duration LAGGY = Duration.ofSeconds(10);
 
-    private final Reactor reactor;
+    final Reactor reactor;
     private final MapSource maps;
     private final long features;
 
@@ -62,8 +61,8 @@ public final class Objecter {
         this.maps = maps;
         this.features = features;
         mapWaiters = new MapWaiters(reactor);
-        lingers = new Lingers(reactor, this);
-        sessions = new OsdSessions(reactor, messenger, new SessionUser());
+        lingers = new Lingers(this);
+        sessions = new OsdSessions(messenger, this);
     }
 
     /**
@@ -81,7 +80,7 @@ public final class Objecter {
 
     /** Returns the newest map; null before the first one. */
     public @Nullable OsdMap map() {
-        return placement == null ? null : placement.map();
+        return placement == null ? null : placement.map;
     }
 
     public MapWaiters mapWaiters() {
@@ -147,7 +146,7 @@ public final class Objecter {
     }
 
     private @Nullable OsdSession session(int osd) {
-        return sessions.with(osd, Objects.requireNonNull(placement).map());
+        return sessions.with(osd, Objects.requireNonNull(placement).map);
     }
 
     private void send(Operation op, OsdSession session) {
@@ -301,7 +300,7 @@ public final class Objecter {
             lingers.sendAgain();
             resend.sort(Comparator.comparingLong(op -> op.tid));
             resend.stream().distinct().filter(this::isUnderWay).forEach(this::dispatch);
-            mapWaiters.reached(placement.map());
+            mapWaiters.reached(placement.map);
         }
         if (delivery.wantsWhole()) {
             maps.request(0, false);
@@ -374,36 +373,27 @@ public final class Objecter {
 
     // Sessions.
 
-    private final class SessionUser implements OsdSessions.User {
-        @Override
-        public boolean needs(OsdSession session) {
-            return !of(session).isEmpty() || lingers.use(session);
-        }
+    boolean needs(OsdSession session) {
+        return !of(session).isEmpty() || !lingers.at(session).isEmpty();
+    }
 
-        @Override
-        public void broke(OsdSession session) {
-            // An OSD that died is soon marked down, so a newer map is requested. Meanwhile the OSD may come back.
-            requestNewerMap();
-        }
-
-        @Override
-        public void reopened(OsdSession session) {
-            List<Operation> ops = of(session);
-            lingers.sendAgain(session);
-            for (Operation op : ops) {
-                if (isUnderWay(op) && !op.paused) {
-                    send(op, session);
-                }
+    /** Handles a session that is open again. Everything that was sent before is lost. */
+    void reopened(OsdSession session) {
+        List<Operation> ops = of(session);
+        lingers.at(session).forEach(Linger::send);
+        for (Operation op : ops) {
+            if (isUnderWay(op) && !op.paused) {
+                send(op, session);
             }
         }
+    }
 
-        @Override
-        public void gone(OsdSession session) {
-            lingers.sessionIsGone(session);
-            for (Operation op : of(session)) {
-                op.session = null;
-                resend.add(op);
-            }
+    /** Handles a session whose OSD the map does not have at that address any more. Its operations need another one. */
+    void gone(OsdSession session) {
+        lingers.sessionIsGone(session);
+        for (Operation op : of(session)) {
+            op.session = null;
+            resend.add(op);
         }
     }
 

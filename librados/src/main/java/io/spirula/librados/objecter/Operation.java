@@ -13,6 +13,8 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,6 +29,20 @@ public final class Operation {
 
         /** Called if there is no reply and will be none. */
         void failed(int errno, String reason);
+
+        static Listener of(Consumer<OsdOpReply> answered, BiConsumer<Integer, String> failed) {
+            return new Listener() {
+                @Override
+                public void answered(OsdOpReply reply) {
+                    answered.accept(reply);
+                }
+
+                @Override
+                public void failed(int errno, String reason) {
+                    failed.accept(errno, reason);
+                }
+            };
+        }
     }
 
     final OperationTarget where;

@@ -1,6 +1,5 @@
 package io.spirula.librados.objecter;
 
-import io.spirula.common.env.Reactor;
 import io.spirula.common.maps.Osd;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.msgr.Connection;
@@ -19,30 +18,13 @@ import org.jspecify.annotations.Nullable;
 final class OsdSessions {
     private static final Duration REOPEN_PAUSE_MAX = Duration.ofSeconds(2);
 
-    /** The user of the sessions. */
-    interface User {
-        /** Returns whether the user needs the session. */
-        boolean needs(OsdSession session);
-
-        /** Called when a session that is needed broke. It will be opened again. */
-        void broke(OsdSession session);
-
-        /** Called when a session is open again. Everything that was sent before is lost. */
-        void reopened(OsdSession session);
-
-        /** Called when the map has no such OSD at that address any more. Operations in the session need another one. */
-        void gone(OsdSession session);
-    }
-
-    private final Reactor reactor;
     private final Messenger messenger;
-    private final User user;
+    private final Objecter objecter;
     private final Map<Integer, OsdSession> byOsd = new TreeMap<>();
 
-    OsdSessions(Reactor reactor, Messenger messenger, User user) {
-        this.reactor = reactor;
+    OsdSessions(Messenger messenger, Objecter objecter) {
         this.messenger = messenger;
-        this.user = user;
+        this.objecter = objecter;
     }
 
     /** Returns the session with an OSD, or null if the map has no address for it. */
@@ -73,7 +55,7 @@ final class OsdSessions {
             Osd row = map.osd(session.osd);
             if (!row.isUp() || !row.client().equals(session.addrs)) {
                 byOsd.remove(session.osd);
-                user.gone(session);
+                objecter.gone(session);
                 if (session.connection != null) {
                     session.connection.close();
                 }
@@ -99,13 +81,14 @@ final class OsdSessions {
             session.connection = null;
             session.backoffs.clear();
             connection.close();
-            if (user.needs(session)) {
-                user.broke(session);
+            if (objecter.needs(session)) {
+                // An OSD that died is soon marked down, so a newer map is requested. Meanwhile the OSD may come back.
+                objecter.requestNewerMap();
             }
             long pauseMs = session.failures++ == 0
                     ? 0
                     : Math.min(50L << Math.min(session.failures, 10), REOPEN_PAUSE_MAX.toMillis());
-            reactor.schedule(Duration.ofMillis(pauseMs), () -> reopen(session));
+            objecter.reactor.schedule(Duration.ofMillis(pauseMs), () -> reopen(session));
         }
         return true;
     }
@@ -114,12 +97,12 @@ final class OsdSessions {
         if (byOsd.get(session.osd) != session || session.connection != null) {
             return;
         }
-        if (!user.needs(session)) {
+        if (!objecter.needs(session)) {
             byOsd.remove(session.osd); // opened again when it is needed
             return;
         }
         open(session);
-        user.reopened(session);
+        objecter.reopened(session);
     }
 
     void close() {

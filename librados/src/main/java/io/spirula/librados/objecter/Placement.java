@@ -17,15 +17,11 @@ import org.jspecify.annotations.Nullable;
 
 /** One OSD map with a cache of placement groups' mappings, so that CRUSH runs once for each group and map. */
 final class Placement {
-    private final OsdMap map;
+    final OsdMap map;
     private final Map<PgId, PgTarget> targets = new HashMap<>();
 
     Placement(OsdMap map) {
         this.map = map;
-    }
-
-    OsdMap map() {
-        return map;
     }
 
     int epoch() {
