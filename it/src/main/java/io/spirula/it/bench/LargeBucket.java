@@ -27,29 +27,20 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
  * Fills a bucket with many keys through the gateway's library, and measures lists of it. {@code it/bench/large-bucket}
  * starts this program.
  */
-public final class LargeBucket {
+public record LargeBucket(NettyReactor reactor, Objects objects, int keys) {
     /** The keys are {@code data/DDDD/NNNNN}, with so many in each folder. */
     private static final int FOLDER = 10_000;
 
     private static final int WRITERS = 32;
     private static final int WRITES_EACH = 16;
     private static final int LISTS = 500;
-
-    private final NettyReactor reactor;
-    private final Objects objects;
-    private final int keys;
-
-    private LargeBucket(NettyReactor reactor, Objects objects, int keys) {
-        this.reactor = reactor;
-        this.objects = objects;
-        this.keys = keys;
-    }
 
     /** Arguments: the cluster's ceph.conf, and the number of keys. */
     public static void main(String[] args) throws Exception {
@@ -87,34 +78,14 @@ public final class LargeBucket {
         int found = onReactor(this::listAll);
         System.out.printf("%d keys listed by pages of 1000 in %.0f s%n", found, (System.nanoTime() - began) / 1e9);
 
-        report(
-                "a folder's first 1000 keys",
-                random -> new Listing.Range(
-                        Bytes.of(String.format("data/%04d/", random.nextInt(keys / FOLDER))),
-                        Bytes.of("/"),
-                        Bytes.EMPTY,
-                        null,
-                        1000));
-        report(
-                "10 common prefixes",
-                random -> new Listing.Range(
-                        Bytes.of("data/"),
-                        Bytes.of("/"),
-                        Bytes.of(String.format("data/%04d/", random.nextInt(keys / FOLDER))),
-                        null,
-                        10));
+        Function<Random, Bytes> folder = random -> Bytes.of(String.format("data/%04d/", random.nextInt(keys / FOLDER)));
+        Bytes slash = Bytes.of("/");
+        report("a folder's first 1000 keys", folder.andThen(f -> new Listing.Range(f, slash, Bytes.EMPTY, null, 1000)));
+        report("10 common prefixes", folder.andThen(f -> new Listing.Range(Bytes.of("data/"), slash, f, null, 10)));
     }
 
     private <T> T onReactor(Supplier<CompletableFuture<T>> work) throws Exception {
-        CompletableFuture<T> result = new CompletableFuture<>();
-        reactor.execute(() -> work.get().whenComplete((value, error) -> {
-            if (error == null) {
-                result.complete(value);
-            } else {
-                result.completeExceptionally(error);
-            }
-        }));
-        return result.get();
+        return CompletableFuture.supplyAsync(work, reactor).get().get();
     }
 
     private Bytes key(int number) {
@@ -153,16 +124,12 @@ public final class LargeBucket {
                 .thenApply(x -> found[0]);
     }
 
-    private interface Choice {
-        Listing.Range choose(Random random);
-    }
-
-    private void report(String what, Choice choice) throws Exception {
+    private void report(String what, Function<Random, Listing.Range> choice) throws Exception {
         Random random = new Random(1);
         double[] millis = new double[LISTS];
         for (int i = 0; i < LISTS; i++) {
             long began = System.nanoTime();
-            onReactor(() -> objects.list(choice.choose(random)));
+            onReactor(() -> objects.list(choice.apply(random)));
             millis[i] = (System.nanoTime() - began) / 1e6;
         }
         Arrays.sort(millis);

@@ -11,21 +11,11 @@ import java.util.UUID;
 import org.testcontainers.DockerClientFactory;
 
 /** A Docker network with its own subnet, on which every daemon has a fixed address. */
-final class ClusterNetwork implements AutoCloseable {
+record ClusterNetwork(DockerClient docker, String id, String prefix) implements AutoCloseable {
     private static final int MONITOR_PORT = 3300;
     private static final int FIRST_MONITOR = 10;
     private static final int FIRST_OSD = 50;
     private static final int SUBNETS = 200;
-
-    private final DockerClient docker;
-    private final String id;
-    private final String prefix;
-
-    private ClusterNetwork(DockerClient docker, String id, String prefix) {
-        this.docker = docker;
-        this.id = id;
-        this.prefix = prefix;
-    }
 
     /** Creates the network in the first free subnet. */
     static ClusterNetwork create() {
@@ -47,10 +37,6 @@ final class ClusterNetwork implements AutoCloseable {
             }
         }
         throw new IllegalStateException("no subnet for a cluster's network", last);
-    }
-
-    String id() {
-        return id;
     }
 
     String address(String daemon) {

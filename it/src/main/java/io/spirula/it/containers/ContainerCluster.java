@@ -102,7 +102,7 @@ public final class ContainerCluster implements AutoCloseable {
         public ContainerCluster start() {
             ContainerCluster cluster = create(ClusterNetwork.create());
             try {
-                cluster.daemons.values().forEach(DaemonContainer::create);
+                cluster.daemons.values().forEach(DaemonContainer::start);
                 cluster.awaitHealthy(START);
                 return cluster;
             } catch (RuntimeException e) {
@@ -124,17 +124,8 @@ public final class ContainerCluster implements AutoCloseable {
                         blueprint.conf() + "keyring = " + keyring + System.lineSeparator());
                 String inside = blueprint.conf() + "keyring = " + DaemonContainer.KEYRING + System.lineSeparator();
                 Map<String, DaemonContainer> daemons = new LinkedHashMap<>();
-                for (String name : names()) {
-                    daemons.put(
-                            name,
-                            new DaemonContainer(
-                                    name,
-                                    image,
-                                    network,
-                                    network.address(name),
-                                    inside,
-                                    blueprint.keyring().print()));
-                }
+                String keys = blueprint.keyring().print();
+                names().forEach(name -> daemons.put(name, new DaemonContainer(name, image, network, inside, keys)));
                 return new ContainerCluster(network, daemons, folder, osds);
             } catch (IOException e) {
                 network.close();
@@ -216,7 +207,7 @@ public final class ContainerCluster implements AutoCloseable {
 
     /** Returns a daemon's output so far. */
     public String log(String daemon) {
-        return find(daemon).log();
+        return find(daemon).getLogs();
     }
 
     /** The exit code and output of a program. */
@@ -236,7 +227,7 @@ public final class ContainerCluster implements AutoCloseable {
     private void requireRunning() {
         for (DaemonContainer daemon : daemons.values()) {
             if (!daemon.isRunning()) {
-                throw new IllegalStateException(daemon.name() + " has ended: " + daemon.log());
+                throw new IllegalStateException(daemon.name + " has ended: " + daemon.getLogs());
             }
         }
     }

@@ -1,6 +1,5 @@
 package io.spirula.it.containers;
 
-import com.github.dockerjava.api.DockerClient;
 import com.github.dockerjava.api.exception.NotModifiedException;
 import com.github.dockerjava.api.model.Capability;
 import java.io.IOException;
@@ -12,25 +11,24 @@ import org.testcontainers.images.builder.Transferable;
 import org.testcontainers.utility.DockerImageName;
 
 /** A daemon in a container. */
-final class DaemonContainer {
+final class DaemonContainer extends GenericContainer<DaemonContainer> {
     static final String KEYRING = "/etc/ceph/keyring";
 
     private static final int OWNER_ONLY = 0600;
 
-    private final String name;
-    private final GenericContainer<?> container;
+    final String name;
 
-    DaemonContainer(String name, String image, ClusterNetwork network, String address, String conf, String keyring) {
+    DaemonContainer(String name, String image, ClusterNetwork network, String conf, String keyring) {
+        super(DockerImageName.parse(image));
         this.name = name;
         String[] words = {name.substring(0, name.indexOf('.')), name.substring(name.indexOf('.') + 1)};
-        container = new GenericContainer<>(DockerImageName.parse(image))
-                .withImagePullPolicy(i -> false)
+        withImagePullPolicy(i -> false)
                 .withCommand(words)
                 .withCopyToContainer(Transferable.of(conf), "/etc/ceph/ceph.conf")
                 .withCopyToContainer(Transferable.of(keyring, OWNER_ONLY), KEYRING)
                 .withCreateContainerCmdModifier(create -> {
                     create.getHostConfig().withNetworkMode(network.id()).withCapAdd(Capability.NET_ADMIN);
-                    create.withIpv4Address(address).withHostName(name.replace('.', '-'));
+                    create.withIpv4Address(network.address(name)).withHostName(name.replace('.', '-'));
                 })
                 .waitingFor(new Started());
     }
@@ -39,22 +37,6 @@ final class DaemonContainer {
     private static final class Started extends org.testcontainers.containers.wait.strategy.AbstractWaitStrategy {
         @Override
         protected void waitUntilReady() {}
-    }
-
-    String name() {
-        return name;
-    }
-
-    String id() {
-        return container.getContainerId();
-    }
-
-    void create() {
-        container.start();
-    }
-
-    private DockerClient docker() {
-        return container.getDockerClient();
     }
 
     /** Sets the host's link to the cluster's network {@code up} or {@code down}. */
@@ -66,33 +48,28 @@ final class DaemonContainer {
     }
 
     void pause() {
-        docker().pauseContainerCmd(id()).exec();
+        getDockerClient().pauseContainerCmd(getContainerId()).exec();
     }
 
     void unpause() {
-        docker().unpauseContainerCmd(id()).exec();
+        getDockerClient().unpauseContainerCmd(getContainerId()).exec();
     }
 
     void kill() {
-        docker().killContainerCmd(id()).exec();
+        getDockerClient().killContainerCmd(getContainerId()).exec();
     }
 
     void restart() {
         try {
-            docker().startContainerCmd(id()).exec();
+            getDockerClient().startContainerCmd(getContainerId()).exec();
         } catch (NotModifiedException e) {
             throw new IllegalStateException(name + " runs already", e);
         }
     }
 
-    boolean isRunning() {
-        return Boolean.TRUE.equals(
-                docker().inspectContainerCmd(id()).exec().getState().getRunning());
-    }
-
     ContainerCluster.Result exec(String... command) {
         try {
-            Container.ExecResult result = container.execInContainer(StandardCharsets.UTF_8, command);
+            Container.ExecResult result = execInContainer(StandardCharsets.UTF_8, command);
             return new ContainerCluster.Result(result.getExitCode(), result.getStdout(), result.getStderr());
         } catch (IOException e) {
             throw new UncheckedIOException(e);
@@ -100,13 +77,5 @@ final class DaemonContainer {
             Thread.currentThread().interrupt();
             throw new IllegalStateException("interrupted", e);
         }
-    }
-
-    String log() {
-        return container.getLogs();
-    }
-
-    void close() {
-        container.stop();
     }
 }

@@ -4,20 +4,19 @@ import io.spirula.common.config.CephConf;
 import io.spirula.common.config.Config;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.types.EntityName;
+import io.spirula.common.types.Errno;
 import io.spirula.librados.IoCtx;
 import io.spirula.librados.Rados;
 import io.spirula.librados.RadosException;
 import io.spirula.librados.RadosInternals;
+import io.spirula.rgw.checksum.ChecksumAlgorithm;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
@@ -39,8 +38,6 @@ public final class CheckedLoad {
     private static final int LONGEST = 400_000;
     /** The timeout of operations, which is longer than any fault lasts. */
     private static final String PATIENCE_SECONDS = "300";
-
-    private static final int ENOENT = 2;
 
     private final IoCtx pool;
     private final String prefix;
@@ -96,9 +93,7 @@ public final class CheckedLoad {
 
     private void awaitEndOfInput() {
         try {
-            while (System.in.read() >= 0) {
-                // Ignores the input.
-            }
+            System.in.readAllBytes();
         } catch (IOException e) {
             // The input is closed.
         }
@@ -184,7 +179,7 @@ public final class CheckedLoad {
             try {
                 found = pool.read(Bytes.of(name(object)), 0, 0).toArray();
             } catch (RadosException e) {
-                if (e.errno() != ENOENT) {
+                if (!e.is(Errno.ENOENT)) {
                     throw e;
                 }
             }
@@ -206,17 +201,10 @@ public final class CheckedLoad {
             for (int object = 0; object < OBJECTS; object++) {
                 byte[] data = expected.get(object);
                 if (data != null) {
-                    out.println(name(object) + " " + data.length + " " + sha256(data));
+                    String sha256 =
+                            ChecksumAlgorithm.SHA256.of(Bytes.wrap(data)).hex();
+                    out.println(name(object) + " " + data.length + " " + sha256);
                 }
-            }
-        }
-
-        private static String sha256(byte[] data) {
-            try {
-                return HexFormat.of()
-                        .formatHex(MessageDigest.getInstance("SHA-256").digest(data));
-            } catch (NoSuchAlgorithmException e) {
-                throw new IllegalStateException(e);
             }
         }
     }
