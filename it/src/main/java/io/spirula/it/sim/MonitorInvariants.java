@@ -46,7 +46,7 @@ public final class MonitorInvariants {
     }
 
     private void checkLeader(SimMonitor monitor) {
-        QuorumStatus status = monitor.daemon().services().quorum().get();
+        QuorumStatus status = monitor.status();
         if (status.state() == MonState.LEADER) {
             String other = leaders.putIfAbsent(status.electionEpoch(), monitor.name());
             if (other != null && !other.equals(monitor.name())) {
@@ -85,12 +85,7 @@ public final class MonitorInvariants {
 
     /** Returns whether every monitor has committed the newest version that any ever had. */
     boolean allHaveTheSame() {
-        for (SimMonitor monitor : monitors) {
-            if (monitor.store().number(PAXOS, "last_committed") != values.size()) {
-                return false;
-            }
-        }
-        return true;
+        return monitors.stream().allMatch(monitor -> monitor.store().number(PAXOS, "last_committed") == values.size());
     }
 
     /** Adds a key that every store must contain in the end, because it was acknowledged. */

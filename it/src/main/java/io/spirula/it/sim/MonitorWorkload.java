@@ -1,13 +1,10 @@
 package io.spirula.it.sim;
 
 import io.spirula.common.maps.mon.MonMap;
-import io.spirula.common.types.EntityAddr;
 import io.spirula.common.types.Errno;
-import io.spirula.it.cluster.ClusterBlueprint;
 import io.spirula.librados.CommandResult;
 import io.spirula.librados.Rados;
 import io.spirula.mon.quorum.MonState;
-import io.spirula.mon.quorum.QuorumStatus;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -20,7 +17,6 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -75,9 +71,9 @@ public final class MonitorWorkload {
     private final Simulation simulation;
     private final Settings settings;
     private final RandomGenerator random;
+    private final SimCluster cluster;
     private final SimNetwork network;
-    private final SimHost operator;
-    private final List<SimMonitor> monitors = new ArrayList<>();
+    private final List<SimMonitor> monitors;
     private final List<Client> clients = new ArrayList<>();
     private final CompletableFuture<Rados> administrator;
     private boolean administering;
@@ -91,28 +87,17 @@ public final class MonitorWorkload {
         simulation = new Simulation(seed);
         this.settings = settings;
         random = simulation.newRandom();
-        network = new SimNetwork(simulation);
-        operator = new SimHost(simulation, "operator");
-        List<EntityAddr> addrs = IntStream.range(0, settings.monitors)
-                .mapToObj(i -> EntityAddr.msgr2("10.0.0." + (i + 1), 3300, 0))
-                .toList();
         TreeMap<String, String> options = new TreeMap<>();
         options.put("mon_con_tracker_score_halflife", oneOf(HALF_LIVES).toString());
-        ClusterBlueprint blueprint =
-                ClusterBlueprint.of(0, "cephx", addrs, options, simulation.newRandom(), operator.now());
-        for (int rank = 0; rank < settings.monitors; rank++) {
-            monitors.add(new SimMonitor(rank, blueprint, network));
-        }
+        cluster = new SimCluster(simulation, settings.monitors, 0, options);
+        network = cluster.network();
+        monitors = cluster.monitors();
         invariants = new MonitorInvariants(monitors);
         for (int i = 0; i < settings.clients; i++) {
-            SimHost host = new SimHost(simulation, "client." + i);
-            clients.add(new Client(i, host, connect(host, blueprint)));
+            clients.add(new Client(i));
         }
-        administrator = connect(new SimHost(simulation, "client.administrator"), blueprint);
-    }
-
-    private CompletableFuture<Rados> connect(SimHost host, ClusterBlueprint blueprint) {
-        return SimCluster.patient(SimCluster.client(blueprint, network, host)).connectAsync();
+        administrator = cluster.patientClient(new SimHost(simulation, "client.administrator"))
+                .connectAsync();
     }
 
     private <T> T oneOf(List<T> choices) {
@@ -186,7 +171,7 @@ public final class MonitorWorkload {
 
     private void advance(Duration span) {
         long end = simulation.nowNanos() + span.toNanos();
-        simulation.after(span.toNanos(), operator, () -> {});
+        cluster.later(span, () -> {});
         while (simulation.nowNanos() < end && simulation.step()) {
             invariants.check();
         }
@@ -195,7 +180,7 @@ public final class MonitorWorkload {
     private boolean isWhole() {
         boolean leader = false;
         for (SimMonitor monitor : monitors) {
-            var status = monitor.daemon().services().quorum().get();
+            var status = monitor.status();
             if (!monitor.host().isUp() || status.quorum().size() != monitors.size()) {
                 return false;
             }
@@ -209,14 +194,14 @@ public final class MonitorWorkload {
         return monitors.stream()
                         .map(m -> m.name()
                                 + (m.host().isUp()
-                                        ? " " + m.daemon().services().quorum().get() + " last "
+                                        ? " " + m.status() + " last "
                                                 + m.daemon().services().paxos().lastCommitted()
                                         : " down"))
                         .collect(Collectors.joining("; "))
                 + "; waiting: "
                 + clients.stream()
                         .filter(c -> c.busy)
-                        .map(c -> c.name() + ": " + c.now)
+                        .map(c -> c.host + ": " + c.now)
                         .toList();
     }
 
@@ -224,15 +209,12 @@ public final class MonitorWorkload {
 
     /** Changes the election strategy. Without disallowed leaders, "disallow" equals "classic". */
     private void elect(String strategy) {
-        administer(
-                "{\"prefix\":\"mon set election_strategy\",\"strategy\":\"" + strategy + "\"}",
-                strategy.equals("classic")
-                        ? () -> administering = false
-                        : () -> administer(
-                                "{\"prefix\":\"mon " + (random.nextBoolean() ? "add" : "rm")
-                                        + " disallowed_leader\",\"name\":\""
-                                        + anyMonitor().name() + "\"}",
-                                () -> administering = false));
+        administer(Commands.json("mon set election_strategy", "strategy", strategy), () -> {
+            if (!strategy.equals("classic")) {
+                String prefix = "mon " + (random.nextBoolean() ? "add" : "rm") + " disallowed_leader";
+                administer(Commands.json(prefix, "name", oneOf(monitors).name()), () -> {});
+            }
+        });
     }
 
     private void administer(String command, Runnable then) {
@@ -241,6 +223,7 @@ public final class MonitorWorkload {
             if (outcome.code() != 0 && outcome.code() != -Errno.EINVAL) {
                 throw new SimulationFailure(command + " was answered " + outcome);
             }
+            administering = false;
             then.run();
         });
     }
@@ -254,13 +237,7 @@ public final class MonitorWorkload {
         await("all monitors are in the quorum before links are cut", () -> isWhole() && !administering);
         elect("connectivity");
         await("the strategy is connectivity", () -> isWhole() && !administering);
-        for (SimMonitor a : monitors) {
-            for (SimMonitor b : monitors) {
-                if (random.nextInt(3) == 0) {
-                    network.cut(a.host(), b.host());
-                }
-            }
-        }
+        cutOneLinkIn(3);
         if (monitors.stream().noneMatch(this::couldLead)) {
             return;
         }
@@ -283,17 +260,17 @@ public final class MonitorWorkload {
      */
     private void beLed(SimMonitor first) {
         SimMonitor leader = first;
-        int epoch = quorum(leader).electionEpoch();
+        int epoch = leader.status().electionEpoch();
         for (int i = 0; i < LED.toSeconds(); i++) {
             advance(Duration.ofSeconds(1));
             SimMonitor now = leader();
-            if (now != null && quorum(now).electionEpoch() != epoch) {
+            if (now != null && now.status().electionEpoch() != epoch) {
                 if (linked(now) <= linked(leader)) {
                     throw new SimulationFailure("leaders come and go although the links do not change, the epoch was "
                             + epoch + ", with " + leader.name() + " leading: " + links() + state());
                 }
                 leader = now;
-                epoch = quorum(now).electionEpoch();
+                epoch = now.status().electionEpoch();
             }
         }
         await("there is a leader again", () -> leader() != null, TO_TAKE_OVER);
@@ -329,56 +306,28 @@ public final class MonitorWorkload {
     /** Returns the leader in the newest epoch that has one. */
     private @Nullable SimMonitor leader() {
         return monitors.stream()
-                .filter(m -> quorum(m).state() == MonState.LEADER)
-                .max(Comparator.comparingInt(m -> quorum(m).electionEpoch()))
+                .filter(m -> m.status().state() == MonState.LEADER)
+                .max(Comparator.comparingInt(m -> m.status().electionEpoch()))
                 .orElse(null);
-    }
-
-    private static QuorumStatus quorum(SimMonitor monitor) {
-        return monitor.daemon().services().quorum().get();
     }
 
     // ---- faults
 
-    private SimMonitor anyMonitor() {
-        return monitors.get(random.nextInt(monitors.size()));
-    }
-
     private void fault() {
-        SimMonitor victim = anyMonitor();
+        SimMonitor victim = oneOf(monitors);
         switch (random.nextInt(10)) {
             case 0, 1 -> crash(victim);
-            case 2 -> {
-                int writesLeft = random.nextInt(1, 12);
-                int[] left = {writesLeft};
-                victim.afterWrite(() -> {
-                    if (--left[0] == 0) {
-                        crash(victim);
-                    }
-                });
-            }
+            case 2 -> victim.afterWrites(random.nextInt(1, 12), () -> crash(victim));
             case 3 -> {
                 crash(victim);
-                crash(anyMonitor());
+                crash(oneOf(monitors));
             }
-            case 4 -> {
-                for (SimMonitor other : monitors) {
-                    cut(victim, other);
-                }
-            }
-            case 5 -> {
-                SimMonitor other = anyMonitor();
-                network.cut(victim.host(), other.host());
-            }
-            case 6 -> {
-                for (SimMonitor a : monitors) {
-                    for (SimMonitor b : monitors) {
-                        if (random.nextInt(4) == 0) {
-                            network.cut(a.host(), b.host());
-                        }
-                    }
-                }
-            }
+            case 4 ->
+                monitors.stream()
+                        .filter(other -> other != victim)
+                        .forEach(other -> network.isolate(victim.host(), List.of(other.host())));
+            case 5 -> network.cut(victim.host(), oneOf(monitors).host());
+            case 6 -> cutOneLinkIn(4);
             case 7 ->
                 network.setDelays(
                         Duration.ofNanos(50_000),
@@ -396,38 +345,38 @@ public final class MonitorWorkload {
         }
     }
 
+    private void cutOneLinkIn(int links) {
+        for (SimMonitor a : monitors) {
+            for (SimMonitor b : monitors) {
+                if (random.nextInt(links) == 0) {
+                    network.cut(a.host(), b.host());
+                }
+            }
+        }
+    }
+
     /**
      * Replaces one monitor's disk while the others are well; it copies its store from them, with crashes in the middle
      * of it. The loss of a disk together with other monitors' crashes would be more than a quorum survives.
      */
     private void rebuild() {
         advance(Duration.ofMillis(random.nextInt(30_000)));
-        SimMonitor victim = anyMonitor();
+        SimMonitor victim = oneOf(monitors);
         crashes++;
         victim.crash();
         victim.replaceDisk();
         invariants.forget(victim);
         for (int i = random.nextInt(4); i > 0; i--) {
-            int[] left = {random.nextInt(1, 10)};
-            victim.afterWrite(() -> {
-                if (--left[0] == 0) {
-                    crashes++;
-                    victim.crash();
-                }
+            victim.afterWrites(random.nextInt(1, 10), () -> {
+                crashes++;
+                victim.crash();
             });
-            restart(victim);
+            victim.restart();
             advance(Duration.ofMillis(random.nextInt(5_000)));
             victim.afterWrite(() -> {});
         }
-        restart(victim);
+        victim.restart();
         await("the monitor with the new disk is in the quorum", this::isWhole);
-    }
-
-    private void cut(SimMonitor a, SimMonitor b) {
-        if (a != b) {
-            network.cut(a.host(), b.host());
-            network.cut(b.host(), a.host());
-        }
     }
 
     private void crash(SimMonitor monitor) {
@@ -437,13 +386,7 @@ public final class MonitorWorkload {
         }
         crashes++;
         monitor.crash();
-        simulation.after(Duration.ofMillis(random.nextInt(1, 20_000)).toNanos(), operator, () -> restart(monitor));
-    }
-
-    private void restart(SimMonitor monitor) {
-        if (!monitor.host().isUp()) {
-            monitor.restart();
-        }
+        cluster.later(Duration.ofMillis(random.nextInt(1, 20_000)), monitor::restart);
     }
 
     private void mend() {
@@ -451,7 +394,7 @@ public final class MonitorWorkload {
         network.setDelays(Duration.ofNanos(50_000), Duration.ofMillis(1));
         for (SimMonitor monitor : monitors) {
             monitor.afterWrite(() -> {});
-            restart(monitor);
+            monitor.restart();
         }
     }
 
@@ -466,14 +409,10 @@ public final class MonitorWorkload {
         private boolean busy;
         private String now = "";
 
-        Client(int id, SimHost host, CompletableFuture<Rados> rados) {
+        Client(int id) {
             this.id = id;
-            this.host = host;
-            this.rados = rados;
-        }
-
-        String name() {
-            return "client." + id;
+            host = new SimHost(simulation, "client." + id);
+            rados = cluster.patientClient(host).connectAsync();
         }
 
         void think() {
@@ -490,7 +429,7 @@ public final class MonitorWorkload {
             List<String> known = clients.get(random.nextInt(clients.size())).acknowledged;
             if (known.isEmpty() || random.nextInt(3) == 0) {
                 String key = "c" + id + "/" + acknowledged.size();
-                run("{\"prefix\":\"config-key set\",\"key\":\"" + key + "\",\"val\":\"" + key + "\"}", o -> {
+                run(Commands.json("config-key set", "key", key, "val", key), o -> {
                     if (o.code() != 0) {
                         throw new SimulationFailure("setting " + key + " was answered " + o);
                     }
@@ -499,7 +438,7 @@ public final class MonitorWorkload {
                 });
             } else {
                 String key = known.get(random.nextInt(3) == 0 ? random.nextInt(known.size()) : known.size() - 1);
-                run("{\"prefix\":\"config-key get\",\"key\":\"" + key + "\"}", o -> {
+                run(Commands.json("config-key get", "key", key), o -> {
                     if (o.code() != 0 || !o.output().utf8().equals(key)) {
                         throw new SimulationFailure("stale: reading " + key
                                 + ", which was acknowledged before, was answered " + o + "; " + state());

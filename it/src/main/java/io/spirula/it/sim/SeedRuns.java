@@ -5,7 +5,8 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeSet;
+import java.util.Set;
+import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongFunction;
 
@@ -61,6 +62,19 @@ public record SeedRuns(long seed, int runs, int jobs, boolean goOn, Map<String, 
         return new SeedRuns(seed, runs, jobs, goOn, options);
     }
 
+    /** Removes a numeric option, and returns its value. */
+    public int take(String option, int otherwise) {
+        String value = options.remove(option);
+        return value == null ? otherwise : Integer.parseInt(value);
+    }
+
+    /** Throws IllegalArgumentException if there are options that the program has not taken. */
+    public void refuseOthers() {
+        if (!options.isEmpty()) {
+            throw new IllegalArgumentException("no option " + String.join(", ", options.keySet()));
+        }
+    }
+
     /**
      * Runs the seeds and prints each one's result. With several jobs, both functions are called from several threads.
      *
@@ -68,14 +82,12 @@ public record SeedRuns(long seed, int runs, int jobs, boolean goOn, Map<String, 
      * @param replay returns the command that runs a failed seed again
      */
     public Result run(LongFunction<?> simulation, LongFunction<String> replay) {
-        TreeSet<Long> failed = new TreeSet<>();
+        Set<Long> failed = new ConcurrentSkipListSet<>();
         AtomicLong next = new AtomicLong(seed);
         Runnable worker = () -> {
             for (long s = next.getAndIncrement(); s < seed + runs; s = next.getAndIncrement()) {
                 if (!one(s, simulation, replay)) {
-                    synchronized (failed) {
-                        failed.add(s);
-                    }
+                    failed.add(s);
                     if (!goOn) {
                         next.set(seed + runs);
                     }

@@ -8,6 +8,7 @@ import io.spirula.it.cluster.ClusterBlueprint;
 import io.spirula.librados.RadosBuilder;
 import io.spirula.mon.mgr.PgMap;
 import io.spirula.mon.quorum.MonState;
+import io.spirula.osd.pg.PlacementGroup;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -51,7 +52,7 @@ public final class SimCluster {
                 .toList();
         blueprint = ClusterBlueprint.of(osdCount, "cephx", addrs, options, simulation.newRandom(), operator.now());
         for (int rank = 0; rank < monitorCount; rank++) {
-            monitors.add(new SimMonitor(rank, blueprint, network));
+            monitors.add(new SimMonitor(rank, blueprint, network, blueprint::monMap));
         }
         for (int id = 0; id < osdCount; id++) {
             osds.add(new SimOsd(id, "host" + id % places, blueprint, network, operator));
@@ -86,8 +87,7 @@ public final class SimCluster {
     /** Returns the leading monitor, or the first monitor if there is no leader. */
     public SimMonitor leader() {
         for (SimMonitor monitor : monitors) {
-            if (monitor.host().isUp()
-                    && monitor.daemon().services().quorum().get().state() == MonState.LEADER) {
+            if (monitor.host().isUp() && monitor.status().state() == MonState.LEADER) {
                 return monitor;
             }
         }
@@ -114,20 +114,13 @@ public final class SimCluster {
      * would stop the simulation, and throws IllegalStateException.
      */
     public RadosBuilder client(SimHost host) {
-        return client(blueprint, network, host);
-    }
-
-    static RadosBuilder client(ClusterBlueprint blueprint, SimNetwork network, SimHost host) {
         return blueprint.client().environment(network.environment(host)).option("host", host.name());
     }
 
     /** Returns a builder for a client whose calls have no deadline within a run: without an answer, the run fails. */
     public RadosBuilder patientClient(SimHost host) {
-        return patient(client(host));
-    }
-
-    static RadosBuilder patient(RadosBuilder client) {
-        return client.connectTimeout(FOR_EVER)
+        return client(host)
+                .connectTimeout(FOR_EVER)
                 .operationTimeout(FOR_EVER)
                 .option("rados_mon_op_timeout", FOR_EVER.toSeconds() + "s");
     }
@@ -164,8 +157,7 @@ public final class SimCluster {
      */
     public boolean isClean() {
         for (SimMonitor monitor : monitors) {
-            if (!monitor.host().isUp()
-                    || monitor.daemon().services().quorum().get().quorum().size() != monitors.size()) {
+            if (!monitor.host().isUp() || monitor.status().quorum().size() != monitors.size()) {
                 return false;
             }
         }
@@ -192,12 +184,12 @@ public final class SimCluster {
     /** Returns the number of placement groups whose primary reports them as clean. */
     private long primaries() {
         return osds.stream()
-                .flatMap(osd -> osd.daemon().groups().all().stream())
+                .flatMap(osd -> osd.groups().stream())
                 .filter(pg -> pg.isPrimary() && isClean(pg.stats()))
                 .count();
     }
 
-    private static boolean isClean(PgStats stats) {
+    public static boolean isClean(PgStats stats) {
         long wanted = PgState.ACTIVE | PgState.CLEAN;
         return (stats.state() & wanted) == wanted;
     }
@@ -205,46 +197,27 @@ public final class SimCluster {
     /** Returns a description of the daemons and the placement groups, for failure messages. */
     public String state() {
         StringBuilder out = new StringBuilder();
-        for (SimMonitor monitor : monitors) {
-            out.append("mon.").append(monitor.name()).append(' ');
-            out.append(
-                            monitor.host().isUp()
-                                    ? monitor.daemon().services().quorum().get()
-                                    : "down")
-                    .append(", ");
-        }
+        monitors.forEach(m -> out.append("mon." + m.name() + " " + (m.host().isUp() ? m.status() : "down") + ", "));
         for (SimOsd osd : osds) {
-            out.append("osd.").append(osd.id()).append(osd.isActive() ? " active" : " not active");
+            out.append("osd." + osd.id() + (osd.isActive() ? " active" : " not active"));
             if (osd.isUp()) {
-                out.append(" in ").append(osd.daemon().map().epoch());
-                osd.daemon().groups().all().stream()
-                        .filter(pg -> pg.isPrimary() && !isClean(pg.stats()))
-                        .forEach(pg -> out.append(" [")
-                                .append(pg)
-                                .append(' ')
-                                .append(pg.state().cephName())
-                                .append(" up ")
-                                .append(pg.map().up())
-                                .append(" acting ")
-                                .append(pg.map().acting())
-                                .append(']'));
-                osd.daemon()
-                        .groups()
-                        .all()
-                        .forEach(pg -> pg.ops()
-                                .visit(op -> out.append(" {")
-                                        .append(pg)
-                                        .append(": ")
-                                        .append(op)
-                                        .append(' ')
-                                        .append(op.timeline().events().getLast().name())
-                                        .append('}')));
+                out.append(" in " + osd.daemon().map().epoch());
+            }
+            for (PlacementGroup pg : osd.groups()) {
+                if (pg.isPrimary() && !isClean(pg.stats())) {
+                    out.append(" [" + pg + " " + pg.state().cephName());
+                    out.append(" up " + pg.map().up() + " acting " + pg.map().acting() + "]");
+                }
+            }
+            for (PlacementGroup pg : osd.groups()) {
+                pg.ops().visit(op -> {
+                    String event = op.timeline().events().getLast().name();
+                    out.append(" {" + pg + ": " + op + " " + event + "}");
+                });
             }
             out.append(", ");
         }
-        for (Map.Entry<String, Integer> e : pgMap().states().entrySet()) {
-            out.append(e.getValue()).append(' ').append(e.getKey()).append(", ");
-        }
+        pgMap().states().forEach((state, count) -> out.append(count + " " + state + ", "));
         return out + "after " + Duration.ofNanos(simulation.nowNanos());
     }
 }

@@ -25,9 +25,9 @@ final class SimConnection implements Connection {
     private static final long RETRANSMIT_NANOS = 200_000_000L;
 
     private final SimMessenger messenger;
-    private final Policy policy;
+    final Policy policy;
     private final EntityType peerType;
-    private EntityAddrs peerAddrs;
+    private final EntityAddrs peerAddrs;
     private EntityId peerId;
     private @Nullable AuthenticatedPeer authenticated;
     private @Nullable SimConnection otherEnd;
@@ -51,14 +51,6 @@ final class SimConnection implements Connection {
         this.peerId = new EntityId(peerType, -1);
     }
 
-    SimMessenger messenger() {
-        return messenger;
-    }
-
-    Policy policy() {
-        return policy;
-    }
-
     boolean everConnected() {
         return everConnected;
     }
@@ -80,7 +72,7 @@ final class SimConnection implements Connection {
         everConnected = true;
         peerId = other.messenger.self();
         deliveryPending = false;
-        lastKeepaliveAckNanos = messenger.host().nanoTime();
+        lastKeepaliveAckNanos = messenger.host.nanoTime();
         scheduleDelivery();
     }
 
@@ -89,7 +81,7 @@ final class SimConnection implements Connection {
         if (closed) {
             return;
         }
-        if (!messenger.network().sent(messenger.host(), message)) {
+        if (!messenger.network.sent(messenger.host, message)) {
             breakLink();
             return;
         }
@@ -110,7 +102,7 @@ final class SimConnection implements Connection {
             return;
         }
         deliveryPending = true;
-        SimNetwork network = messenger.network();
+        SimNetwork network = messenger.network;
         long now = network.simulation().nowNanos();
         lastArrivalNanos = Math.max(lastArrivalNanos, now + network.delayNanos());
         deliverAfter(lastArrivalNanos - now, now, link);
@@ -121,13 +113,13 @@ final class SimConnection implements Connection {
         if (target == null) {
             return;
         }
-        SimHost receiver = target.messenger.host();
-        messenger.network().simulation().after(delayNanos, receiver, () -> {
+        SimHost receiver = target.messenger.host;
+        messenger.network.simulation().after(delayNanos, receiver, () -> {
             if (onLink != link || otherEnd != target || target.closed) {
                 return;
             }
-            if (messenger.network().isCut(messenger.host(), receiver)) {
-                if (messenger.network().simulation().nowNanos() - sentNanos > GIVE_UP_NANOS) {
+            if (messenger.network.isCut(messenger.host, receiver)) {
+                if (messenger.network.simulation().nowNanos() - sentNanos > GIVE_UP_NANOS) {
                     breakLink();
                 } else {
                     deliverAfter(RETRANSMIT_NANOS, sentNanos, onLink);
@@ -144,7 +136,7 @@ final class SimConnection implements Connection {
     }
 
     private void arrive(Payload payload) {
-        Simulation simulation = messenger.network().simulation();
+        Simulation simulation = messenger.network.simulation();
         simulation.trace(payload.type());
         simulation.trace(payload.front().crc32c(-1));
         simulation.trace(payload.data().crc32c(-1));
@@ -152,7 +144,7 @@ final class SimConnection implements Connection {
     }
 
     boolean leadsTo(SimHost host) {
-        return otherEnd != null && otherEnd.messenger.host() == host;
+        return otherEnd != null && otherEnd.messenger.host == host;
     }
 
     /** Breaks the link. Both ends notice it. */
@@ -172,8 +164,8 @@ final class SimConnection implements Connection {
         }
         otherEnd = null;
         link++;
-        SimHost host = messenger.host();
-        messenger.network().simulation().after(messenger.network().delayNanos(), host, () -> {
+        SimHost host = messenger.host;
+        messenger.network.simulation().after(messenger.network.delayNanos(), host, () -> {
             if (closed || otherEnd != null) {
                 return;
             }
@@ -245,10 +237,6 @@ final class SimConnection implements Connection {
         return first == null ? EntityAddr.NONE : first;
     }
 
-    void setPeerAddrs(EntityAddrs addrs) {
-        peerAddrs = addrs;
-    }
-
     @Override
     public @Nullable AuthenticatedPeer authenticated() {
         return authenticated;
@@ -279,12 +267,12 @@ final class SimConnection implements Connection {
             return;
         }
         long onLink = link;
-        SimNetwork network = messenger.network();
-        network.simulation().after(2 * network.delayNanos(), messenger.host(), () -> {
-            boolean reachable = !network.isCut(messenger.host(), target.messenger.host())
-                    && !network.isCut(target.messenger.host(), messenger.host());
+        SimNetwork network = messenger.network;
+        network.simulation().after(2 * network.delayNanos(), messenger.host, () -> {
+            boolean reachable = !network.isCut(messenger.host, target.messenger.host)
+                    && !network.isCut(target.messenger.host, messenger.host);
             if (onLink == link && reachable) {
-                lastKeepaliveAckNanos = messenger.host().nanoTime();
+                lastKeepaliveAckNanos = messenger.host.nanoTime();
             }
         });
     }

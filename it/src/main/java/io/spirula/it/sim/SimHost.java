@@ -6,7 +6,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.random.RandomGenerator;
 
 /**
  * A host with one process. A crash loses the process's memory, timers, tasks and connections; the next process starts
@@ -119,13 +118,6 @@ public final class SimHost implements Reactor, Clock {
     public void execute(Runnable task) {
         if (up) {
             simulation.after(0, this, task);
-        }
-    }
-
-    /** Runs a task up to {@code most} times, and at least once, within the next 4 ms. */
-    public void burst(RandomGenerator random, int most, Runnable task) {
-        for (int i = random.nextInt(1, most + 1); i > 0; i--) {
-            schedule(Duration.ofNanos(random.nextInt(4_000_000)), task);
         }
     }
 

@@ -15,11 +15,11 @@ import io.spirula.common.types.EntityAddrs;
 import io.spirula.common.types.EntityId;
 import io.spirula.common.types.EntityType;
 import io.spirula.common.types.Errno;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -37,8 +37,8 @@ public final class SimMessenger implements Messenger {
     /** The time after which an attempt to connect to an unreachable host fails. */
     private static final long CONNECT_TIMEOUT_NANOS = 10_000_000_000L;
 
-    private final SimNetwork network;
-    private final SimHost host;
+    final SimNetwork network;
+    final SimHost host;
     private final MessengerOptions options;
     private final AuthClient authClient;
     private final @Nullable AuthServer authServer;
@@ -63,23 +63,12 @@ public final class SimMessenger implements Messenger {
         this.options = options;
         this.authClient = authClient;
         this.authServer = authServer;
-        host.onCrash(this::hostCrashed);
+        host.onCrash(this::shutdown);
         network.joined(this);
     }
 
-    SimHost host() {
-        return host;
-    }
-
-    SimNetwork network() {
-        return network;
-    }
-
     Dispatcher dispatcher() {
-        if (dispatcher == null) {
-            throw new IllegalStateException("no dispatcher has been set");
-        }
-        return dispatcher;
+        return Objects.requireNonNull(dispatcher, "no dispatcher has been set");
     }
 
     @Override
@@ -131,7 +120,7 @@ public final class SimMessenger implements Messenger {
 
     private SimConnection track(SimConnection connection) {
         connections.add(connection);
-        if (!connection.policy().lossy()) {
+        if (!connection.policy.lossy()) {
             sessions.put(connection.peerAddrs(), connection);
         }
         return connection;
@@ -149,7 +138,7 @@ public final class SimMessenger implements Messenger {
     /** Ends the lossless sessions with a host, as after an error. The host notices it when it reconnects. */
     void forgetSessions(SimHost other) {
         for (SimConnection connection : List.copyOf(connections)) {
-            if (connection.leadsTo(other) && !connection.policy().lossy()) {
+            if (connection.leadsTo(other) && !connection.policy.lossy()) {
                 connection.lose();
             }
         }
@@ -181,40 +170,30 @@ public final class SimMessenger implements Messenger {
                 network.simulation().after(CONNECT_TIMEOUT_NANOS, host, () -> failed(connection, failures));
                 return;
             }
-            SimMessenger peer = reachable(target);
+            SimMessenger peer = network.listener(target);
             boolean sameInstance =
                     peer != null && (target.nonce() == 0 || peer.addrs.front().nonce() == target.nonce());
-            if (peer == null || !sameInstance || !handshake(connection, peer)) {
+            if (peer == null || !peer.host.isUp() || !sameInstance || !handshake(connection, peer)) {
                 failed(connection, failures);
             }
         });
-    }
-
-    private @Nullable SimMessenger reachable(EntityAddr target) {
-        SimMessenger peer = network.listener(target);
-        return peer != null && peer.host.isUp() ? peer : null;
     }
 
     private void failed(SimConnection connection, int failures) {
         if (connection.isClosed()) {
             return;
         }
-        if (refuses(connection.peerAddrs().front())) {
+        if (network.refuses(host, connection.peerAddrs().front())) {
             dispatcher().refused(connection);
         }
         if (connection.isClosed()) {
             return;
         }
-        if (connection.policy().lossy()) {
+        if (connection.policy.lossy()) {
             connection.lose();
         } else {
             reconnect(connection, failures + 1);
         }
-    }
-
-    /** Returns whether a reachable host refuses connections, because no process listens there. */
-    private boolean refuses(EntityAddr target) {
-        return network.hostOf(target) != null && network.listener(target) == null && !network.isCut(host, target);
     }
 
     /** Authenticates a connection and joins its ends. Returns false if the peer refuses it. */
@@ -266,19 +245,10 @@ public final class SimMessenger implements Messenger {
         return track(new SimConnection(this, policy, from.self.type(), peerAddrs));
     }
 
-    private void hostCrashed() {
-        network.left(this);
-        for (SimConnection connection : List.copyOf(connections)) {
-            connection.close();
-        }
-    }
-
     @Override
     public void shutdown() {
         network.left(this);
-        for (SimConnection connection : new ArrayList<>(connections)) {
-            connection.close();
-        }
+        List.copyOf(connections).forEach(SimConnection::close);
     }
 
     /** The authentication of one connection: the client's and the server's part. */

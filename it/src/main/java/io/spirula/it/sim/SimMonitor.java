@@ -11,6 +11,7 @@ import io.spirula.common.types.EntityType;
 import io.spirula.it.cluster.ClusterBlueprint;
 import io.spirula.mon.daemon.MessengerFactory;
 import io.spirula.mon.daemon.MonDaemon;
+import io.spirula.mon.quorum.QuorumStatus;
 import io.spirula.mon.store.KeyValueStore;
 import io.spirula.mon.store.MemoryKeyValueStore;
 import io.spirula.mon.store.StoreTransaction;
@@ -35,10 +36,6 @@ public final class SimMonitor {
     private final ArrayDeque<Write> uncommitted = new ArrayDeque<>();
     private MonDaemon daemon;
     private Runnable afterWrite = () -> {};
-
-    SimMonitor(int rank, ClusterBlueprint blueprint, SimNetwork network) {
-        this(rank, blueprint, network, blueprint::monMap);
-    }
 
     /** @param firstMap returns the monitor map with which the monitor's store is created */
     SimMonitor(int rank, ClusterBlueprint blueprint, SimNetwork network, Function<Instant, MonMap> firstMap) {
@@ -80,8 +77,8 @@ public final class SimMonitor {
         };
     }
 
-    private MonDaemon.Env env() {
-        return new MonDaemon.Env(
+    private MonDaemon run() {
+        var env = new MonDaemon.Env(
                 host,
                 random,
                 store,
@@ -89,10 +86,7 @@ public final class SimMonitor {
                 new Messengers(network, host),
                 blueprint.config(new EntityName(EntityType.MON, name())),
                 Map.of("hostname", host.name()));
-    }
-
-    private MonDaemon run() {
-        MonDaemon started = new MonDaemon(name(), env());
+        MonDaemon started = new MonDaemon(name(), env);
         host.execute(started::start);
         return started;
     }
@@ -115,6 +109,10 @@ public final class SimMonitor {
 
     public MonDaemon daemon() {
         return daemon;
+    }
+
+    QuorumStatus status() {
+        return daemon.services().quorum().get();
     }
 
     public void crash() {

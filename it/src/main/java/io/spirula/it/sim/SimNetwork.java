@@ -89,7 +89,7 @@ public final class SimNetwork {
 
     /** Returns whether a message from a host is on its way, or waits for a connection. */
     public boolean isSending(SimHost from) {
-        return messengers.stream().anyMatch(m -> m.host() == from && m.isSending());
+        return messengers.stream().anyMatch(m -> m.host == from && m.isSending());
     }
 
     /** Cuts one direction between two hosts until {@link #heal}, or {@link #restore} for the same hosts. */
@@ -107,12 +107,12 @@ public final class SimNetwork {
 
     /** Breaks all connections between two hosts, with the messages on their way. */
     public void breakLinks(SimHost host, SimHost other) {
-        messengers.stream().filter(m -> m.host() == host).forEach(m -> m.breakLinks(other));
+        messengers.stream().filter(m -> m.host == host).forEach(m -> m.breakLinks(other));
     }
 
     /** Ends a host's lossless sessions with another host. The messages on their way are lost. */
     public void forgetSessions(SimHost host, SimHost other) {
-        messengers.stream().filter(m -> m.host() == host).forEach(m -> m.forgetSessions(other));
+        messengers.stream().filter(m -> m.host == host).forEach(m -> m.forgetSessions(other));
     }
 
     /** Reverts {@link #isolate}. */
@@ -148,7 +148,7 @@ public final class SimNetwork {
         if (listeners.putIfAbsent(key(address), messenger) != null) {
             throw new java.io.UncheckedIOException(new java.net.BindException("Address already in use: " + address));
         }
-        hosts.put(address.host(), messenger.host());
+        hosts.put(address.host(), messenger.host);
         return address;
     }
 
@@ -167,10 +167,9 @@ public final class SimNetwork {
         listeners.values().removeIf(m -> m == messenger);
     }
 
-    /** Returns the host of an address, or null if no process ever listened there. */
-    @Nullable
-    SimHost hostOf(EntityAddr address) {
-        return hosts.get(address.host());
+    /** Returns whether a reachable host refuses connections, because no process listens there any more. */
+    boolean refuses(SimHost from, EntityAddr to) {
+        return hosts.containsKey(to.host()) && listener(to) == null && !isCut(from, to);
     }
 
     /** Returns the messenger that listens at an address now, whatever its nonce. */

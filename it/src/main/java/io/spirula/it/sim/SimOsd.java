@@ -20,6 +20,7 @@ import io.spirula.osd.daemon.OsdMessengers;
 import io.spirula.osd.daemon.OsdSettings;
 import io.spirula.osd.hook.ObjectHooks;
 import io.spirula.osd.location.LocationHook;
+import io.spirula.osd.pg.PlacementGroup;
 import io.spirula.osd.pglog.PgMeta;
 import io.spirula.osd.store.CollectionId;
 import io.spirula.osd.store.ObjectChange;
@@ -28,6 +29,7 @@ import io.spirula.osd.store.StoreException;
 import io.spirula.osd.store.Transaction;
 import io.spirula.osd.store.memory.MemoryStore;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -199,7 +201,7 @@ public final class SimOsd {
                 host,
                 random,
                 store,
-                new Messengers(id, network, host),
+                this::messenger,
                 MonInfo.unnamed(blueprint.monitors()),
                 MonClientSettings.of(config),
                 blueprint.authSettings(ClusterBlueprint.osdName(id)),
@@ -252,6 +254,16 @@ public final class SimOsd {
         return daemon;
     }
 
+    /** Returns the placement groups of the daemon; none while it is down. */
+    public Collection<PlacementGroup> groups() {
+        return isUp() ? daemon.groups().all() : List.of();
+    }
+
+    /** Returns a placement group, or null if the daemon is down or does not have it. */
+    public @Nullable PlacementGroup group(@Nullable ShardPgId pg) {
+        return isUp() ? daemon.groups().byId().get(pg) : null;
+    }
+
     public boolean isUp() {
         return host.isUp();
     }
@@ -277,15 +289,12 @@ public final class SimOsd {
         daemon = run();
     }
 
-    private record Messengers(int id, SimNetwork network, SimHost host) implements OsdMessengers {
-        @Override
-        public Messenger make(Role role, AuthClient client, @Nullable AuthServer server) {
-            MessengerOptions options = switch (role) {
-                case CLIENTS, CLUSTER -> MessengerOptions.osd();
-                case HEARTBEAT_SERVER -> MessengerOptions.osdHeartbeat(true);
-                case HEARTBEAT_CLIENT -> MessengerOptions.osdHeartbeat(false);
-            };
-            return new SimMessenger(network, host, new EntityId(EntityType.OSD, id), options, client, server);
-        }
+    private Messenger messenger(OsdMessengers.Role role, AuthClient client, @Nullable AuthServer server) {
+        MessengerOptions options = switch (role) {
+            case CLIENTS, CLUSTER -> MessengerOptions.osd();
+            case HEARTBEAT_SERVER -> MessengerOptions.osdHeartbeat(true);
+            case HEARTBEAT_CLIENT -> MessengerOptions.osdHeartbeat(false);
+        };
+        return new SimMessenger(network, host, new EntityId(EntityType.OSD, id), options, client, server);
     }
 }

@@ -1,7 +1,6 @@
 package io.spirula.it.sim;
 
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
@@ -20,11 +19,12 @@ public final class SimulateMonitors {
     /** Runs the program. Returns the exit code: 1 if a run failed. */
     public static int run(List<String> words) {
         SeedRuns seeds = SeedRuns.parse(words);
-        MonitorWorkload.Settings settings = MonitorWorkload.Settings.DEFAULT;
-        for (Map.Entry<String, String> option : seeds.options().entrySet()) {
-            settings = with(settings, option.getKey(), Integer.parseInt(option.getValue()));
-        }
-        MonitorWorkload.Settings all = settings;
+        MonitorWorkload.Settings usual = MonitorWorkload.Settings.DEFAULT;
+        var all = new MonitorWorkload.Settings(
+                seeds.take("--monitors", usual.monitors()),
+                seeds.take("--clients", usual.clients()),
+                seeds.take("--faults", usual.faults()));
+        seeds.refuseOthers();
         AtomicLong events = new AtomicLong();
         SeedRuns.Result result = seeds.run(
                 seed -> {
@@ -37,15 +37,6 @@ public final class SimulateMonitors {
                 + " events, after each of them: no two values for one version, no version lost, one leader an epoch at most,"
                 + " no read from before what was acknowledged; failed: " + result.failed());
         return result.exitCode();
-    }
-
-    private static MonitorWorkload.Settings with(MonitorWorkload.Settings s, String option, int value) {
-        return switch (option) {
-            case "--monitors" -> new MonitorWorkload.Settings(value, s.clients(), s.faults());
-            case "--clients" -> new MonitorWorkload.Settings(s.monitors(), value, s.faults());
-            case "--faults" -> new MonitorWorkload.Settings(s.monitors(), s.clients(), value);
-            default -> throw new IllegalArgumentException("no option " + option);
-        };
     }
 
     /** Returns the command that runs a seed again. */

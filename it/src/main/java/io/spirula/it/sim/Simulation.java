@@ -144,7 +144,7 @@ public final class Simulation {
         while (!condition.getAsBoolean()) {
             Event next = events.peek();
             if (next == null || next.atNanos > deadline) {
-                nowNanos = Math.max(nowNanos, Math.min(deadline, Long.MAX_VALUE));
+                nowNanos = Math.max(nowNanos, deadline);
                 return condition.getAsBoolean();
             }
             step();

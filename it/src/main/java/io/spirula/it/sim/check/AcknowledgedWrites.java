@@ -72,12 +72,9 @@ final class AcknowledgedWrites {
         }
         int copies = 0;
         for (PgShard member : pg.map().shards(pg.map().acting())) {
+            SimOsd osd = cluster.osds().get(member.osd());
             if (PartialWrites.skips(written, member.shard())
-                    || isDurable(
-                            cluster.osds().get(member.osd()),
-                            pg.id().at(member.shard()),
-                            pg.map().pgNum(),
-                            written)) {
+                    || isDurable(osd, pg.id().at(member.shard()), pg.map().pgNum(), written)) {
                 copies++;
             }
         }
@@ -95,10 +92,7 @@ final class AcknowledgedWrites {
     private void hasReachedNewer(PlacementGroup pg, EVersion version) {
         for (SimOsd osd : cluster.osds()) {
             PlacementGroup newer = osd.isUp()
-                    ? osd.daemon()
-                            .groups()
-                            .byId()
-                            .get(osd.daemon().map().primaryShard(pg.id().pg()))
+                    ? osd.group(osd.daemon().map().primaryShard(pg.id().pg()))
                     : null;
             if (newer != null
                     && newer.interval() > pg.interval()
@@ -191,9 +185,7 @@ final class AcknowledgedWrites {
         written.groups = pool.pgNum();
         PgLog log = pg.members().log();
         Set<EVersion> known = new HashSet<>();
-        for (PgLogEntry entry : log.entries()) {
-            known.add(entry.version());
-        }
+        log.entries().forEach(entry -> known.add(entry.version()));
         written.hashes.tailMap(log.tail(), false).forEach((version, hashes) -> {
             if (!known.contains(version) && hashes.stream().anyMatch(hash -> pool.pgOf(hash) == id.seed())) {
                 throw new SimulationFailure(pg + " serves with a log from " + log.tail() + " to " + log.head()

@@ -57,9 +57,8 @@ public final class FinalState {
         ObjectStore store = osd.store();
         return store.collections().stream()
                 .filter(collection -> collection.pg() != null)
-                .allMatch(collection -> store.list(collection, ObjectId.MIN, ObjectId.MAX, Integer.MAX_VALUE).stream()
-                        .allMatch(object -> object.name().isEmpty()
-                                || object.snap() == ObjectId.HEAD && !isWhiteout(store, collection, object)));
+                .allMatch(collection -> osd.objects(collection).stream()
+                        .allMatch(object -> object.snap() == ObjectId.HEAD && !isWhiteout(store, collection, object)));
     }
 
     private static boolean isWhiteout(ObjectStore store, CollectionId collection, ObjectId object) {
@@ -80,9 +79,7 @@ public final class FinalState {
             int primary = group.getValue().mapping().actingPrimary();
             ObjectStore store = cluster.osds().get(primary).store();
             CollectionId collection = CollectionId.of(id);
-            List<ObjectId> objects = store.list(collection, ObjectId.MIN, ObjectId.MAX, Integer.MAX_VALUE).stream()
-                    .filter(object -> !object.name().isEmpty())
-                    .toList();
+            List<ObjectId> objects = cluster.osds().get(primary).objects(collection);
             long bytes = objects.stream()
                     .mapToLong(object -> size(store, collection, object))
                     .sum();

@@ -14,13 +14,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Checks the logs within an interval: a primary has all entries of its replicas, and trims none that a member lacks.
  */
-final class GroupLogs {
-    private final SimCluster cluster;
-
-    GroupLogs(SimCluster cluster) {
-        this.cluster = cluster;
-    }
-
+record GroupLogs(SimCluster cluster) {
     /** Called when an active replica's log has grown after {@code since}, or was replaced. */
     void replicaHas(PlacementGroup replica, EVersion since) {
         int osd = replica.map().actingPrimary();
@@ -67,7 +61,7 @@ final class GroupLogs {
 
     /** Returns the same group on another OSD, or null if it is in another interval there. */
     private static @Nullable PlacementGroup member(PlacementGroup pg, SimOsd osd) {
-        PlacementGroup other = osd.isUp() ? osd.daemon().groups().byId().get(pg.id()) : null;
+        PlacementGroup other = osd.group(pg.id());
         return other != null && other.interval() == pg.interval() ? other : null;
     }
 }

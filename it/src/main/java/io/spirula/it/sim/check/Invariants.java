@@ -96,17 +96,15 @@ public final class Invariants {
             PlacementGroup pg =
                     osd.daemon().groups().byId().get(osd.daemon().map().primaryShard(reply.pg()));
             if (pg != null && pg.isPrimary()) {
-                try {
-                    boolean ofWrite = (reply.flags() & OsdOp.FLAG_WRITE) != 0;
-                    if (!ofWrite && isDeceived(pg, from)) {
-                        return false;
-                    }
-                    primaries.answers(
-                            pg, osd.id(), ofWrite, !reply.replayVersion().equals(EVersion.ZERO));
-                    acknowledged.answered(pg, reply);
-                } catch (SimulationFailure e) {
-                    cluster.simulation().fail(e);
+                boolean ofWrite = (reply.flags() & OsdOp.FLAG_WRITE) != 0;
+                if (!ofWrite && isDeceived(pg, from)) {
+                    return false;
                 }
+                boolean wrote = !reply.replayVersion().equals(EVersion.ZERO);
+                cluster.simulation().guard(() -> {
+                    primaries.answers(pg, osd.id(), ofWrite, wrote);
+                    acknowledged.answered(pg, reply);
+                });
             }
         }
         return true;
@@ -149,7 +147,7 @@ public final class Invariants {
             throw new SimulationFailure("osd." + osd.id() + " goes back from map " + life.epoch + " to " + epoch);
         }
         life.epoch = epoch;
-        for (PlacementGroup pg : osd.daemon().groups().all()) {
+        for (PlacementGroup pg : osd.groups()) {
             Progress now = Progress.of(pg);
             Progress before = life.groups.get(pg.id());
             if (now.equals(before)) {

@@ -8,6 +8,7 @@ import io.spirula.librados.RadosException;
 import io.spirula.librados.ReadOperation;
 import io.spirula.librados.Step;
 import io.spirula.librados.WriteOperation;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -117,9 +118,7 @@ public sealed interface ModelOp extends Operation {
     }
 
     private static Bytes resized(Bytes old, int size) {
-        byte[] bytes = new byte[size];
-        old.slice(0, Math.min(size, old.size())).copyTo(bytes, 0);
-        return Bytes.wrap(bytes);
+        return Bytes.wrap(Arrays.copyOf(old.toArray(), size));
     }
 
     private static Bytes zeroed(Bytes old, Zero zero) {

@@ -2,7 +2,6 @@ package io.spirula.it.sim.check;
 
 import io.spirula.it.sim.SimulationFailure;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -100,8 +99,11 @@ public final class ObjectHistory {
             }
         }
         if (left.isEmpty()) {
+            List<String> states = pasts.stream()
+                    .map(p -> p.state + (p.done.isEmpty() ? "" : " with done " + p.done))
+                    .toList();
             throw new SimulationFailure("object " + object + ": " + underWay.get(id) + " was answered " + result
-                    + ", which nothing explains. Possible before:\n  " + String.join("\n  ", states())
+                    + ", which nothing explains. Possible before:\n  " + String.join("\n  ", states)
                     + "\nLately:\n  " + String.join("\n  ", log));
         }
         underWay.remove(id);
@@ -219,11 +221,5 @@ public final class ObjectHistory {
             }
         }
         return true;
-    }
-
-    private List<String> states() {
-        List<String> states = new ArrayList<>();
-        pasts.forEach(p -> states.add(p.state + (p.done.isEmpty() ? "" : " with done " + p.done)));
-        return states;
     }
 }

@@ -13,6 +13,7 @@ import io.spirula.osd.peering.PeeringMap;
 import io.spirula.osd.pglog.PgMeta;
 import io.spirula.osd.store.CollectionId;
 import io.spirula.osd.store.memory.MemoryStore;
+import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -29,19 +30,17 @@ public final class ReplicaComparison {
         for (Map.Entry<PgId, PgStats> group : cluster.pgMap().pgs().entrySet()) {
             PeeringMap members = OsdMapView.of(cluster.osdMap(), group.getKey());
             if (members.redundancy() instanceof StripeLayout layout) {
-                ShardComparison.compare(cluster, group.getKey(), layout, members.acting());
+                new ShardComparison(cluster, group.getKey(), layout, members.acting()).compare();
                 continue;
             }
             ShardPgId id = ShardPgId.replica(group.getKey());
-            int first = -1;
-            SortedMap<ObjectId, String> expected = new TreeMap<>();
-            for (int osd : group.getValue().mapping().acting()) {
+            List<Integer> acting = group.getValue().mapping().acting();
+            int first = acting.getFirst();
+            var expected = contents(cluster.osds().get(first).store(), id);
+            for (int osd : acting.subList(1, acting.size())) {
                 SortedMap<ObjectId, String> contents =
                         contents(cluster.osds().get(osd).store(), id);
-                if (first < 0) {
-                    first = osd;
-                    expected = contents;
-                } else if (!contents.equals(expected)) {
+                if (!contents.equals(expected)) {
                     throw new SimulationFailure("pg " + id + " differs. osd." + first + " has "
                             + without(expected, contents) + "\nosd." + osd + " has " + without(contents, expected));
                 }

@@ -11,6 +11,7 @@ import io.spirula.librados.WriteOperation;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.function.Consumer;
 
 /**
  * A write, a call of an object class or a guard within a {@link ModelOp.Compound} request, as it is sent and as a
@@ -24,69 +25,16 @@ public sealed interface RequestPart {
     /** The attribute of the class {@code version}. The model keeps only the number, because the tag is random. */
     Bytes VERSION = Bytes.of("ceph.objclass.version");
 
-    /**
-     * Returns the part's effect.
-     *
-     * @param stored the object before the request
-     * @param now the object after the earlier parts
-     */
-    Effect on(ObjectState stored, ObjectState now);
-
-    void addTo(WriteOperation request);
-
-    record Append(Bytes data) implements RequestPart {
-        @Override
-        public Effect on(ObjectState stored, ObjectState now) {
-            return new ModelOp.Append(data).on(now);
-        }
-
-        @Override
-        public void addTo(WriteOperation request) {
-            request.append(data);
-        }
-    }
+    record Append(Bytes data) implements RequestPart {}
 
     /** Calls {@code numops.add}, which reads and writes the omap. */
-    record Add(int amount) implements RequestPart {
-        @Override
-        public Effect on(ObjectState stored, ObjectState now) {
-            Bytes sum = decimal(number(stored.omap(), COUNTER, 0) + amount);
-            return new Effect(now.withOmap(all -> all.put(COUNTER, sum)), Result.DONE);
-        }
-
-        @Override
-        public void addTo(WriteOperation request) {
-            Bytes input = new Encoder().bytes(COUNTER).bytes(decimal(amount)).toBytes();
-            request.exec("numops", "add", input);
-        }
-    }
+    record Add(int amount) implements RequestPart {}
 
     /** Calls {@code version.inc_conds}, which reads and writes an attribute. An object without a version has 1. */
-    record IncrementBelow(int limit) implements RequestPart {
-        @Override
-        public Effect on(ObjectState stored, ObjectState now) {
-            long version = number(stored.attributes(), VERSION, 1);
-            return guarded(version < limit, now.withAttributes(all -> all.put(VERSION, decimal(version + 1))));
-        }
-
-        @Override
-        public void addTo(WriteOperation request) {
-            request.exec("version", "inc_conds", below(limit));
-        }
-    }
+    record IncrementBelow(int limit) implements RequestPart {}
 
     /** Calls {@code version.check_conds}, which only reads. An object without a version has 0. */
-    record IfVersionBelow(int limit) implements RequestPart {
-        @Override
-        public Effect on(ObjectState stored, ObjectState now) {
-            return guarded(number(stored.attributes(), VERSION, 0) < limit, now);
-        }
-
-        @Override
-        public void addTo(WriteOperation request) {
-            request.exec("version", "check_conds", below(limit));
-        }
-    }
+    record IfVersionBelow(int limit) implements RequestPart {}
 
     /**
      * Calls {@code hello.turn_it_to_11}, which reads the data and writes it in capital letters. Removes the attribute
@@ -95,73 +43,74 @@ public sealed interface RequestPart {
      */
     record Capitalize() implements RequestPart {
         private static final int MOST_READ_BYTES = 1100;
-
-        @Override
-        public Effect on(ObjectState stored, ObjectState now) {
-            int asked = Math.min(MOST_READ_BYTES, now.data().size());
-            Bytes read = stored.data().slice(0, Math.min(asked, stored.data().size()));
-            return new Effect(now.withData(Bytes.of(read.utf8().toUpperCase(Locale.ROOT))), Result.DONE);
-        }
-
-        @Override
-        public void addTo(WriteOperation request) {
-            request.exec("hello", "turn_it_to_11", Bytes.EMPTY);
-            request.removeXattr("amplified_by");
-        }
     }
 
     /** Calls {@code sim.quote}, which appends a name, and then reads that attribute and appends its value. */
-    record Quote(Bytes name) implements RequestPart {
-        @Override
-        public Effect on(ObjectState stored, ObjectState now) {
-            Bytes value = stored.attributes().getOrDefault(name, Bytes.EMPTY);
-            return new ModelOp.Append(Bytes.concat(List.of(name, value))).on(now);
-        }
+    record Quote(Bytes name) implements RequestPart {}
 
-        @Override
-        public void addTo(WriteOperation request) {
-            request.exec("sim", "quote", name);
-        }
-    }
-
-    record IfExists() implements RequestPart {
-        @Override
-        public Effect on(ObjectState stored, ObjectState now) {
-            return new Effect(now, now.exists() ? Result.DONE : ModelOp.NOT_THERE);
-        }
-
-        @Override
-        public void addTo(WriteOperation request) {
-            request.assertExists();
-        }
-    }
+    record IfExists() implements RequestPart {}
 
     /** Requires an attribute to be less than a text, or to be not less. A missing attribute is empty. */
-    record IfAttribute(Bytes name, boolean less, Bytes text) implements RequestPart {
-        @Override
-        public Effect on(ObjectState stored, ObjectState now) {
-            boolean isLess = stored.attributes().getOrDefault(name, Bytes.EMPTY).compareTo(text) < 0;
-            return guarded(isLess == less, now);
-        }
-
-        @Override
-        public void addTo(WriteOperation request) {
-            request.compareXattr(name.utf8(), less ? Comparison.GREATER : Comparison.LESS_OR_EQUAL, text);
-        }
-    }
+    record IfAttribute(Bytes name, boolean less, Bytes text) implements RequestPart {}
 
     /** Requires the counter in the omap to have a value. A missing counter is empty. */
-    record IfCounter(Bytes value) implements RequestPart {
-        @Override
-        public Effect on(ObjectState stored, ObjectState now) {
-            return now.exists()
-                    ? guarded(stored.omap().getOrDefault(COUNTER, Bytes.EMPTY).equals(value), now)
-                    : new Effect(now, ModelOp.NOT_THERE);
-        }
+    record IfCounter(Bytes value) implements RequestPart {}
 
-        @Override
-        public void addTo(WriteOperation request) {
-            request.compareOmap(Map.of(COUNTER, value));
+    /**
+     * Returns the part's effect.
+     *
+     * @param stored the object before the request
+     * @param now the object after the earlier parts
+     */
+    default Effect on(ObjectState stored, ObjectState now) {
+        return switch (this) {
+            case Append a -> new ModelOp.Append(a.data).on(now);
+            case Add a -> new ModelOp.SetOmap(COUNTER, decimal(number(stored.omap(), COUNTER, 0) + a.amount)).on(now);
+            case IncrementBelow i -> {
+                long version = number(stored.attributes(), VERSION, 1);
+                yield guarded(version < i.limit, now.withAttributes(all -> all.put(VERSION, decimal(version + 1))));
+            }
+            case IfVersionBelow i -> guarded(number(stored.attributes(), VERSION, 0) < i.limit, now);
+            case Capitalize c -> {
+                int asked = Math.min(Capitalize.MOST_READ_BYTES, now.data().size());
+                Bytes read =
+                        stored.data().slice(0, Math.min(asked, stored.data().size()));
+                yield new ModelOp.WriteFull(Bytes.of(read.utf8().toUpperCase(Locale.ROOT))).on(now);
+            }
+            case Quote q -> {
+                Bytes value = stored.attributes().getOrDefault(q.name, Bytes.EMPTY);
+                yield new ModelOp.Append(Bytes.concat(List.of(q.name, value))).on(now);
+            }
+            case IfExists i -> new Effect(now, now.exists() ? Result.DONE : ModelOp.NOT_THERE);
+            case IfAttribute i -> {
+                boolean isLess =
+                        stored.attributes().getOrDefault(i.name, Bytes.EMPTY).compareTo(i.text) < 0;
+                yield guarded(isLess == i.less, now);
+            }
+            case IfCounter i when !now.exists() -> new Effect(now, ModelOp.NOT_THERE);
+            case IfCounter i ->
+                guarded(stored.omap().getOrDefault(COUNTER, Bytes.EMPTY).equals(i.value), now);
+        };
+    }
+
+    default void addTo(WriteOperation request) {
+        switch (this) {
+            case Append a -> request.append(a.data);
+            case Add a -> {
+                Encoder input = new Encoder().bytes(COUNTER).bytes(decimal(a.amount));
+                request.exec("numops", "add", input.toBytes());
+            }
+            case IncrementBelow i -> request.exec("version", "inc_conds", below(i.limit));
+            case IfVersionBelow i -> request.exec("version", "check_conds", below(i.limit));
+            case Capitalize c -> {
+                request.exec("hello", "turn_it_to_11", Bytes.EMPTY);
+                request.removeXattr("amplified_by");
+            }
+            case Quote q -> request.exec("sim", "quote", q.name);
+            case IfExists i -> request.assertExists();
+            case IfAttribute i ->
+                request.compareXattr(i.name.utf8(), i.less ? Comparison.GREATER : Comparison.LESS_OR_EQUAL, i.text);
+            case IfCounter i -> request.compareOmap(Map.of(COUNTER, i.value));
         }
     }
 
@@ -186,16 +135,12 @@ public sealed interface RequestPart {
     /** Encodes an unused version and the one condition VER_COND_LT. Ceph: cls_version_inc_op. */
     private static Bytes below(int limit) {
         int lessThan = 4;
-        Bytes version = new Encoder()
-                .struct(1, 1, out -> out.u64(limit).bytes(Bytes.EMPTY))
-                .toBytes();
-        return new Encoder()
-                .struct(
-                        1,
-                        1,
-                        out -> out.raw(version)
-                                .u32(1)
-                                .struct(1, 1, one -> one.raw(version).u32(lessThan)))
-                .toBytes();
+        Bytes version = struct(out -> out.u64(limit).bytes(Bytes.EMPTY));
+        Bytes condition = struct(out -> out.raw(version).u32(lessThan));
+        return struct(out -> out.raw(version).u32(1).raw(condition));
+    }
+
+    private static Bytes struct(Consumer<Encoder> fields) {
+        return new Encoder().struct(1, 1, fields).toBytes();
     }
 }

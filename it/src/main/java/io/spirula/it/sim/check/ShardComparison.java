@@ -12,36 +12,19 @@ import io.spirula.osd.backend.ShardPosition;
 import io.spirula.osd.layout.StripeLayout;
 import io.spirula.osd.store.CollectionId;
 import io.spirula.osd.store.memory.MemoryStore;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeSet;
+import java.util.stream.IntStream;
 
 /**
  * Checks the shards of one erasure-coded placement group: all members have the same objects with the same attributes,
  * each shard has the size that follows from the object's, and every sufficient set of shards decodes to the same bytes.
  */
-final class ShardComparison {
-    private final SimCluster cluster;
-    private final PgId pg;
-    private final StripeLayout layout;
-    private final List<Integer> acting;
-
-    private ShardComparison(SimCluster cluster, PgId pg, StripeLayout layout, List<Integer> acting) {
-        this.cluster = cluster;
-        this.pg = pg;
-        this.layout = layout;
-        this.acting = acting;
-    }
-
-    /** Throws SimulationFailure with the first difference. */
-    static void compare(SimCluster cluster, PgId pg, StripeLayout layout, List<Integer> acting) {
-        new ShardComparison(cluster, pg, layout, acting).compare();
-    }
-
+record ShardComparison(SimCluster cluster, PgId pg, StripeLayout layout, List<Integer> acting) {
     private MemoryStore store(int shard) {
         return cluster.osds().get(acting.get(shard)).store();
     }
@@ -51,12 +34,11 @@ final class ShardComparison {
     }
 
     private List<ObjectId> objects(int shard) {
-        return store(shard).list(collection(shard), ObjectId.MIN, ObjectId.MAX, Integer.MAX_VALUE).stream()
-                .filter(object -> !object.name().isEmpty())
-                .toList();
+        return cluster.osds().get(acting.get(shard)).objects(collection(shard));
     }
 
-    private void compare() {
+    /** Throws SimulationFailure with the first difference. */
+    void compare() {
         List<ObjectId> objects = objects(0);
         for (int shard = 1; shard < acting.size(); shard++) {
             if (!objects(shard).equals(objects)) {
@@ -98,10 +80,7 @@ final class ShardComparison {
     }
 
     private void everySetDecodes(ObjectId object, byte[][] chunks, int length) {
-        List<Integer> all = new ArrayList<>();
-        for (int shard = 0; shard < chunks.length; shard++) {
-            all.add(shard);
-        }
+        List<Integer> all = IntStream.range(0, chunks.length).boxed().toList();
         Set<Integer> wanted = new TreeSet<>(all);
         for (int set = 1; set < 1 << chunks.length; set++) {
             int members = set;

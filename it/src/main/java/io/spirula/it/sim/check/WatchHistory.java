@@ -97,10 +97,6 @@ public final class WatchHistory {
             }
         }
 
-        public boolean isOver() {
-            return over;
-        }
-
         /** Notes that the registration was refused. That is allowed only if it took longer than its timeout. */
         public void refused(Throwable error) {
             over = true;

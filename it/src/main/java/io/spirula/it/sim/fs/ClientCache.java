@@ -75,6 +75,10 @@ final class ClientCache {
         boolean has(int bits) {
             return (caps & bits) == bits;
         }
+
+        private ClientCaps.State state(int flushed) {
+            return new ClientCaps.State(ino, 0, capId, seq, replySeq, caps, wanted, flushed);
+        }
     }
 
     private record Remnant(long id, int seq) {}
@@ -209,6 +213,7 @@ final class ClientCache {
 
     void handle(int rank, ClientCaps message) {
         ClientCaps.State cap = message.cap();
+        ClientCaps.Attributes told = message.inode();
         Node node = nodes.get(cap.ino());
         if (message.op() == ClientCaps.FLUSH_ACK) {
             if (node != null && node.rank == rank) {
@@ -230,23 +235,13 @@ final class ClientCache {
                 expect(node.rank != move.rank() || node.capId != move.id(), "an old import ends a capability", node);
                 return;
             }
-            take(
-                    node,
-                    cap.seq(),
-                    cap.caps(),
-                    message.inode().owner(),
-                    message.inode().size());
+            take(node, cap.seq(), cap.caps(), told.owner(), told.size());
             flushesOf(node).forEach(this::repeat);
             imports++;
         } else if (node.rank == rank) {
             boolean revoked = (node.caps & ~cap.caps()) != 0;
             node.maxSize = message.maxSize();
-            take(
-                    node,
-                    cap.seq(),
-                    cap.caps(),
-                    message.inode().owner(),
-                    message.inode().size());
+            take(node, cap.seq(), cap.caps(), told.owner(), told.size());
             if (revoked) {
                 update(node);
             }
@@ -305,8 +300,6 @@ final class ClientCache {
 
     /** Tells the server the bits that the client holds and wants, and flushes what is dirty. */
     void update(Node node) {
-        var state = new ClientCaps.State(
-                node.ino, 0, node.capId, node.seq, node.replySeq, node.caps, node.wanted, node.dirty);
         var attributes = new ClientCaps.Attributes(
                 node.owner,
                 1,
@@ -323,7 +316,7 @@ final class ClientCache {
         var message = new ClientCaps(
                 node.dirty == 0 ? 0 : ++lastFlush,
                 ClientCaps.UPDATE,
-                state,
+                node.state(node.dirty),
                 0,
                 attributes,
                 node.wantedMaxSize,
@@ -362,15 +355,7 @@ final class ClientCache {
     private void repeat(Flush flush) {
         ClientCaps old = flush.message;
         Node node = requireNonNull(nodes.get(old.cap().ino()));
-        var state = new ClientCaps.State(
-                node.ino,
-                0,
-                node.capId,
-                node.seq,
-                node.replySeq,
-                node.caps,
-                node.wanted,
-                old.cap().dirty());
+        ClientCaps.State state = node.state(old.cap().dirty());
         send.accept(
                 node.rank,
                 new ClientCaps(old.tid(), old.op(), state, 0, old.inode(), 0, 0, flushes.firstKey(), Caller.ROOT, 0));

@@ -161,7 +161,7 @@ public final class FileSystemRun {
             case 0, 1 -> server.restart();
             case 3 -> {
                 server.host.crash();
-                later(span, server::restart);
+                cluster.later(span, server::restart);
             }
             case 4 -> server.host.stall(span);
             case 5 -> client.crash();
@@ -169,9 +169,9 @@ public final class FileSystemRun {
             case 2 -> cut(server.host, cluster.monitors().getFirst().host(), span);
             case 7, 8 -> { // The daemon answers requests that it cannot make durable any more.
                 cluster.osds().forEach(each -> cut(server.host, each.host(), Duration.ofSeconds(2)));
-                later(Duration.ofSeconds(1), server::restart);
+                cluster.later(Duration.ofSeconds(1), server::restart);
                 if (random.nextBoolean()) {
-                    later(Duration.ofSeconds(1), client::crash);
+                    cluster.later(Duration.ofSeconds(1), client::crash);
                 }
             }
             case 10 ->
@@ -186,11 +186,7 @@ public final class FileSystemRun {
 
     private void cut(SimHost one, SimHost other, Duration span) {
         cluster.network().isolate(one, List.of(other));
-        later(span, () -> cluster.network().rejoin(one, List.of(other)));
-    }
-
-    private void later(Duration delay, Runnable task) {
-        simulation.after(delay.toNanos(), cluster.operator(), task);
+        cluster.later(span, () -> cluster.network().rejoin(one, List.of(other)));
     }
 
     private void await(String what, BooleanSupplier condition) {

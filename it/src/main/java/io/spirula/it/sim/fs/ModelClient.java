@@ -163,18 +163,10 @@ final class ModelClient implements Dispatcher, MonClientListener {
     /** Sends a request of root with a text in its data segment. */
     CompletableFuture<ClientReply> call(MdsOp op, RequestArgs args, String path, String path2, String data) {
         CompletableFuture<ClientReply> reply = new CompletableFuture<>();
-        start(
-                ClientRequest.of(
-                        ++lastTid,
-                        op,
-                        Caller.ROOT,
-                        args,
-                        FilePath.of(FilePath.ROOT_INO, path),
-                        FilePath.of(FilePath.ROOT_INO, path2),
-                        host.now(),
-                        Bytes.of(data)),
-                reply::complete,
-                () -> {});
+        FilePath first = FilePath.of(FilePath.ROOT_INO, path);
+        FilePath second = FilePath.of(FilePath.ROOT_INO, path2);
+        var request = ClientRequest.of(++lastTid, op, Caller.ROOT, args, first, second, host.now(), Bytes.of(data));
+        start(request, reply::complete, () -> {});
         return reply;
     }
 

@@ -15,7 +15,7 @@ final class Register {
     /** The directories in which the file has its name. The first one is the usual one. */
     final List<Long> directories;
 
-    private final String name;
+    final String name;
     private final Map<ModelClient, Long> written = new LinkedHashMap<>();
     private long newest;
     private long certain;
@@ -23,10 +23,6 @@ final class Register {
     Register(String name, List<Long> directories) {
         this.directories = directories;
         this.name = name;
-    }
-
-    String name() {
-        return name;
     }
 
     /** Returns the value for a write that begins. */

@@ -39,31 +39,25 @@ final class SimFileSystem {
         for (String pool : List.of("metadata", "data")) {
             simulation.await(rados.async().createPool(pool), PATIENCE);
         }
-        command(
-                Json.object()
-                        .put("prefix", "fs new")
-                        .put("fs_name", "a")
-                        .put("metadata", "metadata")
-                        .put("data", "data"),
-                "");
+        command(creation(), "");
         set("session_timeout", Long.toString(ModelClient.SESSION_TIMEOUT.toSeconds()));
         servers.forEach(SimMds::restart);
     }
 
     /** Follows the steps of docs/mds.md for a rank that cannot start. */
     void createAnew(String removed) {
-        command(Json.object().put("prefix", "fs fail").put("fs_name", "a"), "");
-        command(Json.object().put("prefix", "fs rm").put("fs_name", "a").put("yes_i_really_mean_it", true), "");
+        command(fsCommand("fs fail"), "");
+        command(fsCommand("fs rm").put("yes_i_really_mean_it", true), "");
         remove(removed);
-        command(
-                Json.object()
-                        .put("prefix", "fs new")
-                        .put("fs_name", "a")
-                        .put("metadata", "metadata")
-                        .put("data", "data")
-                        .put("force", true)
-                        .put("allow_dangerous_metadata_overlay", true),
-                "");
+        command(creation().put("force", true).put("allow_dangerous_metadata_overlay", true), "");
+    }
+
+    private static Json creation() {
+        return fsCommand("fs new").put("metadata", "metadata").put("data", "data");
+    }
+
+    private static Json fsCommand(String prefix) {
+        return Json.object().put("prefix", prefix).put("fs_name", "a");
     }
 
     /** Removes the objects of the metadata pool whose names match a regular expression. */
@@ -86,13 +80,7 @@ final class SimFileSystem {
 
     /** Runs {@code ceph fs set}. */
     void set(String name, String value) {
-        command(
-                Json.object()
-                        .put("prefix", "fs set")
-                        .put("fs_name", "a")
-                        .put("var", name)
-                        .put("val", value),
-                "");
+        command(fsCommand("fs set").put("var", name).put("val", value), "");
     }
 
     void command(Json command, String input) {

@@ -7,6 +7,7 @@ import io.spirula.common.encoding.Bytes;
 import io.spirula.common.message.cephfs.ClientReply;
 import io.spirula.common.message.cephfs.FileLayout;
 import io.spirula.common.message.cephfs.FilePath;
+import io.spirula.common.message.cephfs.InodeStat;
 import io.spirula.common.message.cephfs.MdsOp;
 import io.spirula.common.message.cephfs.Ownership;
 import io.spirula.common.message.cephfs.RequestArgs;
@@ -15,6 +16,7 @@ import io.spirula.it.sim.SimulationFailure;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.ToLongFunction;
 import java.util.random.RandomGenerator;
@@ -95,31 +97,28 @@ final class User {
     private void replace() {
         long value = own.next();
         long directory = random.nextInt(8) == 0 ? anyOf(directories) : own.directories.getFirst();
-        FilePath temporary = FilePath.of(directory, own.name() + "." + value);
-        client.call(
-                MdsOp.CREATE,
-                (int) value,
-                CREATE,
-                temporary,
-                FilePath.NONE,
-                created -> {
-                    expectSuccess(created);
-                    client.call(
-                            MdsOp.RENAME,
-                            0,
-                            RequestArgs.NONE,
-                            path(own),
-                            temporary,
-                            renamed -> {
-                                if (renamed.dentry() == null) {
-                                    client.cache.forget(own.directories.getFirst(), Bytes.of(own.name()));
-                                }
-                                published = true;
-                                wrote(own, value, renamed);
-                            },
-                            () -> own.durable(value));
-                },
-                () -> {});
+        FilePath temporary = FilePath.of(directory, own.name + "." + value);
+        Consumer<ClientReply> renamed = reply -> {
+            if (reply.dentry() == null) {
+                client.cache.forget(own.directories.getFirst(), Bytes.of(own.name));
+            }
+            published = true;
+            wrote(own, value, reply);
+        };
+        call(MdsOp.CREATE, (int) value, CREATE, temporary, created -> {
+            expectSuccess(created);
+            client.call(MdsOp.RENAME, 0, RequestArgs.NONE, path(own), temporary, renamed, () -> own.durable(value));
+        });
+    }
+
+    /** Sends a request with one path, whose durability does not matter. */
+    private void call(MdsOp op, int uid, RequestArgs args, FilePath path, Consumer<ClientReply> answered) {
+        client.call(op, uid, args, path, FilePath.NONE, answered, () -> {});
+    }
+
+    private ClientCache.Node targetOf(ClientReply reply) {
+        InodeStat target = requireNonNull(reply.target(), "a file is opened without capabilities");
+        return requireNonNull(client.cache.nodes.get(target.ino()));
     }
 
     private void chown() {
@@ -133,35 +132,20 @@ final class User {
         }
         var args = new RequestArgs.Setattr(
                 RequestArgs.Setattr.UID, owner, Instant.EPOCH, Instant.EPOCH, Instant.EPOCH, 0, 0);
-        client.call(
-                MdsOp.SETATTR,
-                0,
-                args,
-                path(own),
-                FilePath.NONE,
-                reply -> {
-                    if (reply.target() == null) { // Ceph's client drops As with its request.
-                        client.cache.nodes.values().forEach(each -> each.caps &= ~AUTH_SHARED);
-                    }
-                    wrote(own, value, reply);
-                },
-                () -> own.durable(value));
+        Consumer<ClientReply> answered = reply -> {
+            if (reply.target() == null) { // Ceph's client drops As with its request.
+                client.cache.nodes.values().forEach(each -> each.caps &= ~AUTH_SHARED);
+            }
+            wrote(own, value, reply);
+        };
+        client.call(MdsOp.SETATTR, 0, args, path(own), FilePath.NONE, answered, () -> own.durable(value));
     }
 
     private void extend() {
-        client.call(
-                MdsOp.CREATE,
-                0,
-                open(RequestArgs.Open.CREATE),
-                path(size),
-                FilePath.NONE,
-                reply -> {
-                    expectSuccess(reply);
-                    extendWhenAllowed(requireNonNull(client.cache.nodes.get(
-                            requireNonNull(reply.target(), "a file is opened without capabilities")
-                                    .ino())));
-                },
-                () -> {});
+        call(MdsOp.CREATE, 0, open(RequestArgs.Open.CREATE), path(size), reply -> {
+            expectSuccess(reply);
+            extendWhenAllowed(targetOf(reply));
+        });
     }
 
     private void extendWhenAllowed(ClientCache.Node node) {
@@ -204,32 +188,18 @@ final class User {
             then.run();
             return;
         }
-        client.call(
-                MdsOp.LOOKUP,
-                0,
-                new RequestArgs.Getattr(cap),
-                path(register),
-                FilePath.NONE,
-                reply -> {
-                    if (reply.result() != -Errno.ENOENT) {
-                        expectSuccess(reply);
-                    }
-                    result.accept(
-                            reply.target() == null
-                                    ? 0
-                                    : field.applyAsLong(requireNonNull(client.cache.nodes.get(
-                                            reply.target().ino()))));
-                    then.run();
-                },
-                () -> {});
+        call(MdsOp.LOOKUP, 0, new RequestArgs.Getattr(cap), path(register), reply -> {
+            if (reply.result() != -Errno.ENOENT) {
+                expectSuccess(reply);
+            }
+            result.accept(reply.target() == null ? 0 : field.applyAsLong(targetOf(reply)));
+            then.run();
+        });
     }
 
     private ClientCache.@Nullable Node cached(Register register) {
         return client.cache.find(
-                register.directories.getFirst(),
-                Bytes.of(register.name()),
-                client.host.nanoTime(),
-                client::mayUseCache);
+                register.directories.getFirst(), Bytes.of(register.name), client.host.nanoTime(), client::mayUseCache);
     }
 
     private void wrote(Register register, long value, ClientReply reply) {
@@ -262,6 +232,6 @@ final class User {
 
     private FilePath path(Register register) {
         long directory = random.nextInt(8) == 0 ? anyOf(register.directories) : register.directories.getFirst();
-        return FilePath.of(directory, register.name());
+        return FilePath.of(directory, register.name);
     }
 }

@@ -138,23 +138,18 @@ final class Crashes {
         boolean another = random.nextInt(3) == 0;
         int shift = random.nextInt(stage.osds().size());
         OperatorActions.markDown(stage, random); // to cause some activity
-        watch(
-                stage,
-                MOST_GLANCES,
-                state,
-                osd -> stage.later(into, () -> {
-                    List<SimOsd> all = stage.osds();
-                    SimOsd victim = another ? all.get((osd.id() + shift) % all.size()) : osd;
-                    stage.note("osd." + victim.id() + " crashes, osd." + osd.id() + " is " + state);
-                    stage.crashFor(victim, away);
-                }));
+        Consumer<SimOsd> crash = osd -> {
+            SimOsd victim =
+                    another ? stage.osds().get((osd.id() + shift) % stage.osds().size()) : osd;
+            stage.note("osd." + victim.id() + " crashes, osd." + osd.id() + " is " + state);
+            stage.crashFor(victim, away);
+        };
+        watch(stage, MOST_GLANCES, state, osd -> stage.later(into, () -> crash.accept(osd)));
     }
 
     private static void watch(Stage stage, int glances, String state, Consumer<SimOsd> then) {
         for (SimOsd osd : stage.osds()) {
-            if (osd.isUp()
-                    && osd.daemon().groups().all().stream()
-                            .anyMatch(pg -> pg.state().cephName().contains(state))) {
+            if (osd.groups().stream().anyMatch(pg -> pg.state().cephName().contains(state))) {
                 then.accept(osd);
                 return;
             }

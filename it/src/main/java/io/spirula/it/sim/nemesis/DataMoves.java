@@ -145,14 +145,8 @@ final class DataMoves {
 
     /** Places an OSD below a host with its usual weight. Adds the OSD if the CRUSH hierarchy does not have it. */
     private static void place(Stage stage, SimOsd osd, String host) {
-        stage.command(
-                "osd crush create-or-move",
-                "id",
-                osd.id(),
-                "weight",
-                Json.raw("1.0"),
-                "args",
-                List.of("host=" + host, "root=default"));
+        List<String> location = List.of("host=" + host, "root=default");
+        stage.command("osd crush create-or-move", "id", osd.id(), "weight", Json.raw("1.0"), "args", location);
         stage.command("osd crush reweight", "name", "osd." + osd.id(), "weight", Json.raw("1.0"));
     }
 

@@ -37,12 +37,7 @@ record OldDisk(boolean ofSettledWrites) implements Nemesis.Fault {
         MemoryStore.Disk disk = osd.contents();
         MemoryStore.Image backup = disk.image();
         Map<ShardPgId, EVersion> heads = new TreeMap<>();
-        if (osd.isUp()) {
-            osd.daemon()
-                    .groups()
-                    .all()
-                    .forEach(pg -> heads.put(pg.id(), pg.members().log().head()));
-        }
+        osd.groups().forEach(pg -> heads.put(pg.id(), pg.members().log().head()));
         Duration age = Stage.aWhile(random, 20);
         Duration away = Stage.aWhile(random, 20);
         if (ofSettledWrites) {
@@ -76,8 +71,7 @@ record OldDisk(boolean ofSettledWrites) implements Nemesis.Fault {
     }
 
     private static boolean hasSettled(Stage stage, SimOsd osd, Map<ShardPgId, EVersion> heads) {
-        return osd.isUp()
-                && osd.daemon().groups().all().stream().allMatch(pg -> hasSettled(stage, pg, heads.get(pg.id())));
+        return osd.isUp() && osd.groups().stream().allMatch(pg -> hasSettled(stage, pg, heads.get(pg.id())));
     }
 
     /** @param then the group's head when the backup was made, or null if the OSD did not have the group */

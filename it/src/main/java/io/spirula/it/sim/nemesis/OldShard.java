@@ -41,8 +41,7 @@ public record OldShard(boolean tears) implements Nemesis.Fault {
         Bytes then = earlier.attribute(place.collection(), place.object(), Rot.INFO);
         Bytes now = osd.store().attribute(place.collection(), place.object(), Rot.INFO);
         PgPool pool = stage.cluster().osdMap().pool(place.object().pool());
-        PlacementGroup pg =
-                osd.isUp() ? osd.daemon().groups().byId().get(place.collection().pg()) : null;
+        PlacementGroup pg = osd.group(place.collection().pg());
         if (then == null || Objects.equals(then, now) || pool == null || pg == null || pool.isReplicated()) {
             return false;
         }

@@ -74,7 +74,7 @@ public final class Stage {
     }
 
     /** Makes all clients start their next operation now. */
-    void hurry() {
+    public void hurry() {
         clients().forEach(Client::hurry);
     }
 

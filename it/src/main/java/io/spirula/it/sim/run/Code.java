@@ -37,17 +37,19 @@ record Code(Plugin plugin, int dataShards, int codingShards, boolean overwrites)
         int usualShards = random.nextInt(3) == 0 ? 4 : 2;
         int overwriting = random.nextInt(4);
         Code drawn = OTHERS.get(random.nextInt(OTHERS.size()));
-        boolean fits = settings.osds() == 0 || drawn.shards() <= settings.osds();
-        if (settings.plugin() != 0) {
+        boolean fits = drawn.shards() <= settings.get(Setting.OSDS, Integer.MAX_VALUE);
+        boolean isSized = settings.has(Setting.DATA_SHARDS) || settings.has(Setting.CODING_SHARDS);
+        int plugin = settings.get(Setting.PLUGIN, 0);
+        if (plugin != 0) {
             drawn = OTHERS.stream()
-                    .filter(other -> other.plugin.number() == settings.plugin())
+                    .filter(other -> other.plugin.number() == plugin)
                     .findFirst()
-                    .orElseThrow(() -> new IllegalArgumentException("no plugin " + settings.plugin()));
-        } else if (random.nextBoolean() || !fits || settings.dataShards() != 0 || settings.codingShards() != 0) {
+                    .orElseThrow(() -> new IllegalArgumentException("no plugin " + plugin));
+        } else if (random.nextBoolean() || !fits || isSized) {
             drawn = new Code(Plugin.JERASURE, usualShards, 2, false);
         }
-        int dataShards = settings.dataShards() == 0 ? drawn.dataShards : settings.dataShards();
-        int codingShards = settings.codingShards() == 0 ? drawn.codingShards : settings.codingShards();
+        int dataShards = settings.get(Setting.DATA_SHARDS, drawn.dataShards);
+        int codingShards = settings.get(Setting.CODING_SHARDS, drawn.codingShards);
         return new Code(drawn.plugin, dataShards, codingShards, overwriting < dataShards - 1);
     }
 

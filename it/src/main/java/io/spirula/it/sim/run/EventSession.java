@@ -2,94 +2,50 @@ package io.spirula.it.sim.run;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.it.sim.SimCluster;
-import io.spirula.it.sim.SimHost;
 import io.spirula.it.sim.check.EventHistory;
-import io.spirula.librados.AsyncIoCtx;
 import io.spirula.librados.EventPosition;
-import io.spirula.librados.IoCtx;
 import io.spirula.librados.WriteOperation;
-import java.time.Duration;
-import java.util.List;
-import java.util.Objects;
 import java.util.random.RandomGenerator;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A client that writes to objects of its own, and reads the pool's events at the same time. Sometimes it acknowledges
  * the events, so that the pool removes them.
  */
-final class EventSession {
+final class EventSession extends SimClient {
     private static final int OBJECTS = 3;
 
-    private final SimCluster cluster;
-    private final SimHost host;
-    private final RandomGenerator random;
     private final long pool;
-    private final EventHistory history = new EventHistory();
-    /** Null until the client is connected. */
-    private @Nullable AsyncIoCtx io;
+    final EventHistory history = new EventHistory();
 
     private EventPosition position = EventPosition.START;
     private boolean writing;
     private boolean reading;
-    private boolean stopped;
     private boolean atTheEnd;
 
     EventSession(SimCluster cluster, RandomGenerator random, long pool) {
-        this.cluster = cluster;
-        this.random = random;
+        super("events", cluster, random);
         this.pool = pool;
-        host = new SimHost(cluster.simulation(), "events");
     }
 
-    /** Returns the commands by which a pool gets events. */
-    static List<String> commands(String pool) {
-        String name = "\"pool\":\"" + pool + "\",\"app\":\"spirula\"";
-        return List.of(
-                "{\"prefix\":\"osd pool application enable\"," + name + "}",
-                "{\"prefix\":\"osd pool application set\"," + name + ",\"key\":\"events\",\"value\":\"1000000\"}");
-    }
-
+    @Override
     void start() {
-        cluster.simulation()
-                .expect(
-                        "the connection of " + host,
-                        cluster.patientClient(host)
-                                .connectAsync()
-                                .thenCompose(rados -> rados.async().ioCtx(pool))
-                                .thenApply(IoCtx::async),
-                        opened -> io = opened);
-        think();
+        connect(pool);
+        keepActing(() -> random.nextInt(300));
     }
 
-    private void think() {
-        host.schedule(Duration.ofMillis(random.nextInt(300)), () -> {
-            if (!stopped) {
-                if (io != null && !writing) {
-                    write();
-                }
-                if (io != null && !reading && random.nextInt(4) == 0) {
-                    read();
-                }
-                think();
-            }
-        });
+    @Override
+    void act() {
+        if (io != null && !writing) {
+            write();
+        }
+        if (io != null && !reading && random.nextInt(4) == 0) {
+            read();
+        }
     }
 
-    void stop() {
-        stopped = true;
-    }
-
+    @Override
     boolean isIdle() {
         return io != null && !writing && !reading;
-    }
-
-    EventHistory history() {
-        return history;
-    }
-
-    private AsyncIoCtx connected() {
-        return Objects.requireNonNull(io, "connected");
     }
 
     private void write() {
@@ -99,7 +55,7 @@ final class EventSession {
         if (random.nextInt(5) == 0) {
             op.remove();
         }
-        cluster.simulation().expect(host + ": write " + object, connected().operate(object, op), result -> {
+        expect(host + ": write " + object, connected().async().operate(object, op), result -> {
             writing = false;
             history.written(object, result.version());
         });
@@ -108,7 +64,7 @@ final class EventSession {
     private void read() {
         reading = true;
         int most = random.nextInt(1, 20);
-        cluster.simulation().expect(host + ": read events", connected().events(position, most), page -> {
+        expect(host + ": read events", connected().async().events(position, most), page -> {
             reading = false;
             history.read(page);
             position = EventPosition.parse(page.next().toString());
@@ -123,11 +79,7 @@ final class EventSession {
 
     private void acknowledge() {
         reading = true;
-        cluster.simulation()
-                .expect(
-                        host + ": acknowledge events",
-                        connected().acknowledgeEvents(position).thenApply(done -> true),
-                        done -> reading = false);
+        expect(host + ": acknowledge events", connected().async().acknowledgeEvents(position), done -> reading = false);
     }
 
     /** Reads the remaining events of a stopped and idle client. */

@@ -2,13 +2,13 @@ package io.spirula.it.sim.run;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.it.sim.SimCluster;
-import io.spirula.it.sim.SimHost;
 import io.spirula.it.sim.SimulationFailure;
 import io.spirula.it.sim.check.BucketOp;
 import io.spirula.it.sim.check.ObjectHistory;
 import io.spirula.it.sim.check.Operation;
 import io.spirula.it.sim.nemesis.Stage;
-import io.spirula.it.sim.run.Session.ClientProcess;
+import io.spirula.it.sim.run.GatewayWorkload.Target;
+import io.spirula.it.sim.run.S3Client.Answer;
 import io.spirula.librados.RadosEnvironment;
 import io.spirula.rgw.auth.Authenticator;
 import io.spirula.rgw.crypt.EncryptionSettings;
@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  * An S3 gateway with a client that sends random requests, some at the same time. It sometimes dies in the middle of
  * them, and a new process starts after a while.
  */
-final class GatewaySession implements Stage.Client {
+final class GatewaySession extends SimClient implements Stage.Client {
     private static final int MOST_IN_PROGRESS = 4;
     /** The limit of requests in progress that concern one history, which limits what may have happened. */
     private static final int MOST_ON_AN_OBJECT = 4;
@@ -55,26 +55,18 @@ final class GatewaySession implements Stage.Client {
 
     private record Begun(ObjectHistory history, BucketOp op) {}
 
-    private final SimCluster cluster;
-    private final SimHost host;
-    private final RandomGenerator random;
     private final GatewayWorkload work;
     private final StoreSettings settings;
     private final Map<Integer, Begun> begun = new LinkedHashMap<>();
-    private ClientProcess process;
     private @Nullable Running running;
     private int inProgress;
     private boolean collecting;
-    private boolean stopped;
 
     GatewaySession(
             int number, SimCluster cluster, RandomGenerator random, GatewayWorkload work, StoreSettings settings) {
-        this.cluster = cluster;
-        this.random = random;
+        super("rgw." + number, cluster, random);
         this.work = work;
         this.settings = settings;
-        host = new SimHost(cluster.simulation(), "rgw." + number);
-        process = new ClientProcess(host, 0);
     }
 
     /** Starts a process. It serves when the future completes. */
@@ -102,6 +94,7 @@ final class GatewaySession implements Stage.Client {
     }
 
     /** Opens the gateway, and sends requests from then on. */
+    @Override
     void start() {
         open().whenComplete((x, error) -> cluster.simulation().guard(() -> {
             if (error == null) {
@@ -126,13 +119,9 @@ final class GatewaySession implements Stage.Client {
         return Objects.requireNonNull(running, "open").client;
     }
 
+    @Override
     boolean isIdle() {
         return running != null && inProgress == 0 && !collecting;
-    }
-
-    /** Starts no further request. */
-    void stop() {
-        stopped = true;
     }
 
     private void collect() {
@@ -154,7 +143,7 @@ final class GatewaySession implements Stage.Client {
             }
             if (inProgress > 0 && random.nextInt(STEPS_OF_A_PROCESS) == 0) {
                 crash();
-                cluster.simulation().after(random.nextLong(3_000_000_000L), cluster.operator(), this::restart);
+                cluster.later(Duration.ofNanos(random.nextLong(3_000_000_000L)), this::restart);
                 return;
             }
             act();
@@ -164,17 +153,13 @@ final class GatewaySession implements Stage.Client {
 
     @Override
     public void hurry() {
-        host.burst(random, MOST_IN_PROGRESS, () -> {
-            if (!stopped) {
-                act();
-            }
-        });
+        burst(MOST_IN_PROGRESS);
     }
 
-    private void act() {
+    @Override
+    void act() {
         int kind = random.nextInt(20);
-        GatewayWorkload.Target target =
-                work.targets().get(random.nextInt(work.targets().size()));
+        Target target = work.targets.get(random.nextInt(work.targets.size()));
         if (running == null
                 || inProgress >= MOST_IN_PROGRESS
                 || target.history().underWay() >= MOST_ON_AN_OBJECT) {
@@ -209,7 +194,7 @@ final class GatewaySession implements Stage.Client {
         }));
     }
 
-    private void changeBucket(GatewayWorkload.Target target, boolean create) {
+    private void changeBucket(Target target, boolean create) {
         if (create) {
             request(target, new BucketOp.CreateBucket(), () -> client().send("PUT", target.bucket()));
             return;
@@ -221,20 +206,19 @@ final class GatewaySession implements Stage.Client {
     }
 
     /** Sends a write, and passes its status to the object's history. */
-    private void request(
-            GatewayWorkload.Target target, BucketOp op, Supplier<CompletableFuture<S3Client.Answer>> call) {
+    private void request(Target target, BucketOp op, Supplier<CompletableFuture<Answer>> call) {
         int id = begin(target.history(), op);
         run(call.get().thenAccept(answer -> end(id, answer, a -> Operation.Result.of(a.status()))));
     }
 
     private int begin(ObjectHistory history, BucketOp op) {
-        int id = work.board().nextOperation();
+        int id = work.board.nextOperation();
         begun.put(id, new Begun(history, op));
         history.begin(id, host + "/" + host.incarnation(), op);
         return id;
     }
 
-    private void end(int id, S3Client.Answer answer, Function<S3Client.Answer, Operation.Result> result) {
+    private void end(int id, Answer answer, Function<Answer, Operation.Result> result) {
         Begun request = Objects.requireNonNull(begun.remove(id));
         ObjectHistory history = request.history;
         if (answer.isUndecided()) {
@@ -243,24 +227,24 @@ final class GatewaySession implements Stage.Client {
             work.orphaned(id, history, request.op, process);
         } else {
             history.end(id, result.apply(answer));
-            work.board().answered(id);
+            work.board.answered(id);
         }
     }
 
-    private void put(GatewayWorkload.Target target, boolean exclusively) {
+    private void put(Target target, boolean exclusively) {
         GatewayWorkload.Content content = work.newContent(random);
         BucketOp op = new BucketOp.Put(target.name(), Bytes.of(content.etag()), exclusively);
         String[] condition = exclusively ? new String[] {"if-none-match", "*"} : new String[0];
         request(target, op, () -> client().send("PUT", target.path(), content.body(), condition));
     }
 
-    private void get(GatewayWorkload.Target target) {
+    private void get(Target target) {
         int id = begin(target.history(), new BucketOp.Get(target.name()));
         run(client().send("GET", target.path()).thenAccept(answer -> end(id, answer, a -> work.found(target, a))));
     }
 
     /** Uploads an object in parts, some of which are not used, and sometimes gives up. */
-    private void upload(GatewayWorkload.Target target) {
+    private void upload(Target target) {
         String path = target.path();
         run(client().send("POST", path + "?uploads").thenCompose(started -> {
             if (started.status() != 200) {
@@ -268,7 +252,7 @@ final class GatewaySession implements Stage.Client {
             }
             String id = started.xml("InitiateMultipartUploadResult").required("UploadId");
             GatewayWorkload.Content content = work.newParts(random);
-            List<CompletableFuture<S3Client.Answer>> parts = new ArrayList<>();
+            List<CompletableFuture<Answer>> parts = new ArrayList<>();
             if (random.nextBoolean()) {
                 String unused = path + "?partNumber=1&uploadId=" + id;
                 parts.add(client().send("PUT", unused, content.parts().getLast()));
@@ -278,28 +262,26 @@ final class GatewaySession implements Stage.Client {
                 parts.add(client().send("PUT", part, content.parts().get(i)));
             }
             boolean abort = random.nextInt(4) == 0;
-            return CompletableFuture.allOf(parts.toArray(CompletableFuture[]::new))
-                    .thenAccept(x -> {
-                        if (abort || parts.stream().anyMatch(part -> part.join().status() != 200)) {
-                            run(client().send("DELETE", path + "?uploadId=" + id));
-                        } else {
-                            BucketOp op = new BucketOp.Put(target.name(), Bytes.of(content.etag()), false);
-                            request(
-                                    target,
-                                    op,
-                                    () -> client().send("POST", path + "?uploadId=" + id, content.partList()));
-                        }
-                    });
+            String upload = path + "?uploadId=" + id;
+            var allSent = CompletableFuture.allOf(parts.toArray(CompletableFuture[]::new));
+            return allSent.thenRun(() -> {
+                if (abort || parts.stream().anyMatch(part -> part.join().status() != 200)) {
+                    run(client().send("DELETE", upload));
+                } else {
+                    BucketOp op = new BucketOp.Put(target.name(), Bytes.of(content.etag()), false);
+                    request(target, op, () -> client().send("POST", upload, content.partList()));
+                }
+            });
         }));
     }
 
     /** Lists a bucket, which reads all of its objects, each at some moment. */
     private void list(String bucket, boolean withDelimiter) {
-        List<GatewayWorkload.Target> targets = work.targets(bucket);
+        List<Target> targets = work.targets(bucket);
         if (targets.stream().anyMatch(target -> target.history().underWay() >= MOST_ON_AN_OBJECT)) {
             return;
         }
-        Map<GatewayWorkload.Target, Integer> reads = new LinkedHashMap<>();
+        Map<Target, Integer> reads = new LinkedHashMap<>();
         targets.forEach(target -> reads.put(target, begin(target.history(), new BucketOp.Get(target.name()))));
         run(work.list(client(), bucket, withDelimiter, random.nextInt(1, 10))
                 .thenAccept(listing -> reads.forEach((target, id) -> {
@@ -314,11 +296,6 @@ final class GatewaySession implements Stage.Client {
     }
 
     @Override
-    public SimHost host() {
-        return host;
-    }
-
-    @Override
     public void crash() {
         if (host.isUp()) {
             host.crash();
@@ -327,14 +304,6 @@ final class GatewaySession implements Stage.Client {
             begun.clear();
             inProgress = 0;
             collecting = false;
-        }
-    }
-
-    @Override
-    public void restart() {
-        if (!host.isUp()) {
-            host.restart();
-            start();
         }
     }
 

@@ -1,12 +1,14 @@
 package io.spirula.it.sim.run;
 
 import io.spirula.common.encoding.Bytes;
+import io.spirula.it.sim.Commands;
 import io.spirula.it.sim.SimCluster;
 import io.spirula.it.sim.SimulationFailure;
 import io.spirula.it.sim.check.BucketOp;
 import io.spirula.it.sim.check.ObjectHistory;
 import io.spirula.it.sim.check.Operation;
-import io.spirula.it.sim.run.Session.ClientProcess;
+import io.spirula.it.sim.run.Session.Board;
+import io.spirula.it.sim.run.SimClient.ClientProcess;
 import io.spirula.librados.AsyncIoCtx;
 import io.spirula.librados.ListedObject;
 import io.spirula.librados.ObjectCursor;
@@ -39,16 +41,6 @@ import org.jspecify.annotations.Nullable;
  * the end, lists, counters and the objects in the pools must agree with the objects that can be read.
  */
 final class GatewayWorkload {
-    /** The part of a run that the gateways' clients use. */
-    interface Board {
-        int nextOperation();
-
-        void answered(int operation);
-
-        /** Notes that the result of an operation is unknown. It may still take effect. */
-        void orphaned(int operation, ObjectHistory object, ClientProcess client);
-    }
-
     private static final String MAIN = "/main";
     /** The bucket that clients create and delete. */
     static final String FLEETING = "/fleeting";
@@ -70,9 +62,9 @@ final class GatewayWorkload {
             StorePools.DATA,
             2));
 
-    private final Board board;
-    private final List<GatewaySession> sessions = new ArrayList<>();
-    private final List<Target> targets = new ArrayList<>();
+    final Board board;
+    final List<GatewaySession> sessions = new ArrayList<>();
+    final List<Target> targets = new ArrayList<>();
     /** Deletions of the bucket {@link #FLEETING} without a result. */
     private final List<Integer> interrupted = new ArrayList<>();
 
@@ -128,14 +120,6 @@ final class GatewayWorkload {
         }
     }
 
-    List<GatewaySession> sessions() {
-        return sessions;
-    }
-
-    Board board() {
-        return board;
-    }
-
     /**
      * Notes that the result of an operation is unknown. If a gateway dies while it deletes a bucket, the next write to
      * the bucket may complete the deletion, at any time.
@@ -146,10 +130,6 @@ final class GatewayWorkload {
         } else {
             board.orphaned(id, history, client);
         }
-    }
-
-    List<Target> targets() {
-        return targets;
     }
 
     /** Returns all objects of one bucket. */
@@ -175,11 +155,10 @@ final class GatewayWorkload {
     }
 
     private static CompletableFuture<?> create(Rados operator, String pool, int groups) {
-        String name = "\"pool\":\"" + pool + "\"";
+        String enable = Commands.json("osd pool application enable", "pool", pool, "app", "rgw");
         return operator.async()
-                .monCommand("{\"prefix\":\"osd pool create\"," + name + ",\"pg_num\":" + groups + "}")
-                .thenCompose(x -> operator.async()
-                        .monCommand("{\"prefix\":\"osd pool application enable\"," + name + ",\"app\":\"rgw\"}"));
+                .monCommand(Commands.json("osd pool create", "pool", pool, "pg_num", groups))
+                .thenCompose(x -> operator.async().monCommand(enable));
     }
 
     /**
@@ -335,18 +314,16 @@ final class GatewayWorkload {
                 .thenCompose(x -> last.gateway().garbageCollector().collect(true))
                 .thenCompose(x -> comparePool(operator, StorePools.DATA, objects))
                 .thenCompose(x -> readAll(last, objects))
-                .thenCompose(x -> Loop.each(
-                        targets,
-                        target -> client.send("DELETE", target.path())
-                                .thenAccept(answer -> answer.expect(204, "the last DELETE of " + target))))
+                .thenCompose(x -> Loop.each(targets, target -> delete(client, target.path())))
                 .thenCompose(x -> compareUsage(last, Map.of()))
-                .thenCompose(x -> Loop.each(
-                        List.of(MAIN, FLEETING),
-                        bucket -> client.send("DELETE", bucket)
-                                .thenAccept(answer -> answer.expect(204, "the last DELETE of " + bucket))))
+                .thenCompose(x -> Loop.each(List.of(MAIN, FLEETING), bucket -> delete(client, bucket)))
                 .thenCompose(x -> last.gateway().garbageCollector().collect(true))
                 .thenCompose(x -> comparePool(operator, StorePools.DATA, Map.of()))
                 .thenCompose(x -> comparePool(operator, StorePools.INDEX, Map.of()));
+    }
+
+    private static CompletableFuture<Void> delete(S3Client client, String path) {
+        return client.send("DELETE", path).thenAccept(answer -> answer.expect(204, "the last DELETE of " + path));
     }
 
     /** Creates the bucket {@link #FLEETING}. Writes to it first, which completes interrupted deletions. */
@@ -369,15 +346,11 @@ final class GatewayWorkload {
     /** Aborts the uploads that clients have left. */
     private static CompletableFuture<Void> abortUploads(S3Client client, String bucket) {
         return client.send("GET", bucket + "?uploads")
-                .thenCompose(answer -> Loop.each(
-                        answer.expect(200, "the list of uploads")
-                                .xml("ListMultipartUploadsResult")
-                                .all("Upload"),
-                        upload -> client.send(
-                                        "DELETE",
-                                        bucket + "/" + upload.required("Key") + "?uploadId="
-                                                + upload.required("UploadId"))
-                                .thenAccept(aborted -> aborted.expect(204, "the last abort"))));
+                .thenApply(answer -> answer.expect(200, "the list of uploads").xml("ListMultipartUploadsResult"))
+                .thenCompose(list -> Loop.each(list.all("Upload"), upload -> {
+                    String path = bucket + "/" + upload.required("Key") + "?uploadId=" + upload.required("UploadId");
+                    return client.send("DELETE", path).thenAccept(aborted -> aborted.expect(204, "the last abort"));
+                }));
     }
 
     private CompletableFuture<Void> readAll(GatewaySession session, Map<Target, Content> objects) {

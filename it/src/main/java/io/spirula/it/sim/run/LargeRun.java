@@ -1,10 +1,7 @@
 package io.spirula.it.sim.run;
 
-import io.spirula.common.encoding.Bytes;
 import io.spirula.common.maps.OsdMap;
-import io.spirula.common.maps.pool.PgPool;
-import io.spirula.common.pg.PgState;
-import io.spirula.common.pg.PgStats;
+import io.spirula.it.sim.Commands;
 import io.spirula.it.sim.SeedRuns;
 import io.spirula.it.sim.SimCluster;
 import io.spirula.it.sim.SimHost;
@@ -22,12 +19,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.IntPredicate;
-import java.util.stream.Collectors;
 
 /**
  * Simulates a cluster of several racks through the loss of a rack, its replacement, a split of all placement groups and
@@ -64,6 +61,7 @@ public final class LargeRun {
     private final SimCluster cluster;
     private final Rados operator;
     private final List<PoolLoad> loads = new ArrayList<>();
+    private final List<Session> clients = new ArrayList<>();
 
     private LargeRun(long seed, Size size, Consumer<String> report) {
         this.size = size;
@@ -83,24 +81,16 @@ public final class LargeRun {
     /** Runs {@code it/simulate large}. Returns the exit code: 1 if a run failed. */
     static int run(List<String> words) {
         SeedRuns seeds = SeedRuns.parse(words);
-        Map<String, String> options = new TreeMap<>(seeds.options());
         Size size = new Size(
-                take(options, "--racks", 10),
-                take(options, "--hosts", 3),
-                take(options, "--disks", 10),
-                take(options, "--groups", 1024));
-        if (!options.isEmpty()) {
-            throw new IllegalArgumentException("no option " + String.join(", ", options.keySet()));
-        }
+                seeds.take("--racks", 10),
+                seeds.take("--hosts", 3),
+                seeds.take("--disks", 10),
+                seeds.take("--groups", 1024));
+        seeds.refuseOthers();
         String replay = "replay: it/simulate large --racks %d --hosts %d --disks %d --groups %d --seed "
                 .formatted(size.racks, size.hosts, size.disks, size.groups);
         return seeds.run(seed -> of(seed, size, System.out::println), seed -> replay + seed)
                 .exitCode();
-    }
-
-    private static int take(Map<String, String> options, String name, int otherwise) {
-        String value = options.remove(name);
-        return value == null ? otherwise : Integer.parseInt(value);
     }
 
     /**
@@ -115,7 +105,7 @@ public final class LargeRun {
     private String run() {
         step("start", this::build);
         Invariants.watch(cluster).expectNoDamage();
-        loads.forEach(PoolLoad::start);
+        clients.forEach(Session::start);
         int rack = new SplittableRandom(simulation.seed()).nextInt(size.racks);
         List<SimOsd> lost = osdsOf(host -> host % size.racks == rack);
         step("loss of a rack", () -> lose(lost));
@@ -161,27 +151,39 @@ public final class LargeRun {
     private void build() {
         await("the OSDs are up", cluster::isClean);
         for (int rack = 0; rack < size.racks; rack++) {
-            command("osd crush add-bucket", "'name':'rack%d','type':'rack','args':['root=default']".formatted(rack));
+            command("osd crush add-bucket", "name", "rack" + rack, "type", "rack", "args", List.of("root=default"));
         }
         for (int host = 0; host < size.racks * size.hosts; host++) {
-            command("osd crush move", "'name':'host%d','args':['rack=rack%d']".formatted(host, host % size.racks));
+            command("osd crush move", "name", "host" + host, "args", List.of("rack=rack" + host % size.racks));
         }
-        command("osd crush rule create-replicated", "'name':'racks','root':'default','type':'rack'");
-        command("osd erasure-code-profile set", "'name':'racks','profile':['k=2','m=2','crush-failure-domain=rack']");
-        createPool("replicated", size.groups, "'rule':'racks'", false);
-        createPool("coded", size.groups / 4, "'pool_type':'erasure','erasure_code_profile':'racks'", true);
+        command("osd crush rule create-replicated", "name", "racks", "root", "default", "type", "rack");
+        List<String> profile = List.of("k=2", "m=2", "crush-failure-domain=rack");
+        command("osd erasure-code-profile set", "name", "racks", "profile", profile);
+        command("osd pool create", "pool", "replicated", "pg_num", size.groups, "rule", "racks");
+        fillPool("replicated", size.groups, false);
+        command(
+                "osd pool create",
+                "pool",
+                "coded",
+                "pg_num",
+                size.groups / 4,
+                "pool_type",
+                "erasure",
+                "erasure_code_profile",
+                "racks");
+        fillPool("coded", size.groups / 4, true);
     }
 
-    private void createPool(String name, int groups, String placement, boolean coded) {
-        command("osd pool create", "'pool':'%s','pg_num':%d,%s".formatted(name, groups, placement));
-        command("osd pool application enable", "'pool':'%s','app':'rados'".formatted(name));
+    private void fillPool(String name, int groups, boolean coded) {
+        command("osd pool application enable", "pool", name, "app", "rados");
         if (coded) {
-            command("osd pool set", "'pool':'%s','var':'allow_ec_overwrites','val':'true'".formatted(name));
+            command("osd pool set", "pool", name, "var", "allow_ec_overwrites", "val", "true");
         }
         await("the pool is clean", cluster::isClean);
         PoolLoad load = new PoolLoad(cluster, simulation.await(operator.async().ioCtx(name), PATIENCE), coded);
         load.fill(groups * OBJECTS_PER_GROUP);
         loads.add(load);
+        clients.addAll(load.sessions);
     }
 
     /**
@@ -194,45 +196,38 @@ public final class LargeRun {
         await(
                 "the rack's OSDs are down",
                 () -> rack.stream().noneMatch(osd -> cluster.osdMap().isUp(osd.id())));
-        command("osd out", ids(rack));
+        command("osd out", "ids", ids(rack));
         await("the data has all its copies in the other racks", () -> isCleanWithout(rack));
     }
 
     private boolean isCleanWithout(List<SimOsd> rack) {
-        long clean = PgState.ACTIVE | PgState.CLEAN;
-        for (PgStats stats : cluster.pgMap().pgs().values()) {
-            if ((stats.state() & clean) != clean
-                    || rack.stream().anyMatch(osd -> stats.mapping().acting().contains(osd.id()))) {
-                return false;
-            }
-        }
-        return true;
+        return cluster.pgMap().pgs().values().stream()
+                .allMatch(stats -> SimCluster.isClean(stats)
+                        && rack.stream()
+                                .map(SimOsd::id)
+                                .noneMatch(stats.mapping().acting()::contains));
     }
 
     private void replace(List<SimOsd> rack) {
         cluster.network().heal();
         rack.forEach(SimOsd::replaceDisk);
         rack.forEach(SimOsd::restart);
-        command("osd in", ids(rack));
+        command("osd in", "ids", ids(rack));
         await("the rack has its data", cluster::isClean);
     }
 
     private void split() {
         OsdMap map = cluster.osdMap();
-        for (Map.Entry<Long, PgPool> pool : map.pools().entrySet()) {
-            command(
-                    "osd pool set",
-                    "'pool':'%s','var':'pg_num','val':'%d'"
-                            .formatted(
-                                    map.poolName(pool.getKey()),
-                                    2 * pool.getValue().pgNum()));
-        }
+        map.poolNames().forEach((id, name) -> {
+            int groups = 2 * Objects.requireNonNull(map.pool(id)).pgNum();
+            command("osd pool set", "pool", name, "var", "pg_num", "val", Integer.toString(groups));
+        });
         await("the groups are split and have moved", cluster::isSettled);
     }
 
     /** Restarts the monitors one by one, and then the OSDs host by host, as an upgrade does. */
     private void restartAll() {
-        command("osd set", "'key':'noout'");
+        command("osd set", "key", "noout");
         for (SimMonitor monitor : cluster.monitors()) {
             monitor.crash();
             simulation.runFor(Duration.ofSeconds(2));
@@ -242,18 +237,20 @@ public final class LargeRun {
         for (int i = 0; i < size.racks * size.hosts; i++) {
             int host = i;
             List<SimOsd> osds = osdsOf(other -> other == host);
-            await("the host may stop", () -> send("osd ok-to-stop", ids(osds)).code() == 0);
+            await(
+                    "the host may stop",
+                    () -> send("osd ok-to-stop", "ids", ids(osds)).code() == 0);
             osds.forEach(SimOsd::crash);
             simulation.runFor(Duration.ofSeconds(2));
             osds.forEach(SimOsd::restart);
             await("the host's OSDs are up", () -> osds.stream().allMatch(SimOsd::isActive));
         }
-        command("osd unset", "'key':'noout'");
+        command("osd unset", "key", "noout");
     }
 
     private void check() {
-        loads.forEach(PoolLoad::stop);
-        await("all operations are answered", () -> loads.stream().allMatch(PoolLoad::isDone));
+        clients.forEach(Session::stop);
+        await("all operations are answered", () -> clients.stream().allMatch(Session::isIdle));
         await("the cluster is healthy", () -> cluster.isSettled() && health().startsWith("HEALTH_OK"));
         loads.forEach(PoolLoad::readAll);
         simulation.runFor(Duration.ofSeconds(12)); // The manager has the last statistics then.
@@ -264,7 +261,7 @@ public final class LargeRun {
     }
 
     private String health() {
-        return send("health", "'detail':'detail'").output().utf8();
+        return send("health", "detail", "detail").output().utf8();
     }
 
     private List<SimOsd> osdsOf(IntPredicate host) {
@@ -273,21 +270,19 @@ public final class LargeRun {
                 .toList();
     }
 
-    private static String ids(List<SimOsd> osds) {
-        return osds.stream().map(osd -> "'" + osd.id() + "'").collect(Collectors.joining(",", "'ids':[", "]"));
+    private static List<String> ids(List<SimOsd> osds) {
+        return osds.stream().map(osd -> Integer.toString(osd.id())).toList();
     }
 
-    private void command(String prefix, String arguments) {
+    private void command(String prefix, Object... arguments) {
         CommandResult result = send(prefix, arguments);
         if (result.code() != 0) {
-            throw new SimulationFailure(prefix + " " + arguments + " is refused: " + result.status());
+            throw new SimulationFailure(Commands.json(prefix, arguments) + " is refused: " + result.status());
         }
     }
 
-    /** @param arguments members of a JSON object, with apostrophes for quotation marks */
-    private CommandResult send(String prefix, String arguments) {
-        String json = ("{'prefix':'" + prefix + "'," + arguments + "}").replace('\'', '"');
-        return simulation.await(operator.async().monCommand(json, Bytes.EMPTY), PATIENCE);
+    private CommandResult send(String prefix, Object... arguments) {
+        return simulation.await(operator.async().monCommand(Commands.json(prefix, arguments)), PATIENCE);
     }
 
     private void await(String what, BooleanSupplier condition) {

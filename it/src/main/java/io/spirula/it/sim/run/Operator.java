@@ -5,6 +5,7 @@ import io.spirula.common.maps.pool.PgPool;
 import io.spirula.common.pg.ObjectStats;
 import io.spirula.common.pg.PgStats;
 import io.spirula.common.types.PgId;
+import io.spirula.it.sim.Commands;
 import io.spirula.it.sim.SimCluster;
 import io.spirula.it.sim.nemesis.Stage;
 import io.spirula.librados.Rados;
@@ -31,8 +32,8 @@ final class Operator {
     private final TreeMap<PgId, Long> lacking = new TreeMap<>();
 
     /** @param givingUp called each time that objects are given up */
-    Operator(SimCluster cluster, CompletableFuture<Rados> rados, Stage stage, Runnable givingUp) {
-        this.cluster = cluster;
+    Operator(CompletableFuture<Rados> rados, Stage stage, Runnable givingUp) {
+        cluster = stage.cluster();
         this.rados = rados;
         this.stage = stage;
         this.givingUp = givingUp;
@@ -63,8 +64,7 @@ final class Operator {
         givingUp.run();
         PgPool pool = cluster.osdMap().pool(pg.pool());
         String mode = pool != null && pool.isErasure() ? "delete" : "revert";
-        String json =
-                "{\"prefix\":\"pg\",\"pgid\":\"" + pg + "\",\"cmd\":\"mark_unfound_lost\",\"mulcmd\":\"" + mode + "\"}";
+        String json = Commands.json("pg", "pgid", pg, "cmd", "mark_unfound_lost", "mulcmd", mode);
         rados.thenCompose(client -> client.async()
                         .waitForLatestOsdMap()
                         .thenCompose(map -> client.async().pgCommand(pg, json, Bytes.EMPTY)))

@@ -82,7 +82,7 @@ record Plan(
             boolean all = settings.nemeses().equals(Nemeses.ALL);
             boolean wanted = settings.nemeses().stream().anyMatch(Nemeses.OF_SHARED_HOSTS::contains);
             int drawn = random.nextInt(4) == 0 && all || wanted ? LEAST : 0;
-            int count = settings.hosts() >= 0 ? settings.hosts() : drawn;
+            int count = settings.get(Setting.HOSTS, drawn);
             int more = random.nextInt(1, 4);
             return new Hosts(count, count == 0 ? 0 : more, random, count > 0 && all);
         }
@@ -103,19 +103,18 @@ record Plan(
         // All random values are drawn, whatever the settings say, so that a setting changes only its own value.
         SplittableRandom random = new SplittableRandom(seed ^ 0x5eed);
         Hosts places = Hosts.of(new SplittableRandom(seed ^ 0x4057), settings);
-        boolean erasure = settings.erasure() >= 0
-                ? settings.erasure() > 0
-                : new SplittableRandom(seed ^ 0xe2a5).nextInt(3) == 0 && places.count == 0;
-        int osds = given(settings.osds(), 3 + Math.max(0, random.nextInt(-2, 3)) + places.moreOsds);
+        boolean erasure =
+                settings.is(Setting.ERASURE, new SplittableRandom(seed ^ 0xe2a5).nextInt(3) == 0 && places.count == 0);
+        int osds = settings.get(Setting.OSDS, 3 + Math.max(0, random.nextInt(-2, 3)) + places.moreOsds);
         Code code = Code.of(new SplittableRandom(seed ^ 0xc0de), settings);
-        int spare = settings.osds() == 0 ? Math.max(0, code.shards() - 4) : 0;
+        int spare = settings.has(Setting.OSDS) ? 0 : Math.max(0, code.shards() - 4);
         osds = erasure ? Math.max(osds + spare, code.shards()) : osds;
-        int monitors = given(settings.monitors(), random.nextInt(3) == 0 ? 3 : 1);
-        int clients = given(settings.clients(), random.nextInt(2, 5));
+        int monitors = settings.get(Setting.MONITORS, random.nextInt(3) == 0 ? 3 : 1);
+        int clients = settings.get(Setting.CLIENTS, random.nextInt(2, 5));
         // With few objects, many clients write to the same one. With many, some are unused for long after a fault.
-        int objects = given(settings.objects(), random.nextInt(2, random.nextBoolean() ? 6 : 24));
-        int operations = given(settings.operations(), random.nextInt(20, 80));
-        int strikes = given(settings.strikes(), random.nextInt(3, 12));
+        int objects = settings.get(Setting.OBJECTS, random.nextInt(2, random.nextBoolean() ? 6 : 24));
+        int operations = settings.get(Setting.OPERATIONS, random.nextInt(20, 80));
+        int strikes = settings.get(Setting.STRIKES, random.nextInt(3, 12));
         int filling = random.nextBoolean() ? 0 : random.nextInt(60);
         int logEntries = LOGS.get(random.nextInt(LOGS.size()));
         Duration messageDelay = Duration.ofNanos(500_000L << random.nextInt(6));
@@ -147,21 +146,14 @@ record Plan(
                 objects,
                 operations,
                 filling,
-                Math.min(
-                        clients - 1,
-                        settings.hasty() >= 0 ? settings.hasty() : hasty(new SplittableRandom(seed ^ 0x4a57e))),
-                settings.watchers() >= 0 ? settings.watchers() : watchers(new SplittableRandom(seed ^ 0x3a7c4)),
-                settings.snapshots() >= 0
-                        ? settings.snapshots()
-                        : Math.max(0, new SplittableRandom(seed ^ 0x5a9).nextInt(-1, 3)),
-                !erasure
-                        && (settings.events() >= 0
-                                ? settings.events() > 0
-                                : new SplittableRandom(seed ^ 0xe7e47).nextInt(4) == 0),
+                Math.min(clients - 1, settings.get(Setting.HASTY, hasty(new SplittableRandom(seed ^ 0x4a57e)))),
+                settings.get(Setting.WATCHERS, watchers(new SplittableRandom(seed ^ 0x3a7c4))),
+                settings.get(Setting.SNAPSHOTS, Math.max(0, new SplittableRandom(seed ^ 0x5a9).nextInt(-1, 3))),
+                !erasure && settings.is(Setting.EVENTS, new SplittableRandom(seed ^ 0xe7e47).nextInt(4) == 0),
                 erasure,
                 code,
-                settings.calls() >= 0 ? settings.calls() > 0 : new SplittableRandom(seed ^ 0xca115).nextBoolean(),
-                settings.gateways(),
+                settings.is(Setting.CALLS, new SplittableRandom(seed ^ 0xca115).nextBoolean()),
+                settings.get(Setting.GATEWAYS, 0),
                 kinds.stream().anyMatch(n -> n.fault() instanceof OldShard) ? 0 : logEntries,
                 actingCosts(new SplittableRandom(seed ^ 0xa57c)),
                 messageDelay,
@@ -192,19 +184,10 @@ record Plan(
         return strikes.stream().anyMatch(s -> s.nemesis().kind() == Nemesis.Kind.DAMAGES_COPIES);
     }
 
-    private static int given(int setting, int drawn) {
-        return setting == 0 ? drawn : setting;
-    }
-
     private static Strike strike(int number, List<Nemesis> kinds, RandomGenerator random) {
         Duration after = Duration.ofMillis(random.nextInt(3) == 0 ? random.nextInt(100) : random.nextInt(6_000));
         boolean whenClean = random.nextInt(4) == 0;
-        return new Strike(
-                number,
-                after,
-                whenClean,
-                kinds.get(random.nextInt(kinds.size())),
-                random.nextInt(8),
-                random.nextLong());
+        Nemesis nemesis = kinds.get(random.nextInt(kinds.size()));
+        return new Strike(number, after, whenClean, nemesis, random.nextInt(8), random.nextLong());
     }
 }

@@ -29,11 +29,11 @@ final class PoolLoad implements Session.Board {
     private static final int CHANGED_OBJECTS = 200;
     private static final Duration PATIENCE = Duration.ofMinutes(2);
 
+    final List<Session> sessions = new ArrayList<>();
     private final Simulation simulation;
     private final IoCtx io;
     private final boolean coded;
     private final List<ObjectHistory> objects = new ArrayList<>();
-    private final List<Session> sessions = new ArrayList<>();
     /** The start times of the operations in progress. */
     private final Map<Integer, Long> begun = new HashMap<>();
 
@@ -72,18 +72,6 @@ final class PoolLoad implements Session.Board {
         CompletableFuture<?>[] all =
                 IntStream.range(0, filling).mapToObj(operation).toArray(CompletableFuture[]::new);
         simulation.await(CompletableFuture.allOf(all), PATIENCE);
-    }
-
-    void start() {
-        sessions.forEach(Session::start);
-    }
-
-    void stop() {
-        sessions.forEach(Session::stop);
-    }
-
-    boolean isDone() {
-        return sessions.stream().allMatch(Session::isDone);
     }
 
     /** Reads all objects. Throws SimulationFailure if one is wrong. */
@@ -138,7 +126,7 @@ final class PoolLoad implements Session.Board {
     }
 
     @Override
-    public void orphaned(int operation, int object, Session.ClientProcess client) {
+    public void orphaned(int operation, ObjectHistory object, SimClient.ClientProcess client) {
         throw new SimulationFailure(client.host() + " has no deadline, and gives up operation " + operation);
     }
 }

@@ -1,6 +1,7 @@
 package io.spirula.it.sim.run;
 
 import io.spirula.common.encoding.Bytes;
+import io.spirula.it.sim.Commands;
 import io.spirula.it.sim.SimCluster;
 import io.spirula.it.sim.SimHost;
 import io.spirula.it.sim.SimOsd;
@@ -16,6 +17,7 @@ import io.spirula.it.sim.nemesis.Stage;
 import io.spirula.librados.AsyncIoCtx;
 import io.spirula.librados.IoCtx;
 import io.spirula.librados.Rados;
+import io.spirula.osd.peering.ActingCosts;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -24,15 +26,15 @@ import java.util.SortedMap;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 
 /**
  * One run of the simulator: clients write and read a few objects at random while nemeses strike. {@link ObjectHistory}
  * checks every reply, and {@link Invariants} checks the cluster after every event. At the end all faults are ended.
  * Then the cluster must become clean, answer all operations, and have the same objects on all members.
  */
-public final class Run implements Session.Board, GatewayWorkload.Board {
+public final class Run implements Session.Board {
     /** The summary of a run. */
     public record Summary(
             long seed,
@@ -74,7 +76,7 @@ public final class Run implements Session.Board, GatewayWorkload.Board {
     private static final int LAST_PATIENCE_SECONDS = 20;
 
     /** An operation that its client does not wait for any more. */
-    private record Orphan(int operation, ObjectHistory object, Session.ClientProcess client) {}
+    private record Orphan(int operation, ObjectHistory object, SimClient.ClientProcess client) {}
 
     private final Simulation simulation;
     private final Plan plan;
@@ -99,12 +101,8 @@ public final class Run implements Session.Board, GatewayWorkload.Board {
     private Run(long seed, Settings settings) {
         simulation = new Simulation(seed);
         plan = Plan.of(seed, settings);
-        cluster = new SimCluster(
-                simulation,
-                plan.monitors(),
-                plan.osds(),
-                plan.hosts() == 0 ? plan.osds() : plan.hosts(),
-                options(plan));
+        int places = plan.hosts() == 0 ? plan.osds() : plan.hosts();
+        cluster = new SimCluster(simulation, plan.monitors(), plan.osds(), places, options(plan));
         operator = cluster.patientClient(new SimHost(simulation, "client.operator"))
                 .operationTimeout(Operator.PATIENCE)
                 .connectAsync();
@@ -118,9 +116,9 @@ public final class Run implements Session.Board, GatewayWorkload.Board {
         }
         gateways = new GatewayWorkload(plan.gateways(), cluster, new SplittableRandom(seed ^ 0x53), this);
         List<Stage.Client> clients = new ArrayList<>(sessions);
-        clients.addAll(gateways.sessions());
+        clients.addAll(gateways.sessions);
         stage = new Stage(cluster, operator, clients, this::note);
-        caretaker = new Operator(cluster, operator, stage, () -> strikes.merge(GIVEN_UP, 1, Integer::sum));
+        caretaker = new Operator(operator, stage, () -> strikes.merge(GIVEN_UP, 1, Integer::sum));
     }
 
     private static SortedMap<String, String> options(Plan plan) {
@@ -137,11 +135,9 @@ public final class Run implements Session.Board, GatewayWorkload.Board {
             options.put("osd max pg log entries", String.valueOf(plan.logEntries()));
             options.put("osd pg log trim min", "1");
         }
-        options.put(
-                "osd force auth primary missing objects",
-                String.valueOf(plan.actingCosts().primary()));
-        options.put(
-                "osd async recovery min cost", String.valueOf(plan.actingCosts().member()));
+        ActingCosts costs = plan.actingCosts();
+        options.put("osd force auth primary missing objects", String.valueOf(costs.primary()));
+        options.put("osd async recovery min cost", String.valueOf(costs.member()));
         return options;
     }
 
@@ -210,11 +206,7 @@ public final class Run implements Session.Board, GatewayWorkload.Board {
         }
         watchFor(Duration.ofSeconds(3));
         watchFor(stage.lasting());
-        sessions.forEach(Session::stop);
-        watchers.forEach(WatchSession::stop);
-        snapshots.forEach(SnapshotSession::stop);
-        events.forEach(EventSession::stop);
-        gateways.sessions().forEach(GatewaySession::stop);
+        clients().forEach(SimClient::stop);
         settle();
         checkWatchers();
         checkSnapshots();
@@ -227,6 +219,11 @@ public final class Run implements Session.Board, GatewayWorkload.Board {
         ReplicaComparison.compare(cluster);
         FinalState.isCountedRight(cluster);
         FinalState.hasNoLeftovers(cluster);
+    }
+
+    private Stream<SimClient> clients() {
+        return Stream.of(sessions, watchers, snapshots, events, gateways.sessions)
+                .flatMap(List::stream);
     }
 
     private void beginWatching(AsyncIoCtx io) {
@@ -257,16 +254,14 @@ public final class Run implements Session.Board, GatewayWorkload.Board {
                     () -> watchers.stream().filter(WatchSession::watches).count() == watchers.size(),
                     SETTLE);
             boolean[] exact = new boolean[1];
-            await(
-                    "exactly the current watchers are listed",
-                    () -> {
-                        if (one.isDone()) {
-                            one.list(object, list -> exact[0] = history.isExactly(list));
-                        }
-                        return exact[0];
-                    },
-                    SETTLE);
-            await("the list of watchers is returned", one::isDone, BOOT);
+            BooleanSupplier isListed = () -> {
+                if (one.isIdle()) {
+                    one.list(object, list -> exact[0] = history.isExactly(list));
+                }
+                return exact[0];
+            };
+            await("exactly the current watchers are listed", isListed, SETTLE);
+            await("the list of watchers is returned", one::isIdle, BOOT);
             int answers = history.established().size();
             one.notifyWatchers(object, LAST_PATIENCE_SECONDS, replies -> {
                 if (replies.replies().size() != answers || !replies.missed().isEmpty()) {
@@ -274,7 +269,7 @@ public final class Run implements Session.Board, GatewayWorkload.Board {
                             + ", and the last notification ends with " + replies);
                 }
             });
-            await("the last notification is complete", one::isDone, BOOT);
+            await("the last notification is complete", one::isIdle, BOOT);
         }
     }
 
@@ -295,7 +290,7 @@ public final class Run implements Session.Board, GatewayWorkload.Board {
             one.readToTheEnd();
             await("all events are read", one::isAtTheEnd, BOOT);
             if (!strikes.containsKey(GIVEN_UP)) {
-                one.history().isComplete();
+                one.history.isComplete();
             }
         }
     }
@@ -318,8 +313,7 @@ public final class Run implements Session.Board, GatewayWorkload.Board {
         if (!skipped) {
             note("strike " + strike.number() + ": " + strike.nemesis().name());
             strikes.merge(strike.nemesis().name(), 1, Integer::sum);
-            sessions.forEach(Session::hurry);
-            gateways.sessions().forEach(GatewaySession::hurry);
+            stage.hurry();
             watchFor(Duration.ofMillis(strike.hurryMillis()));
             strike.nemesis().fault().strike(stage, new SplittableRandom(strike.seed()));
         }
@@ -344,11 +338,7 @@ public final class Run implements Session.Board, GatewayWorkload.Board {
                 "all operations are answered and the cluster is clean at the end",
                 () -> stage.isIdle()
                         && stage.isCured()
-                        && sessions.stream().allMatch(Session::isDone)
-                        && watchers.stream().allMatch(WatchSession::isDone)
-                        && snapshots.stream().allMatch(SnapshotSession::isIdle)
-                        && events.stream().allMatch(EventSession::isIdle)
-                        && gateways.sessions().stream().allMatch(GatewaySession::isIdle)
+                        && clients().allMatch(SimClient::isIdle)
                         && cluster.isSettled());
         adoptOrphans();
     }
@@ -356,14 +346,13 @@ public final class Run implements Session.Board, GatewayWorkload.Board {
     private AsyncIoCtx createPool() {
         Rados rados = await("the operator is connected", operator);
         if (plan.erasure()) {
-            createErasurePool(rados);
+            createErasurePool();
         } else {
             await("the pool is created", rados.async().createPool(POOL));
         }
         if (plan.events()) {
-            for (String command : EventSession.commands(POOL)) {
-                await("the pool has events", rados.async().monCommand(command)).orThrow();
-            }
+            command("osd pool application enable", "pool", POOL, "app", "spirula");
+            command("osd pool application set", "pool", POOL, "app", "spirula", "key", "events", "value", "1000000");
         }
         await("the pool is clean", cluster::isClean, BOOT);
         IoCtx io = await("the operator knows the pool", rados.async().ioCtx(POOL));
@@ -371,24 +360,21 @@ public final class Run implements Session.Board, GatewayWorkload.Board {
         return io.async();
     }
 
-    private void createErasurePool(Rados rados) {
-        String profile = "\"" + String.join("\",\"", plan.code().profile()) + "\",\"crush-failure-domain=osd\"";
-        for (String command : List.of(
-                "{\"prefix\":\"osd erasure-code-profile set\",\"name\":\"p\",\"force\":true,\"profile\":[" + profile
-                        + "]}",
-                "{\"prefix\":\"osd pool create\",\"pool\":\"" + POOL
-                        + "\",\"pool_type\":\"erasure\",\"erasure_code_profile\":\"p\"}",
-                "{\"prefix\":\"osd pool set\",\"pool\":\"" + POOL
-                        + "\",\"var\":\"allow_ec_overwrites\",\"val\":\"true\"}")) {
-            await("the erasure-coded pool is created", rados.async().monCommand(command))
-                    .orThrow();
-        }
+    private void createErasurePool() {
+        List<String> profile = new ArrayList<>(plan.code().profile());
+        profile.add("crush-failure-domain=osd");
+        command("osd erasure-code-profile set", "name", "p", "force", true, "profile", profile);
+        command("osd pool create", "pool", POOL, "pool_type", "erasure", "erasure_code_profile", "p");
+        command("osd pool set", "pool", POOL, "var", "allow_ec_overwrites", "val", "true");
         if (plan.damagesCopies()) {
-            String command = "{\"prefix\":\"osd pool set\",\"pool\":\"" + POOL + "\",\"var\":\"min_size\",\"val\":\""
-                    + plan.code().safeSize() + "\"}";
-            await("the pool's min_size is set", rados.async().monCommand(command))
-                    .orThrow();
+            int safeSize = plan.code().safeSize();
+            command("osd pool set", "pool", POOL, "var", "min_size", "val", Integer.toString(safeSize));
         }
+    }
+
+    private void command(String prefix, Object... arguments) {
+        String json = Commands.json(prefix, arguments);
+        await(json + " is answered", operator.join().async().monCommand(json)).orThrow();
     }
 
     private void fill(AsyncIoCtx io) {
@@ -428,25 +414,19 @@ public final class Run implements Session.Board, GatewayWorkload.Board {
      * unfound.
      */
     private void awaitCared(String what, BooleanSupplier condition) {
-        await(
-                what,
-                () -> {
-                    boolean isSo = condition.getAsBoolean();
-                    if (!isSo) {
-                        caretaker.look();
-                    }
-                    return isSo;
-                },
-                SETTLE);
+        BooleanSupplier cared = () -> {
+            boolean isSo = condition.getAsBoolean();
+            if (!isSo) {
+                caretaker.look();
+            }
+            return isSo;
+        };
+        await(what, cared, SETTLE);
     }
 
     private <T> T await(String what, CompletableFuture<T> future) {
         await(what, future::isDone, BOOT);
-        try {
-            return future.join();
-        } catch (CompletionException e) {
-            throw e.getCause() instanceof RuntimeException cause ? cause : e;
-        }
+        return simulation.await(future, Duration.ZERO);
     }
 
     private void await(String what, BooleanSupplier condition, Duration most) {
@@ -474,7 +454,7 @@ public final class Run implements Session.Board, GatewayWorkload.Board {
         });
     }
 
-    private boolean isAnythingUnderWay(Session.ClientProcess client) {
+    private boolean isAnythingUnderWay(SimClient.ClientProcess client) {
         boolean[] found = {cluster.network().isSending(client.host())};
         cluster.osds().stream()
                 .filter(SimOsd::isUp)
@@ -511,12 +491,7 @@ public final class Run implements Session.Board, GatewayWorkload.Board {
     }
 
     @Override
-    public void orphaned(int operation, int object, Session.ClientProcess client) {
-        orphaned(operation, objects.get(object), client);
-    }
-
-    @Override
-    public void orphaned(int operation, ObjectHistory object, Session.ClientProcess client) {
+    public void orphaned(int operation, ObjectHistory object, SimClient.ClientProcess client) {
         orphans.add(new Orphan(operation, object, client));
     }
 }

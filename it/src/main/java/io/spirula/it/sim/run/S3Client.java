@@ -3,6 +3,7 @@ package io.spirula.it.sim.run;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.it.sim.SimHost;
 import io.spirula.it.sim.SimulationFailure;
+import io.spirula.rgw.checksum.Hmac;
 import io.spirula.rgw.gateway.User;
 import io.spirula.rgw.message.Headers;
 import io.spirula.rgw.message.Request;
@@ -12,35 +13,21 @@ import io.spirula.rgw.s3.object.HttpTime;
 import io.spirula.rgw.stream.ByteSource;
 import io.spirula.rgw.stream.Loop;
 import io.spirula.rgw.xml.XmlElement;
-import java.nio.charset.StandardCharsets;
-import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.random.RandomGenerator;
-import javax.crypto.Mac;
-import javax.crypto.spec.SecretKeySpec;
 
 /** Sends signed requests to a gateway on the same host. Long bodies arrive in pieces, with pauses between them. */
-final class S3Client {
+record S3Client(SimHost host, RandomGenerator random, S3Service service) {
     /** The user whose requests these are. */
     static final User USER = new User("anna", "Anna").withKey(new User.AccessKey("anna", "secret", "", true));
 
     private static final int SHORT_BYTES = 4096;
     private static final int PIECES = 3;
     private static final int PAUSE_MILLIS = 60;
-
-    private final SimHost host;
-    private final RandomGenerator random;
-    private final S3Service service;
-
-    S3Client(SimHost host, RandomGenerator random, S3Service service) {
-        this.host = host;
-        this.random = random;
-        this.service = service;
-    }
 
     /**
      * A response with its whole body.
@@ -123,13 +110,7 @@ final class S3Client {
     }
 
     private static String sign(String text) {
-        try {
-            Mac mac = Mac.getInstance("HmacSHA1");
-            mac.init(new SecretKeySpec("secret".getBytes(StandardCharsets.UTF_8), "HmacSHA1"));
-            return Base64.getEncoder().encodeToString(mac.doFinal(text.getBytes(StandardCharsets.UTF_8)));
-        } catch (GeneralSecurityException e) {
-            throw new IllegalStateException(e);
-        }
+        return Base64.getEncoder().encodeToString(Hmac.sha1("secret", text));
     }
 
     private final class SlowBody implements ByteSource {

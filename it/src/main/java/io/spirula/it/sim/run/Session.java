@@ -3,19 +3,16 @@ package io.spirula.it.sim.run;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.types.Errno;
 import io.spirula.it.sim.SimCluster;
-import io.spirula.it.sim.SimHost;
 import io.spirula.it.sim.SimulationFailure;
 import io.spirula.it.sim.check.ModelOp;
 import io.spirula.it.sim.check.ObjectHistory;
 import io.spirula.it.sim.nemesis.Stage;
-import io.spirula.librados.AsyncIoCtx;
 import io.spirula.librados.RadosBuilder;
 import io.spirula.librados.RadosException;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -24,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * before: first a given number at short intervals, and then rarely, until it is stopped. Some clients mostly read, or
  * do nothing else, so that they continue where a writer waits.
  */
-final class Session implements Stage.Client {
+final class Session extends SimClient implements Stage.Client {
     /** The objects and their histories, which all sessions share. */
     interface Board {
         long pool();
@@ -38,11 +35,8 @@ final class Session implements Stage.Client {
         void answered(int operation);
 
         /** Notes that a client crashed or gave up before the reply came. Its operation may still take effect. */
-        void orphaned(int operation, int object, ClientProcess client);
+        void orphaned(int operation, ObjectHistory object, ClientProcess client);
     }
-
-    /** @param number the number of a client process in the cluster */
-    record ClientProcess(SimHost host, long number) {}
 
     private static final int MOST_IN_FLIGHT = 3;
     /** The limit of operations in progress on one object, which limits its possible histories. */
@@ -61,53 +55,37 @@ final class Session implements Stage.Client {
     private static final List<Bytes> NAMES = List.of(Bytes.of("a"), Bytes.of("b"));
 
     private final int number;
-    private final SimCluster cluster;
-    private final SimHost host;
-    private final RandomGenerator random;
     private final Board board;
     private final Map<Integer, Integer> inFlight = new LinkedHashMap<>();
     /** The deadline of each operation and connection of a hasty client; otherwise null. */
     private final @Nullable Duration patience;
-    /** Null until the process is connected. */
-    private @Nullable AsyncIoCtx io;
 
-    private ClientProcess process;
     private final int reads;
     private int begun;
     /** The number of remaining operations at short intervals. */
     private int left;
 
-    private boolean stopped;
-
     /** @param hasty whether the client has short deadlines, and a low limit of operations in flight */
     Session(int number, SimCluster cluster, RandomGenerator random, Board board, int operations, boolean hasty) {
+        super("client." + number, cluster, random);
         this.number = number;
-        this.cluster = cluster;
-        this.random = random;
         this.board = board;
         left = operations;
         reads = READS.get(random.nextInt(READS.size()));
-        host = new SimHost(cluster.simulation(), "client." + number);
-        process = new ClientProcess(host, 0);
         patience = hasty ? PATIENCE.get(number % PATIENCE.size()) : null;
     }
 
-    /** Starts the process. */
+    @Override
     void start() {
         connect();
-        think();
+        keepActing(() -> (left > 0 ? 1 : SELDOM) * random.nextInt(random.nextInt(3) == 0 ? 1_500 : 100));
     }
 
     private void connect() {
-        builder()
-                .connectAsync()
-                .thenCompose(rados -> {
-                    process = new ClientProcess(host, rados.instanceId());
-                    return rados.async().ioCtx(board.pool());
-                })
+        open(builder(), board.pool())
                 .whenComplete((opened, error) -> cluster.simulation().guard(() -> {
                     if (error == null) {
-                        io = opened.async();
+                        io = opened;
                     } else {
                         expectTimeout("the connection of " + host, error);
                         connect();
@@ -139,39 +117,18 @@ final class Session implements Stage.Client {
         }
     }
 
-    boolean isDone() {
-        return stopped && inFlight.isEmpty() && io != null;
-    }
-
+    @Override
     boolean isIdle() {
-        return inFlight.isEmpty();
-    }
-
-    /** Starts no further operation. */
-    void stop() {
-        stopped = true;
-    }
-
-    private void think() {
-        int pause = random.nextInt(3) == 0 ? random.nextInt(1_500) : random.nextInt(100);
-        host.schedule(Duration.ofMillis(left > 0 ? pause : SELDOM * pause), () -> {
-            if (!stopped) {
-                act();
-                think();
-            }
-        });
+        return io != null && inFlight.isEmpty();
     }
 
     @Override
     public void hurry() {
-        host.burst(random, MOST_IN_FLIGHT, () -> {
-            if (!stopped) {
-                act();
-            }
-        });
+        burst(MOST_IN_FLIGHT);
     }
 
-    private void act() {
+    @Override
+    void act() {
         int object = random.nextInt(board.objects().size());
         ModelOp op = choose();
         int room = random.nextInt(3) == 0 ? MOST_IN_FLIGHT : 1;
@@ -195,27 +152,22 @@ final class Session implements Stage.Client {
     void perform(int object, ModelOp op) {
         int id = board.nextOperation();
         inFlight.put(id, object);
-        board.objects().get(object).begin(id, host + "/" + host.incarnation(), op);
-        AsyncIoCtx connected = Objects.requireNonNull(io, "connected");
+        ObjectHistory history = board.objects().get(object);
+        history.begin(id, host + "/" + host.incarnation(), op);
         long begunNanos = host.nanoTime();
-        op.start(connected, Bytes.of("o" + object))
+        op.start(connected().async(), Bytes.of("o" + object))
                 .whenComplete((result, error) -> cluster.simulation().guard(() -> {
                     expectInTime(id, begunNanos);
                     inFlight.remove(id);
                     if (error == null) {
-                        board.objects().get(object).end(id, result);
+                        history.end(id, result);
                         board.answered(id);
                     } else {
                         expectTimeout(id + " of " + host, error);
-                        board.objects().get(object).giveUp(id);
-                        board.orphaned(id, object, process);
+                        history.giveUp(id);
+                        board.orphaned(id, history, process);
                     }
                 }));
-    }
-
-    @Override
-    public SimHost host() {
-        return host;
     }
 
     @Override
@@ -223,16 +175,8 @@ final class Session implements Stage.Client {
         if (host.isUp()) {
             host.crash();
             io = null;
-            inFlight.forEach((id, object) -> board.orphaned(id, object, process));
+            inFlight.forEach((id, object) -> board.orphaned(id, board.objects().get(object), process));
             inFlight.clear();
-        }
-    }
-
-    @Override
-    public void restart() {
-        if (!host.isUp()) {
-            host.restart();
-            start();
         }
     }
 

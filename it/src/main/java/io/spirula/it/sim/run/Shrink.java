@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
 final class Shrink {
     private final long seed;
     private final Consumer<String> progress;
-    private Settings smallest;
-    private String failure;
+    Settings smallest;
+    String failure;
 
     private Shrink(long seed, Settings settings, String failure, Consumer<String> progress) {
         this.seed = seed;
@@ -27,7 +27,7 @@ final class Shrink {
     /**
      * Returns the smallest failing settings that were found, with their failure. Returns null if the run does not fail.
      */
-    static @Nullable Found of(long seed, Settings settings, Consumer<String> progress) {
+    static @Nullable Shrink of(long seed, Settings settings, Consumer<String> progress) {
         String failure = failureOf(seed, settings);
         if (failure == null) {
             return null;
@@ -36,27 +36,25 @@ final class Shrink {
         while (shrink.once()) {
             progress.accept("again, from" + shrink.smallest);
         }
-        return new Found(shrink.smallest, shrink.failure);
+        return shrink;
     }
-
-    record Found(Settings settings, String failure) {}
 
     /** Returns settings for the same run that state all values that the seed determines. */
     private static Settings explicit(long seed, Settings settings) {
         Plan plan = Plan.of(seed, settings);
         SortedSet<Integer> all = new TreeSet<>();
         plan.strikes().forEach(s -> all.add(s.number()));
-        return settings.with("--osds", plan.osds())
-                .with("--monitors", plan.monitors())
-                .with("--clients", plan.clients())
-                .with("--objects", plan.objects())
-                .with("--operations", plan.operations())
-                .with("--watchers", plan.watchers())
-                .with("--hosts", plan.hosts())
-                .with("--plugin", plan.erasure() ? plan.code().plugin().number() : 0)
-                .with("--data-shards", plan.erasure() ? plan.code().dataShards() : 0)
-                .with("--coding-shards", plan.erasure() ? plan.code().codingShards() : 0)
-                .with("--events", plan.events() ? 1 : 0)
+        return settings.with(Setting.OSDS, plan.osds())
+                .with(Setting.MONITORS, plan.monitors())
+                .with(Setting.CLIENTS, plan.clients())
+                .with(Setting.OBJECTS, plan.objects())
+                .with(Setting.OPERATIONS, plan.operations())
+                .with(Setting.WATCHERS, plan.watchers())
+                .with(Setting.HOSTS, plan.hosts())
+                .with(Setting.PLUGIN, plan.erasure() ? plan.code().plugin().number() : 0)
+                .with(Setting.DATA_SHARDS, plan.erasure() ? plan.code().dataShards() : 0)
+                .with(Setting.CODING_SHARDS, plan.erasure() ? plan.code().codingShards() : 0)
+                .with(Setting.EVENTS, plan.events() ? 1 : 0)
                 .withOnly(all);
     }
 
@@ -74,13 +72,13 @@ final class Shrink {
         for (int count = Math.max(1, strikesLeft().size() / 2); count > 0; count /= 2) {
             better |= dropStrikes(count);
         }
-        better |= halve("--operations", smallest.operations(), 1);
-        better |= halve("--watchers", smallest.watchers(), 0);
-        better |= halve("--events", smallest.events(), 0);
-        better |= halve("--clients", smallest.clients(), 1);
-        better |= halve("--objects", smallest.objects(), 1);
-        better |= halve("--monitors", smallest.monitors(), 1);
-        better |= halve("--osds", smallest.osds(), Math.max(3, smallest.hosts()));
+        better |= halve(Setting.OPERATIONS, 1);
+        better |= halve(Setting.WATCHERS, 0);
+        better |= halve(Setting.EVENTS, 0);
+        better |= halve(Setting.CLIENTS, 1);
+        better |= halve(Setting.OBJECTS, 1);
+        better |= halve(Setting.MONITORS, 1);
+        better |= halve(Setting.OSDS, Math.max(3, smallest.get(Setting.HOSTS, 0)));
         return better;
     }
 
@@ -102,7 +100,8 @@ final class Shrink {
     }
 
     /** Tries half of a number, and then the number minus one. */
-    private boolean halve(String option, int now, int least) {
+    private boolean halve(Setting option, int least) {
+        int now = smallest.get(option, 0);
         int half = Math.max(least, now / 2);
         boolean better = half < now && attempt(smallest.with(option, half));
         return better || now > least && now - 1 > half && attempt(smallest.with(option, now - 1));

@@ -5,7 +5,7 @@ import io.spirula.it.sim.fs.FileSystemRun;
 import io.spirula.it.sim.zones.SimulateZones;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
@@ -43,16 +43,14 @@ public final class Simulate {
         Settings all = settings;
         AtomicLong events = new AtomicLong();
         AtomicLong operations = new AtomicLong();
-        TreeMap<String, Integer> strikes = new TreeMap<>();
+        Map<String, Integer> strikes = new ConcurrentSkipListMap<>();
         long began = System.nanoTime();
         SeedRuns.Result result = seeds.run(
                 seed -> {
                     Run.Summary summary = Run.of(seed, all);
                     events.addAndGet(summary.events());
                     operations.addAndGet(summary.operations());
-                    synchronized (strikes) {
-                        summary.strikes().forEach((name, times) -> strikes.merge(name, times, Integer::sum));
-                    }
+                    summary.strikes().forEach((name, times) -> strikes.merge(name, times, Integer::sum));
                     return quiet ? "" : summary;
                 },
                 seed -> shrink ? shrink(seed, all) : "replay: " + replay(seed, all));
@@ -69,11 +67,10 @@ public final class Simulate {
     }
 
     private static String shrink(long seed, Settings settings) {
-        Shrink.Found found = Shrink.of(seed, settings, line -> System.out.println("seed " + seed + " " + line));
+        Shrink found = Shrink.of(seed, settings, line -> System.out.println("seed " + seed + " " + line));
         return found == null
                 ? "it does not fail again: the run is not deterministic"
-                : "failure of the smallest failing run: " + found.failure() + "\nreplay: "
-                        + replay(seed, found.settings());
+                : "failure of the smallest failing run: " + found.failure + "\nreplay: " + replay(seed, found.smallest);
     }
 
     /** Returns the command that runs a seed again. */

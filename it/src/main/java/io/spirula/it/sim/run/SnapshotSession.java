@@ -3,33 +3,28 @@ package io.spirula.it.sim.run;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.maps.pool.SnapContext;
 import io.spirula.it.sim.SimCluster;
-import io.spirula.it.sim.SimHost;
 import io.spirula.it.sim.SimulationFailure;
 import io.spirula.it.sim.check.ModelOp;
 import io.spirula.it.sim.check.ObjectState;
 import io.spirula.it.sim.check.Operation;
 import io.spirula.librados.IoCtx;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A client that changes objects of its own, takes snapshots of them, reads the snapshots, restores objects, and removes
  * snapshots, one operation after the other. It knows the exact contents of each snapshot.
  */
-final class SnapshotSession {
+final class SnapshotSession extends SimClient {
     private static final List<Bytes> NAMES = List.of(Bytes.of("a"), Bytes.of("b"));
     private static final int MOST_SNAPSHOTS = 6;
 
-    private final SimCluster cluster;
-    private final SimHost host;
-    private final RandomGenerator random;
     private final long pool;
     private final RandomChange changes;
 
@@ -39,96 +34,59 @@ final class SnapshotSession {
     private final TreeMap<Long, List<ObjectState>> snapshots = new TreeMap<>();
 
     private SnapContext context = SnapContext.EMPTY;
-    /** Null until the client is connected. */
-    private @Nullable IoCtx io;
 
     private String busyWith = "the connection";
     private int begun;
-    private boolean stopped;
 
     SnapshotSession(int number, SimCluster cluster, RandomGenerator random, long pool, RandomChange changes) {
-        this.cluster = cluster;
-        this.random = random;
+        super("snapshots." + number, cluster, random);
         this.pool = pool;
         this.changes = changes;
-        host = new SimHost(cluster.simulation(), "snapshots." + number);
         for (int i = random.nextInt(1, 4); i > 0; i--) {
             objects.add(Bytes.of("kept" + number + "." + i));
             now.add(ObjectState.ABSENT);
         }
     }
 
+    @Override
     void start() {
-        cluster.simulation()
-                .expect(
-                        "the connection of " + host,
-                        cluster.patientClient(host)
-                                .connectAsync()
-                                .thenCompose(rados -> rados.async().ioCtx(pool)),
-                        opened -> {
-                            io = opened;
-                            busyWith = "";
-                        });
-        think();
+        begin("the connection", open(cluster.patientClient(host), pool), opened -> io = opened);
+        keepActing(() -> random.nextInt(random.nextInt(20) == 0 ? 1_500 : 60));
     }
 
-    private void think() {
-        int pause = random.nextInt(20) == 0 ? random.nextInt(1_500) : random.nextInt(60);
-        host.schedule(Duration.ofMillis(pause), () -> {
-            if (!stopped) {
-                if (busyWith.isEmpty()) {
-                    act();
-                }
-                think();
-            }
-        });
-    }
-
-    void stop() {
-        stopped = true;
-    }
-
+    @Override
     boolean isIdle() {
         return busyWith.isEmpty();
     }
 
-    private IoCtx connected() {
-        return Objects.requireNonNull(io, "connected");
-    }
-
-    private void act() {
+    @Override
+    void act() {
+        if (!isIdle()) {
+            return;
+        }
         int object = random.nextInt(objects.size());
-        Long snapshot =
-                snapshots.isEmpty() ? null : List.copyOf(snapshots.keySet()).get(random.nextInt(snapshots.size()));
+        Optional<Long> snapshot = snapshots.isEmpty()
+                ? Optional.empty()
+                : snapshots.keySet().stream()
+                        .skip(random.nextInt(snapshots.size()))
+                        .findFirst();
         switch (random.nextInt(12)) {
             case 0, 1 -> {
                 if (snapshots.size() < MOST_SNAPSHOTS) {
                     take();
                 }
             }
-            case 2 -> {
-                if (snapshot != null) {
-                    remove(snapshot);
-                }
-            }
-            case 3 -> {
-                if (snapshot != null) {
-                    restore(object, snapshot);
-                }
-            }
-            case 4, 5 -> {
-                if (snapshot != null) {
-                    read(object, snapshot);
-                }
-            }
-            case 6 -> expect(object, new ModelOp.Read(), connected(), now.get(object));
+            case 2 -> snapshot.ifPresent(this::remove);
+            case 3 -> snapshot.ifPresent(id -> restore(object, id));
+            case 4, 5 -> snapshot.ifPresent(id -> read(object, id));
+            case 6 -> perform(object, new ModelOp.Read(), connected(), now.get(object));
             default -> change(object);
         }
     }
 
     private <T> void begin(String what, CompletableFuture<T> operation, Consumer<T> then) {
         busyWith = what;
-        cluster.simulation().expect(host + ": " + what, operation, result -> {
+        expect(host + ": " + what, operation, result -> {
             busyWith = "";
             then.accept(result);
         });
@@ -159,17 +117,17 @@ final class SnapshotSession {
 
     private void read(int object, long snapshot) {
         ObjectState then = Objects.requireNonNull(snapshots.get(snapshot)).get(object);
-        expect(object, new ModelOp.Read(), connected().atSnapshot(snapshot), then);
+        perform(object, new ModelOp.Read(), connected().atSnapshot(snapshot), then);
     }
 
     private void change(int object) {
         Bytes name = NAMES.get(random.nextInt(NAMES.size()));
         ModelOp change = changes.next(random, name, Bytes.of("<" + ++begun + ">"));
-        expect(object, change, connected().withSnapContext(context), now.get(object));
+        perform(object, change, connected().withSnapContext(context), now.get(object));
     }
 
     /** Carries out an operation on an object with known contents. Throws SimulationFailure if the result is wrong. */
-    private void expect(int object, ModelOp op, IoCtx where, ObjectState before) {
+    private void perform(int object, ModelOp op, IoCtx where, ObjectState before) {
         Operation.Effect effect = op.on(before);
         if (op.writes()) {
             now.set(object, effect.next());
@@ -188,7 +146,7 @@ final class SnapshotSession {
         List<Runnable> all = new ArrayList<>();
         for (int i = 0; i < objects.size(); i++) {
             int object = i;
-            all.add(() -> expect(object, new ModelOp.Read(), connected(), now.get(object)));
+            all.add(() -> perform(object, new ModelOp.Read(), connected(), now.get(object)));
             for (long snapshot : snapshots.keySet()) {
                 all.add(() -> read(object, snapshot));
             }

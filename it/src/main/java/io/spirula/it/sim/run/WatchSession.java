@@ -5,9 +5,7 @@ import io.spirula.common.message.op.OsdOp;
 import io.spirula.common.pg.ListWatchersResponse;
 import io.spirula.common.pg.NotifyReplies;
 import io.spirula.it.sim.SimCluster;
-import io.spirula.it.sim.SimHost;
 import io.spirula.it.sim.check.WatchHistory;
-import io.spirula.librados.AsyncIoCtx;
 import io.spirula.librados.Notification;
 import io.spirula.librados.RadosException;
 import io.spirula.librados.WatchHandler;
@@ -16,43 +14,33 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A client that watches a few objects, ends its watches and begins new ones, sends notifications, lists watchers, and
  * sometimes crashes. It replies to most notifications at once, to some late, and to some not at all, until all faults
  * are over.
  */
-final class WatchSession {
+final class WatchSession extends SimClient {
     private static final List<Integer> LIVES = List.of(0, 0, 5, 12);
     private static final List<Integer> PATIENCE = List.of(1, 5, 20);
     private static final int MOST_NOTIFICATIONS = 2;
 
     private final int number;
-    private final SimCluster cluster;
-    private final SimHost host;
-    private final RandomGenerator random;
     private final long pool;
     private final List<WatchHistory> objects;
     private final Map<Integer, WatchHistory.OneWatch> mine = new LinkedHashMap<>();
-    /** Null until the process is connected. */
-    private @Nullable AsyncIoCtx io;
 
-    private long client;
     private int notifications;
     private int underWay;
-    private boolean stopped;
 
     WatchSession(int number, SimCluster cluster, RandomGenerator random, long pool, List<WatchHistory> objects) {
+        super("watcher." + number, cluster, random);
         this.number = number;
-        this.cluster = cluster;
-        this.random = random;
         this.pool = pool;
         this.objects = objects;
-        host = new SimHost(cluster.simulation(), "watcher." + number);
         cluster.simulation().afterEvent(where -> {
             if (where == host) {
                 mine.values().forEach(WatchHistory.OneWatch::look);
@@ -66,68 +54,48 @@ final class WatchSession {
         });
     }
 
-    /** Starts the process. */
+    @Override
     void start() {
-        cluster.simulation()
-                .expect(
-                        "the connection of " + host,
-                        cluster.patientClient(host).connectAsync().thenCompose(rados -> {
-                            client = rados.instanceId();
-                            return rados.async().ioCtx(pool);
-                        }),
-                        opened -> io = opened.async());
-        think();
+        connect(pool);
+        keepActing(() -> random.nextInt(random.nextInt(3) == 0 ? 4_000 : 800));
     }
 
     static Bytes name(int object) {
         return Bytes.of("watched" + object);
     }
 
-    private void think() {
-        host.schedule(Duration.ofMillis(random.nextInt(3) == 0 ? random.nextInt(4_000) : random.nextInt(800)), () -> {
-            if (!stopped) {
-                if (io != null) {
-                    act(io);
-                }
-                think();
-            }
-        });
-    }
-
-    /** Begins nothing new except for one watch. */
-    void stop() {
-        stopped = true;
-    }
-
-    /** Returns whether all its operations have ended. */
-    boolean isDone() {
-        return stopped && underWay == 0 && io != null;
+    @Override
+    boolean isIdle() {
+        return underWay == 0 && io != null;
     }
 
     /** Starts a watch unless the client has one. Returns whether the client has a watch. */
     boolean watches() {
         if (mine.isEmpty()) {
-            watch(connected(), number % objects.size());
+            watch(number % objects.size());
         }
         return mine.values().stream().anyMatch(WatchHistory.OneWatch::isEstablished)
                 && mine.values().stream().allMatch(WatchHistory.OneWatch::isEstablished);
     }
 
-    private AsyncIoCtx connected() {
-        return Objects.requireNonNull(io, "connected");
-    }
-
-    private void act(AsyncIoCtx connected) {
+    @Override
+    void act() {
+        if (io == null) {
+            return;
+        }
         int object = random.nextInt(objects.size());
         switch (random.nextInt(16)) {
             case 0, 1 -> unwatch(object);
-            case 2, 3 -> list(object);
+            case 2, 3 -> {
+                List<WatchHistory.OneWatch> before = objects.get(object).established();
+                list(object, list -> objects.get(object).listed(before, list));
+            }
             case 4 -> {
                 if (random.nextInt(4) == 0) {
                     crash();
                 }
             }
-            case 5, 6, 7, 8 -> watch(connected, object);
+            case 5, 6, 7, 8 -> watch(object);
             default -> {
                 if (underWay < MOST_NOTIFICATIONS) {
                     notifyWatchers(object, PATIENCE.get(random.nextInt(PATIENCE.size())), replies -> {});
@@ -136,15 +104,17 @@ final class WatchSession {
         }
     }
 
-    private void watch(AsyncIoCtx connected, int object) {
+    private void watch(int object) {
         if (mine.containsKey(object)) {
             return;
         }
         int life = LIVES.get(random.nextInt(LIVES.size()));
-        WatchHistory.OneWatch watch = objects.get(object).begin(host + "/" + host.incarnation(), client, life);
+        WatchHistory.OneWatch watch =
+                objects.get(object).begin(host + "/" + host.incarnation(), process.number(), life);
         mine.put(object, watch);
-        connected
-                .watch(name(object), new Handler(object, watch), Duration.ofSeconds(life))
+        connected()
+                .async()
+                .watch(name(object), handler(object, watch), Duration.ofSeconds(life))
                 .whenComplete((registered, error) -> cluster.simulation().guard(() -> {
                     if (error == null) {
                         watch.established(registered);
@@ -155,28 +125,22 @@ final class WatchSession {
                 }));
     }
 
-    private final class Handler implements WatchHandler {
-        private final int object;
-        private final WatchHistory.OneWatch watch;
+    private WatchHandler handler(int object, WatchHistory.OneWatch watch) {
+        return new WatchHandler() {
+            @Override
+            public void notified(Notification notification) {
+                cluster.simulation().guard(() -> {
+                    watch.heard(notification);
+                    answer(notification);
+                });
+            }
 
-        Handler(int object, WatchHistory.OneWatch watch) {
-            this.object = object;
-            this.watch = watch;
-        }
-
-        @Override
-        public void notified(Notification notification) {
-            cluster.simulation().guard(() -> {
-                watch.heard(notification);
-                answer(notification);
-            });
-        }
-
-        @Override
-        public void lost(long cookie, RadosException why) {
-            mine.remove(object, watch);
-            cluster.simulation().guard(() -> watch.lost(why.errno()));
-        }
+            @Override
+            public void lost(long cookie, RadosException why) {
+                mine.remove(object, watch);
+                cluster.simulation().guard(() -> watch.lost(why.errno()));
+            }
+        };
     }
 
     private void answer(Notification notification) {
@@ -199,25 +163,23 @@ final class WatchSession {
         }
         mine.remove(object);
         watch.ends();
-        underWay++;
-        cluster.simulation().expect("the end of " + watch, watch.watch().closeAsync(), v -> {
-            underWay--;
-            list(object, list -> objects.get(object).listedAfterEnd(watch, list));
-        });
+        begin(
+                "the end of " + watch,
+                watch.watch().closeAsync(),
+                v -> list(object, list -> objects.get(object).listedAfterEnd(watch, list)));
     }
 
-    private void list(int object) {
-        List<WatchHistory.OneWatch> before = objects.get(object).established();
-        list(object, list -> objects.get(object).listed(before, list));
+    private <T> void begin(String what, CompletableFuture<T> operation, Consumer<T> then) {
+        underWay++;
+        expect(what, operation, result -> {
+            underWay--;
+            then.accept(result);
+        });
     }
 
     /** Requests an object's watchers. */
     void list(int object, Consumer<List<ListWatchersResponse.Watcher>> then) {
-        underWay++;
-        cluster.simulation().expect("the list of " + name(object), connected().listWatchers(name(object)), list -> {
-            underWay--;
-            then.accept(list);
-        });
+        begin("the list of " + name(object), connected().async().listWatchers(name(object)), then);
     }
 
     /** Notifies an object's watchers. */
@@ -226,16 +188,11 @@ final class WatchSession {
         Bytes text = Bytes.of(number + "." + ++notifications);
         List<WatchHistory.OneWatch> before = history.established();
         history.note(host + " notifies: " + text);
-        underWay++;
-        cluster.simulation()
-                .expect(
-                        "the notification " + text,
-                        connected().notify(name(object), text, Duration.ofSeconds(patience)),
-                        replies -> {
-                            underWay--;
-                            history.completed(host.toString(), text, before, replies);
-                            then.accept(replies);
-                        });
+        var notified = connected().async().notify(name(object), text, Duration.ofSeconds(patience));
+        begin("the notification " + text, notified, replies -> {
+            history.completed(host.toString(), text, before, replies);
+            then.accept(replies);
+        });
     }
 
     private void crash() {
@@ -244,10 +201,7 @@ final class WatchSession {
         mine.values().forEach(WatchHistory.OneWatch::ends);
         mine.clear();
         underWay = 0;
-        cluster.simulation().after(Duration.ofMillis(random.nextInt(20_000)).toNanos(), cluster.operator(), () -> {
-            host.restart();
-            start();
-        });
+        cluster.later(Duration.ofMillis(random.nextInt(20_000)), this::restart);
     }
 
     @Override

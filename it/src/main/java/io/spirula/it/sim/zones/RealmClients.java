@@ -125,8 +125,12 @@ final class RealmClients {
                             old -> old.withVersioning(
                                     random.nextBoolean() ? Versioning.ENABLED : Versioning.SUSPENDED));
         }
+        if (kind < 8) {
+            Stream<Bytes> parts = Stream.generate(this::data).limit(random.nextInt(1, 5));
+            return upload(objects, key, parts.toList()).thenAccept(this::acknowledge);
+        }
         if (kind < 45) {
-            return (kind < 8 ? upload(objects, key) : put(objects, key, data())).thenAccept(this::acknowledge);
+            return put(objects, key, data()).thenAccept(this::acknowledge);
         }
         if (kind < 57) {
             return objects.delete(key, null, "anna", version -> {}).thenAccept(result -> acknowledge(result.marker()));
@@ -211,13 +215,6 @@ final class RealmClients {
     CompletableFuture<ObjectVersion> put(Objects objects, Bytes key, Bytes data) {
         remember(data);
         return objects.put(key, draft(data.size()), ByteSource.of(data), version -> {});
-    }
-
-    private CompletableFuture<ObjectVersion> upload(Objects objects, Bytes key) {
-        return upload(
-                objects,
-                key,
-                Stream.generate(this::data).limit(random.nextInt(1, 5)).toList());
     }
 
     CompletableFuture<ObjectVersion> upload(Objects objects, Bytes key, List<Bytes> parts) {

@@ -25,6 +25,7 @@ import io.spirula.rgw.zone.Membership;
 import io.spirula.rgw.zone.Period;
 import io.spirula.rgw.zone.SyncStatus;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -281,15 +282,11 @@ final class RealmRun {
         ZoneContents expected = ZoneContents.read(realm, first, clients);
         for (SimZone zone : realm.zones) {
             ZoneContents contents = zone == first ? expected : ZoneContents.read(realm, zone, clients);
-            require(
-                    contents.difference(expected).isEmpty(),
-                    "zones " + zone.name + " and a differ: " + contents.difference(expected));
-            require(
-                    contents.blobs().containsAll(zone.blobs),
-                    "zone " + zone.name + " has blobs that no version uses: "
-                            + zone.blobs.stream()
-                                    .filter(id -> !contents.blobs().contains(id))
-                                    .toList());
+            String difference = contents.difference(expected);
+            require(difference.isEmpty(), "zones " + zone.name + " and a differ: " + difference);
+            List<String> unused = new ArrayList<>(zone.blobs);
+            unused.removeAll(contents.blobs());
+            require(unused.isEmpty(), "zone " + zone.name + " has blobs that no version uses: " + unused);
         }
         for (String id : clients.acknowledged) {
             require(

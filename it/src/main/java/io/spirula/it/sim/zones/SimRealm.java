@@ -29,7 +29,9 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 
 /** Zones, the links between them, and the steps of an operator who makes a realm of them. */
 final class SimRealm {
@@ -65,6 +67,10 @@ final class SimRealm {
         return requireNonNull(links.get(from.name + to.name));
     }
 
+    private Stream<SimZone.Gateway> gateways() {
+        return zones.stream().flatMap(zone -> zone.gateways.stream());
+    }
+
     <T> T await(CompletableFuture<T> future) {
         return simulation.await(future, PATIENCE);
     }
@@ -75,8 +81,7 @@ final class SimRealm {
         while (!condition.getAsBoolean()) {
             if (simulation.nowNanos() > end) {
                 throw new SimulationFailure("it does not happen that " + what + ": "
-                        + zones.stream()
-                                .flatMap(zone -> zone.gateways.stream())
+                        + gateways()
                                 .map(g -> g.host + " " + (g.site == null ? "down" : g.site.status()))
                                 .toList());
             }
@@ -108,8 +113,7 @@ final class SimRealm {
         }
         until(
                 "all gateways know all zones",
-                () -> zones.stream()
-                        .flatMap(zone -> zone.gateways.stream())
+                () -> gateways()
                         .allMatch(gateway -> requireNonNull(gateway.site)
                                         .membership()
                                         .peers()
@@ -159,13 +163,13 @@ final class SimRealm {
     Transport transport(SimZone.Gateway from) {
         long process = from.host.incarnation();
         return (endpoint, authorization, body, timeout) -> {
-            SimZone.Gateway to = zones.stream()
-                    .flatMap(zone -> zone.gateways.stream())
+            SimZone.Gateway to = gateways()
                     .filter(gateway -> gateway.endpoint().equals(endpoint))
                     .findFirst()
                     .orElseThrow();
             CompletableFuture<Transport.Reply> reply = new CompletableFuture<>();
-            if (body.size() > link(from.zone(), to.zone()).maxBodyBytes) {
+            SimLink forth = link(from.zone(), to.zone());
+            if (body.size() > forth.maxBodyBytes) {
                 from.host.execute(() -> reply.complete(new Transport.Reply(413, Bytes.of("too large"))));
                 return reply;
             }
@@ -174,19 +178,19 @@ final class SimRealm {
                     reply.completeExceptionally(new IOException("no answer in time"));
                 }
             });
-            link(from.zone(), to.zone())
-                    .send(
-                            body,
-                            arrived -> (link(from.zone(), to.zone()).isRefused()
-                                            ? completedFuture(new Transport.Reply(503, Bytes.of("try again later")))
-                                            : serve(to, authorization, arrived))
-                                    .thenAccept(answer -> link(to.zone(), from.zone())
-                                            .send(answer.body(), back -> {
-                                                if (from.host.incarnation() == process) {
-                                                    from.host.execute(() ->
-                                                            reply.complete(new Transport.Reply(answer.status(), back)));
-                                                }
-                                            })));
+            Consumer<Transport.Reply> respond =
+                    answer -> link(to.zone(), from.zone()).send(answer.body(), back -> {
+                        if (from.host.incarnation() == process) {
+                            from.host.execute(() -> reply.complete(new Transport.Reply(answer.status(), back)));
+                        }
+                    });
+            forth.send(body, arrived -> {
+                if (forth.isRefused()) {
+                    respond.accept(new Transport.Reply(503, Bytes.of("try again later")));
+                } else {
+                    serve(to, authorization, arrived).thenAccept(respond);
+                }
+            });
             return reply;
         };
     }
@@ -196,14 +200,8 @@ final class SimRealm {
         if (site == null) {
             return completedFuture(new Transport.Reply(502, Bytes.of("the gateway is down")));
         }
-        Request request = new Request(
-                "POST",
-                Transport.PATH,
-                "",
-                new Headers().set("authorization", authorization),
-                ByteSource.of(body),
-                "192.0.2.7",
-                false);
+        Headers headers = new Headers().set("authorization", authorization);
+        Request request = new Request("POST", Transport.PATH, "", headers, ByteSource.of(body), "192.0.2.7", false);
         return site.handle(request)
                 .thenCompose(response -> Gatherer.all(response.body(), size -> {})
                         .thenApply(all -> new Transport.Reply(response.status(), all)));

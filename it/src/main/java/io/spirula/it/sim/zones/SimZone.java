@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.spirula.common.env.Clock;
+import io.spirula.it.sim.Commands;
 import io.spirula.it.sim.SimCluster;
 import io.spirula.it.sim.SimHost;
 import io.spirula.librados.AsyncIoCtx;
@@ -151,8 +152,7 @@ final class SimZone {
                     .thenCompose(rados -> Loop.each(
                             POOLS,
                             pool -> rados.async()
-                                    .monCommand("{\"prefix\":\"osd pool create\",\"pool\":\"" + pool
-                                            + "\",\"pg_num\":1}"))));
+                                    .monCommand(Commands.json("osd pool create", "pool", pool, "pg_num", 1)))));
         }
         gateways.forEach(Gateway::start);
         realm.until("the gateways of zone " + name + " run", this::isServing);

@@ -2,8 +2,9 @@ package io.spirula.it.sim.zones;
 
 import io.spirula.it.sim.SeedRuns;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
-import java.util.TreeMap;
+import java.util.concurrent.ConcurrentSkipListMap;
 
 /**
  * The simulator's program for realms: {@code --zones N [--store memory|cluster]} and the options of {@link SeedRuns}.
@@ -23,13 +24,11 @@ public final class SimulateZones {
             throw new IllegalArgumentException(
                     "the options for realms are --zones N, from 2 on, and --store memory|cluster");
         }
-        SortedMap<String, Integer> totals = new TreeMap<>();
+        Map<String, Integer> totals = new ConcurrentSkipListMap<>();
         SeedRuns.Result result = seeds.run(
                 seed -> {
                     SortedMap<String, Integer> counts = RealmRun.of(seed, zones, store.equals("cluster"));
-                    synchronized (totals) {
-                        counts.forEach((name, times) -> totals.merge(name, times, Integer::sum));
-                    }
+                    counts.forEach((name, times) -> totals.merge(name, times, Integer::sum));
                     return quiet ? "" : "seed " + seed + " " + counts;
                 },
                 seed -> "replay: it/simulate --zones " + zones + " --store " + store + " --seed " + seed);
