@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Random;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
@@ -24,6 +25,22 @@ class LentBufferTest {
                 .isEqualTo(ByteBuffer.wrap(DATA.toArray(), 5, 4))
                 .matches(ByteBuffer::isDirect);
         assertThat(givenBack).hasValue(0);
+    }
+
+    @Test
+    void checksumsOfBytesThatArriveInPartsCoverOnlyWhatHasArrived() {
+        Random random = new Random(1);
+        byte[] data = new byte[3 * Bytes.SUMMED + 100];
+        random.nextBytes(data);
+        ByteBuffer target = ByteBuffer.allocateDirect(data.length);
+        Bytes arriving = LentBuffer.wrap(target, null, () -> {});
+
+        while (target.hasRemaining()) {
+            target.put(data, target.position(), Math.min(target.remaining(), random.nextInt(10_000)));
+            LentBuffer.filled(arriving, target.position());
+        }
+
+        assertThat(ScatteredBytes.sums(arriving)).isEqualTo(Bytes.wrap(data).sums());
     }
 
     @Test
