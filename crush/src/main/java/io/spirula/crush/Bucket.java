@@ -11,7 +11,7 @@ import java.util.stream.IntStream;
  *
  * <p>Weights are unsigned 16.16 fixed-point numbers.
  */
-public abstract sealed class Bucket permits UniformBucket, ListBucket, TreeBucket, StrawBucket, Straw2Bucket {
+public abstract sealed class Bucket permits UniformBucket, ListBucket, TreeBucket, StrawBucket {
     private final int id;
     private final int type;
     private final int hash;
@@ -37,12 +37,22 @@ public abstract sealed class Bucket permits UniformBucket, ListBucket, TreeBucke
             case UNIFORM -> UniformBucket.make(id, type, hash, items, weights);
             case LIST -> ListBucket.make(id, type, hash, items, weights);
             case TREE -> TreeBucket.make(id, type, hash, items, weights);
-            case STRAW -> StrawBucket.make(id, type, hash, items, weights, strawCalcVersion);
-            case STRAW2 -> Straw2Bucket.make(id, type, hash, items, weights);
+            case STRAW, STRAW2 -> {
+                int[] straws = algorithm == BucketAlgorithm.STRAW ? StrawLengths.of(weights, strawCalcVersion) : null;
+                int sum = Arrays.stream(weights).sum();
+                yield new StrawBucket(id, type, hash, sum, items, weights.clone(), straws);
+            }
         };
     }
 
-    public abstract BucketAlgorithm algorithm();
+    public final BucketAlgorithm algorithm() {
+        return switch (this) {
+            case UniformBucket b -> BucketAlgorithm.UNIFORM;
+            case ListBucket b -> BucketAlgorithm.LIST;
+            case TreeBucket b -> BucketAlgorithm.TREE;
+            case StrawBucket b -> b.straws == null ? BucketAlgorithm.STRAW2 : BucketAlgorithm.STRAW;
+        };
+    }
 
     /** Returns the bucket's id, a negative number. */
     public final int id() {
@@ -141,9 +151,7 @@ public abstract sealed class Bucket permits UniformBucket, ListBucket, TreeBucke
 
     static int sum(int a, int b) {
         int sum = a + b;
-        if (Integer.compareUnsigned(sum, a) < 0) {
-            throw new CrushEditException(CrushEditException.Errno.ERANGE, "the bucket's weight overflows");
-        }
+        CrushEditException.Errno.ERANGE.refuseIf(Integer.compareUnsigned(sum, a) < 0, "the bucket's weight overflows");
         return sum;
     }
 

@@ -49,7 +49,7 @@ public final class CrushCompiler {
      * @throws CrushCompileException if the text is invalid; the message is for the user
      */
     public static CrushMap compile(String text, String fileName) {
-        List<Statement> statements = new ArrayList<>(CrushSource.of(text).parse(fileName));
+        List<Statement> statements = new ArrayList<>(new CrushSource(text).parse(fileName));
         orderBuckets(statements);
         return new CrushCompiler().compile(statements);
     }
@@ -70,9 +70,7 @@ public final class CrushCompiler {
                     map.setTypeName(number(type.id()), type.name());
                 }
                 case BucketDefinition bucket -> {
-                    if (sawRule) {
-                        throw new CrushCompileException("buckets must be defined before rules");
-                    }
+                    refuseIf(sawRule, "buckets must be defined before rules");
                     bucket(bucket);
                 }
                 case RuleDefinition rule -> {
@@ -93,7 +91,7 @@ public final class CrushCompiler {
      */
     private void populateShadowTrees() {
         try {
-            map.classes().populate(shadowIds);
+            map.classes.populate(shadowIds);
         } catch (CrushEditException partly) {
             // The compiler refuses a rule that takes a missing shadow tree.
         }
@@ -151,13 +149,8 @@ public final class CrushCompiler {
     // ---- buckets
 
     private void bucket(BucketDefinition bucket) {
-        Integer type = typeIds.get(bucket.type());
-        if (type == null) {
-            throw new CrushCompileException("bucket type '" + bucket.type() + "' is not defined");
-        }
-        if (itemIds.containsKey(bucket.name())) {
-            throw new CrushCompileException("bucket or device '" + bucket.name() + "' is already defined");
-        }
+        int type = defined(typeIds.get(bucket.type()), "bucket type '" + bucket.type() + "' is not defined");
+        refuseIf(itemIds.containsKey(bucket.name()), "bucket or device '" + bucket.name() + "' is already defined");
         NavigableMap<Integer, Integer> classIds = new TreeMap<>();
         int id = ids(bucket, classIds);
         BucketAlgorithm algorithm = BucketAlgorithm.ofLabel(bucket.algorithm())
@@ -195,7 +188,7 @@ public final class CrushCompiler {
         for (BucketId each : bucket.ids()) {
             if (each.deviceClass() == null) {
                 id = number(each.id());
-            } else if (classIds.putIfAbsent(map.classes().idOf(each.deviceClass()), number(each.id())) != null) {
+            } else if (classIds.putIfAbsent(map.classes.idOf(each.deviceClass()), number(each.id())) != null) {
                 throw new CrushCompileException(
                         "duplicate device class " + each.deviceClass() + " for bucket " + bucket.name());
             }
@@ -281,9 +274,7 @@ public final class CrushCompiler {
     // ---- rules
 
     private void rule(RuleDefinition rule) {
-        if (map.ruleId(rule.name()) >= 0) {
-            throw new CrushCompileException("rule name '" + rule.name() + "' already defined\n");
-        }
+        refuseIf(map.ruleId(rule.name()) >= 0, "rule name '" + rule.name() + "' already defined\n");
         int number = number(rule.id());
         if (map.rule(number) != null) {
             throw new CrushCompileException("rule " + number + " already exists");
@@ -338,6 +329,12 @@ public final class CrushCompiler {
         return defined(shadows.get(classId), where + " no matching bucket for class " + take.deviceClass());
     }
 
+    private static void refuseIf(boolean condition, String message) {
+        if (condition) {
+            throw new CrushCompileException(message);
+        }
+    }
+
     /** Returns what a name or an id stands for. Fails with a message if that is null. */
     private static <T> T defined(@Nullable T value, String message) {
         if (value == null) {
@@ -350,15 +347,11 @@ public final class CrushCompiler {
 
     private void chooseArgs(ChooseArgsDefinition definition) {
         long pool = number(definition.pool());
-        if (map.chooseArgs().containsKey(pool)) {
-            throw new CrushCompileException(pool + " duplicated");
-        }
+        refuseIf(map.chooseArgs().containsKey(pool), pool + " duplicated");
         NavigableMap<Integer, ChooseArg> args = new TreeMap<>();
         for (ChooseArgDefinition each : definition.args()) {
             int id = number(each.bucketId());
-            if (-1 - id < 0 || -1 - id >= map.maxBuckets()) {
-                throw new CrushCompileException(id + " is out of range");
-            }
+            refuseIf(-1 - id < 0 || -1 - id >= map.maxBuckets(), id + " is out of range");
             Bucket bucket = defined(map.bucket(id), id + " does not exist");
             ChooseArg before = args.getOrDefault(-1 - id, ChooseArg.NONE);
             ChooseArg arg = new ChooseArg(
@@ -368,7 +361,7 @@ public final class CrushCompiler {
                 args.put(-1 - id, arg);
             }
         }
-        map.putChooseArgs(pool, new ChooseArgs(args));
+        map.chooseArgs.put(pool, new ChooseArgs(args));
     }
 
     private static int[][] weightSets(Bucket bucket, List<List<String>> positions) {

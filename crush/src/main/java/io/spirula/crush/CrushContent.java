@@ -14,61 +14,44 @@ import org.jspecify.annotations.Nullable;
 /** The contents of a CRUSH map and the queries on them. The immutable map and the editor share this base. */
 public abstract sealed class CrushContent permits CrushMap, CrushEditor {
     /** The buckets by index (-1 - id). Unused indexes are null. */
-    final List<@Nullable Bucket> buckets;
+    final List<@Nullable Bucket> buckets = new ArrayList<>();
     /** The rules by number. Unused numbers are null. */
-    final List<@Nullable Rule> rules;
+    final List<@Nullable Rule> rules = new ArrayList<>();
 
-    final NavigableMap<Integer, String> typeNames;
-    final NavigableMap<Integer, String> itemNames;
-    final NavigableMap<Integer, String> ruleNames;
+    final NavigableMap<Integer, String> typeNames = new TreeMap<>();
+    final NavigableMap<Integer, String> itemNames = new TreeMap<>();
+    final NavigableMap<Integer, String> ruleNames = new TreeMap<>();
     /** The device class id of each device and of each shadow bucket. */
-    final NavigableMap<Integer, Integer> itemClasses;
+    final NavigableMap<Integer, Integer> itemClasses = new TreeMap<>();
 
-    final NavigableMap<Integer, String> classNames;
+    final NavigableMap<Integer, String> classNames = new TreeMap<>();
     /** The shadow buckets by original bucket and device class id. */
-    final NavigableMap<Integer, NavigableMap<Integer, Integer>> classBuckets;
+    final NavigableMap<Integer, NavigableMap<Integer, Integer>> classBuckets = new TreeMap<>();
 
-    final NavigableMap<Long, ChooseArgs> chooseArgs;
+    final NavigableMap<Long, ChooseArgs> chooseArgs = new TreeMap<>();
     Tunables tunables;
     int maxDevices;
 
     private volatile @Nullable Map<String, Integer> idsByName;
 
     /** Copies the contents of another CRUSH map. */
-    CrushContent(CrushContent from, boolean frozen) {
-        this.buckets =
-                frozen ? Collections.unmodifiableList(new ArrayList<>(from.buckets)) : new ArrayList<>(from.buckets);
-        this.rules = frozen ? Collections.unmodifiableList(new ArrayList<>(from.rules)) : new ArrayList<>(from.rules);
-        this.typeNames = copy(from.typeNames, frozen);
-        this.itemNames = copy(from.itemNames, frozen);
-        this.ruleNames = copy(from.ruleNames, frozen);
-        this.itemClasses = copy(from.itemClasses, frozen);
-        this.classNames = copy(from.classNames, frozen);
-        NavigableMap<Integer, NavigableMap<Integer, Integer>> shadows = new TreeMap<>();
-        from.classBuckets.forEach((bucket, byClass) -> shadows.put(bucket, copy(byClass, frozen)));
-        this.classBuckets = frozen ? Collections.unmodifiableNavigableMap(shadows) : shadows;
-        this.chooseArgs = copy(from.chooseArgs, frozen);
-        this.tunables = from.tunables;
-        this.maxDevices = from.maxDevices;
+    CrushContent(CrushContent from) {
+        buckets.addAll(from.buckets);
+        rules.addAll(from.rules);
+        typeNames.putAll(from.typeNames);
+        itemNames.putAll(from.itemNames);
+        ruleNames.putAll(from.ruleNames);
+        itemClasses.putAll(from.itemClasses);
+        classNames.putAll(from.classNames);
+        from.classBuckets.forEach((bucket, byClass) -> classBuckets.put(bucket, new TreeMap<>(byClass)));
+        chooseArgs.putAll(from.chooseArgs);
+        tunables = from.tunables;
+        maxDevices = from.maxDevices;
     }
 
     /** Creates a CRUSH map without any buckets, rules or names. */
     CrushContent(Tunables tunables) {
-        this.buckets = new ArrayList<>();
-        this.rules = new ArrayList<>();
-        this.typeNames = new TreeMap<>();
-        this.itemNames = new TreeMap<>();
-        this.ruleNames = new TreeMap<>();
-        this.itemClasses = new TreeMap<>();
-        this.classNames = new TreeMap<>();
-        this.classBuckets = new TreeMap<>();
-        this.chooseArgs = new TreeMap<>();
         this.tunables = tunables;
-    }
-
-    private static <K extends Comparable<K>, V> NavigableMap<K, V> copy(NavigableMap<K, V> map, boolean frozen) {
-        NavigableMap<K, V> copy = new TreeMap<>(map);
-        return frozen ? Collections.unmodifiableNavigableMap(copy) : copy;
     }
 
     /** Sets an item's name without checking it. The names of shadow buckets would not pass the check. */
@@ -223,15 +206,6 @@ public abstract sealed class CrushContent permits CrushMap, CrushEditor {
         return -1;
     }
 
-    /** Returns the lowest ruleset among the rules for a pool type, or -1 if there is none. */
-    public final int findFirstRuleset(int type) {
-        return rules.stream()
-                .filter(r -> r != null && r.isFor(type))
-                .mapToInt(Rule::ruleset)
-                .min()
-                .orElse(-1);
-    }
-
     // ---- device classes
 
     public final NavigableMap<Integer, String> classNames() {
@@ -256,11 +230,6 @@ public abstract sealed class CrushContent permits CrushMap, CrushEditor {
     /** Returns the device class id of each device and of each shadow bucket. */
     public final NavigableMap<Integer, Integer> itemClasses() {
         return Collections.unmodifiableNavigableMap(itemClasses);
-    }
-
-    /** Returns the shadow buckets by original bucket and device class id. */
-    public final NavigableMap<Integer, NavigableMap<Integer, Integer>> classBuckets() {
-        return Collections.unmodifiableNavigableMap(classBuckets);
     }
 
     public final NavigableSet<Integer> devicesOfClass(String name) {
@@ -310,12 +279,6 @@ public abstract sealed class CrushContent permits CrushMap, CrushEditor {
 
     public final NavigableMap<Long, ChooseArgs> chooseArgs() {
         return Collections.unmodifiableNavigableMap(chooseArgs);
-    }
-
-    /** Returns the choose_args that apply to a pool: its own, else the default set, else null. */
-    public final @Nullable ChooseArgs chooseArgsFor(long pool) {
-        ChooseArgs own = chooseArgs.get(pool);
-        return own != null ? own : chooseArgs.get(ChooseArgs.DEFAULT);
     }
 
     /** Returns whether the map has choose_args that cannot be converted for clients without support for them. */

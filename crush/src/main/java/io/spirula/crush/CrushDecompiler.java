@@ -69,12 +69,10 @@ public final class CrushDecompiler {
         tunable("msr_descents", t.msrDescents(), Tunables.DEFAULT_MSR_TRIES);
         tunable("msr_collision_tries", t.msrCollisionTries(), Tunables.DEFAULT_MSR_TRIES);
         tunable("straw_calc_version", t.strawCalcVersion(), 0);
-        if (t.allowedBucketAlgs() != legacy.allowedBucketAlgs()) {
-            out.append("tunable allowed_bucket_algs " + Integer.toUnsignedString(t.allowedBucketAlgs()) + "\n");
-        }
+        tunable("allowed_bucket_algs", Integer.toUnsignedLong(t.allowedBucketAlgs()), legacy.allowedBucketAlgs());
     }
 
-    private void tunable(String name, int value, int legacy) {
+    private void tunable(String name, long value, int legacy) {
         if (value != legacy) {
             out.append("tunable ").append(name).append(' ').append(value).append('\n');
         }

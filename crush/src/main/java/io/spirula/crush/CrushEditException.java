@@ -32,8 +32,7 @@ public final class CrushEditException extends RuntimeException {
         ENOTEMPTY(39, "Directory not empty"),
         ELOOP(40, "Too many levels of symbolic links"),
         EOVERFLOW(75, "Value too large for defined data type"),
-        EALREADY(114, "Operation already in progress"),
-        EBADF(9, "Bad file descriptor");
+        EALREADY(114, "Operation already in progress");
 
         private final int number;
         private final String text;

@@ -4,6 +4,7 @@ import io.spirula.crush.CrushEditException.Errno;
 import io.spirula.crush.hash.CrushHash;
 import java.util.Arrays;
 import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
@@ -21,10 +22,10 @@ import org.jspecify.annotations.Nullable;
 public final class CrushEditor extends CrushContent {
     private final Weights weights = new Weights(this);
     private final Placement placement = new Placement(this, weights);
-    private final DeviceClasses classes = new DeviceClasses(this);
+    final DeviceClasses classes = new DeviceClasses(this);
 
     public CrushEditor(CrushMap map) {
-        super(map, false);
+        super(map);
     }
 
     CrushEditor(Tunables tunables) {
@@ -86,10 +87,7 @@ public final class CrushEditor extends CrushContent {
         }
         Errno.EEXIST.refuseIf(taken, "dstname = '" + to + "' already exists");
         Errno.EINVAL.refuseIf(!isValidName(to), "dstname = '" + to + "' does not match [-_.0-9a-zA-Z]+");
-        if (id >= 0) {
-            throw new CrushEditException(
-                    Errno.ENOTDIR, "srcname = '" + from + "' is not a bucket because its id = " + id + " is >= 0");
-        }
+        Errno.ENOTDIR.refuseIf(id >= 0, "srcname = '" + from + "' is not a bucket because its id = " + id + " is >= 0");
         putName(id, to);
     }
 
@@ -123,7 +121,7 @@ public final class CrushEditor extends CrushContent {
      * as needed, as Ceph does. Ceph: crush_add_bucket.
      */
     int put(int wantedId, Bucket bucket) {
-        int id = wantedId == 0 ? nextBucketId() : wantedId;
+        int id = wantedId == 0 ? -1 - firstUnused(buckets) : wantedId;
         int index = -1 - id;
         while (index >= buckets.size()) {
             buckets.addAll(Collections.nCopies(buckets.isEmpty() ? 8 : buckets.size(), null));
@@ -133,9 +131,8 @@ public final class CrushEditor extends CrushContent {
         return id;
     }
 
-    private int nextBucketId() {
-        int index = buckets.indexOf(null);
-        return index < 0 ? -1 - buckets.size() : -1 - index;
+    private static int firstUnused(List<?> entries) {
+        return entries.contains(null) ? entries.indexOf(null) : entries.size();
     }
 
     /** Returns a bucket without items that has the algorithm, the type and the hash of another one. */
@@ -168,8 +165,7 @@ public final class CrushEditor extends CrushContent {
     public void convertStrawBuckets() {
         for (Bucket bucket : buckets()) {
             if (bucket instanceof StrawBucket straw) {
-                replace(new Straw2Bucket(
-                        straw.id(), straw.type(), straw.hash(), straw.weight(), straw.items, straw.itemWeights()));
+                replace(straw.asStraw2());
             }
         }
     }
@@ -248,15 +244,6 @@ public final class CrushEditor extends CrushContent {
         return weights.adjust(item, Weights.fixed(weight), updateWeightSets);
     }
 
-    /**
-     * Sets an item's weight in the buckets that a location names.
-     *
-     * @return the number of changed places
-     */
-    public int adjustItemWeightAt(int item, float weight, Map<String, String> location, boolean updateWeightSets) {
-        return weights.adjustAt(item, Weights.fixed(weight), new TreeMap<>(location), updateWeightSets);
-    }
-
     /** Sets the weight of every device below a bucket. */
     public int adjustSubtreeWeight(int bucket, float weight, boolean updateWeightSets) {
         int changed = weights.adjustSubtree(bucket, Weights.fixed(weight), updateWeightSets);
@@ -284,8 +271,8 @@ public final class CrushEditor extends CrushContent {
         }
         NavigableMap<Integer, ChooseArg> args = new TreeMap<>();
         for (Bucket bucket : buckets()) {
-            if (bucket instanceof Straw2Bucket straw2) {
-                args.put(-1 - bucket.id(), ChooseArg.uniform(positions, straw2.itemWeights));
+            if (bucket.algorithm() == BucketAlgorithm.STRAW2) {
+                args.put(-1 - bucket.id(), ChooseArg.uniform(positions, bucket.itemWeights()));
             }
         }
         chooseArgs.put(pool, new ChooseArgs(args));
@@ -294,10 +281,6 @@ public final class CrushEditor extends CrushContent {
 
     public void removeChooseArgs(long pool) {
         chooseArgs.remove(pool);
-    }
-
-    public void putChooseArgs(long pool, ChooseArgs args) {
-        chooseArgs.put(pool, args);
     }
 
     /**
@@ -323,7 +306,8 @@ public final class CrushEditor extends CrushContent {
         int positions = args.positions();
         NavigableMap<Integer, ChooseArg> kept = new TreeMap<>();
         args.byIndex().forEach((index, arg) -> {
-            if (bucket(-1 - index) instanceof Straw2Bucket bucket) {
+            Bucket bucket = bucket(-1 - index);
+            if (bucket != null && bucket.algorithm() == BucketAlgorithm.STRAW2) {
                 int[][] sets = arg.weightSets().clone();
                 for (int p = 0; sets.length == positions && p < positions; p++) {
                     sets[p] = Arrays.copyOf(sets[p], bucket.size());
@@ -386,17 +370,13 @@ public final class CrushEditor extends CrushContent {
     }
 
     /** Returns the names of the rules that take a shadow bucket of a device class. */
-    public java.util.List<String> rulesUsingClass(int classId) {
+    public List<String> rulesUsingClass(int classId) {
         return classes.rulesUsing(classId);
     }
 
     /** Rebuilds the shadow trees of all device classes. The shadow buckets keep their ids. */
     public void rebuildShadowTrees() {
         classes.rebuild();
-    }
-
-    DeviceClasses classes() {
-        return classes;
     }
 
     // ---- rules
@@ -407,7 +387,7 @@ public final class CrushEditor extends CrushContent {
      * @param number the rule's number, or -1 for the first unused one
      */
     public int addRule(int number, @Nullable String name, Rule rule) {
-        int actual = number < 0 ? (rules.contains(null) ? rules.indexOf(null) : rules.size()) : number;
+        int actual = number < 0 ? firstUnused(rules) : number;
         Errno.EEXIST.refuseIf(rule(actual) != null, "rule " + actual + " exists");
         while (rules.size() <= actual) {
             rules.add(null);
@@ -429,16 +409,12 @@ public final class CrushEditor extends CrushContent {
      * @return the rule's number
      */
     public int addSimpleRule(String name, String root, String type, String deviceClass, String mode, int ruleType) {
-        return addSimpleRuleAt(-1, new SimpleRule(name, root, type, deviceClass, mode, ruleType));
+        return addSimpleRule(new SimpleRule(name, root, type, deviceClass, mode, ruleType));
     }
 
-    /**
-     * Adds a rule that chooses devices in different buckets of one type below a root.
-     *
-     * @param number the rule's number, or -1 for the first that is unused both as a number and as a ruleset
-     */
-    public int addSimpleRuleAt(int number, SimpleRule simple) {
-        return simple.addTo(this, number);
+    /** Adds a rule under the first number that is unused both as a number and as a ruleset, and returns it. */
+    public int addSimpleRule(SimpleRule simple) {
+        return simple.addTo(this);
     }
 
     public void renameRule(String from, String to) {

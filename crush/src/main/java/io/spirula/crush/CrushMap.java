@@ -6,7 +6,7 @@ package io.spirula.crush;
  */
 public final class CrushMap extends CrushContent {
     CrushMap(CrushContent content) {
-        super(content, true);
+        super(content);
     }
 
     /** Returns a map without buckets, rules and names, with the default tunables. */
@@ -20,7 +20,7 @@ public final class CrushMap extends CrushContent {
      * @throws MalformedCrushMap if the bytes are not an encoded map
      */
     public static CrushMap decode(byte[] bytes) {
-        return CrushMapDecoding.decode(bytes);
+        return new CrushMapDecoding(bytes).decode();
     }
 
     /** Returns the map in Ceph's encoding for current clients. */

@@ -1,5 +1,6 @@
 package io.spirula.crush;
 
+import io.spirula.crush.Tunables.Name;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
@@ -19,15 +20,11 @@ final class CrushMapDecoding {
     private final ByteBuffer in;
     private final CrushEditor map = new CrushEditor(Tunables.legacy());
 
-    private CrushMapDecoding(byte[] bytes) {
+    CrushMapDecoding(byte[] bytes) {
         this.in = ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN);
     }
 
-    static CrushMap decode(byte[] bytes) {
-        return new CrushMapDecoding(bytes).decode();
-    }
-
-    private CrushMap decode() {
+    CrushMap decode() {
         if (i32() != CrushMapEncoding.MAGIC) {
             throw new MalformedCrushMap("bad magic number");
         }
@@ -53,7 +50,7 @@ final class CrushMapDecoding {
             chooseArgs();
         }
         if (in.hasRemaining()) {
-            map.tunables = map.tunables.withMsrDescents(i32()).withMsrCollisionTries(i32());
+            map.tunables = map.tunables.with(Name.MSR_DESCENTS, i32()).with(Name.MSR_COLLISION_TRIES, i32());
         }
         map.repairChooseArgs();
         return map.build();
@@ -93,7 +90,7 @@ final class CrushMapDecoding {
                 int[][] pairs = pairs(size);
                 yield new StrawBucket(id, type, hash, weight, items, pairs[0], pairs[1]);
             }
-            case STRAW2 -> new Straw2Bucket(id, type, hash, weight, items, array(checked(size, 4)));
+            case STRAW2 -> new StrawBucket(id, type, hash, weight, items, array(checked(size, 4)), null);
         };
     }
 
@@ -116,28 +113,19 @@ final class CrushMapDecoding {
 
     /** Decodes the tunables. Later releases appended more of them; those missing keep their legacy values. */
     private void tunables() {
-        Tunables t = Tunables.legacy();
-        if (in.hasRemaining()) {
-            t = t.withChooseLocalTries(i32())
-                    .withChooseLocalFallbackTries(i32())
-                    .withChooseTotalTries(i32());
+        if (!in.hasRemaining()) {
+            return;
         }
-        if (in.hasRemaining()) {
-            t = t.withExactly(Tunables.Name.CHOOSELEAF_DESCEND_ONCE, i32());
-        }
-        if (in.hasRemaining()) {
-            t = t.withChooseleafVaryR(u8());
-        }
-        if (in.hasRemaining()) {
-            t = t.withStrawCalcVersion(u8());
-        }
-        if (in.hasRemaining()) {
-            t = t.withAllowedBucketAlgs(i32());
-        }
-        if (in.hasRemaining()) {
-            t = t.withChooseleafStable(u8());
-        }
-        map.tunables = t;
+        int local = i32();
+        int fallback = i32();
+        int total = i32();
+        int descendOnce = in.hasRemaining() ? i32() : 0;
+        int varyR = in.hasRemaining() ? u8() : 0;
+        int strawCalc = in.hasRemaining() ? u8() : 0;
+        int algs = in.hasRemaining() ? i32() : Tunables.LEGACY_ALGS;
+        int stable = in.hasRemaining() ? u8() : 0;
+        int msr = Tunables.DEFAULT_MSR_TRIES;
+        map.tunables = new Tunables(local, fallback, total, descendOnce, varyR, stable, strawCalc, algs, msr, msr);
     }
 
     private void chooseArgs() {

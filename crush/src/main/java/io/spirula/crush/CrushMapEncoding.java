@@ -69,18 +69,18 @@ final class CrushMapEncoding {
         i32(bucket.size());
         all(bucket.items);
         switch (bucket) {
-            case UniformBucket b -> i32(b.itemWeight());
+            case UniformBucket b -> i32(b.itemWeight);
             case ListBucket b -> pairs(b.itemWeights, b.sumWeights);
             case TreeBucket b -> {
-                u8(b.nodeCount());
+                u8(b.nodeWeights.length);
                 all(b.nodeWeights);
             }
-            case StrawBucket b -> pairs(b.itemWeights, b.straws);
-            case Straw2Bucket b -> all(weightsShown(b));
+            case StrawBucket b when b.straws != null -> pairs(b.itemWeights, b.straws);
+            case StrawBucket b -> all(weightsShown(b));
         }
     }
 
-    private int[] weightsShown(Straw2Bucket bucket) {
+    private int[] weightsShown(StrawBucket bucket) {
         int[][] sets = shown.of(bucket.id()).weightSets();
         return sets.length > 0 ? sets[0] : bucket.itemWeights;
     }

@@ -40,7 +40,7 @@ public final class CrushMapper {
      * @return the number of devices in the result
      */
     public int map(int rule, int x, int size, int[] result, int[] weights, long pool, Workspace workspace) {
-        if (workspace.flat() != flat) {
+        if (workspace.flat != flat) {
             throw new IllegalArgumentException("the workspace belongs to another mapper");
         }
         return workspace.run(rule, x, size, result, weights, flat.strawsFor(pool));

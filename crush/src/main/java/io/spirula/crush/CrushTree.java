@@ -78,14 +78,6 @@ public final class CrushTree {
     /**
      * Writes the nodes of the hierarchy, and the devices that are in no bucket, as members of the object that is open.
      * Ceph: CrushTreeFormattingDumper.
-     */
-    public static void dump(CrushContent map, boolean showShadow, DumpSink out) {
-        dump(map, showShadow, CrushTree::setName, out);
-    }
-
-    /**
-     * Writes the hierarchy as {@link #dump(CrushContent, boolean, DumpSink)} does, with other names for the weight
-     * sets.
      *
      * @param setNames returns the name of a pool's weight set
      */

@@ -45,9 +45,7 @@ final class FlatMap {
     record Straws(int[] ids, int[] weights, double[] inverse) {
         static Straws of(int[] ids, int[] weights) {
             double[] inverse = new double[weights.length];
-            for (int i = 0; i < weights.length; i++) {
-                inverse[i] = weights[i] == 0 ? 0 : 1.0 / weights[i];
-            }
+            Arrays.setAll(inverse, i -> weights[i] == 0 ? 0 : 1.0 / weights[i]);
             return new Straws(ids, weights, inverse);
         }
     }
@@ -83,8 +81,8 @@ final class FlatMap {
                     System.arraycopy(l.sumWeights, 0, sums, at, l.size());
                 }
                 case TreeBucket t -> nodes[b] = t.nodeWeights;
-                case StrawBucket s -> System.arraycopy(s.straws, 0, weights, at, s.size());
-                case Straw2Bucket s -> System.arraycopy(s.itemWeights, 0, straw2, at, s.size());
+                case StrawBucket s when s.straws != null -> System.arraycopy(s.straws, 0, weights, at, s.size());
+                case StrawBucket s -> System.arraycopy(s.itemWeights, 0, straw2, at, s.size());
             }
             at += bucket.size();
         }

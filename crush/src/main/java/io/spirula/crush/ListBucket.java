@@ -25,17 +25,8 @@ public final class ListBucket extends Bucket {
     }
 
     @Override
-    public BucketAlgorithm algorithm() {
-        return BucketAlgorithm.LIST;
-    }
-
-    @Override
     public int itemWeight(int position) {
         return itemWeights[position];
-    }
-
-    public int sumWeight(int position) {
-        return sumWeights[position];
     }
 
     @Override

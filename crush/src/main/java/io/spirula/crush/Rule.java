@@ -41,11 +41,6 @@ public record Rule(int ruleset, int type, int minSize, int maxSize, List<RuleSte
         };
     }
 
-    /** Returns whether the rule has a take step with this item. */
-    public boolean takes(int item) {
-        return steps.stream().anyMatch(s -> s.op() == RuleStep.TAKE && s.arg1() == item);
-    }
-
     boolean hasStep(int... ops) {
         return steps.stream().anyMatch(step -> Arrays.stream(ops).anyMatch(op -> op == step.op()));
     }

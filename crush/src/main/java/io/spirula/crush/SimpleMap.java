@@ -25,7 +25,7 @@ public final class SimpleMap {
     }
 
     /**
-     * Creates the map without devices.
+     * Creates the map with all devices in one host, and with a rule for any failure domain.
      *
      * @param failureDomain the type of bucket that separates the replicas, such as host
      */

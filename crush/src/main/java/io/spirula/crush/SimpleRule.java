@@ -33,9 +33,12 @@ public record SimpleRule(
      * Adds the rule to a map and returns its number. Throws the same errors with the same messages as Ceph. Ceph:
      * add_simple_rule_at, add_multi_osd_per_failure_domain_rule_at.
      */
-    int addTo(CrushEditor map, int wanted) {
+    int addTo(CrushEditor map) {
         Errno.EEXIST.refuseIf(map.ruleId(name) >= 0, "rule " + name + " exists");
-        int number = number(map, wanted);
+        int number = 0;
+        while (map.rule(number) != null || map.rulesetExists(number)) {
+            number++;
+        }
         int root = Errno.ENOENT.require(map.itemId(this.root), "root item " + this.root + " does not exist");
         int typeId = type.isEmpty() ? 0 : map.typeId(type);
         Errno.EINVAL.refuseIf(typeId < 0, "unknown type " + type);
@@ -46,19 +49,6 @@ public record SimpleRule(
                 ? multiStepRule(number, start, typeId, firstn)
                 : rule(number, start, typeId, firstn);
         return map.addRule(number, name, rule);
-    }
-
-    private static int number(CrushEditor map, int wanted) {
-        if (wanted < 0) {
-            int free = 0;
-            while (map.rule(free) != null || map.rulesetExists(free)) {
-                free++;
-            }
-            return free;
-        }
-        Errno.EEXIST.refuseIf(map.rule(wanted) != null, "rule with ruleno " + wanted + " exists");
-        Errno.EEXIST.refuseIf(map.rulesetExists(wanted), "ruleset " + wanted + " exists");
-        return wanted;
     }
 
     private int shadowOf(CrushEditor map, int bucket) {

@@ -1,39 +1,30 @@
 package io.spirula.crush;
 
-import java.util.Arrays;
 import java.util.function.IntFunction;
+import org.jspecify.annotations.Nullable;
 
 /**
- * A bucket that chooses the item with the longest straw, where the length of a straw depends on all weights of the
- * bucket.
+ * A bucket that chooses the item with the longest straw. With straw2, the default for new buckets, the length of a
+ * straw depends on that item's weight alone. With straw, it depends on all weights of the bucket.
  */
 public final class StrawBucket extends Bucket {
     final int[] itemWeights;
-    final int[] straws;
+    /** The lengths of the straws; null with straw2. */
+    final int @Nullable [] straws;
 
-    StrawBucket(int id, int type, int hash, int weight, int[] items, int[] itemWeights, int[] straws) {
+    StrawBucket(int id, int type, int hash, int weight, int[] items, int[] itemWeights, int @Nullable [] straws) {
         super(id, type, hash, weight, items);
         this.itemWeights = itemWeights;
         this.straws = straws;
     }
 
-    static StrawBucket make(int id, int type, int hash, int[] items, int[] weights, int strawCalcVersion) {
-        int sum = Arrays.stream(weights).sum();
-        return new StrawBucket(id, type, hash, sum, items, weights.clone(), StrawLengths.of(weights, strawCalcVersion));
-    }
-
-    @Override
-    public BucketAlgorithm algorithm() {
-        return BucketAlgorithm.STRAW;
+    StrawBucket asStraw2() {
+        return new StrawBucket(id(), type(), hash(), weight(), items, itemWeights, null);
     }
 
     @Override
     public int itemWeight(int position) {
         return itemWeights[position];
-    }
-
-    public int straw(int position) {
-        return straws[position];
     }
 
     @Override
@@ -42,8 +33,8 @@ public final class StrawBucket extends Bucket {
     }
 
     private StrawBucket with(int weight, int[] items, int[] weights, int strawCalcVersion) {
-        return new StrawBucket(
-                id(), type(), hash(), weight, items, weights, StrawLengths.of(weights, strawCalcVersion));
+        int[] lengths = straws == null ? null : StrawLengths.of(weights, strawCalcVersion);
+        return new StrawBucket(id(), type(), hash(), weight, items, weights, lengths);
     }
 
     @Override
@@ -54,21 +45,15 @@ public final class StrawBucket extends Bucket {
     @Override
     Bucket withRemoved(int item, int strawCalcVersion) {
         int position = positionOf(item);
-        return with(
-                lessened(weight(), itemWeights[position]),
-                without(items, position),
-                without(itemWeights, position),
-                strawCalcVersion);
+        int total = lessened(weight(), itemWeights[position]);
+        return with(total, without(items, position), without(itemWeights, position), strawCalcVersion);
     }
 
     @Override
     Bucket withItemWeight(int item, int weight, int strawCalcVersion) {
         int position = positionOf(item);
-        return with(
-                weight() + weight - itemWeights[position],
-                items,
-                replaced(itemWeights, position, weight),
-                strawCalcVersion);
+        int total = weight() + weight - itemWeights[position];
+        return with(total, items, replaced(itemWeights, position, weight), strawCalcVersion);
     }
 
     @Override

@@ -19,19 +19,15 @@ final class StrawLengths {
         double straw = 1.0;
         double below = 0;
         double last = 0;
-        int i = 0;
-        while (i < size) {
-            int current = order[i];
+        for (int i = 0; i < size; ) {
+            int current = order[i++];
             if (weights[current] == 0) {
-                straws[current] = 0;
-                i++;
                 if (version >= 1) {
                     left--;
                 }
                 continue;
             }
             straws[current] = (int) (long) (straw * 0x10000);
-            i++;
             if (i == size) {
                 break;
             }

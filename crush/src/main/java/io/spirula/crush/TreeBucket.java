@@ -26,9 +26,7 @@ public final class TreeBucket extends Bucket {
      * items.
      */
     private static int nodeCount(int depth) {
-        if (depth > 7) {
-            throw new CrushEditException(CrushEditException.Errno.ERANGE, "a tree bucket holds at most 64 items");
-        }
+        CrushEditException.Errno.ERANGE.refuseIf(depth > 7, "a tree bucket holds at most 64 items");
         return 1 << depth;
     }
 
@@ -54,21 +52,8 @@ public final class TreeBucket extends Bucket {
     }
 
     @Override
-    public BucketAlgorithm algorithm() {
-        return BucketAlgorithm.TREE;
-    }
-
-    @Override
     public int itemWeight(int position) {
         return nodeWeights[leaf(position)];
-    }
-
-    public int nodeCount() {
-        return nodeWeights.length;
-    }
-
-    public int nodeWeight(int node) {
-        return nodeWeights[node];
     }
 
     @Override

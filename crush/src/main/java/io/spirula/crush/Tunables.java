@@ -113,22 +113,14 @@ public record Tunables(
 
     /** Returns these tunables with another value for one of them, reduced to the range that Ceph keeps. */
     public Tunables with(Name name, int n) {
-        return switch (name) {
-            case CHOOSELEAF_DESCEND_ONCE -> withExactly(name, n != 0 ? 1 : 0);
-            case CHOOSELEAF_VARY_R, CHOOSELEAF_STABLE, STRAW_CALC_VERSION -> withExactly(name, n & 0xff);
-            default -> withExactly(name, n);
-        };
-    }
-
-    Tunables withExactly(Name name, int n) {
         return new Tunables(
                 name == Name.CHOOSE_LOCAL_TRIES ? n : chooseLocalTries,
                 name == Name.CHOOSE_LOCAL_FALLBACK_TRIES ? n : chooseLocalFallbackTries,
                 name == Name.CHOOSE_TOTAL_TRIES ? n : chooseTotalTries,
-                name == Name.CHOOSELEAF_DESCEND_ONCE ? n : chooseleafDescendOnce,
-                name == Name.CHOOSELEAF_VARY_R ? n : chooseleafVaryR,
-                name == Name.CHOOSELEAF_STABLE ? n : chooseleafStable,
-                name == Name.STRAW_CALC_VERSION ? n : strawCalcVersion,
+                name == Name.CHOOSELEAF_DESCEND_ONCE ? (n != 0 ? 1 : 0) : chooseleafDescendOnce,
+                name == Name.CHOOSELEAF_VARY_R ? n & 0xff : chooseleafVaryR,
+                name == Name.CHOOSELEAF_STABLE ? n & 0xff : chooseleafStable,
+                name == Name.STRAW_CALC_VERSION ? n & 0xff : strawCalcVersion,
                 name == Name.ALLOWED_BUCKET_ALGS ? n : allowedBucketAlgs,
                 name == Name.MSR_DESCENTS ? n : msrDescents,
                 name == Name.MSR_COLLISION_TRIES ? n : msrCollisionTries);
@@ -146,48 +138,5 @@ public record Tunables(
         return Stream.of(STRAW2, STRAW, TREE, LIST, UNIFORM)
                 .filter(algorithm -> (allowedBucketAlgs & algorithm.bit()) != 0)
                 .findFirst();
-    }
-
-    public Tunables withChooseLocalTries(int n) {
-        return with(Name.CHOOSE_LOCAL_TRIES, n);
-    }
-
-    public Tunables withChooseLocalFallbackTries(int n) {
-        return with(Name.CHOOSE_LOCAL_FALLBACK_TRIES, n);
-    }
-
-    public Tunables withChooseTotalTries(int n) {
-        return with(Name.CHOOSE_TOTAL_TRIES, n);
-    }
-
-    public Tunables withChooseleafDescendOnce(int n) {
-        return with(Name.CHOOSELEAF_DESCEND_ONCE, n);
-    }
-
-    /** Returns these tunables with another chooseleaf_vary_r. Keeps the lower 8 bits, as the encoding does. */
-    public Tunables withChooseleafVaryR(int n) {
-        return with(Name.CHOOSELEAF_VARY_R, n);
-    }
-
-    /** Returns these tunables with another chooseleaf_stable. Keeps the lower 8 bits, as the encoding does. */
-    public Tunables withChooseleafStable(int n) {
-        return with(Name.CHOOSELEAF_STABLE, n);
-    }
-
-    /** Returns these tunables with another straw_calc_version. Keeps the lower 8 bits, as the encoding does. */
-    public Tunables withStrawCalcVersion(int n) {
-        return with(Name.STRAW_CALC_VERSION, n);
-    }
-
-    public Tunables withAllowedBucketAlgs(int bits) {
-        return with(Name.ALLOWED_BUCKET_ALGS, bits);
-    }
-
-    public Tunables withMsrDescents(int n) {
-        return with(Name.MSR_DESCENTS, n);
-    }
-
-    public Tunables withMsrCollisionTries(int n) {
-        return with(Name.MSR_COLLISION_TRIES, n);
     }
 }

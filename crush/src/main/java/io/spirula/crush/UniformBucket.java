@@ -1,10 +1,11 @@
 package io.spirula.crush;
 
+import io.spirula.crush.CrushEditException.Errno;
 import java.util.function.IntFunction;
 
 /** A bucket whose items all have the same weight. */
 public final class UniformBucket extends Bucket {
-    private final int itemWeight;
+    final int itemWeight;
 
     UniformBucket(int id, int type, int hash, int weight, int[] items, int itemWeight) {
         super(id, type, hash, weight, items);
@@ -13,20 +14,9 @@ public final class UniformBucket extends Bucket {
 
     static UniformBucket make(int id, int type, int hash, int[] items, int[] weights) {
         int itemWeight = weights.length == 0 ? 0 : weights[0];
-        if (items.length > 0
-                && Long.compareUnsigned(Integer.toUnsignedLong(itemWeight) * items.length, 0xffffffffL) > 0) {
-            throw new CrushEditException(CrushEditException.Errno.ERANGE, "the bucket's weight overflows");
-        }
-        return new UniformBucket(id, type, hash, itemWeight * items.length, items, itemWeight);
-    }
-
-    @Override
-    public BucketAlgorithm algorithm() {
-        return BucketAlgorithm.UNIFORM;
-    }
-
-    public int itemWeight() {
-        return itemWeight;
+        long weight = Integer.toUnsignedLong(itemWeight) * items.length;
+        Errno.ERANGE.refuseIf(weight > 0xffffffffL, "the bucket's weight overflows");
+        return new UniformBucket(id, type, hash, (int) weight, items, itemWeight);
     }
 
     @Override
@@ -41,10 +31,7 @@ public final class UniformBucket extends Bucket {
 
     @Override
     Bucket withAdded(int item, int weight, int strawCalcVersion) {
-        if (weight != itemWeight) {
-            throw new CrushEditException(
-                    CrushEditException.Errno.EINVAL, "an item of a uniform bucket must have the others' weight");
-        }
+        Errno.EINVAL.refuseIf(weight != itemWeight, "an item of a uniform bucket must have the others' weight");
         return new UniformBucket(id(), type(), hash(), sum(weight(), weight), plus(items, item), itemWeight);
     }
 

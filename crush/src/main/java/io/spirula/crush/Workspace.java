@@ -15,7 +15,7 @@ public final class Workspace {
     private static final int NO_ITEM = CrushMapper.NONE;
     private static final int UNIFORM = BucketAlgorithm.UNIFORM.code();
 
-    private final FlatMap flat;
+    final FlatMap flat;
     private final BucketChooser chooser;
     private final MultiStepRetry multiStepRetry;
     private int[] taken = new int[16];
@@ -38,10 +38,6 @@ public final class Workspace {
         this.flat = flat;
         this.chooser = new BucketChooser(flat);
         this.multiStepRetry = new MultiStepRetry(flat, chooser, this::isOut);
-    }
-
-    FlatMap flat() {
-        return flat;
     }
 
     /** Starts to count the retries of each choice. */

@@ -22,19 +22,14 @@ public final class CrushSource {
 
     private final List<String> lines;
 
-    private CrushSource(List<String> lines) {
-        this.lines = lines;
-    }
-
-    public static CrushSource of(String text) {
+    public CrushSource(String text) {
         // Lines end only at '\n', as for C++'s getline. Text after the last '\n' is a line unless it is empty.
         String[] lines = text.split("\n", -1);
         int count = lines[lines.length - 1].isEmpty() ? lines.length - 1 : lines.length;
-        CrushSource source = new CrushSource(List.of(lines).subList(0, count));
+        this.lines = List.of(lines).subList(0, count);
         for (int i = 0; i < count; i++) {
-            source.append(lines[i], i + 1);
+            append(lines[i], i + 1);
         }
-        return source;
     }
 
     private void append(String line, int number) {

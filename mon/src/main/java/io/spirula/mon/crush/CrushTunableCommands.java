@@ -42,7 +42,7 @@ public record CrushTunableCommands(CrushEdits crush) {
     private Outcome set(CommandCall call) {
         long value = call.integer("value", -1);
         invalidIf(value != 0 && value != 1, "value must be 0 or 1; got " + value);
-        crush.apply(e -> e.setTunables(e.tunables().withStrawCalcVersion((int) value)));
+        crush.apply(e -> e.setTunables(e.tunables().with(Tunables.Name.STRAW_CALC_VERSION, (int) value)));
         return Outcome.committed("adjusted tunable straw_calc_version to " + value);
     }
 

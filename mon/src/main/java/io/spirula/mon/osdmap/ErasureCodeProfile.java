@@ -144,7 +144,7 @@ public record ErasureCodeProfile(NavigableMap<String, String> values, ErasureCod
         checkSpread(domains, devicesPerDomain, editor.typeId(domain) == 0);
         SimpleRule rule =
                 new SimpleRule(name, root, domain, deviceClass, "indep", Rule.ERASURE, domains, devicesPerDomain);
-        int number = editor.addSimpleRuleAt(-1, rule);
+        int number = editor.addSimpleRule(rule);
         editor.setRuleMaxSize(number, code.chunks());
         return number;
     }
