@@ -32,13 +32,11 @@ public final class Attempt {
     public static Map<Object, @Nullable Object> read(List<NotInMemory.Missing> missing) {
         Map<Object, @Nullable Object> results = new HashMap<>();
         for (NotInMemory.Missing one : missing) {
-            Object result;
             try {
-                result = one.read().get();
+                results.put(one.key(), one.read().get());
             } catch (StoreException e) {
-                result = e;
+                results.put(one.key(), e);
             }
-            results.put(one.key(), result);
         }
         return results;
     }

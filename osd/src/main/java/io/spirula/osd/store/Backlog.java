@@ -7,6 +7,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /**
  * The queue of submitted transactions that cannot be applied before the disk has been read or written. Transactions of
@@ -15,15 +16,6 @@ import java.util.Set;
  * stored there.
  */
 public final class Backlog {
-    /** Applies transactions to the store. */
-    public interface Applier {
-        /**
-         * Applies a transaction and returns true. Returns false, without any effect, if the transaction still has to
-         * wait. The store then calls {@link Backlog#resume} when the transaction can be applied.
-         */
-        boolean apply(Waiting one);
-    }
-
     /** A queued transaction. */
     public static final class Waiting {
         public final Transaction transaction;
@@ -42,7 +34,7 @@ public final class Backlog {
 
     private record Changed(CollectionId collection, ObjectId object) {}
 
-    private final Applier applier;
+    private final Predicate<Waiting> applier;
     private final List<Waiting> waiting = new ArrayList<>(0);
     /** The number of queued transactions of each collection. */
     private final Map<CollectionId, Integer> counts = new HashMap<>();
@@ -53,7 +45,11 @@ public final class Backlog {
     private boolean running;
     private boolean again;
 
-    public Backlog(Applier applier) {
+    /**
+     * @param applier applies a transaction and returns true. It returns false, without any effect, if the transaction
+     *     still has to wait; the store then calls {@link #resume} when it can be applied
+     */
+    public Backlog(Predicate<Waiting> applier) {
         this.applier = applier;
     }
 
@@ -136,7 +132,7 @@ public final class Backlog {
         Set<CollectionId> held = new HashSet<>();
         for (int i = 0; i < waiting.size(); ) {
             Waiting one = waiting.get(i);
-            if (isHeld(held, one.collections) || !applier.apply(one)) {
+            if (isHeld(held, one.collections) || !applier.test(one)) {
                 held.addAll(one.collections);
                 i++;
             } else {

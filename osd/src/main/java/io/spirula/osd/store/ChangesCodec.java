@@ -66,38 +66,35 @@ public final class ChangesCodec {
 
         void write(ObjectChange op) {
             switch (op) {
-                case ObjectChange.Touch o -> head(TOUCH, o.object());
+                case ObjectChange.Touch o -> head(TOUCH, o);
                 case ObjectChange.Write o -> {
-                    head(WRITE, o.object()).u64(o.offset()).u32(o.data().size());
+                    head(WRITE, o).u64(o.offset()).u32(o.data().size());
                     data.add(o.data());
                 }
                 case ObjectChange.Xor o -> {
-                    head(XOR, o.object()).u64(o.offset()).u32(o.data().size());
+                    head(XOR, o).u64(o.offset()).u32(o.data().size());
                     data.add(o.data());
                 }
-                case ObjectChange.Zero o ->
-                    head(ZERO, o.object()).u64(o.offset()).u64(o.length());
-                case ObjectChange.Truncate o -> head(TRUNCATE, o.object()).u64(o.size());
-                case ObjectChange.Remove o -> head(REMOVE, o.object());
+                case ObjectChange.Zero o -> head(ZERO, o).u64(o.offset()).u64(o.length());
+                case ObjectChange.Truncate o -> head(TRUNCATE, o).u64(o.size());
+                case ObjectChange.Remove o -> head(REMOVE, o);
                 case ObjectChange.SetAttributes o ->
-                    head(SET_ATTRIBUTES, o.object()).map(o.attributes(), (k, e) -> e.bytes(k), (v, e) -> e.bytes(v));
-                case ObjectChange.RemoveAttribute o ->
-                    head(REMOVE_ATTRIBUTE, o.object()).bytes(o.name());
-                case ObjectChange.RemoveAttributes o -> head(REMOVE_ATTRIBUTES, o.object());
-                case ObjectChange.Clone o -> head(CLONE, o.object()).put(ObjectId.CODEC, o.target());
-                case ObjectChange.Rename o -> head(RENAME, o.object()).put(ObjectId.CODEC, o.target());
-                case ObjectChange.OmapSet o ->
-                    head(OMAP_SET, o.object()).raw(o.pairs().encoded());
-                case ObjectChange.OmapRemove o -> head(OMAP_REMOVE, o.object()).list(o.keys(), (k, e) -> e.bytes(k));
+                    head(SET_ATTRIBUTES, o).map(o.attributes(), (k, e) -> e.bytes(k), (v, e) -> e.bytes(v));
+                case ObjectChange.RemoveAttribute o -> head(REMOVE_ATTRIBUTE, o).bytes(o.name());
+                case ObjectChange.RemoveAttributes o -> head(REMOVE_ATTRIBUTES, o);
+                case ObjectChange.Clone o -> head(CLONE, o).put(ObjectId.CODEC, o.target());
+                case ObjectChange.Rename o -> head(RENAME, o).put(ObjectId.CODEC, o.target());
+                case ObjectChange.OmapSet o -> head(OMAP_SET, o).raw(o.pairs().encoded());
+                case ObjectChange.OmapRemove o -> head(OMAP_REMOVE, o).list(o.keys(), (k, e) -> e.bytes(k));
                 case ObjectChange.OmapRemoveRange o ->
-                    head(OMAP_REMOVE_RANGE, o.object()).bytes(o.first()).bytes(o.last());
-                case ObjectChange.OmapClear o -> head(OMAP_CLEAR, o.object());
-                case ObjectChange.OmapSetHeader o ->
-                    head(OMAP_SET_HEADER, o.object()).bytes(o.header());
+                    head(OMAP_REMOVE_RANGE, o).bytes(o.first()).bytes(o.last());
+                case ObjectChange.OmapClear o -> head(OMAP_CLEAR, o);
+                case ObjectChange.OmapSetHeader o -> head(OMAP_SET_HEADER, o).bytes(o.header());
             }
         }
 
-        private Encoder head(int code, ObjectId object) {
+        private Encoder head(int code, ObjectChange change) {
+            ObjectId object = change.object();
             if (object.equals(last)) {
                 return out.u8(code | SAME_OBJECT);
             }
@@ -146,10 +143,8 @@ public final class ChangesCodec {
 
         private SortedMap<Bytes, Bytes> pairs() {
             SortedMap<Bytes, Bytes> pairs = new TreeMap<>();
-            int count = in.count(8);
-            for (int i = 0; i < count; i++) {
-                Bytes key = in.name();
-                pairs.put(key, in.name());
+            for (int left = in.count(8); left > 0; left--) {
+                pairs.put(in.name(), in.name());
             }
             return pairs;
         }

@@ -4,24 +4,19 @@ import io.spirula.common.types.ObjectId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The collections of a store with their ranges, which never overlap. An object belongs to the collection whose range
  * contains it, so collections split and merge without a change to any object.
  */
 public final class CollectionRanges {
-    private final TreeMap<CollectionId, CollectionRange> ranges;
-
-    public CollectionRanges() {
-        this(new TreeMap<>());
-    }
-
-    private CollectionRanges(TreeMap<CollectionId, CollectionRange> ranges) {
-        this.ranges = ranges;
-    }
+    private final TreeMap<CollectionId, CollectionRange> ranges = new TreeMap<>();
 
     public CollectionRanges copy() {
-        return new CollectionRanges(new TreeMap<>(ranges));
+        CollectionRanges copy = new CollectionRanges();
+        copy.ranges.putAll(ranges);
+        return copy;
     }
 
     public List<CollectionId> ids() {
@@ -35,6 +30,11 @@ public final class CollectionRanges {
     /** Returns whether any collection of the shard has the object in its range. */
     public boolean contains(int shard, ObjectId object) {
         return ranges.values().stream().anyMatch(range -> range.shard() == shard && range.contains(object));
+    }
+
+    /** Returns a collection's range, or null if the collection does not exist. */
+    public @Nullable CollectionRange find(CollectionId id) {
+        return ranges.get(id);
     }
 
     /** Returns a collection's range. Throws IllegalStateException if the collection does not exist. */

@@ -1,6 +1,8 @@
 package io.spirula.osd.store;
 
+import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -28,5 +30,21 @@ public final class NotInMemory extends RuntimeException {
     public NotInMemory(List<Missing> missing) {
         super("not in memory", null, false, false);
         this.missing = missing;
+    }
+
+    /** Runs {@code read} for all items, and then throws one exception for all reads whose data is not in memory. */
+    public static <T> void readAll(Iterable<T> items, Consumer<T> read) {
+        List<Missing> all = null;
+        for (T item : items) {
+            try {
+                read.accept(item);
+            } catch (NotInMemory e) {
+                all = all == null ? new ArrayList<>() : all;
+                all.addAll(e.missing);
+            }
+        }
+        if (all != null) {
+            throw new NotInMemory(all);
+        }
     }
 }

@@ -13,13 +13,7 @@ import java.util.function.BiConsumer;
  * the stores of all replicas, so a large batch costs no object and no comparison for each pair. The keys may be in any
  * order. Of two equal keys, the later one counts.
  */
-public final class OmapPairs {
-    private final Bytes encoded;
-
-    private OmapPairs(Bytes encoded) {
-        this.encoded = encoded;
-    }
-
+public record OmapPairs(Bytes encoded) {
     public static OmapPairs of(Map<Bytes, Bytes> pairs) {
         int size = Integer.BYTES;
         for (Map.Entry<Bytes, Bytes> pair : pairs.entrySet()) {
@@ -37,10 +31,6 @@ public final class OmapPairs {
             in.skip(in.count(1)).skip(in.count(1));
         }
         return new OmapPairs(in.since(start));
-    }
-
-    public Bytes encoded() {
-        return encoded;
     }
 
     /** Returns the length of the encoding in bytes. */
@@ -74,16 +64,6 @@ public final class OmapPairs {
         for (int left = in.i32(); left > 0; left--) {
             action.accept(in.bytes(), in.bytes());
         }
-    }
-
-    @Override
-    public boolean equals(Object other) {
-        return other instanceof OmapPairs pairs && encoded.equals(pairs.encoded);
-    }
-
-    @Override
-    public int hashCode() {
-        return encoded.hashCode();
     }
 
     @Override

@@ -58,16 +58,11 @@ public final class DirectFile implements BlockFile {
      */
     private static Set<OpenOption> directOption() {
         try {
-            for (Object option :
-                    Class.forName("com.sun.nio.file.ExtendedOpenOption").getEnumConstants()) {
-                if (option.toString().equals("DIRECT")) {
-                    return Set.of((OpenOption) option);
-                }
-            }
-        } catch (ClassNotFoundException e) {
+            Class<?> options = Class.forName("com.sun.nio.file.ExtendedOpenOption");
+            return Set.of((OpenOption) options.getField("DIRECT").get(null));
+        } catch (ReflectiveOperationException e) {
             return Set.of();
         }
-        return Set.of();
     }
 
     @Override

@@ -61,16 +61,11 @@ public final class Slots {
      * slot when the removal is durable.
      */
     public boolean removeReference(int slot) {
-        Integer names = shared.get(slot);
-        if (names == null) {
-            return true;
+        boolean isLast = !isShared(slot);
+        if (!isLast) {
+            shared.computeIfPresent(slot, (_, n) -> n == 2 ? null : n - 1);
         }
-        if (names == 2) {
-            shared.remove(slot);
-        } else {
-            shared.put(slot, names - 1);
-        }
-        return false;
+        return isLast;
     }
 
     /**

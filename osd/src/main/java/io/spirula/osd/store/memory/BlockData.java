@@ -26,17 +26,13 @@ public final class BlockData {
 
     private long size;
 
-    public BlockData() {}
-
-    private BlockData(BlockData other) {
-        blocks.putAll(other.blocks);
-        damaged.addAll(other.damaged);
-        written = other.written;
-        size = other.size;
-    }
-
     public BlockData copy() {
-        return new BlockData(this);
+        BlockData copy = new BlockData();
+        copy.blocks.putAll(blocks);
+        copy.damaged.addAll(damaged);
+        copy.written = written;
+        copy.size = size;
+        return copy;
     }
 
     public long size() {

@@ -21,25 +21,15 @@ import org.jspecify.annotations.Nullable;
  * what they mean.
  */
 public final class MemoryCollections {
-    private final CollectionRanges ranges;
+    private CollectionRanges ranges = new CollectionRanges();
     /** The objects of all collections, by shard. */
     private final TreeMap<Integer, TreeMap<ObjectId, MemoryObject>> objects = new TreeMap<>();
 
-    public MemoryCollections() {
-        this(new CollectionRanges());
-    }
-
-    private MemoryCollections(CollectionRanges ranges) {
-        this.ranges = ranges;
-    }
-
     public MemoryCollections copy() {
-        MemoryCollections copy = new MemoryCollections(ranges.copy());
-        objects.forEach((shard, all) -> {
-            TreeMap<ObjectId, MemoryObject> copied = new TreeMap<>();
-            all.forEach((object, value) -> copied.put(object, value.copy()));
-            copy.objects.put(shard, copied);
-        });
+        MemoryCollections copy = new MemoryCollections();
+        copy.ranges = ranges.copy();
+        objects.forEach((shard, all) -> copy.all(shard).putAll(all));
+        copy.objects.values().forEach(all -> all.replaceAll((_, object) -> object.copy()));
         return copy;
     }
 
@@ -75,11 +65,8 @@ public final class MemoryCollections {
     /** Returns an object, or null if the collection or the object does not exist. */
     @Nullable
     public MemoryObject find(CollectionId id, ObjectId object) {
-        if (!ranges.contains(id)) {
-            return null;
-        }
-        CollectionRange range = ranges.range(id);
-        return range.contains(object) ? all(range.shard()).get(object) : null;
+        CollectionRange range = ranges.find(id);
+        return range != null && range.contains(object) ? all(range.shard()).get(object) : null;
     }
 
     /** Replaces an object, with everything that belongs to it. */
@@ -151,7 +138,7 @@ public final class MemoryCollections {
     }
 
     private static MemoryObject make(Map<ObjectId, MemoryObject> objects, ObjectChange change) {
-        return objects.computeIfAbsent(change.object(), _ -> new MemoryObject());
+        return objects.computeIfAbsent(change.object(), _ -> new MemoryObject(new BlockData()));
     }
 
     private static Optional<MemoryObject> existing(Map<ObjectId, MemoryObject> objects, ObjectChange change) {

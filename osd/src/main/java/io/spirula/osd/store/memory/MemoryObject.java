@@ -9,9 +9,9 @@ import java.util.TreeSet;
 /** One object in memory. */
 public final class MemoryObject {
     public final BlockData data;
-    public final TreeMap<Bytes, Bytes> attributes;
-    public final TreeMap<Bytes, Bytes> omap;
-    public Bytes omapHeader;
+    public final TreeMap<Bytes, Bytes> attributes = new TreeMap<>();
+    public final TreeMap<Bytes, Bytes> omap = new TreeMap<>();
+    public Bytes omapHeader = Bytes.EMPTY;
     /** Whether the object's record (size, attributes and omap header) is damaged. */
     public boolean damaged;
     /** The keys of the damaged omap pairs. */
@@ -21,20 +21,12 @@ public final class MemoryObject {
     /** True if this is another object's record, or an old one. No checksum tells. */
     private boolean misplaced;
 
-    public MemoryObject() {
-        this(new BlockData(), new TreeMap<>(), new TreeMap<>(), Bytes.EMPTY);
-    }
-
-    private MemoryObject(
-            BlockData data, TreeMap<Bytes, Bytes> attributes, TreeMap<Bytes, Bytes> omap, Bytes omapHeader) {
+    MemoryObject(BlockData data) {
         this.data = data;
-        this.attributes = attributes;
-        this.omap = omap;
-        this.omapHeader = omapHeader;
     }
 
     public MemoryObject copy() {
-        MemoryObject copy = new MemoryObject(data.copy(), new TreeMap<>(attributes), new TreeMap<>(omap), omapHeader);
+        MemoryObject copy = withDataOf(this);
         copy.damaged = damaged;
         copy.wrongSize = wrongSize;
         copy.misplaced = misplaced;
@@ -51,7 +43,11 @@ public final class MemoryObject {
 
     /** Returns a copy with another object's data. */
     MemoryObject withDataOf(MemoryObject other) {
-        return new MemoryObject(other.data.copy(), new TreeMap<>(attributes), new TreeMap<>(omap), omapHeader);
+        MemoryObject copy = new MemoryObject(other.data.copy());
+        copy.attributes.putAll(attributes);
+        copy.omap.putAll(omap);
+        copy.omapHeader = omapHeader;
+        return copy;
     }
 
     /** Returns a copy with earlier data, which has another size, or else does not match the record's checksum. */

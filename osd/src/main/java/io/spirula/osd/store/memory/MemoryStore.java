@@ -148,13 +148,7 @@ public final class MemoryStore implements ObjectStore {
     }
 
     /** A copy of a disk's contents. */
-    public static final class Image {
-        private final MemoryCollections collections;
-
-        private Image(MemoryCollections collections) {
-            this.collections = collections;
-        }
-
+    public record Image(MemoryCollections collections) {
         /** Returns an object's attribute, or null if there is none. */
         public @Nullable Bytes attribute(CollectionId collection, ObjectId object, Bytes name) {
             MemoryObject found = collections.find(collection, object);
@@ -314,9 +308,12 @@ public final class MemoryStore implements ObjectStore {
             this.inMemory = inMemory;
         }
 
-        void read() {
-            reads++;
-            if (reads > inMemory && isCold.getAsBoolean()) {
+        /** Throws NotInMemory if the next read has to wait. */
+        void read(boolean isBehindBacklog) {
+            if (isBehindBacklog) {
+                throw behindBacklog;
+            }
+            if (++reads > inMemory && isCold.getAsBoolean()) {
                 throw notInMemory;
             }
         }
@@ -328,10 +325,7 @@ public final class MemoryStore implements ObjectStore {
      */
     private @Nullable MemoryObject find(CollectionId collection, ObjectId object) {
         if (lookUp != null) {
-            if (backlog.changes(collection, object)) {
-                throw behindBacklog;
-            }
-            lookUp.read();
+            lookUp.read(backlog.changes(collection, object));
         }
         MemoryObject found = live.find(collection, object);
         if (found != null && found.damaged) {
@@ -343,10 +337,7 @@ public final class MemoryStore implements ObjectStore {
     /** Throws NotInMemory if a look-up has to wait before it lists the collection. */
     private void awaitListing(CollectionId collection) {
         if (lookUp != null) {
-            if (backlog.changes(collection)) {
-                throw behindBacklog;
-            }
-            lookUp.read();
+            lookUp.read(backlog.changes(collection));
         }
     }
 
