@@ -38,15 +38,6 @@ public final class PageChanges {
     /** The length in bytes of the longest key in a page. The object's record has one of these keys. */
     static final int LONGEST_KEY = 1024;
 
-    /** Receives the changes of the database. */
-    public interface Batch {
-        void put(long number, Bytes name, Bytes value);
-
-        void delete(byte[] key);
-
-        void deleteRange(byte[] first, byte[] end);
-    }
-
     private record Range(Bytes first, Bytes end) {
         boolean contains(Bytes key) {
             return first.compareTo(key) <= 0 && key.compareTo(end) < 0;
@@ -54,7 +45,8 @@ public final class PageChanges {
     }
 
     private final OmapPages.Database db;
-    private final Batch batch;
+    private final RocksBatch batch;
+    private final int family;
     private final long singles;
 
     /** The pages before the transaction, which the database has. */
@@ -70,9 +62,10 @@ public final class PageChanges {
     private OmapPages pages;
 
     /** @param singles the number that begins the keys of the omap's single pairs */
-    public PageChanges(OmapPages.Database db, Batch batch, long singles, OmapPages pages) {
+    public PageChanges(OmapPages.Database db, RocksBatch batch, int family, long singles, OmapPages pages) {
         this.db = db;
         this.batch = batch;
+        this.family = family;
         this.singles = singles;
         this.pages = pages;
         stored = pages;
@@ -100,7 +93,7 @@ public final class PageChanges {
             return;
         }
         for (Page page : cut) {
-            batch.put(pages.number(), page.last(), page.pairs());
+            batch.put(family, pages.number(), page.last(), page.pairs());
             added.put(page.last(), page);
         }
         pages = new OmapPages(
@@ -134,17 +127,7 @@ public final class PageChanges {
      * all pages that are not in memory.
      */
     public void free(List<Bytes> keys) {
-        List<NotInMemory.Missing> missing = new ArrayList<>(0);
-        for (Bytes key : keys) {
-            try {
-                free(key);
-            } catch (NotInMemory e) {
-                missing.addAll(e.missing);
-            }
-        }
-        if (!missing.isEmpty()) {
-            throw new NotInMemory(missing);
-        }
+        NotInMemory.readAll(keys, this::free);
     }
 
     private void free(Bytes key) {
@@ -167,7 +150,7 @@ public final class PageChanges {
             return;
         }
         free(List.of(first, end));
-        batch.deleteRange(OmapPages.key(pages.number(), first), OmapPages.key(pages.number(), end));
+        batch.deleteRange(family, OmapPages.key(pages.number(), first), OmapPages.key(pages.number(), end));
         added.subMap(first, end).clear();
         removed.add(new Range(first, end));
     }
@@ -184,10 +167,10 @@ public final class PageChanges {
     private void dissolve(Page page) {
         free = new Range(page.first(), ObjectStore.keyAfter(page.last()));
         new OmapPages.Cursor(List.of(page), Bytes.EMPTY).visitBefore(free.end, (key, value) -> {
-            batch.put(singles, key, value);
+            batch.put(family, singles, key, value);
             return true;
         });
-        batch.delete(OmapPages.key(pages.number(), page.last()));
+        batch.delete(family, OmapPages.key(pages.number(), page.last()));
         added.remove(page.last());
         dissolved.add(page.last());
         pages = new OmapPages(pages.number(), pages.count() - 1, pages.last());

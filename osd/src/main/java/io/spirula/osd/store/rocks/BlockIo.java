@@ -67,7 +67,9 @@ final class BlockIo {
     record SlotData(int slot, Bytes data) {}
 
     private final BlockFile file;
-    private final DiskOperations operations = new DiskOperations(System::nanoTime);
+    /** The reads, writes and syncs that the disk has not finished. */
+    final DiskOperations operations = new DiskOperations(System::nanoTime);
+
     private final ExecutorService writers;
     private final ExecutorService readers;
     private final Buffers small = new Buffers(SMALL_BUFFER);
@@ -116,11 +118,6 @@ final class BlockIo {
             ByteBuffer buffer = free.poll();
             return buffer == null ? BlockFile.buffer(size) : buffer.clear();
         }
-    }
-
-    /** Returns the register of the reads, writes and syncs that the disk has not finished. */
-    DiskOperations operations() {
-        return operations;
     }
 
     /** Runs a task that reads the disk on one of the threads for reads. */
@@ -461,12 +458,7 @@ final class BlockIo {
     }
 
     private static StoreException translate(String doing, Throwable e) {
-        String message = String.valueOf(e.getMessage());
-        boolean full = message.contains("No space left on device");
-        return new StoreException(
-                full ? StoreException.Kind.NO_SPACE : StoreException.Kind.IO,
-                "cannot " + doing + " the block file: " + message,
-                e);
+        return RocksDatabase.failed(doing + " the block file", e);
     }
 
     /** Waits for the operations that have begun, and closes the file. */

@@ -6,24 +6,8 @@ import io.spirula.osd.store.StoreException;
 import org.jspecify.annotations.Nullable;
 
 /** Translates writes, zeros and truncations of an object into blocks to store and blocks to delete. */
-final class BlockWriter {
-    /** Stores and deletes blocks. Later reads from this source see the changes at once. */
-    interface Sink extends BlockSource {
-        void put(Onode onode, long chunk, int part, Bytes block);
-
-        void delete(Onode onode, long chunk, int part);
-
-        /** Truncates a chunk's base to {@code kept} bytes if it is longer. */
-        void cutBase(Onode onode, long chunk, int kept);
-    }
-
+record BlockWriter(RocksWriter sink) {
     private static final long END = 4L << 30;
-
-    private final Sink sink;
-
-    BlockWriter(Sink sink) {
-        this.sink = sink;
-    }
 
     void write(Onode onode, long offset, Bytes data) {
         long end = checkedEnd(offset, data.size());
@@ -115,11 +99,6 @@ final class BlockWriter {
         onode.size = size;
     }
 
-    /** Deletes all blocks of an object. */
-    void clear(Onode onode) {
-        truncate(onode, 0);
-    }
-
     private static long checkedEnd(long offset, long length) {
         if (offset < 0 || length < 0 || length > END || offset > END - length) {
             throw new IllegalArgumentException("an object cannot be larger than 4 GiB");
@@ -137,7 +116,7 @@ final class BlockWriter {
         int word = onode.chunk(chunk);
         if (from == 0 && (word == 0 || to >= live)) {
             dropSubs(onode, chunk, word);
-            sink.put(onode, chunk, BlockSource.BASE_PART, piece);
+            sink.put(onode, chunk, Onode.BASE_PART, piece);
             onode.chunk(chunk, Onode.BASE);
             return;
         }
@@ -233,7 +212,7 @@ final class BlockWriter {
         }
         int word = onode.chunk(chunk) | 1 << sub;
         if (word == (Onode.BASE | Onode.BASE - 1)) {
-            sink.delete(onode, chunk, BlockSource.BASE_PART);
+            sink.delete(onode, chunk, Onode.BASE_PART);
             word &= ~Onode.BASE;
         }
         onode.chunk(chunk, word);
@@ -243,7 +222,7 @@ final class BlockWriter {
         int word = onode.chunk(chunk);
         dropSubs(onode, chunk, word);
         if ((word & Onode.BASE) != 0) {
-            sink.delete(onode, chunk, BlockSource.BASE_PART);
+            sink.delete(onode, chunk, Onode.BASE_PART);
         }
         onode.chunk(chunk, 0);
     }

@@ -2,6 +2,7 @@ package io.spirula.osd.store.rocks;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.MalformedInput;
+import io.spirula.osd.store.ObjectStore;
 import io.spirula.osd.store.StoreException;
 import io.spirula.osd.store.disk.TableFile;
 import java.io.IOException;
@@ -13,6 +14,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.BiPredicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.LiveFileMetaData;
 import org.rocksdb.Options;
@@ -66,10 +69,8 @@ final class DamagedRecords implements AutoCloseable {
             // RocksDB's iterator skips deletions, and might then fail in the next block.
             isDamaged =
                     !isReadable((records.isEmpty() ? block : records).getFirst().key());
-            if (isDamaged
-                    && records.stream()
-                            .allMatch(entry ->
-                                    RocksDatabase.hasRightChecksum(entry.value().toArray()))) {
+            Stream<byte[]> values = records.stream().map(entry -> entry.value().toArray());
+            if (isDamaged && values.allMatch(RocksDatabase::hasRightChecksum)) {
                 throw new MalformedInput("a key is damaged");
             }
         }
@@ -108,7 +109,7 @@ final class DamagedRecords implements AutoCloseable {
      * Passes the records from the key {@code first} (inclusive) to {@code end} (exclusive) to {@code visitor}, without
      * verifying their checksums. Returns false if it is uncertain which objects exist. Waits for the disk.
      */
-    static boolean each(RocksDatabase db, byte[] first, byte[] end, RocksDatabase.Visitor visitor) {
+    static boolean each(RocksDatabase db, byte[] first, byte[] end, BiPredicate<byte[], byte[]> visitor) {
         try (DamagedRecords records = new DamagedRecords(db)) {
             records.open(Bytes.wrap(first), Bytes.wrap(end));
             return records.each(Bytes.wrap(first), Bytes.wrap(end), visitor);
@@ -159,7 +160,7 @@ final class DamagedRecords implements AutoCloseable {
     }
 
     /** Goes through the range in steps, each of which ends where one of the files continues with another block. */
-    private boolean each(Bytes first, Bytes end, RocksDatabase.Visitor visitor) throws IOException {
+    private boolean each(Bytes first, Bytes end, BiPredicate<byte[], byte[]> visitor) throws IOException {
         recent.seek(first.toArray());
         for (Bytes from = first; from.compareTo(end) < 0; ) {
             Bytes to = end;
@@ -170,10 +171,7 @@ final class DamagedRecords implements AutoCloseable {
                 } else if (table.last.compareTo(from) >= 0) {
                     table.seek(from);
                     table.block.forEach(e -> newest.putIfAbsent(e.key(), new Version(e.value(), table.isDamaged)));
-                    to = min(
-                            to,
-                            Bytes.wrap(
-                                    OwnerReads.after(table.block.getLast().key().toArray())));
+                    to = min(to, ObjectStore.keyAfter(table.block.getLast().key()));
                 }
             }
             for (; recent.isValid() && Bytes.wrap(recent.key()).compareTo(to) < 0; recent.next()) {
@@ -185,7 +183,7 @@ final class DamagedRecords implements AutoCloseable {
                     return false;
                 }
                 byte[] record = record(key, entry.getValue());
-                if (record != null && !visitor.visit(key, record)) {
+                if (record != null && !visitor.test(key, record)) {
                     return true;
                 }
             }

@@ -89,7 +89,7 @@ final class DiskReads {
                 (from, pairs) -> {
                     try {
                         pages.visit(
-                                (start, end, entries) -> db.each(family, start, end, entries::test),
+                                (start, end, entries) -> db.each(family, start, end, entries),
                                 onode.number,
                                 from,
                                 pairs);
@@ -122,7 +122,7 @@ final class DiskReads {
             openPageWaits();
             return false;
         }
-        DiskOperations.Operation operation = io.operations().begin();
+        DiskOperations.Operation operation = io.operations.begin();
         boolean waits = pageWaits.await(plan.inFile().getLast().fileEnd() - 1, () -> {
             operation.close();
             Bytes data = blocks.executeAtOnce(plan);
@@ -159,9 +159,8 @@ final class DiskReads {
         RocksDatabase.View view = plan.needsDatabase() ? db.view(RocksDatabase.DATA) : null;
         io.runReader(() -> {
             Bytes data;
-            LongSupplier waited = plan.isSmall() && plan.inFile().isEmpty()
-                    ? blocks.directReads().startElsewhere()
-                    : null;
+            LongSupplier waited =
+                    plan.isSmall() && plan.inFile().isEmpty() ? blocks.directReads.startElsewhere() : null;
             try (view) {
                 Bytes lent = mayLend ? plan.lend(io) : null;
                 data = lent != null ? lent : blocks.execute(plan, view);
@@ -177,7 +176,7 @@ final class DiskReads {
             long nanos = waited == null ? 0 : waited.getAsLong();
             reactor.execute(() -> {
                 if (waited != null) {
-                    blocks.directReads().waited(nanos);
+                    blocks.directReads.waited(nanos);
                 }
                 plan.fillCache();
                 finish(plan, () -> done.done(data));

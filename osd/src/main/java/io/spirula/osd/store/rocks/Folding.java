@@ -7,7 +7,6 @@ import io.spirula.osd.store.StoreException;
 import io.spirula.osd.store.disk.Slots;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 
 /**
  * Merges the small blocks of an object into its large ones, one object at a time. The new large block goes to a free
@@ -43,7 +42,7 @@ final class Folding {
 
     /** Implements {@link ObjectStore#fold}. */
     boolean begin(Runnable done) {
-        FragmentedObjects.Change object = underWay ? null : catalog.fragmented().next();
+        FragmentedObjects.Change object = underWay ? null : catalog.fragmented.next();
         if (object == null) {
             return false;
         }
@@ -52,7 +51,7 @@ final class Folding {
             underWay = false;
             done.run();
         };
-        store.lookUp(() -> find(object), onode -> {
+        store.lookUp(() -> StoreException.unlessFailed(() -> catalog.find(object.ref())), onode -> {
             List<Integer> chunks = onode.map(this::foldable).orElse(List.of());
             if (onode.isEmpty() || chunks.isEmpty()) {
                 giveUp(object, end);
@@ -73,16 +72,8 @@ final class Folding {
                 .toList();
     }
 
-    private Optional<Onode> find(FragmentedObjects.Change object) {
-        try {
-            return Optional.ofNullable(catalog.find(object.ref()));
-        } catch (StoreException e) {
-            return Optional.empty();
-        }
-    }
-
     private void giveUp(FragmentedObjects.Change object, Runnable end) {
-        catalog.fragmented().forget(object);
+        catalog.fragmented.forget(object);
         end.run();
     }
 
@@ -117,7 +108,7 @@ final class Folding {
     }
 
     private void write(FragmentedObjects.Change object, List<ObjectChange.Write> writes, Runnable end) {
-        if (!catalog.fragmented().isLast(object)) {
+        if (!catalog.fragmented.isLast(object)) {
             end.run();
             return;
         }
@@ -125,7 +116,7 @@ final class Folding {
             try (staged) {
                 if (staged == ObjectStore.Staged.NONE) {
                     giveUp(object, end); // the block file is full
-                } else if (catalog.fragmented().isLast(object)) {
+                } else if (catalog.fragmented.isLast(object)) {
                     submitter.rewrite(object.ref(), writes, staged, end);
                 } else {
                     end.run();

@@ -9,6 +9,7 @@ import io.spirula.osd.store.StoreException;
 import io.spirula.osd.store.Transaction;
 import io.spirula.osd.store.disk.OmapPages;
 import io.spirula.osd.store.disk.PageChanges;
+import io.spirula.osd.store.disk.RocksBatch;
 import io.spirula.osd.store.rocks.RocksCatalog.Ref;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -18,7 +19,6 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -26,28 +26,11 @@ import org.slf4j.LoggerFactory;
 final class OmapWriter {
     private static final Logger LOG = LoggerFactory.getLogger(OmapWriter.class);
 
-    /** The records of objects as the transaction has changed them so far. */
-    interface Records {
-        /** Returns an object's record, which must not be changed, or null if the object does not exist. */
-        @Nullable
-        Onode look(Ref ref);
-
-        /**
-         * Returns the transaction's own copy of an object's record, or null if the object does not exist. The catalog's
-         * record stays as it is until the transaction has been built.
-         */
-        @Nullable
-        Onode change(Ref ref);
-
-        /** Returns a record like {@link #change}, and creates the object if it does not exist. */
-        Onode make(Ref ref);
-    }
-
     private final RocksDatabase db;
     private final RocksCatalog catalog;
     private final StoredBlocks stored;
     private final RocksBatch batch;
-    private final Records records;
+    private final RocksWriter records;
     /**
      * The current omaps of objects whose omap this transaction has changed, by object number, for later clones of these
      * objects.
@@ -67,7 +50,7 @@ final class OmapWriter {
             RocksCatalog catalog,
             StoredBlocks stored,
             RocksBatch batch,
-            Records records,
+            RocksWriter records,
             Transaction transaction) {
         this.db = db;
         this.catalog = catalog;
@@ -216,16 +199,13 @@ final class OmapWriter {
         }
         OmapPages before =
                 onode.pages.number() == 0 ? new OmapPages(catalog.newObject(batch), 0, Bytes.EMPTY) : onode.pages;
-        PageChanges pages = pageChanges.computeIfAbsent(
-                before.number(),
-                number -> new PageChanges(
-                        (first, end, visitor) -> {
-                            stored.settleOmap(number);
-                            db.reads().pages().each(first, end, visitor);
-                        },
-                        batch.in(RocksDatabase.OMAP),
-                        onode.number,
-                        before));
+        PageChanges pages = pageChanges.computeIfAbsent(before.number(), number -> {
+            OmapPages.Database settled = (first, end, visitor) -> {
+                stored.settleOmap(number);
+                db.reads().pages().each(first, end, visitor);
+            };
+            return new PageChanges(settled, batch, RocksDatabase.OMAP, onode.number, before);
+        });
         int count = batch.count();
         try {
             change.accept(pages);

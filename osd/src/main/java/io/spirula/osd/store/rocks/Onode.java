@@ -3,8 +3,10 @@ package io.spirula.osd.store.rocks;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Decoder;
 import io.spirula.common.encoding.Encoder;
+import io.spirula.common.encoding.MalformedInput;
 import io.spirula.common.types.IntervalSet;
 import io.spirula.osd.store.ObjectStore;
+import io.spirula.osd.store.StoreException;
 import io.spirula.osd.store.disk.OmapPages;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -34,6 +36,8 @@ public final class Onode {
      * n.
      */
     static final int BASE = 1 << SUBS;
+    /** The part number of a chunk's base block in the keys of blocks. Sub-block n has the part number n + 1. */
+    static final int BASE_PART = 0;
 
     /** The version of a record without shared blocks. */
     private static final int VERSION = 2;
@@ -136,7 +140,7 @@ public final class Onode {
     }
 
     private static int bit(int part) {
-        return part == BlockSource.BASE_PART ? BASE : 1 << part - 1;
+        return part == BASE_PART ? BASE : 1 << part - 1;
     }
 
     /** Returns the number that begins the key of a block in the database. */
@@ -335,7 +339,7 @@ public final class Onode {
     /** Passes all blocks that are in the database to {@code visitor}. */
     void eachStored(BlockVisitor visitor) {
         eachBlock(chunks, (chunk, part) -> {
-            if (part != BlockSource.BASE_PART || place(chunk) == null) {
+            if (part != BASE_PART || place(chunk) == null) {
                 visitor.visit(chunk, part);
             }
         });
@@ -345,7 +349,7 @@ public final class Onode {
     static void eachBlock(int[] words, BlockVisitor visitor) {
         for (int chunk = 0; chunk < words.length; chunk++) {
             if ((words[chunk] & BASE) != 0) {
-                visitor.visit(chunk, BlockSource.BASE_PART);
+                visitor.visit(chunk, BASE_PART);
             }
             for (int bits = words[chunk] & BASE - 1; bits != 0; bits &= bits - 1) {
                 visitor.visit(chunk, Integer.numberOfTrailingZeros(bits) + 1);
@@ -430,11 +434,20 @@ public final class Onode {
         return new Decoder(record.slice(1, 8)).u64();
     }
 
+    /** Decodes a value of the database, which ends with its checksum. Returns null if it is damaged. */
+    static @Nullable Onode unlessDamaged(byte[] record) {
+        try {
+            return decode(RocksDatabase.checked(record, "a record"));
+        } catch (StoreException | MalformedInput e) {
+            return null;
+        }
+    }
+
     static Onode decode(Bytes bytes) {
         Decoder in = new Decoder(bytes);
         int version = in.u8();
         if (version != VERSION && version != WITH_SHARED_BLOCKS) {
-            throw new io.spirula.common.encoding.MalformedInput("an object's record has an unknown version");
+            throw new MalformedInput("an object's record has an unknown version");
         }
         Onode onode = new Onode(in.u64());
         onode.size = in.u64();
@@ -443,10 +456,8 @@ public final class Onode {
         onode.isOmapDamaged = (omap & DAMAGED_OMAP) != 0;
         onode.omapHeader = in.bytes();
         onode.pages = (omap & WITH_PAGES) != 0 ? OmapPages.decode(in) : OmapPages.NONE;
-        int count = in.count(8);
-        for (int i = 0; i < count; i++) {
-            Bytes name = in.bytes();
-            onode.attributes.put(name, in.bytes());
+        for (int left = in.count(8); left > 0; left--) {
+            onode.attributes.put(in.bytes(), in.bytes());
         }
         int[] chunks = new int[in.i32()];
         for (int i = 0; i < chunks.length; ) {
@@ -465,16 +476,12 @@ public final class Onode {
             for (int left = in.count(12); left > 0; left--) {
                 long set = in.u64();
                 int[] words = new int[in.count(4)];
-                for (int i = 0; i < words.length; i++) {
-                    words[i] = in.i32();
-                }
+                Arrays.setAll(words, _ -> in.i32());
                 onode.shared.put(set, words);
             }
         }
-        if (in.remaining() > 0) {
-            for (int left = in.u8(); left > 0; left--) {
-                onode.holes = onode.holes.plus(Integer.toUnsignedLong(in.i32()), Integer.toUnsignedLong(in.i32()));
-            }
+        for (int left = in.hasRemaining() ? in.u8() : 0; left > 0; left--) {
+            onode.holes = onode.holes.plus(in.u32(), in.u32());
         }
         return onode;
     }

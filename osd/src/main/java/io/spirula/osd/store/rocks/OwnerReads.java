@@ -9,6 +9,7 @@ import io.spirula.osd.store.disk.LinuxFile;
 import io.spirula.osd.store.disk.OmapPages;
 import io.spirula.osd.store.disk.PageLookups;
 import java.util.Arrays;
+import java.util.function.BiPredicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -24,8 +25,8 @@ final class OwnerReads {
     private static final long READ_AHEAD = 256 << 10;
 
     private final RocksDatabase db;
-    private final DirectReads direct = new DirectReads(System::nanoTime, LinuxFile::diskReads);
-    private final PageLookups lookups = new PageLookups(pages());
+    final DirectReads direct = new DirectReads(System::nanoTime, LinuxFile::diskReads);
+    final PageLookups lookups = new PageLookups(pages());
     private @Nullable Attempt attempt;
 
     OwnerReads(RocksDatabase db) {
@@ -34,7 +35,7 @@ final class OwnerReads {
 
     /**
      * Starts an attempt, or work that may wait for the disk if {@code now} is null. Returns the attempt that was
-     * running, which the caller passes to {@link #leave}.
+     * running, which the caller enters again afterwards.
      */
     @Nullable
     Attempt enter(@Nullable Attempt now) {
@@ -43,17 +44,9 @@ final class OwnerReads {
         return before;
     }
 
-    void leave(@Nullable Attempt before) {
-        attempt = before;
-    }
-
     /** Returns whether data was read from the disk for the current attempt. */
     boolean hasReadDisk() {
         return attempt != null && attempt != Attempt.FIRST;
-    }
-
-    DirectReads direct() {
-        return direct;
     }
 
     /** Returns whether reads may wait for the disk. */
@@ -73,13 +66,7 @@ final class OwnerReads {
         if (value != RocksDatabase.ON_DISK) {
             return value;
         }
-        Where where = new Where(family, Bytes.wrap(key));
-        if (!now.hasRead(where)) {
-            throw new NotInMemory(where, () -> {
-                db.find(family, key);
-                return null;
-            });
-        }
+        requireLoaded(now, family, key, () -> db.find(family, key));
         return db.find(family, key);
     }
 
@@ -94,13 +81,6 @@ final class OwnerReads {
                 : value;
     }
 
-    /** Returns a value without its CRC32C, or null if there is none. Throws StoreException if the checksum is wrong. */
-    @Nullable
-    Bytes findChecked(int family, byte[] key, Object what) {
-        byte[] value = find(family, key);
-        return value == null ? null : RocksDatabase.checked(value, what);
-    }
-
     /**
      * Returns an object's record, or null if there is none. Throws StoreException if the record is damaged. If the
      * database reports a damaged block of a file, records in that block whose own checksum is right can still be read,
@@ -109,7 +89,8 @@ final class OwnerReads {
     @Nullable
     Bytes findRecord(byte[] key, Object what) {
         try {
-            return findChecked(RocksDatabase.OBJECTS, key, what);
+            byte[] value = find(RocksDatabase.OBJECTS, key);
+            return value == null ? null : RocksDatabase.checked(value, what);
         } catch (StoreException e) {
             Bytes beside = e.kind() == StoreException.Kind.DAMAGED ? DamagedRecords.find(db, key) : null;
             if (beside == null) {
@@ -125,12 +106,12 @@ final class OwnerReads {
      * some records cannot be read. {@link DamagedRecords} decides whether the keys in a damaged block can be trusted.
      * Throws StoreException of kind DAMAGED if it is uncertain which objects exist.
      */
-    void eachRecord(byte[] first, byte[] last, RocksDatabase.Visitor visitor) {
+    void eachRecord(byte[] first, byte[] last, BiPredicate<byte[], byte[]> visitor) {
         byte[][] shown = {null};
         try {
             each(RocksDatabase.OBJECTS, first, last, (key, value) -> {
                 shown[0] = key;
-                return visitor.visit(key, value);
+                return visitor.test(key, value);
             });
         } catch (StoreException e) {
             e.requireDamage();
@@ -145,11 +126,11 @@ final class OwnerReads {
      * Passes the pairs with keys from {@code first} (inclusive) to {@code last} (exclusive) to {@code visitor}, in the
      * order of keys.
      */
-    void each(int family, byte[] first, byte[] last, RocksDatabase.Visitor visitor) {
+    void each(int family, byte[] first, byte[] last, BiPredicate<byte[], byte[]> visitor) {
         each(family, first, last, READ_AHEAD, visitor);
     }
 
-    private void each(int family, byte[] first, byte[] last, long readAhead, RocksDatabase.Visitor visitor) {
+    private void each(int family, byte[] first, byte[] last, long readAhead, BiPredicate<byte[], byte[]> visitor) {
         Attempt now = attempt;
         if (now == null) {
             db.each(family, first, last, visitor);
@@ -159,30 +140,29 @@ final class OwnerReads {
         if (rest == null) {
             return;
         }
-        Where where = new Where(family, Bytes.wrap(rest));
+        requireLoaded(now, family, rest, () -> db.readAhead(family, rest, last, readAhead));
+        db.each(family, rest, last, visitor);
+    }
+
+    /** Throws NotInMemory unless another thread has run {@code load}, which fills the database's cache. */
+    private static void requireLoaded(Attempt now, int family, byte[] key, Runnable load) {
+        Where where = new Where(family, Bytes.wrap(key));
         if (!now.hasRead(where)) {
             throw new NotInMemory(where, () -> {
-                db.readAhead(family, rest, last, readAhead);
+                load.run();
                 return null;
             });
         }
-        db.each(family, rest, last, visitor);
     }
 
     /** Returns a column family with omaps, which is read by {@link #each}. */
     OmapPages.Database omaps(int family) {
-        return (first, end, visitor) -> each(family, first, end, visitor::test);
+        return (first, end, visitor) -> each(family, first, end, visitor);
     }
 
     /** Returns the omaps for the look-up of single pages, which reads nothing ahead. */
     OmapPages.Database pages() {
-        return (first, end, visitor) -> each(RocksDatabase.OMAP, first, end, 1, visitor::test);
-    }
-
-    /** Returns the value of a key in an omap's pages, or null if they do not have it. */
-    @Nullable
-    Bytes findInPages(OmapPages pages, Bytes key) {
-        return lookups.find(pages, key);
+        return (first, end, visitor) -> each(RocksDatabase.OMAP, first, end, 1, visitor);
     }
 
     /** Returns the result of {@code read}. Within an attempt, another thread runs {@code read}. */

@@ -180,7 +180,7 @@ final class ReadPlan {
         for (InDatabase piece : inDatabase) {
             Bytes block = StoredBlocks.stored(database, piece.block);
             found(piece.block, block);
-            BlockSource.part(block, piece.from, piece.to).copyTo(out, piece.at);
+            part(block, piece.from, piece.to).copyTo(out, piece.at);
         }
         for (InMemory piece : inMemory) {
             piece.data.copyTo(out, piece.at);
@@ -215,5 +215,11 @@ final class ReadPlan {
             System.arraycopy(piece.place.sums(), piece.from / Place.SUMMED, sums, piece.at / Place.SUMMED, count);
         }
         return end == length ? sums : null;
+    }
+
+    /** Returns the bytes {@code from} to {@code to} of a block, fewer if the block ends before. */
+    static Bytes part(Bytes block, int from, int to) {
+        int start = Math.min(from, block.size());
+        return block.slice(start, Math.min(to, block.size()) - start);
     }
 }

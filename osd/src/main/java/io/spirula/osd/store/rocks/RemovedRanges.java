@@ -2,7 +2,6 @@ package io.spirula.osd.store.rocks;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.osd.store.CollectionRange;
-import io.spirula.osd.store.StoreException;
 import io.spirula.osd.store.rocks.RocksCatalog.Ref;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -14,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * and otherwise to an object of a newer collection.
  */
 public final class RemovedRanges {
-    private LinkedHashMap<CollectionRange, Long> limits = new LinkedHashMap<>();
+    private final LinkedHashMap<CollectionRange, Long> limits = new LinkedHashMap<>();
 
     public boolean isEmpty() {
         return limits.isEmpty();
@@ -54,12 +53,7 @@ public final class RemovedRanges {
      * record is damaged, because its object number is unknown.
      */
     boolean contain(Ref ref, byte[] record) {
-        try {
-            Bytes sound = RocksDatabase.checked(record, ref.object());
-            return contain(ref, Onode.number(sound));
-        } catch (StoreException e) {
-            return false;
-        }
+        return RocksDatabase.hasRightChecksum(record) && contain(ref, Onode.number(Bytes.wrap(record)));
     }
 
     public static boolean has(CollectionRange range, Ref ref) {
@@ -68,7 +62,7 @@ public final class RemovedRanges {
 
     public RemovedRanges copy() {
         RemovedRanges copy = new RemovedRanges();
-        copy.limits = new LinkedHashMap<>(limits);
+        copy.limits.putAll(limits);
         return copy;
     }
 }

@@ -12,6 +12,7 @@ import io.spirula.osd.store.CollectionRanges;
 import io.spirula.osd.store.ObjectStore;
 import io.spirula.osd.store.StoreException;
 import io.spirula.osd.store.Transaction;
+import io.spirula.osd.store.disk.RocksBatch;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Collections;
@@ -19,6 +20,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -61,7 +63,7 @@ public final class RocksCatalog {
 
     private final RocksDatabase db;
     private final Pending pending;
-    private final FragmentedObjects fragmented = new FragmentedObjects();
+    final FragmentedObjects fragmented = new FragmentedObjects();
     private final LinkedHashMap<Ref, Onode> cache;
     private CollectionRanges ranges = new CollectionRanges();
     private RemovedRanges removed = new RemovedRanges();
@@ -90,33 +92,26 @@ public final class RocksCatalog {
                 return size() > cachedObjects;
             }
         };
-        db.each(RocksDatabase.COLLECTIONS, new byte[] {RANGE}, new byte[] {RANGE + 1}, (key, value) -> {
-            ranges.apply(new Transaction.CreateCollection(collection(key), value[0]));
-            return true;
-        });
-        db.each(RocksDatabase.COLLECTIONS, new byte[] {REMOVED}, new byte[] {REMOVED + 1}, (key, value) -> {
-            CollectionRange range = new CollectionRange(collection(key), key[key.length - 1]);
-            removed.add(range, ByteBuffer.wrap(value).getLong());
-            return true;
-        });
-        db.each(RocksDatabase.COLLECTIONS, new byte[] {OWN}, new byte[] {OWN + 1}, (key, value) -> {
-            own.put(
-                    Ref.of(Arrays.copyOfRange(key, 1, key.length)),
-                    ByteBuffer.wrap(value).getLong());
-            return true;
-        });
+        load(RANGE, (key, value) -> ranges.apply(new Transaction.CreateCollection(collection(key), value[0])));
+        load(
+                REMOVED,
+                (key, value) -> removed.add(new CollectionRange(collection(key), key[key.length - 1]), number(value)));
+        load(OWN, (key, value) -> own.put(Ref.of(Arrays.copyOfRange(key, 1, key.length)), number(value)));
         byte[] stored = db.find(RocksDatabase.COLLECTIONS, NUMBERS_KEY);
-        reserved = stored == null ? 1 : ByteBuffer.wrap(stored).getLong();
+        reserved = stored == null ? 1 : number(stored);
         nextObject = reserved;
+    }
+
+    private void load(char prefix, BiConsumer<byte[], byte[]> action) {
+        db.forEach(RocksDatabase.COLLECTIONS, new byte[] {(byte) prefix}, new byte[] {(byte) (prefix + 1)}, action);
+    }
+
+    private static long number(byte[] value) {
+        return ByteBuffer.wrap(value).getLong();
     }
 
     CollectionRanges ranges() {
         return ranges;
-    }
-
-    /** Returns the objects that are stored in many small blocks. */
-    FragmentedObjects fragmented() {
-        return fragmented;
     }
 
     RemovedRanges removed() {
@@ -145,7 +140,7 @@ public final class RocksCatalog {
      * later.
      */
     void apply(Transaction.CollectionOp op, RocksBatch batch) {
-        CollectionRange before = ranges.contains(op.collection()) ? ranges.range(op.collection()) : null;
+        CollectionRange before = ranges.find(op.collection());
         List<CollectionRange> gone = ranges.apply(op);
         switch (op) {
             case Transaction.CreateCollection o -> put(o.collection(), batch);
@@ -217,11 +212,8 @@ public final class RocksCatalog {
     /** Returns an object's record, or null if the collection or the object does not exist. */
     @Nullable
     Onode find(CollectionId id, ObjectId object) {
-        if (!ranges.contains(id)) {
-            return null;
-        }
-        CollectionRange range = ranges.range(id);
-        return range.contains(object) ? find(new Ref(range.shard(), object)) : null;
+        CollectionRange range = ranges.find(id);
+        return range != null && range.contains(object) ? find(new Ref(range.shard(), object)) : null;
     }
 
     @Nullable

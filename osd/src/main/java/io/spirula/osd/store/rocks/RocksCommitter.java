@@ -2,6 +2,7 @@ package io.spirula.osd.store.rocks;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.osd.store.StoreException;
+import io.spirula.osd.store.disk.RocksBatch;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
@@ -58,12 +59,12 @@ final class RocksCommitter {
     private volatile boolean broken;
     private volatile @Nullable StoreException cause;
 
-    RocksCommitter(RocksDatabase db, BlockIo io, Executor reactor, Consumer<StoreException> failed, String name) {
+    RocksCommitter(RocksDatabase db, BlockIo io, Executor reactor, Consumer<StoreException> failed) {
         this.db = db;
         this.io = io;
         this.reactor = reactor;
         this.failed = failed;
-        thread = Thread.ofPlatform().name(name).daemon().start(this::run);
+        thread = Thread.ofPlatform().name("store-commit").daemon().start(this::run);
     }
 
     /**
@@ -212,7 +213,7 @@ final class RocksCommitter {
 
     private void writeRecord(Runnable durable) {
         if (!record.isEmpty() && !broken) {
-            try (var _ = io.operations().begin()) {
+            try (var _ = io.operations.begin()) {
                 db.write(record, durable);
             }
         }

@@ -20,17 +20,14 @@ final class RocksCompaction {
         this.reactor = reactor;
     }
 
-    boolean isRunning() {
-        return thread != null;
-    }
-
-    /**
-     * Starts a compaction. No other may be running. {@code done} runs on the reactor with the error that ended the
-     * compaction early, or with null.
-     */
-    void begin(Consumer<@Nullable StoreException> done) {
+    /** Implements {@link RocksStore#compact}. */
+    boolean begin(Consumer<@Nullable StoreException> done) {
+        if (thread != null) {
+            return false;
+        }
         thread = Thread.ofPlatform().name("store-compact").daemon().unstarted(() -> compact(done));
         thread.start();
+        return true;
     }
 
     private void compact(Consumer<@Nullable StoreException> done) {

@@ -6,6 +6,7 @@ import io.spirula.common.store.ManifestCheck;
 import io.spirula.osd.store.StoreException;
 import io.spirula.osd.store.disk.BlockFile;
 import io.spirula.osd.store.disk.DirectFile;
+import io.spirula.osd.store.disk.RocksBatch;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -16,6 +17,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.BiConsumer;
+import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.AbstractNativeReference;
@@ -245,7 +248,7 @@ public final class RocksDatabase implements AutoCloseable {
             opened = new RocksDatabase(handles, journal);
             return opened;
         } catch (IOException e) {
-            throw journalFailed("open", e);
+            throw failed("open the store's journal", e);
         } catch (RocksDBException e) {
             String message = String.valueOf(e.getMessage());
             if (handles == null && message.contains("LOCK")) {
@@ -262,9 +265,10 @@ public final class RocksDatabase implements AutoCloseable {
         }
     }
 
-    private static StoreException journalFailed(String doing, IOException e) {
+    /** Translates the error of an operation on the journal or the block file. */
+    static StoreException failed(String doing, Throwable e) {
         String message = String.valueOf(e.getMessage());
-        return new StoreException(kind(null, message), "cannot " + doing + " the store's journal: " + message, e);
+        return new StoreException(kind(null, message), "cannot " + doing + ": " + message, e);
     }
 
     /** Returns whether the store's format has pages in omaps. */
@@ -315,13 +319,7 @@ public final class RocksDatabase implements AutoCloseable {
      * A view of a column family at the time when the view was created. Any thread may use it, but only one at a time.
      * It uses an iterator, because the release of a RocksDB snapshot makes RocksDB rewrite files.
      */
-    final class View implements AutoCloseable {
-        private final RocksIterator at;
-
-        private View(int family) {
-            at = db.newIterator(families.get(family), point);
-        }
-
+    record View(RocksIterator at) implements AutoCloseable {
         byte @Nullable [] find(byte[] key) {
             try {
                 at.seek(key);
@@ -342,7 +340,7 @@ public final class RocksDatabase implements AutoCloseable {
     }
 
     View view(int family) {
-        return new View(family);
+        return new View(iterator(family, point));
     }
 
     public static Bytes checked(byte[] value, Object what) {
@@ -355,42 +353,43 @@ public final class RocksDatabase implements AutoCloseable {
     /** Returns whether the CRC32C at the end of a value is right. */
     static boolean hasRightChecksum(byte[] value) {
         int length = value.length - 4;
-        return length >= 0
-                && ByteBuffer.wrap(value, length, 4)
-                                .order(ByteOrder.LITTLE_ENDIAN)
-                                .getInt()
-                        == Crc32c.of(-1, value, 0, length);
-    }
-
-    /** Receives the pairs of a range. Returns whether to continue. */
-    public interface Visitor {
-        boolean visit(byte[] key, byte[] value);
+        ByteBuffer in = ByteBuffer.wrap(value).order(ByteOrder.LITTLE_ENDIAN);
+        return length >= 0 && in.getInt(length) == Crc32c.of(-1, value, 0, length);
     }
 
     /**
      * Passes the pairs with keys from {@code first} (inclusive) to {@code last} (exclusive) to {@code visitor}, in the
-     * order of keys.
+     * order of keys, until it returns false.
      */
-    void each(int family, byte[] first, byte[] last, Visitor visitor) {
+    void each(int family, byte[] first, byte[] last, BiPredicate<byte[], byte[]> visitor) {
         each(family, first, last, ReadTier.READ_ALL_TIER, visitor);
+    }
+
+    /** Passes all pairs of a range to {@code action}, like {@link #each}. */
+    void forEach(int family, byte[] first, byte[] last, BiConsumer<byte[], byte[]> action) {
+        each(family, first, last, (key, value) -> {
+            action.accept(key, value);
+            return true;
+        });
     }
 
     /**
      * Visits pairs like {@link #each}, but stops at the first one that is not in memory. Returns the key at which to
      * continue, or null if the range has ended.
      */
-    byte @Nullable [] eachInMemory(int family, byte[] first, byte[] last, Visitor visitor) {
+    byte @Nullable [] eachInMemory(int family, byte[] first, byte[] last, BiPredicate<byte[], byte[]> visitor) {
         return each(family, first, last, ReadTier.BLOCK_CACHE_TIER, visitor);
     }
 
-    private byte @Nullable [] each(int family, byte[] first, byte[] last, ReadTier tier, Visitor visitor) {
+    private byte @Nullable [] each(
+            int family, byte[] first, byte[] last, ReadTier tier, BiPredicate<byte[], byte[]> visitor) {
         byte[] shown = null;
         try (Slice end = new Slice(last);
                 ReadOptions range = new ReadOptions().setIterateUpperBound(end).setReadTier(tier);
                 RocksIterator at = db.newIterator(families.get(family), range)) {
             for (at.seek(first); at.isValid(); at.next()) {
                 shown = at.key();
-                if (!visitor.visit(shown, at.value())) {
+                if (!visitor.test(shown, at.value())) {
                     break;
                 }
             }
@@ -441,7 +440,7 @@ public final class RocksDatabase implements AutoCloseable {
         } catch (RocksDBException e) {
             throw translate(e);
         } catch (IOException e) {
-            throw journalFailed("write", e);
+            throw failed("write the store's journal", e);
         }
     }
 
@@ -565,7 +564,7 @@ public final class RocksDatabase implements AutoCloseable {
         try {
             journal.close();
         } catch (IOException e) {
-            throw journalFailed("close", e);
+            throw failed("close the store's journal", e);
         } finally {
             handles.close();
             point.close();

@@ -5,6 +5,7 @@ import io.spirula.common.store.SyncMark;
 import io.spirula.osd.store.StoreException;
 import io.spirula.osd.store.disk.BlockFile;
 import io.spirula.osd.store.disk.Journal;
+import io.spirula.osd.store.disk.RocksBatch;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

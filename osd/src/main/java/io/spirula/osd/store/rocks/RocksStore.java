@@ -17,6 +17,7 @@ import io.spirula.osd.store.StoreException;
 import io.spirula.osd.store.Transaction;
 import io.spirula.osd.store.disk.BlockFile;
 import io.spirula.osd.store.disk.DirectFile;
+import io.spirula.osd.store.disk.RocksBatch;
 import io.spirula.osd.store.disk.Slots;
 import io.spirula.osd.store.rocks.RocksCatalog.Ref;
 import java.io.IOException;
@@ -129,9 +130,9 @@ public final class RocksStore implements ObjectStore {
         slots.assumeAllocated((int) (directory.resolve(BLOCK_FILE).toFile().length() / Onode.CHUNK));
         readRecords();
         io = new BlockIo(file);
-        committer = new RocksCommitter(db, io, reactor, e -> reactor.execute(() -> fail(e)), "store-commit");
+        committer = new RocksCommitter(db, io, reactor, e -> reactor.execute(() -> fail(e)));
         blocks = new StoredBlocks(db, pending, io, committer, options.dataCacheBytes());
-        snapshots = new SnapshotIndex(db, pending, committer);
+        snapshots = new SnapshotIndex(db, blocks);
         diskReads = new DiskReads(db, io, blocks, slots, reactor, () -> file.openWaits(owner));
         submitter = new RocksSubmitter(
                 db, catalog, pending, blocks, slots, sharedBlocks, io, committer, diskReads, this::fail);
@@ -148,7 +149,7 @@ public final class RocksStore implements ObjectStore {
                 Onode onode = RocksCatalog.decode(RocksDatabase.checked(value, "a record"), ref.object());
                 onode.places().forEach(place -> slots.addReference(place.slot()));
                 onode.shared().forEach(sharedBlocks::add);
-                catalog.fragmented().changed(ref, onode);
+                catalog.fragmented.changed(ref, onode);
                 catalog.noteOwn(ref, onode, own);
             } catch (StoreException | MalformedInput e) {
                 // Reads of this object report the damage.
@@ -165,10 +166,9 @@ public final class RocksStore implements ObjectStore {
         if (closed) {
             throw new IllegalStateException("the store is closed");
         }
-        if (failed) {
-            return;
+        if (!failed) {
+            submitter.submit(transaction, committed);
         }
-        submitter.submit(transaction, committed);
     }
 
     @Override
@@ -223,7 +223,7 @@ public final class RocksStore implements ObjectStore {
             result = reads.get();
         } catch (NotInMemory e) {
             if (e == behindBacklog) {
-                submitter.backlog().onProgress(() -> {
+                submitter.backlog.onProgress(() -> {
                     if (!closed) {
                         lookUp(reads, done, attempt);
                     }
@@ -233,14 +233,14 @@ public final class RocksStore implements ObjectStore {
             }
             return;
         } finally {
-            db.reads().leave(before);
+            db.reads().enter(before);
         }
         done.accept(result);
     }
 
     /** Returns an object's record as all submitted transactions have left it, or null if the object does not exist. */
     private @Nullable Onode find(CollectionId collection, ObjectId object) {
-        Backlog backlog = submitter.backlog();
+        Backlog backlog = submitter.backlog;
         if (!backlog.isEmpty() && backlog.changes(collection, object)) {
             awaitBacklog();
         }
@@ -370,25 +370,17 @@ public final class RocksStore implements ObjectStore {
         }
         prepareOmap(object, onode);
         TreeMap<Bytes, Bytes> values = new TreeMap<>();
-        List<NotInMemory.Missing> missing = new ArrayList<>(0);
-        for (Bytes key : keys) {
-            try {
-                Bytes value = omapValue(OmapWriter.family(object), onode, key);
-                if (value != null) {
-                    values.put(key, value);
-                }
-            } catch (NotInMemory e) {
-                missing.addAll(e.missing);
+        NotInMemory.readAll(keys, key -> {
+            Bytes value = omapValue(OmapWriter.family(object), onode, key);
+            if (value != null) {
+                values.put(key, value);
             }
-        }
-        if (!missing.isEmpty()) {
-            throw new NotInMemory(missing);
-        }
+        });
         return values;
     }
 
     private @Nullable Bytes omapValue(int family, Onode onode, Bytes key) {
-        Bytes inPage = db.reads().findInPages(onode.pages, key);
+        Bytes inPage = db.reads().lookups.find(onode.pages, key);
         if (inPage != null) {
             return inPage;
         }
@@ -406,13 +398,10 @@ public final class RocksStore implements ObjectStore {
 
     @Override
     public List<ObjectId> list(CollectionId collection, ObjectId from, ObjectId to, int max) {
-        if (!catalog.ranges().contains(collection)) {
+        CollectionRange range = rangeToList(collection);
+        if (range == null) {
             return List.of();
         }
-        if (submitter.backlog().changes(collection)) {
-            awaitBacklog();
-        }
-        CollectionRange range = catalog.ranges().range(collection);
         List<ObjectId> all = new ArrayList<>();
         for (CollectionRange.Span part : range.spans(from, to)) {
             if (all.size() < max) {
@@ -420,6 +409,14 @@ public final class RocksStore implements ObjectStore {
             }
         }
         return all;
+    }
+
+    /** Returns a collection's range once no transaction of the backlog changes it, or null if it does not exist. */
+    private @Nullable CollectionRange rangeToList(CollectionId collection) {
+        if (exists(collection) && submitter.backlog.changes(collection)) {
+            awaitBacklog();
+        }
+        return catalog.ranges().find(collection);
     }
 
     private List<ObjectId> list(CollectionRange range, CollectionRange.Span part, int max) {
@@ -446,13 +443,10 @@ public final class RocksStore implements ObjectStore {
 
     @Override
     public List<ObjectId> withSnapshot(CollectionId collection, long snapshot, ObjectId from, int max) {
-        if (!catalog.ranges().contains(collection)) {
+        CollectionRange range = rangeToList(collection);
+        if (range == null) {
             return List.of();
         }
-        if (submitter.backlog().changes(collection)) {
-            awaitBacklog();
-        }
-        CollectionRange range = catalog.ranges().range(collection);
         boolean hasRemoved = catalog.removed().overlap(range);
         return snapshots.find(range, snapshot, from, max, object -> !hasRemoved || exists(collection, object));
     }
@@ -465,7 +459,7 @@ public final class RocksStore implements ObjectStore {
 
     @Override
     public void share(CollectionId collection, ObjectId one, ObjectId other, IntervalSet equal) {
-        lookUp(() -> haveBlocks(collection, one, other), have -> {
+        lookUp(() -> hasBlocks(collection, one) && hasBlocks(collection, other), have -> {
             if (have) {
                 int shard = catalog.ranges().range(collection).shard();
                 submitter.share(new Ref(shard, one), new Ref(shard, other), equal);
@@ -473,18 +467,10 @@ public final class RocksStore implements ObjectStore {
         });
     }
 
-    private boolean haveBlocks(CollectionId collection, ObjectId... objects) {
-        for (ObjectId object : objects) {
-            try {
-                Onode onode = find(collection, object);
-                if (onode == null || onode.places().findAny().isEmpty()) {
-                    return false;
-                }
-            } catch (StoreException e) {
-                return false; // the record is damaged
-            }
-        }
-        return true;
+    private boolean hasBlocks(CollectionId collection, ObjectId object) {
+        return StoreException.unlessFailed(() -> find(collection, object))
+                .flatMap(onode -> onode.places().findAny())
+                .isPresent();
     }
 
     @Override
@@ -494,16 +480,12 @@ public final class RocksStore implements ObjectStore {
 
     @Override
     public Duration oldestOperationAge() {
-        return io.operations().oldestAge();
+        return io.operations.oldestAge();
     }
 
     @Override
     public boolean compact(Consumer<@Nullable StoreException> done) {
-        if (compaction.isRunning() || closed) {
-            return false;
-        }
-        compaction.begin(done);
-        return true;
+        return !closed && compaction.begin(done);
     }
 
     @Override
@@ -514,7 +496,7 @@ public final class RocksStore implements ObjectStore {
     @Override
     public void forgetCached() {
         catalog.forgetCached();
-        blocks.cache().clear();
+        blocks.cache.clear();
     }
 
     @Override

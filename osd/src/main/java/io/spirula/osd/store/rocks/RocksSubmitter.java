@@ -9,6 +9,7 @@ import io.spirula.osd.store.ObjectChange;
 import io.spirula.osd.store.ObjectStore;
 import io.spirula.osd.store.StoreException;
 import io.spirula.osd.store.Transaction;
+import io.spirula.osd.store.disk.RocksBatch;
 import io.spirula.osd.store.disk.Slots;
 import java.util.List;
 import java.util.function.Consumer;
@@ -35,7 +36,8 @@ final class RocksSubmitter {
     /** The buffer for the batch of one transaction after the other. */
     private final RocksBatch batch = new RocksBatch(64 << 10);
 
-    private final Backlog backlog = new Backlog(this::apply);
+    /** The transactions that wait for the disk. */
+    final Backlog backlog = new Backlog(this::apply);
     /** The number of bytes that are being written to the block file. */
     private long bytesInFlight;
 
@@ -70,11 +72,6 @@ final class RocksSubmitter {
     /** Stops applying transactions, after a failure of the store. */
     void end() {
         ended = true;
-    }
-
-    /** Returns the transactions that wait for the disk. */
-    Backlog backlog() {
-        return backlog;
     }
 
     void submit(Transaction transaction, Runnable committed) {
@@ -162,7 +159,7 @@ final class RocksSubmitter {
             failed.accept(e);
             return;
         } finally {
-            db.reads().leave(before);
+            db.reads().enter(before);
         }
         submit(built, committed, !transaction.changesCollections());
     }
@@ -219,10 +216,9 @@ final class RocksSubmitter {
                 backlog.resume();
             }
         };
-        long number =
-                committer.add(built.batch(), writing, new RocksCommitter.Completion(readable, durable, mayBeEarly));
+        long number = committer.add(batch, writing, new RocksCommitter.Completion(readable, durable, mayBeEarly));
         pending.add(built.changes(), number);
         built.changes().omaps().forEach(reads::omapChanges);
-        built.changes().blocks().keySet().forEach(blocks.cache()::changed);
+        built.changes().blocks().keySet().forEach(blocks.cache::changed);
     }
 }

@@ -90,17 +90,15 @@ final class RocksUsage {
     }
 
     private void measureAgain() {
-        Measured now;
         try {
-            now = measure();
+            Measured now = measure();
+            reactor.execute(() -> {
+                measured = now;
+                measuring = false;
+            });
         } catch (StoreException e) {
             reactor.execute(() -> failed.accept(e));
-            return;
         }
-        reactor.execute(() -> {
-            measured = now;
-            measuring = false;
-        });
     }
 
     /** Returns the size of the database's files in bytes, including the journal. */

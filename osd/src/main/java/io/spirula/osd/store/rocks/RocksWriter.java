@@ -9,6 +9,7 @@ import io.spirula.osd.store.NotInMemory;
 import io.spirula.osd.store.ObjectChange;
 import io.spirula.osd.store.StoreException;
 import io.spirula.osd.store.Transaction;
+import io.spirula.osd.store.disk.RocksBatch;
 import io.spirula.osd.store.disk.Slots;
 import io.spirula.osd.store.rocks.RocksCatalog.Ref;
 import java.util.ArrayList;
@@ -32,7 +33,7 @@ import org.slf4j.LoggerFactory;
  * the transaction has changed it. Reads for later changes of the transaction see the blocks that earlier ones have
  * written.
  */
-final class RocksWriter implements BlockWriter.Sink, OmapWriter.Records {
+final class RocksWriter {
     private static final Logger LOG = LoggerFactory.getLogger(RocksWriter.class);
 
     /** The smallest size in bytes of a base that goes to the block file. */
@@ -54,7 +55,6 @@ final class RocksWriter implements BlockWriter.Sink, OmapWriter.Records {
 
     private final LinkedHashMap<Ref, @Nullable Onode> dirty = new LinkedHashMap<>();
 
-    private final Map<Ref, @Nullable Bytes> records = new HashMap<>();
     private final LinkedHashMap<Integer, Bytes> data = new LinkedHashMap<>();
     /** The slots to which this transaction has added a reference. */
     private final List<Integer> referenced = new ArrayList<>();
@@ -70,10 +70,10 @@ final class RocksWriter implements BlockWriter.Sink, OmapWriter.Records {
     private boolean skipsDamaged;
 
     /**
-     * The result of building a transaction: the batch, the changes for {@link Pending}, and the slots that are free
-     * once the transaction is durable.
+     * The result of building a transaction besides its batch: the changes for {@link Pending}, and the slots that are
+     * free once the transaction is durable.
      */
-    record Built(RocksBatch batch, Pending.Changes changes, List<Integer> freed) {}
+    record Built(Pending.Changes changes, List<Integer> freed) {}
 
     /** @param batch is cleared, and then receives the records of the transaction */
     RocksWriter(
@@ -200,6 +200,7 @@ final class RocksWriter implements BlockWriter.Sink, OmapWriter.Records {
 
     private Built finish() {
         deleteUnused();
+        Map<Ref, @Nullable Bytes> records = new HashMap<>();
         dirty.forEach((ref, onode) -> {
             Bytes record = onode == null ? null : onode.encode();
             if (record == null) {
@@ -214,7 +215,7 @@ final class RocksWriter implements BlockWriter.Sink, OmapWriter.Records {
         List<Integer> freed = dropped.stream().filter(slots::removeReference).toList();
         List<BlockIo.SlotData> toWrite = new ArrayList<>(data.size());
         data.forEach((slot, bytes) -> toWrite.add(new BlockIo.SlotData(slot, bytes)));
-        return new Built(batch, new Pending.Changes(records, written, omaps.changed(), toWrite), freed);
+        return new Built(new Pending.Changes(records, written, omaps.changed(), toWrite), freed);
     }
 
     /** Deletes the shared blocks that no object uses any more. */
@@ -315,13 +316,18 @@ final class RocksWriter implements BlockWriter.Sink, OmapWriter.Records {
 
     // Objects
 
-    @Override
-    public @Nullable Onode look(Ref ref) {
+    /** Returns an object's record, which must not be changed, or null if the object does not exist. */
+    @Nullable
+    Onode look(Ref ref) {
         return dirty.containsKey(ref) ? dirty.get(ref) : catalog.find(ref);
     }
 
-    @Override
-    public @Nullable Onode change(Ref ref) {
+    /**
+     * Returns the transaction's own copy of an object's record, or null if the object does not exist. The catalog's
+     * record stays as it is until the transaction has been built.
+     */
+    @Nullable
+    Onode change(Ref ref) {
         if (dirty.containsKey(ref)) {
             return dirty.get(ref);
         }
@@ -334,8 +340,8 @@ final class RocksWriter implements BlockWriter.Sink, OmapWriter.Records {
         return copy;
     }
 
-    @Override
-    public Onode make(Ref ref) {
+    /** Returns a record like {@link #change}, and creates the object if it does not exist. */
+    Onode make(Ref ref) {
         Onode onode = change(ref);
         return onode == null ? create(ref) : onode;
     }
@@ -369,16 +375,15 @@ final class RocksWriter implements BlockWriter.Sink, OmapWriter.Records {
             dirty.put(ref, null);
             return;
         }
-        if (onode == null) {
-            return;
+        if (onode != null) {
+            dirty.put(ref, null);
+            clear(ref, onode);
         }
-        dirty.put(ref, null);
-        clear(ref, onode);
     }
 
     private void clear(Ref ref, Onode onode) {
         index(ref, onode.attributes.get(SnapSet.ATTRIBUTE), null);
-        blocks.clear(onode);
+        blocks.truncate(onode, 0);
         omaps.delete(ref.object(), onode);
     }
 
@@ -400,14 +405,13 @@ final class RocksWriter implements BlockWriter.Sink, OmapWriter.Records {
         copy.omapHeader = source.omapHeader;
         copy.hasOmap = source.hasOmap;
         for (int chunk = 0; chunk < source.chunkCount(); chunk++) {
-            int word = source.chunk(chunk);
             Place place = source.place(chunk);
             if (place != null) {
                 slots.addReference(place.slot());
                 referenced.add(place.slot());
                 copy.place(chunk, place);
             }
-            copy.chunk(chunk, word);
+            copy.chunk(chunk, source.chunk(chunk));
         }
         copy.size = source.size;
         copy.holes(source.holes());
@@ -434,21 +438,15 @@ final class RocksWriter implements BlockWriter.Sink, OmapWriter.Records {
     /** Gives an object blocks of its own in the place of those that it uses of one set. */
     private void copySmallestSet(Onode onode) {
         int[] words = Collections.min(onode.shared().values(), Comparator.comparingInt(RocksWriter::count));
-        List<NotInMemory.Missing> missing = new ArrayList<>(0);
+        List<Pending.BlockKey> keys = new ArrayList<>();
+        Onode.eachBlock(words, (chunk, part) -> keys.add(new Pending.BlockKey(0, chunk, part)));
         Map<Pending.BlockKey, Bytes> copies = new LinkedHashMap<>();
-        Onode.eachBlock(words, (chunk, part) -> {
-            try {
-                Bytes block = blockUnlessDamaged(onode, chunk, part);
-                if (block != null) { // a damaged block stays shared
-                    copies.put(new Pending.BlockKey(0, chunk, part), block);
-                }
-            } catch (NotInMemory e) {
-                missing.addAll(e.missing);
+        NotInMemory.readAll(keys, key -> {
+            Bytes block = blockUnlessDamaged(onode, key.chunk(), key.part());
+            if (block != null) { // a damaged block stays shared
+                copies.put(key, block);
             }
         });
-        if (!missing.isEmpty()) {
-            throw new NotInMemory(missing);
-        }
         copies.forEach((key, block) -> putStored(onode, key.chunk(), key.part(), block));
     }
 
@@ -503,12 +501,32 @@ final class RocksWriter implements BlockWriter.Sink, OmapWriter.Records {
         blocks.write(onode, offset, bytes);
     }
 
-    @Override
-    public Bytes block(Onode onode, long chunk, int part) {
+    /** Returns the current data of a sub-block, without trailing zeros that were never written. */
+    Bytes sub(Onode onode, long chunk, int index) {
+        int word = onode.chunk(chunk);
+        if ((word & 1 << index) != 0) {
+            return block(onode, chunk, index + 1);
+        }
+        int from = index * Onode.SUB;
+        Place place = onode.place(chunk);
+        if (place != null) {
+            int to = Math.min(place.valid(), from + Onode.SUB);
+            if (from >= to) {
+                return Bytes.EMPTY;
+            }
+            ReadPlan plan = new ReadPlan(to - from);
+            stored.placed(plan, new ReadPlan.InFile(place, from, to, 0), data.get(place.slot()));
+            return stored.execute(plan);
+        }
+        if ((word & Onode.BASE) == 0) {
+            return Bytes.EMPTY;
+        }
+        return ReadPlan.part(block(onode, chunk, Onode.BASE_PART), from, from + Onode.SUB);
+    }
+
+    private Bytes block(Onode onode, long chunk, int part) {
         Pending.BlockKey key = StoredBlocks.keyOf(onode, chunk, part);
-        return written.containsKey(key)
-                ? StoredBlocks.required(written.get(key), key)
-                : stored.block(onode, chunk, part);
+        return written.containsKey(key) ? StoredBlocks.required(written.get(key), key) : stored.block(key);
     }
 
     private @Nullable Bytes blockUnlessDamaged(Onode onode, long chunk, int part) {
@@ -520,26 +538,10 @@ final class RocksWriter implements BlockWriter.Sink, OmapWriter.Records {
         }
     }
 
-    @Override
-    public void placed(ReadPlan plan, ReadPlan.InFile piece) {
-        Bytes recent = data.get(piece.place().slot());
-        if (recent == null) {
-            stored.placed(plan, piece);
-        } else {
-            plan.add(recent.slice(piece.from(), piece.to() - piece.from()), piece.at());
-        }
-    }
-
-    @Override
-    public Bytes execute(ReadPlan plan) {
-        return stored.execute(plan);
-    }
-
-    @Override
-    public void put(Onode onode, long chunk, int part, Bytes block) {
-        boolean large = part == BASE_PART && block.size() >= LARGE;
+    void put(Onode onode, long chunk, int part, Bytes block) {
+        boolean large = part == Onode.BASE_PART && block.size() >= LARGE;
         boolean inFile = onode.place(chunk) != null;
-        if (part == BASE_PART && (inFile || large && (onode.chunk(chunk) & Onode.BASE) != 0)) {
+        if (part == Onode.BASE_PART && (inFile || large && (onode.chunk(chunk) & Onode.BASE) != 0)) {
             delete(onode, chunk, part);
         }
         Place staged =
@@ -564,9 +566,8 @@ final class RocksWriter implements BlockWriter.Sink, OmapWriter.Records {
         batch.putChecked(RocksDatabase.DATA, StoredBlocks.key(key), block);
     }
 
-    @Override
-    public void delete(Onode onode, long chunk, int part) {
-        Place place = part == BASE_PART ? onode.place(chunk) : null;
+    void delete(Onode onode, long chunk, int part) {
+        Place place = part == Onode.BASE_PART ? onode.place(chunk) : null;
         if (place != null) {
             dropped.add(place.slot());
             onode.place(chunk, null);
@@ -593,16 +594,16 @@ final class RocksWriter implements BlockWriter.Sink, OmapWriter.Records {
         return true;
     }
 
-    @Override
-    public void cutBase(Onode onode, long chunk, int kept) {
+    /** Truncates a chunk's base to {@code kept} bytes if it is longer. */
+    void cutBase(Onode onode, long chunk, int kept) {
         Place place = onode.place(chunk);
         if (place != null) {
             onode.place(chunk, place.cut(kept));
             return;
         }
-        Bytes base = blockUnlessDamaged(onode, chunk, BASE_PART);
+        Bytes base = blockUnlessDamaged(onode, chunk, Onode.BASE_PART);
         if (base != null && base.size() > kept) { // a damaged base stays damaged
-            putStored(onode, chunk, BASE_PART, base.slice(0, kept));
+            putStored(onode, chunk, Onode.BASE_PART, base.slice(0, kept));
         }
     }
 }

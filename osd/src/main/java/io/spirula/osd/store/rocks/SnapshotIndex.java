@@ -4,6 +4,7 @@ import io.spirula.common.encoding.Bytes;
 import io.spirula.common.types.ObjectId;
 import io.spirula.osd.store.ClonedSnaps;
 import io.spirula.osd.store.CollectionRange;
+import io.spirula.osd.store.disk.RocksBatch;
 import io.spirula.osd.store.rocks.RocksCatalog.Ref;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -18,21 +19,11 @@ import org.jspecify.annotations.Nullable;
  * of the object's head; it has no value. Like objects' keys, it does not name a collection, so a split moves no entry.
  * Ceph: SnapMapper.
  */
-final class SnapshotIndex {
+record SnapshotIndex(RocksDatabase db, StoredBlocks blocks) {
     /** The first byte of an entry's key. */
     private static final byte ENTRY = 's';
 
     private static final int PREFIX_BYTES = 1 + 8;
-
-    private final RocksDatabase db;
-    private final Pending pending;
-    private final RocksCommitter committer;
-
-    SnapshotIndex(RocksDatabase db, Pending pending, RocksCommitter committer) {
-        this.db = db;
-        this.pending = pending;
-        this.committer = committer;
-    }
 
     /** Adds the changes of the index to {@code batch} that follow from a change of an object's snap set. */
     static void update(RocksBatch batch, Ref ref, @Nullable Bytes before, @Nullable Bytes after) {
@@ -68,7 +59,7 @@ final class SnapshotIndex {
      *     collection with the same range
      */
     List<ObjectId> find(CollectionRange range, long snapshot, ObjectId from, int max, Predicate<ObjectId> isThere) {
-        awaitChanges();
+        blocks.settleAll();
         List<ObjectId> found = new ArrayList<>();
         for (CollectionRange.Span part : range.spans(from, ObjectId.MAX)) {
             if (found.size() < max) {
@@ -84,16 +75,5 @@ final class SnapshotIndex {
             }
         }
         return found;
-    }
-
-    /** Waits until the database has all changes that were submitted. Throws NotInMemory within an attempt. */
-    private void awaitChanges() {
-        long newest = pending.newest();
-        if (!committer.hasWritten(newest)) {
-            db.reads().fromDisk(SnapshotIndex.class, () -> {
-                committer.awaitWritten(newest);
-                return null;
-            });
-        }
     }
 }

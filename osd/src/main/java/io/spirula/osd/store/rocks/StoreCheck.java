@@ -32,8 +32,8 @@ public final class StoreCheck {
     private final BlockIo io;
     private final Consumer<String> report;
     private final RocksCatalog catalog;
-    /** The objects' records by object number. */
-    private final Map<Long, Onode> objects = new HashMap<>();
+    /** The numbers of the objects. */
+    private final Set<Long> objects = new HashSet<>();
 
     private final Map<Integer, Place> places = new HashMap<>();
     /** The keys of the blocks in the database that an object uses. */
@@ -79,12 +79,11 @@ public final class StoreCheck {
     }
 
     private void run() {
-        db.each(RocksDatabase.OBJECTS, FIRST, LAST, this::object);
-        db.each(RocksDatabase.DATA, FIRST, LAST, this::block);
-        for (int family : new int[] {RocksDatabase.OMAP, RocksDatabase.PGLOG}) {
-            db.each(family, FIRST, LAST, this::omap);
-        }
-        objects.keySet().stream()
+        db.forEach(RocksDatabase.OBJECTS, FIRST, LAST, this::object);
+        db.forEach(RocksDatabase.DATA, FIRST, LAST, this::block);
+        db.forEach(RocksDatabase.OMAP, FIRST, LAST, this::omap);
+        db.forEach(RocksDatabase.PGLOG, FIRST, LAST, this::omap);
+        objects.stream()
                 .filter(number -> number >= catalog.firstUnreserved())
                 .forEach(number -> problem("object number " + number + " was never allocated"));
     }
@@ -94,7 +93,7 @@ public final class StoreCheck {
         report.accept(line);
     }
 
-    private boolean object(byte[] key, byte[] record) {
+    private void object(byte[] key, byte[] record) {
         ObjectId id;
         Onode onode;
         try {
@@ -102,13 +101,13 @@ public final class StoreCheck {
             onode = RocksCatalog.decode(RocksDatabase.checked(record, id), id);
         } catch (MalformedInput | StoreException e) {
             problem("an object's record cannot be read: " + e.getMessage());
-            return true;
+            return;
         }
         Ref ref = Ref.of(key);
         if (!catalog.removed().contain(ref, onode.number) && !catalog.ranges().contains(ref.shard(), ref.object())) {
             problem("object " + id + " is in no collection");
         }
-        if (objects.put(onode.number, onode) != null) {
+        if (!objects.add(onode.number)) {
             problem("object " + id + " has the same number as another: " + onode.number);
         }
         if (onode.isOmapDamaged) {
@@ -118,7 +117,6 @@ public final class StoreCheck {
         shared.addAll(onode.shared().keySet());
         LongStream.of(onode.omapNumbers()).forEach(omaps::add);
         onode.eachStored((chunk, part) -> stored(id, onode, chunk, part));
-        return true;
     }
 
     private void place(ObjectId id, Place place) {
@@ -160,20 +158,18 @@ public final class StoreCheck {
         return db.find(RocksDatabase.DATA, key);
     }
 
-    private boolean block(byte[] key, byte[] value) {
+    private void block(byte[] key, byte[] value) {
         ByteBuffer in = ByteBuffer.wrap(key);
         Pending.BlockKey block = key.length == 13 ? new Pending.BlockKey(in.getLong(), in.getInt(), in.get()) : null;
         boolean known = block != null && (used.contains(block) || shared.contains(block.number()));
         if (!known) {
             problem("a block of " + value.length + " bytes in the database belongs to no object");
         }
-        return true;
     }
 
-    private boolean omap(byte[] key, byte[] value) {
+    private void omap(byte[] key, byte[] value) {
         if (key.length < 8 || !omaps.contains(ByteBuffer.wrap(key).getLong())) {
             problem("an omap value of " + value.length + " bytes belongs to no object");
         }
-        return true;
     }
 }

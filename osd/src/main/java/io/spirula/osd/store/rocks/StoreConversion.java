@@ -7,13 +7,12 @@ import io.spirula.common.types.ShardPgId;
 import io.spirula.osd.store.CollectionId;
 import io.spirula.osd.store.CollectionRange;
 import io.spirula.osd.store.StoreException;
+import io.spirula.osd.store.disk.RocksBatch;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
@@ -117,10 +116,9 @@ final class StoreConversion {
 
     private void run() {
         List<OldCollection> old = new ArrayList<>();
-        db.each(RocksDatabase.COLLECTIONS, OLD_COLLECTIONS, OLD_COLLECTIONS_END, (key, value) -> {
-            old.add(new OldCollection(
-                    key, RocksCatalog.collection(key), ByteBuffer.wrap(value).getInt()));
-            return true;
+        db.forEach(RocksDatabase.COLLECTIONS, OLD_COLLECTIONS, OLD_COLLECTIONS_END, (key, value) -> {
+            int number = ByteBuffer.wrap(value).getInt();
+            old.add(new OldCollection(key, RocksCatalog.collection(key), number));
         });
         if (old.isEmpty()) {
             return;
@@ -132,27 +130,17 @@ final class StoreConversion {
                 old.remove(collection);
             }
         }
-        Map<CollectionId, CollectionRange> ranges = ranges(old);
-        for (OldCollection collection : old) {
-            convert(collection, ranges.get(collection.id));
-        }
-        LOG.info("converted the store to format 3: {} objects", converted);
-    }
-
-    /** Returns the widest ranges that do not overlap, for all collections, whether they have been converted or not. */
-    private Map<CollectionId, CollectionRange> ranges(List<OldCollection> old) {
         List<CollectionId> all =
                 new ArrayList<>(new RocksCatalog(db, new Pending(), 1).ranges().ids());
         old.forEach(collection -> all.add(collection.id));
-        Map<CollectionId, CollectionRange> ranges = new TreeMap<>();
-        for (CollectionId id : all) {
-            int bits = all.stream()
-                    .mapToInt(other -> bitsToTellApart(id, other))
-                    .max()
-                    .orElse(0);
-            ranges.put(id, new CollectionRange(id, bits));
-        }
-        return ranges;
+        old.forEach(collection -> convert(collection, widestRange(collection.id, all)));
+        LOG.info("converted the store to format 3: {} objects", converted);
+    }
+
+    /** Returns the widest range that overlaps no other collection, whether that has been converted or not. */
+    private static CollectionRange widestRange(CollectionId id, List<CollectionId> all) {
+        int bits = all.stream().mapToInt(other -> bitsToTellApart(id, other)).reduce(0, Math::max);
+        return new CollectionRange(id, bits);
     }
 
     private static int bitsToTellApart(CollectionId id, CollectionId other) {
@@ -166,12 +154,12 @@ final class StoreConversion {
         return a.equals(b) ? all : Integer.numberOfTrailingZeros(seed ^ b.pg().seed()) + 1;
     }
 
-    private void convert(OldCollection collection, @Nullable CollectionRange range) {
+    private void convert(OldCollection collection, CollectionRange range) {
         for (List<Pair> some = records(collection.first(), collection.end()); !some.isEmpty(); ) {
             RocksBatch batch = new RocksBatch(1 << 20);
             for (Pair record : some) {
                 ObjectId object = object(record.key);
-                if (range != null && range.contains(object)) {
+                if (range.contains(object)) {
                     batch.put(RocksDatabase.OBJECTS, ObjectKeys.key(range.shard(), object), Bytes.wrap(record.value));
                 } else {
                     delete(object, record.value, batch); // a temporary object, which the OSD would delete at its start
@@ -183,9 +171,7 @@ final class StoreConversion {
             some = records(OwnerReads.after(some.getLast().key), collection.end());
         }
         RocksBatch batch = new RocksBatch(1024);
-        if (range != null) {
-            RocksCatalog.put(range, batch);
-        }
+        RocksCatalog.put(range, batch);
         batch.delete(RocksDatabase.COLLECTIONS, collection.key);
         write(batch);
     }
@@ -200,13 +186,9 @@ final class StoreConversion {
 
     private boolean isRemoving(OldCollection collection) {
         Pair own = own(collection);
-        return own != null && isMarked(own);
-    }
-
-    private boolean isMarked(Pair own) {
+        Onode onode = own == null ? null : Onode.unlessDamaged(own.value);
         try {
-            Onode onode = RocksCatalog.decode(RocksDatabase.checked(own.value, "a record"), object(own.key));
-            return db.find(RocksDatabase.PGLOG, OmapWriter.key(onode, REMOVING)) != null;
+            return onode != null && db.find(RocksDatabase.PGLOG, OmapWriter.key(onode, REMOVING)) != null;
         } catch (StoreException e) {
             return false; // the OSD reports the damaged group
         }
@@ -257,10 +239,8 @@ final class StoreConversion {
      * keys.
      */
     private static void delete(ObjectId object, byte[] record, RocksBatch batch) {
-        Onode onode;
-        try {
-            onode = RocksCatalog.decode(RocksDatabase.checked(record, object), object);
-        } catch (StoreException e) {
+        Onode onode = Onode.unlessDamaged(record);
+        if (onode == null) {
             return;
         }
         onode.eachStored((chunk, part) ->

@@ -1,12 +1,12 @@
 package io.spirula.osd.store.rocks;
 
 import io.spirula.common.encoding.Bytes;
-import io.spirula.common.encoding.MalformedInput;
 import io.spirula.common.pg.SnapSet;
 import io.spirula.osd.store.CollectionRange;
 import io.spirula.osd.store.ObjectStore;
 import io.spirula.osd.store.StoreException;
 import io.spirula.osd.store.disk.OmapPages;
+import io.spirula.osd.store.disk.RocksBatch;
 import io.spirula.osd.store.rocks.ReadablePairs.Gap;
 import io.spirula.osd.store.rocks.RocksCatalog.Ref;
 import java.io.IOException;
@@ -123,7 +123,7 @@ public final class StoreRebuild {
                 .isEmpty();
         List<Gap> lostObjects = ReadablePairs.each(old, RocksDatabase.OBJECTS, (key, record) -> {
             put(RocksDatabase.OBJECTS, key, record);
-            Onode onode = decode(record);
+            Onode onode = Onode.unlessDamaged(record);
             if (onode != null) {
                 onode.numbers().forEach(numbers::add);
                 if (needsIndex) {
@@ -159,7 +159,7 @@ public final class StoreRebuild {
         long count = 0;
         try (RocksIterator at = copy.db().newIterator(copy.families().get(RocksDatabase.OBJECTS))) {
             for (at.seekToFirst(); at.isValid(); at.next()) {
-                Onode onode = decode(at.value());
+                Onode onode = Onode.unlessDamaged(at.value());
                 if (onode != null
                         && !catalog.own().containsKey(Ref.of(at.key()))
                         && lacksPairs(RocksDatabase.OMAP, onode, gaps)) {
@@ -226,23 +226,11 @@ public final class StoreRebuild {
             return false;
         }
         try {
-            old.each(family, first, end, (key, value) -> {
-                put(family, key, value);
-                return true;
-            });
+            old.forEach(family, first, end, (key, value) -> put(family, key, value));
             return false;
         } catch (StoreException e) {
             e.requireDamage();
             return true;
-        }
-    }
-
-    /** Returns a decoded record, or null if it is damaged. */
-    private static @Nullable Onode decode(byte[] record) {
-        try {
-            return Onode.decode(RocksDatabase.checked(record, "a record"));
-        } catch (StoreException | MalformedInput e) {
-            return null;
         }
     }
 

@@ -12,14 +12,14 @@ import org.jspecify.annotations.Nullable;
  * Reads objects' blocks as all submitted transactions have left them. A block may still be on its way to the disk, or
  * be in the database or in the block file.
  */
-final class StoredBlocks implements BlockSource {
+final class StoredBlocks {
     private final RocksDatabase db;
     private final Pending pending;
     private final BlockIo io;
     private final RocksCommitter committer;
-    private final DirectReads directReads;
+    final DirectReads directReads;
     /** The blocks in the database that clients have read. */
-    private final BlockCache<Pending.BlockKey> cache;
+    final BlockCache<Pending.BlockKey> cache;
 
     /** Finds blocks in the database, on any thread. */
     private final ReadPlan.Finder latest;
@@ -29,7 +29,7 @@ final class StoredBlocks implements BlockSource {
 
     StoredBlocks(RocksDatabase db, Pending pending, BlockIo io, RocksCommitter committer, long cacheBytes) {
         cache = new BlockCache<>(cacheBytes);
-        directReads = db.reads().direct();
+        directReads = db.reads().direct;
         this.db = db;
         this.pending = pending;
         this.io = io;
@@ -45,11 +45,22 @@ final class StoredBlocks implements BlockSource {
     void settleOmap(long number) {
         long change = pending.omapChange(number);
         if (!committer.hasWritten(change)) {
-            db.reads().fromDisk(change, () -> {
-                committer.awaitWritten(change);
-                return null;
-            });
+            awaitWritten(change, change);
         }
+    }
+
+    /** Waits like {@link #settleOmap} until the database has all changes that were submitted. */
+    void settleAll() {
+        if (!committer.hasWritten(pending.newest())) {
+            awaitWritten(Pending.class, pending.newest());
+        }
+    }
+
+    private void awaitWritten(Object key, long change) {
+        db.reads().fromDisk(key, () -> {
+            committer.awaitWritten(change);
+            return null;
+        });
     }
 
     /** Returns the key of an object's block in the database. */
@@ -65,9 +76,8 @@ final class StoredBlocks implements BlockSource {
                 .array();
     }
 
-    @Override
-    public Bytes block(Onode onode, long chunk, int part) {
-        Pending.BlockKey key = keyOf(onode, chunk, part);
+    /** Returns a block that is stored in the database. Throws StoreException if it is damaged or missing. */
+    Bytes block(Pending.BlockKey key) {
         Bytes recent = pending.block(key);
         return recent != null ? recent : stored(reactors, key);
     }
@@ -137,9 +147,9 @@ final class StoredBlocks implements BlockSource {
     private void addBase(ReadPlan plan, Onode onode, long chunk, int from, int to, int at) {
         Place place = onode.place(chunk);
         if (place == null) {
-            stored(plan, keyOf(onode, chunk, BASE_PART), from, to, at);
+            stored(plan, keyOf(onode, chunk, Onode.BASE_PART), from, to, at);
         } else if (from < place.valid()) {
-            placed(plan, new ReadPlan.InFile(place, from, Math.min(to, place.valid()), at));
+            placed(plan, new ReadPlan.InFile(place, from, Math.min(to, place.valid()), at), null);
         }
     }
 
@@ -162,13 +172,19 @@ final class StoredBlocks implements BlockSource {
         if (recent == null) {
             plan.add(new ReadPlan.InDatabase(block, from, to, at));
         } else {
-            plan.add(BlockSource.part(recent, from, to), at);
+            plan.add(ReadPlan.part(recent, from, to), at);
         }
     }
 
-    @Override
-    public void placed(ReadPlan plan, ReadPlan.InFile piece) {
-        Bytes recent = pending.data(piece.place().slot());
+    /**
+     * Adds a piece of the block file to a plan: the bytes themselves if they are still being written, otherwise a read
+     * of the file.
+     *
+     * @param unsubmitted the slot's data if the transaction that is being built writes it
+     */
+    void placed(ReadPlan plan, ReadPlan.InFile piece, @Nullable Bytes unsubmitted) {
+        Bytes recent =
+                unsubmitted != null ? unsubmitted : pending.data(piece.place().slot());
         if (recent == null) {
             plan.add(piece);
         } else {
@@ -176,8 +192,8 @@ final class StoredBlocks implements BlockSource {
         }
     }
 
-    @Override
-    public Bytes execute(ReadPlan plan) {
+    /** Executes a plan. Within an attempt, throws NotInMemory if the bytes are not in memory. */
+    Bytes execute(ReadPlan plan) {
         return plan.isInMemory()
                 ? plan.execute(io, latest)
                 : (Bytes) Objects.requireNonNull(db.reads().fromDisk(plan.onDisk(), () -> plan.execute(io, latest)));
@@ -193,14 +209,6 @@ final class StoredBlocks implements BlockSource {
             return null;
         }
         return plan.executeCached(io, key -> directReads.time(() -> latest.find(key)));
-    }
-
-    BlockCache<Pending.BlockKey> cache() {
-        return cache;
-    }
-
-    DirectReads directReads() {
-        return directReads;
     }
 
     /**

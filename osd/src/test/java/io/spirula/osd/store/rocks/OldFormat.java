@@ -4,6 +4,7 @@ import io.spirula.common.encoding.Bytes;
 import io.spirula.osd.store.CollectionId;
 import io.spirula.osd.store.CollectionRanges;
 import io.spirula.osd.store.disk.DirectFile;
+import io.spirula.osd.store.disk.RocksBatch;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;

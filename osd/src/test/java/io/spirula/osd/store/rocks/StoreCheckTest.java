@@ -8,6 +8,7 @@ import io.spirula.common.types.ShardPgId;
 import io.spirula.osd.store.CollectionId;
 import io.spirula.osd.store.ObjectChange;
 import io.spirula.osd.store.Transaction;
+import io.spirula.osd.store.disk.RocksBatch;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;

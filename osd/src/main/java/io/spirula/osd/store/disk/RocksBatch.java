@@ -1,9 +1,7 @@
-package io.spirula.osd.store.rocks;
+package io.spirula.osd.store.disk;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Crc32c;
-import io.spirula.osd.store.disk.OmapPages;
-import io.spirula.osd.store.disk.PageChanges;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.Arrays;
@@ -28,13 +26,13 @@ public final class RocksBatch {
     private int size = HEADER;
     private int count;
 
-    RocksBatch(int firstSize) {
+    public RocksBatch(int firstSize) {
         this.firstSize = firstSize;
         array = new byte[firstSize];
     }
 
     /** Removes all records, so that the buffer serves another transaction. */
-    void clear() {
+    public void clear() {
         size = HEADER;
         count = 0;
         if (array.length > KEPT) {
@@ -42,17 +40,17 @@ public final class RocksBatch {
         }
     }
 
-    boolean isEmpty() {
+    public boolean isEmpty() {
         return count == 0;
     }
 
-    void put(int columnFamily, byte[] key, Bytes value) {
+    public void put(int columnFamily, byte[] key, Bytes value) {
         start(VALUE, columnFamily, key, value.size());
         append(value.backingArray(), value.backingOffset(), value.size());
     }
 
     /** Adds a value whose key is {@code prefix} in big-endian order, followed by {@code name}. */
-    void put(int columnFamily, long prefix, Bytes name, Bytes value) {
+    public void put(int columnFamily, long prefix, Bytes name, Bytes value) {
         tag(VALUE, columnFamily, Long.BYTES + name.size() + value.size() + 20);
         varint(Long.BYTES + name.size());
         ByteBuffer.wrap(array).putLong(size, prefix);
@@ -63,7 +61,7 @@ public final class RocksBatch {
     }
 
     /** Adds a value followed by its CRC32C. */
-    void putChecked(int columnFamily, byte[] key, Bytes value) {
+    public void putChecked(int columnFamily, byte[] key, Bytes value) {
         start(VALUE, columnFamily, key, value.size() + 4);
         int from = size;
         append(value.backingArray(), value.backingOffset(), value.size());
@@ -73,66 +71,46 @@ public final class RocksBatch {
         size += 4;
     }
 
-    void delete(int columnFamily, byte[] key) {
+    public void delete(int columnFamily, byte[] key) {
         tag(DELETION, columnFamily, key.length + 10);
         slice(key);
     }
 
-    void deleteRange(int columnFamily, byte[] first, byte[] last) {
+    public void deleteRange(int columnFamily, byte[] first, byte[] last) {
         tag(RANGE_DELETION, columnFamily, first.length + last.length + 20);
         slice(first);
         slice(last);
     }
 
     /** Deletes all keys that begin with {@code prefix} in big-endian order. */
-    void deleteAll(int columnFamily, long prefix) {
+    public void deleteAll(int columnFamily, long prefix) {
         deleteRange(columnFamily, OmapPages.start(prefix), OmapPages.start(prefix + 1));
     }
 
-    /** Returns a view that adds records for one column family. */
-    PageChanges.Batch in(int columnFamily) {
-        return new PageChanges.Batch() {
-            @Override
-            public void put(long number, Bytes name, Bytes value) {
-                RocksBatch.this.put(columnFamily, number, name, value);
-            }
-
-            @Override
-            public void delete(byte[] key) {
-                RocksBatch.this.delete(columnFamily, key);
-            }
-
-            @Override
-            public void deleteRange(byte[] first, byte[] end) {
-                RocksBatch.this.deleteRange(columnFamily, first, end);
-            }
-        };
-    }
-
     /** Adds the records of another batch, which is in RocksDB's format. */
-    void addAll(Bytes batch) {
+    public void addAll(Bytes batch) {
         count += batch.asReadOnlyBuffer().order(ByteOrder.LITTLE_ENDIAN).getInt(8);
         append(batch.backingArray(), batch.backingOffset() + HEADER, batch.size() - HEADER);
     }
 
     /** Returns the number of records. */
-    int count() {
+    public int count() {
         return count;
     }
 
     /** Returns the length of the batch in bytes. */
-    int size() {
+    public int size() {
         return size;
     }
 
     /** Returns the batch in RocksDB's format, without a copy. The result is valid until the batch changes. */
-    Bytes bytes() {
+    public Bytes bytes() {
         ByteBuffer.wrap(array, 8, 4).order(ByteOrder.LITTLE_ENDIAN).putInt(count);
         return Bytes.wrap(array, 0, size);
     }
 
     /** Returns a copy of the batch in RocksDB's format. */
-    byte[] toArray() {
+    public byte[] toArray() {
         return bytes().toArray();
     }
 
