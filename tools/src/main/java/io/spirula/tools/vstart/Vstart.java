@@ -1,5 +1,9 @@
 package io.spirula.tools.vstart;
 
+import java.nio.file.DirectoryNotEmptyException;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.AccessDeniedException;
 import io.spirula.common.config.ConfigException;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -41,7 +45,7 @@ public final class Vstart {
             err.println(e.getMessage());
             return 1;
         } catch (IOException e) {
-            err.println("vstart: " + e);
+            err.println("vstart: " + e.getMessage() + reason(e));
             return 1;
         } catch (InterruptedException e) {
             err.println("vstart: interrupted; the daemons that were started continue to run");
@@ -49,7 +53,15 @@ public final class Vstart {
         }
     }
 
-    private int run(FreePorts ports) throws IOException, InterruptedException {
+    /** Returns the reason that the message of an exception lacks, if it is only a path. */
+private static String reason(IOException e) { return switch (e) {
+case AccessDeniedException _ -> ": Permission denied";
+case NoSuchFileException _ -> ": No such file or directory";
+case FileAlreadyExistsException _ -> ": File exists";
+case DirectoryNotEmptyException _ -> ": Directory not empty";
+default -> ""; }; }
+
+private int run(FreePorts ports) throws IOException, InterruptedException {
         if (!arguments.verb().equals("start") && !folder.exists()) {
             throw new VstartException("vstart: no cluster in " + folder.root());
         }

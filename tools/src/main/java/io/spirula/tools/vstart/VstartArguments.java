@@ -1,5 +1,8 @@
 package io.spirula.tools.vstart;
 
+import java.nio.file.LinkOption;
+import java.nio.file.Files;
+import java.io.IOException;
 import io.spirula.tools.CommandLine;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -26,7 +29,7 @@ record VstartArguments(String verb, ClusterFolder folder, List<String> daemons, 
     private static final int MOST_DAEMONS = 26;
 
     /** Parses the command line. Throws VstartException if it is invalid. */
-    static VstartArguments parse(String[] args) {
+    static VstartArguments parse(String[] args) throws IOException {
         if (args.length == 0 || !VERBS.contains(args[0])) {
             throw new VstartException(USAGE.stripTrailing());
         }
@@ -56,9 +59,20 @@ record VstartArguments(String verb, ClusterFolder folder, List<String> daemons, 
         if (dir == null) {
             throw new VstartException("vstart: name the folder of the cluster with --dir");
         }
-        Path root = Path.of(dir).toAbsolutePath().normalize();
-        return new VstartArguments(args[0], new ClusterFolder(root), daemons, options);
-    }
+        Path root = realFolder(Path.of(dir).toAbsolutePath().normalize());
+        return new VstartArguments(args[0], new ClusterFolder(root), daemons, options); }
+
+/**
+ * Resolves the links in the path of a folder that need not exist yet. Daemons are recognized by the path in their command lines, so a folder must have only one.
+ */
+private static Path realFolder(Path path) throws IOException {
+Path parent = path.getParent();
+if (parent == null || Files.isDirectory(path)) { return path.toRealPath(); }
+Path real = realFolder(parent).resolve(path.getFileName());
+if (Files.isSymbolicLink(real) && Files.notExists(real)) { return realFolder(real.resolveSibling(Files.readSymbolicLink(real))); }
+if (Files.exists(real, LinkOption.NOFOLLOW_LINKS)) { throw new VstartException("vstart: " + path + " is not a folder"); }
+return real;
+}
 
     /**
      * Returns the parameters of a new cluster. Throws VstartException for values out of range.
