@@ -16,9 +16,8 @@ record RadosArguments(List<String> words, Map<String, String> values, Set<String
 
     private static final Set<String> VALUED = Set.of("""
             --block-size --concurrent-ios --format --input-file --lock-cookie --lock-description --lock-duration
-            --lock-tag --lock-type --max-objects --namespace --obj-name-file --object-locator --object-size --offset
-            --omap-key-file --pgid --pool --prefix --run-name --snap --snapid --target-locator --target-nspace
-            --target-pool
+            --lock-tag --lock-type --max-objects --namespace --object-locator --object-size --offset --pool --prefix
+            --run-name --snap --snapid --target-locator --target-nspace --target-pool
             """.split("\\s+"));
 
     private static final Set<String> FLAGS = Set.of("""
@@ -27,14 +26,17 @@ record RadosArguments(List<String> words, Map<String, String> values, Set<String
             --yes-i-really-really-mean-it
             """.split("\\s+"));
 
-    static RadosArguments parse(List<String> arguments) {
+    /** Options of stock's command that choose objects or keys. If they were ignored, commands would act on others. */
+private static final Set<String> UNSUPPORTED = Set.of("--obj-name-file", "--omap-key-file", "--pgid");
+
+static RadosArguments parse(List<String> arguments) {
         Map<String, String> values = new HashMap<>();
         Set<String> flags = new HashSet<>();
         CommandLine line =
                 new CommandLine(arguments, option -> new CommandFailed("Option " + option + " requires an argument."));
         List<String> words = line.parse(word -> {
             String option = usualSpelling(line.name());
-            if (VALUED.contains(option)) {
+            if (UNSUPPORTED.contains(option.replace('_', '-'))) { throw new CommandFailed("rados: " + option + " is not supported"); } else if (VALUED.contains(option)) {
                 values.put(option.substring("--".length()), line.value());
             } else if (FLAGS.contains(word)) {
                 flags.add(word);

@@ -1,5 +1,7 @@
 package io.spirula.tools.rados;
 
+import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.ParameterizedTest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.common.encoding.Bytes;
@@ -96,4 +98,11 @@ class RadosCommandTest {
         data[8000] = 0;
         assertThat(objects.matches(3, Bytes.wrap(data))).isFalse();
     }
+
+@ParameterizedTest
+@ValueSource(strings = {"--pgid", "--omap-key-file", "--obj-name-file", "--obj_name_file"})
+void anUnsupportedChoiceOfObjectsOrKeysIsRefused(String option) {
+assertThat(run("rm", option, "x", "object")).isEqualTo(1);
+assertThat(err).hasToString("rados: " + option + " is not supported\n");
+}
 }
