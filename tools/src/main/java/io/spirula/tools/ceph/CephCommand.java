@@ -123,16 +123,16 @@ public final class CephCommand {
             if (options.watch != null && !options.help) {
                 return watch(rados, link, options.watch);
             }
-            boolean told = !target.equals(CommandTarget.MONITORS);
+            List<CommandTarget> targets = link.expand(target);
+boolean told = !target.equals(CommandTarget.MONITORS);
             boolean asks = told && words.equals(List.of("help"));
-            if (options.help || asks) {
+            if (options.help || asks) { if (targets.isEmpty()) { throw new CommandFailed(Errno.ENOENT, "Error ENOENT: there is no " + target); }
                 String whose =
                         !told ? "Monitor commands:" : "Tell " + target.service() + " commands" + (asks ? "" : ":");
                 CephHelp.heading(whose, out);
-                return CephHelp.extended(descriptions(link, target), asks ? List.of() : words, out);
+                return CephHelp.extended(descriptions(link, targets.getFirst()), asks ? List.of() : words, out);
             }
             int last = 0;
-            List<CommandTarget> targets = link.expand(target);
             for (CommandTarget one : targets) {
                 int code = run(link, one, words, targets.size() > 1);
                 last = code != 0 ? code : last;
