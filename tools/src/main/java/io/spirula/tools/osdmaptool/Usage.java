@@ -42,9 +42,10 @@ final class Usage {
            --save                  write modified osdmap with upmap or crush-adjust changes
         """;
 
-    /** The options that stock's tool does not have. */
+    /** The differences from stock's tool. */
     static final String OURS = """
            --apply-incremental <file> -o <out> apply an incremental map to <mapfilename>, writing the next epoch to <out>
+         The options --upmap* are not supported: use 'ceph balancer' instead.
         """;
 
     private Usage() {}

@@ -211,4 +211,9 @@ class OsdMapToolTest {
         assertThat(result.err).contains(complaint);
         assertThat(folder.resolve("new")).doesNotExist();
     }
+
+@Test void theHelpNamesTheOptionsThatAreRefused() {
+assertThat(run("--help").out).contains("\n The options --upmap* are not supported");
+assertThat(run("map", "--upmap", "-").err).isEqualTo("osdmaptool: --upmap is not supported\n");
+}
 }
