@@ -1,5 +1,6 @@
 package io.spirula.librados;
 
+import io.spirula.common.msgr.MessengerFactory;
 import io.spirula.common.encoding.DataBuffers;
 import io.spirula.common.env.Reactor;
 import io.spirula.common.msgr.netty.NettyMessenger;
@@ -15,11 +16,11 @@ import java.util.random.RandomGenerator;
  * @see RadosBuilder#environment
  */
 public final class RadosEnvironment {
-    final RadosInternals.Messengers messengers;
+    final MessengerFactory messengers;
     private final Reactor reactor;
     private final RandomGenerator random;
 
-    RadosEnvironment(Reactor reactor, RandomGenerator random, RadosInternals.Messengers messengers) {
+    RadosEnvironment(Reactor reactor, RandomGenerator random, MessengerFactory messengers) {
         this.reactor = reactor;
         this.random = random;
         this.messengers = messengers;
@@ -35,8 +36,7 @@ public final class RadosEnvironment {
         return new RadosEnvironment(
                 reactor,
                 random,
-                (self, options, auth) ->
-                        new NettyMessenger(reactor, self, options.withLentData(buffers), auth, null, random));
+                NettyMessenger.factory(reactor, random).adjusted(o -> o.withLentData(buffers)));
     }
 
     public Reactor reactor() {

@@ -1,5 +1,6 @@
 package io.spirula.librados;
 
+import io.spirula.common.msgr.MessengerFactory;
 import io.spirula.common.auth.AuthClient;
 import io.spirula.common.auth.Keyring;
 import io.spirula.common.auth.UnknownKeyType;
@@ -37,11 +38,7 @@ public final class RadosInternals {
 
     private RadosInternals() {}
 
-    /** Creates messengers on an environment's reactor. */
-    @FunctionalInterface
-    public interface Messengers {
-        Messenger make(EntityId self, MessengerOptions options, AuthClient auth);
-    }
+    
 
     /** Connects with a configuration that has been read already. Throws RadosException, ConfigException. */
     public static Rados connect(Config config) {
@@ -56,7 +53,7 @@ public final class RadosInternals {
         return Rados.connect(config, environment, null);
     }
 
-    public static RadosEnvironment environment(Reactor reactor, RandomGenerator random, Messengers messengers) {
+    public static RadosEnvironment environment(Reactor reactor, RandomGenerator random, MessengerFactory messengers) {
         return new RadosEnvironment(reactor, random, messengers);
     }
 

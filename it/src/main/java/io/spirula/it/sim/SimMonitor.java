@@ -83,7 +83,7 @@ public final class SimMonitor {
                 random,
                 store,
                 this::commit,
-                new Messengers(network, host),
+                network.messengers(host),
                 blueprint.config(new EntityName(EntityType.MON, name())),
                 Map.of("hostname", host.name()));
         MonDaemon started = new MonDaemon(name(), env);
@@ -145,17 +145,5 @@ public final class SimMonitor {
         daemon = run();
     }
 
-    private record Messengers(SimNetwork network, SimHost host) implements MessengerFactory {
-        @Override
-        public Messenger monitor(int rank, AuthClient client, AuthServer server) {
-            return new SimMessenger(
-                    network, host, new EntityId(EntityType.MON, rank), MessengerOptions.mon(), client, server);
-        }
-
-        @Override
-        public Messenger manager(AuthClient client, AuthServer server) {
-            return new SimMessenger(
-                    network, host, new EntityId(EntityType.MGR, 4099), MessengerOptions.mon(), client, server);
-        }
-    }
+    
 }

@@ -1,5 +1,6 @@
 package io.spirula.it.sim;
 
+import io.spirula.common.msgr.MessengerFactory;
 import io.spirula.common.message.Message;
 import io.spirula.common.types.EntityAddr;
 import io.spirula.librados.RadosEnvironment;
@@ -84,8 +85,9 @@ public final class SimNetwork {
         return RadosInternals.environment(
                 host,
                 simulation.newRandom(),
-                (self, options, auth) -> new SimMessenger(this, host, self, options, auth, null));
-    }
+                messengers(host)); }
+
+public MessengerFactory messengers(SimHost host) { return (self, options, client, server) -> new SimMessenger(this, host, self, options, client, server); }
 
     /** Returns whether a message from a host is on its way, or waits for a connection. */
     public boolean isSending(SimHost from) {

@@ -201,7 +201,7 @@ public final class SimOsd {
                 host,
                 random,
                 store,
-                this::messenger,
+                network.messengers(host), MessengerOptions.osd(),
                 MonInfo.unnamed(blueprint.monitors()),
                 MonClientSettings.of(config),
                 blueprint.authSettings(ClusterBlueprint.osdName(id)),
@@ -289,12 +289,5 @@ public final class SimOsd {
         daemon = run();
     }
 
-    private Messenger messenger(OsdMessengers.Role role, AuthClient client, @Nullable AuthServer server) {
-        MessengerOptions options = switch (role) {
-            case CLIENTS, CLUSTER -> MessengerOptions.osd();
-            case HEARTBEAT_SERVER -> MessengerOptions.osdHeartbeat(true);
-            case HEARTBEAT_CLIENT -> MessengerOptions.osdHeartbeat(false);
-        };
-        return new SimMessenger(network, host, new EntityId(EntityType.OSD, id), options, client, server);
-    }
+    
 }

@@ -1,5 +1,6 @@
 package io.spirula.mds.daemon;
 
+import io.spirula.common.msgr.MessengerFactory;
 import io.spirula.common.admin.AdminCommands;
 import io.spirula.common.auth.AuthClient;
 import io.spirula.common.auth.AuthServer;
@@ -71,10 +72,7 @@ public final class MdsDaemon implements Dispatcher, MonClientListener, MetadataP
     private static final Duration FAREWELL = Duration.ofSeconds(2);
     private static final Duration TICK = Duration.ofSeconds(1);
 
-    /** Creates the daemon's messenger on its reactor. */
-    public interface Messengers {
-        Messenger make(EntityId self, MessengerOptions options, AuthClient client, AuthServer server);
-    }
+    
 
     /**
      * The dependencies of a metadata server.
@@ -87,7 +85,7 @@ public final class MdsDaemon implements Dispatcher, MonClientListener, MetadataP
             long heapBytes,
             Reactor reactor,
             RandomGenerator random,
-            Messengers messengers,
+            MessengerFactory messengers,
             EntityAddr address,
             List<MonInfo> monitors,
             AuthSettings auth,

@@ -89,8 +89,7 @@ public final class MdsMain {
                     Runtime.getRuntime().maxMemory(),
                     reactor,
                     random,
-                    (self, messenger, client, server) -> new NettyMessenger(
-                            reactor, self, messenger.withPorts(HostAddresses.ports(config)), client, server, random),
+                    NettyMessenger.factory(reactor, random).adjusted(o -> o.withPorts(HostAddresses.ports(config))),
                     address,
                     monitors,
                     AuthSettings.configured(EntityType.MDS, config),

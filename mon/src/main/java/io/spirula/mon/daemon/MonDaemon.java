@@ -1,5 +1,8 @@
 package io.spirula.mon.daemon;
 
+import io.spirula.common.types.EntityId;
+import io.spirula.common.msgr.MessengerOptions;
+import io.spirula.common.msgr.MessengerFactory;
 import io.spirula.common.auth.AuthSettings;
 import io.spirula.common.auth.Keyring;
 import io.spirula.common.auth.MonAuthClient;
@@ -195,7 +198,8 @@ public final class MonDaemon {
                 env.random());
         MonAuthClient authClient =
                 new MonAuthClient(settings, new EntityName(EntityType.MON, ""), auth.keyServer(), env.random());
-        messenger = env.messengers().monitor(initialMap.rank(name), authClient, authServer);
+        EntityId self = new EntityId(EntityType.MON, initialMap.rank(name));
+messenger = env.messengers().make(self, MessengerOptions.mon(), authClient, authServer);
         QuorumMember quorum = QuorumMember.of(name, addrs, env, monmap, paxos, messenger, new QuorumListener());
         membership = quorum.membership();
         membership.hints(stored.members().stream()

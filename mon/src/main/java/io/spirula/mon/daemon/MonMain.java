@@ -111,12 +111,13 @@ public final class MonMain {
         NettyReactor reactor = NettyReactor.start("mon", program::die);
         CommitThread commits = new CommitThread(store, reactor, program::failed);
         RandomGenerator random = new SecureRandom();
-        MonDaemon.Env env = new MonDaemon.Env(
+        PortRange ports = HostAddresses.ports(options.config());
+MonDaemon.Env env = new MonDaemon.Env(
                 reactor,
                 random,
                 store,
                 commits,
-                new NettyMessengers(reactor, HostAddresses.ports(options.config()), random),
+                NettyMessenger.factory(reactor, random).adjusted(o -> o.withPorts(ports)),
                 config,
                 metadata());
         try {
@@ -161,23 +162,5 @@ public final class MonMain {
         return facts;
     }
 
-    private record NettyMessengers(NettyReactor reactor, PortRange ports, RandomGenerator random)
-            implements MessengerFactory {
-        @Override
-        public Messenger monitor(int rank, AuthClient client, AuthServer server) {
-            return new NettyMessenger(
-                    reactor, new EntityId(EntityType.MON, rank), MessengerOptions.mon(), client, server, random);
-        }
-
-        @Override
-        public Messenger manager(AuthClient client, AuthServer server) {
-            return new NettyMessenger(
-                    reactor,
-                    new EntityId(EntityType.MGR, 4099),
-                    MessengerOptions.mon().withPorts(ports),
-                    client,
-                    server,
-                    random);
-        }
-    }
+    
 }

@@ -1,5 +1,6 @@
 package io.spirula.mon.daemon;
 
+import io.spirula.common.msgr.MessengerOptions;
 import io.spirula.common.admin.AdminCommands;
 import io.spirula.common.auth.AuthSettings;
 import io.spirula.common.auth.MonAuthClient;
@@ -94,7 +95,8 @@ final class ResidentManager {
         AuthSettings settings = AuthSettings.configured(EntityType.MGR, env.config());
         ServiceAuthServer authServer =
                 new ServiceAuthServer(settings, services.auth().keyServer(), env.random());
-        messenger = env.messengers().manager(authClient, authServer);
+        EntityId self = new EntityId(EntityType.MGR, GLOBAL_ID);
+messenger = env.messengers().make(self, MessengerOptions.mon(), authClient, authServer);
         messenger.setDispatcher(role);
         messenger.countIn(traffic);
         balancer = new Balancer(
@@ -108,7 +110,7 @@ final class ResidentManager {
         pgNumSteps = new PgNumSteps(services.osdmap(), services.pgMap(), config, env.clock());
         server = new ManagementServer(services, config, commands, env.reactor(), env.random());
         log = services.log()
-                .client(config.name(), () -> new EntityId(EntityType.MGR, GLOBAL_ID), messenger::addrs, env.reactor());
+                .client(config.name(), () -> self, messenger::addrs, env.reactor());
     }
 
     /** Adds the commands of {@code ceph tell mgr}. Source: mgr/ClusterState.cc and mgr/MgrStandby.cc. */

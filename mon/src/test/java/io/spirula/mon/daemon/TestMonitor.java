@@ -90,17 +90,7 @@ final class TestMonitor {
                     store.apply(t);
                     reactor.execute(done);
                 },
-                new MessengerFactory() {
-                    @Override
-                    public Messenger monitor(int rank, AuthClient client, AuthServer server) {
-                        return new FakeMessenger(true);
-                    }
-
-                    @Override
-                    public Messenger manager(AuthClient client, AuthServer server) {
-                        return new FakeMessenger(false);
-                    }
-                },
+                (self, options, client, server) -> new FakeMessenger(self.type() == EntityType.MON),
                 Config.of(new EntityName(EntityType.MON, "a"), conf),
                 Map.of("hostname", "here"));
     }

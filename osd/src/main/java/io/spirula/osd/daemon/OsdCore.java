@@ -1,5 +1,7 @@
 package io.spirula.osd.daemon;
 
+import io.spirula.common.msgr.MessengerOptions;
+import io.spirula.common.msgr.MessengerFactory;
 import io.spirula.common.auth.ClientAuth;
 import io.spirula.common.auth.ServiceAuthServer;
 import io.spirula.common.config.Live;
@@ -59,15 +61,15 @@ final class OsdCore {
         EntityName name = new EntityName(EntityType.OSD, Integer.toString(whoami));
         ClientAuth auth = new ClientAuth(env.auth(), name, env.keyring(), SERVICES, random, reactor.clock());
         ServiceAuthServer server = new ServiceAuthServer(env.auth(), auth.rotatingKeys(), random);
-        OsdMessengers m = env.messengers();
-        network = new OsdNetwork(
-                m.make(OsdMessengers.Role.CLIENTS, auth, server),
-                m.make(OsdMessengers.Role.CLUSTER, auth, server),
-                m.make(OsdMessengers.Role.HEARTBEAT_SERVER, auth, server),
-                m.make(OsdMessengers.Role.HEARTBEAT_SERVER, auth, server),
-                m.make(OsdMessengers.Role.HEARTBEAT_CLIENT, auth, null));
-        monitors = new MonClient(env.monClient(), env.monitors(), reactor, random, network.clients(), auth, session);
         EntityId id = new EntityId(EntityType.OSD, whoami);
+MessengerFactory m = env.messengers();
+        network = new OsdNetwork(
+                m.make(id, env.clientOptions(), auth, server),
+                m.make(id, MessengerOptions.osd(), auth, server),
+                m.make(id, MessengerOptions.osdHeartbeat(true), auth, server),
+                m.make(id, MessengerOptions.osdHeartbeat(true), auth, server),
+                m.make(id, MessengerOptions.osdHeartbeat(false), auth, null));
+        monitors = new MonClient(env.monClient(), env.monitors(), reactor, random, network.clients(), auth, session);
         clusterLog = new ClusterLogClient(
                 name, () -> id, network.clients()::addrs, reactor, ClusterLogClient.GATHER, monitors);
 

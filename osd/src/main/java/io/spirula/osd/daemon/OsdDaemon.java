@@ -1,5 +1,7 @@
 package io.spirula.osd.daemon;
 
+import io.spirula.common.msgr.MessengerOptions;
+import io.spirula.common.msgr.MessengerFactory;
 import io.spirula.common.auth.AuthSettings;
 import io.spirula.common.auth.Keyring;
 import io.spirula.common.command.CommandTable;
@@ -45,6 +47,7 @@ public final class OsdDaemon {
     /**
      * The dependencies of an OSD.
      *
+     * @param clientOptions the options of the messenger for clients, monitors and the manager
      * @param locationHook runs crush_location_hook
      * @param failed called once, with a message for the operator, if the OSD cannot continue
      */
@@ -53,7 +56,7 @@ public final class OsdDaemon {
             Reactor reactor,
             RandomGenerator random,
             ObjectStore store,
-            OsdMessengers messengers,
+            MessengerFactory messengers, MessengerOptions clientOptions,
             List<MonInfo> monitors,
             MonClientSettings monClient,
             AuthSettings auth,

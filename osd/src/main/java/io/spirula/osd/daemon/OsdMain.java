@@ -269,12 +269,12 @@ public final class OsdMain {
                     keepsNothing() ? memory(reactor) : openStore(folder.resolve("store"), reactor, program::failed);
             MemoryTarget.follow(placed, folder);
             RandomGenerator random = new SecureRandom();
-            OsdDaemon.Env env = new OsdDaemon.Env(
+            PortRange ports = HostAddresses.ports(placed); DataBuffers buffers = DataBuffers.create(); OsdDaemon.Env env = new OsdDaemon.Env(
                     withFacts(placed, device, metrics),
                     reactor,
                     random,
                     store,
-                    messengers(reactor, HostAddresses.ports(placed), random),
+                    NettyMessenger.factory(reactor, random).adjusted(o -> o.withPorts(ports).withLentData(buffers)), clients(),
                     monitors,
                     MonClientSettings.of(placed),
                     AuthSettings.configured(EntityType.OSD, placed),
@@ -410,19 +410,5 @@ public final class OsdMain {
         return options.withHeldMax(bytes, (int) Math.min(Integer.MAX_VALUE, messages));
     }
 
-    private OsdMessengers messengers(NettyReactor reactor, PortRange ports, RandomGenerator random) {
-        MessengerOptions clients = clients();
-        DataBuffers buffers = DataBuffers.create();
-        EntityId self = new EntityId(EntityType.OSD, settings.whoami());
-        return (role, client, server) -> {
-            MessengerOptions options = switch (role) {
-                case CLIENTS -> clients;
-                case CLUSTER -> MessengerOptions.osd();
-                case HEARTBEAT_SERVER -> MessengerOptions.osdHeartbeat(true);
-                case HEARTBEAT_CLIENT -> MessengerOptions.osdHeartbeat(false);
-            };
-            return new NettyMessenger(
-                    reactor, self, options.withPorts(ports).withLentData(buffers), client, server, random);
-        };
-    }
+    
 }

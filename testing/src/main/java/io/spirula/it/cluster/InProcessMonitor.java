@@ -61,7 +61,7 @@ final class InProcessMonitor {
                             current.apply(transaction);
                             reactor.execute(durable);
                         },
-                        new Messengers(reactor, random),
+                        NettyMessenger.factory(reactor, random),
                         blueprint.config(new EntityName(EntityType.MON, name)),
                         metadata));
         started.start();
@@ -92,19 +92,5 @@ final class InProcessMonitor {
         return daemon != null && daemon.services().quorum().get().state() == MonState.LEADER;
     }
 
-    private record Messengers(NettyReactor reactor, RandomGenerator random) implements MessengerFactory {
-        @Override
-        public Messenger monitor(int rank, AuthClient client, AuthServer server) {
-            return make(new EntityId(EntityType.MON, rank), client, server);
-        }
-
-        @Override
-        public Messenger manager(AuthClient client, AuthServer server) {
-            return make(new EntityId(EntityType.MGR, 4099), client, server);
-        }
-
-        private Messenger make(EntityId self, AuthClient client, AuthServer server) {
-            return new NettyMessenger(reactor, self, MessengerOptions.mon(), client, server, random);
-        }
-    }
+    
 }

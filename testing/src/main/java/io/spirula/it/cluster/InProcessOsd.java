@@ -72,7 +72,7 @@ final class InProcessOsd {
                 reactor,
                 random,
                 opened,
-                new Messengers(id, reactor, random),
+                NettyMessenger.factory(reactor, random), MessengerOptions.osd(),
                 MonInfo.unnamed(blueprint.monitors()),
                 MonClientSettings.of(config),
                 blueprint.authSettings(name),
@@ -102,15 +102,5 @@ final class InProcessOsd {
         });
     }
 
-    private record Messengers(int id, NettyReactor reactor, RandomGenerator random) implements OsdMessengers {
-        @Override
-        public Messenger make(Role role, AuthClient client, @Nullable AuthServer server) {
-            MessengerOptions options = switch (role) {
-                case CLIENTS, CLUSTER -> MessengerOptions.osd();
-                case HEARTBEAT_SERVER -> MessengerOptions.osdHeartbeat(true);
-                case HEARTBEAT_CLIENT -> MessengerOptions.osdHeartbeat(false);
-            };
-            return new NettyMessenger(reactor, new EntityId(EntityType.OSD, id), options, client, server, random);
-        }
-    }
+    
 }

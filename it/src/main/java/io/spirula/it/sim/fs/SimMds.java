@@ -97,8 +97,7 @@ final class SimMds {
                 Long.MAX_VALUE,
                 host,
                 random,
-                (self, options, client, server) ->
-                        new SimMessenger(cluster.network(), host, self, options, client, server),
+                cluster.network().messengers(host),
                 address,
                 MonInfo.unnamed(cluster.blueprint().monitors()),
                 cluster.blueprint().authSettings(config.name()),
