@@ -1,5 +1,7 @@
 package io.spirula.common.admin;
 
+import java.util.Map;
+
 /** The release of Ceph that daemons report. Peers and tools use it to decide which requests are possible. */
 public final class CephRelease {
     public static final String VERSION = "16.2.15";
@@ -10,5 +12,8 @@ public final class CephRelease {
     /** The version line that the command-line tools print. */
     public static final String OF_COMMANDS = "ceph version " + VERSION + " (spirula) " + NAME + " (stable)";
 
-    private CephRelease() {}
+    /** The entries about the release in a daemon's metadata. */
+public static final Map<String, String> METADATA = Map.of("ceph_release", NAME, "ceph_version", LONG, "ceph_version_short", VERSION);
+
+private CephRelease() {}
 }

@@ -33,7 +33,7 @@ class MkfsPowerCutTest {
         Path conf = configure(temp, data);
         try (SmallDisk disk = SmallDisk.mount(temp, data, 256)) {
             Files.createDirectories(data.resolve("mon"));
-            assertThat(MonMain.run(List.of("--mkfs", "-i", "a", "-c", conf.toString()), DaemonLog.NONE))
+            assertThat(MonMain.run(List.of("--mkfs", "-i", "a", "-c", conf.toString()), DaemonLog.NONE, daemon -> {}))
                     .isZero();
             try (SmallDisk cut = disk.afterPowerCut(Files.createDirectories(after.resolve("mon")))) {
                 RocksKeyValueStore.open(cut.folder().resolve("mon/store.db")).close();

@@ -78,9 +78,7 @@ public final class MdsMain {
         NettyReactor reactor = NettyReactor.start("mds", program::die);
         try (MetricsPage metrics = new MetricsPage(config, address.host())) {
             SortedMap<String, String> facts = HostFacts.collect();
-            facts.put("ceph_release", "pacific");
-            facts.put("ceph_version", CephRelease.LONG);
-            facts.put("ceph_version_short", CephRelease.VERSION);
+            facts.putAll(CephRelease.METADATA);
             if (!metrics.address().isEmpty()) {
                 facts.put(MetricsText.PAGE_ADDRESS, metrics.address());
             }

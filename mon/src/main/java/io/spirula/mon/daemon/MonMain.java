@@ -45,22 +45,11 @@ public final class MonMain {
     private static final String INJECT = "--inject-monmap";
     private static final Set<String> OWN_OPTIONS = Set.of("--monmap", EXTRACT, INJECT);
 
-    private final DaemonProgram program = new DaemonProgram("ceph-mon", Set.of(StoreFailure.class));
+    private MonMain() {}
 
-    private final Consumer<MonDaemon> clients;
+    
 
-    private MonMain(Consumer<MonDaemon> clients) {
-        this.clients = clients;
-    }
-
-    public static void main(String[] args) {
-        System.exit(run(List.of(args), DaemonLog.NONE));
-    }
-
-    /** Runs the program without tasks for rbd images and without subvolumes, and returns its exit code. */
-    public static int run(List<String> args, DaemonLog log) {
-        return run(args, log, daemon -> {});
-    }
+    
 
     /**
      * Runs the program and returns its exit code.
@@ -68,8 +57,7 @@ public final class MonMain {
      * @param clients gives the manager its access to rbd images and to subvolumes
      */
     public static int run(List<String> args, DaemonLog log, Consumer<MonDaemon> clients) {
-        MonMain main = new MonMain(clients);
-        return main.program.run(() -> {
+        DaemonProgram program = new DaemonProgram("ceph-mon", Set.of(StoreFailure.class)); return program.run(() -> {
             DaemonOptions options = DaemonOptions.parse(args, EntityType.MON, OWN_OPTIONS, System.getenv());
             String name = options.config().name().id();
             if (name.isEmpty() || options.config().name().type() != EntityType.MON) {
@@ -92,7 +80,7 @@ public final class MonMain {
                 }
                 return 0;
             }
-            return main.serve(options, name, folder, log);
+            return serve(program, options.config(), folder, log, clients);
         });
     }
 
@@ -103,15 +91,14 @@ public final class MonMain {
         }
     }
 
-    private int serve(DaemonOptions options, String name, Path folder, DaemonLog log) throws InterruptedException {
+    private static int serve(DaemonProgram program, Config given, Path folder, DaemonLog log, Consumer<MonDaemon> clients) throws InterruptedException { String name = given.name().id();
         program.heedSignals(log);
         RocksKeyValueStore store = RocksKeyValueStore.open(folder.resolve("store.db"));
-        boolean isPlaced = MonDaemon.isPlaced(store, name);
-        Config config = isPlaced ? options.config() : HostAddresses.withPublic(options.config());
+        Config config = MonDaemon.isPlaced(store, name) ? given : HostAddresses.withPublic(given);
         NettyReactor reactor = NettyReactor.start("mon", program::die);
         CommitThread commits = new CommitThread(store, reactor, program::failed);
         RandomGenerator random = new SecureRandom();
-        PortRange ports = HostAddresses.ports(options.config());
+        PortRange ports = HostAddresses.ports(given);
 MonDaemon.Env env = new MonDaemon.Env(
                 reactor,
                 random,
@@ -152,9 +139,7 @@ MonDaemon.Env env = new MonDaemon.Env(
     /** Returns the properties of the monitor and its host, as {@code ceph mon metadata} shows them. */
     public static Map<String, String> metadata() {
         Map<String, String> facts = HostFacts.collect();
-        facts.put("ceph_release", "pacific");
-        facts.put("ceph_version", CephRelease.LONG);
-        facts.put("ceph_version_short", CephRelease.VERSION);
+        facts.putAll(CephRelease.METADATA);
         facts.put("compression_algorithms", "none");
         facts.put("device_ids", "");
         facts.put("device_paths", "");

@@ -36,7 +36,7 @@ class MonKeyringTest {
                 "--public-addr=127.0.0.1",
                 "--mon-data=" + folder.resolve("mon"),
                 "--keyring=" + keyring);
-        assertThat(MonMain.run(words, DaemonLog.NONE)).isZero();
+        assertThat(MonMain.run(words, DaemonLog.NONE, daemon -> {})).isZero();
     }
 
     @Test

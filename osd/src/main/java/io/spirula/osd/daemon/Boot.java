@@ -246,9 +246,7 @@ final class Boot {
         m.put("hb_front_addr", core.network.heartbeatFront().addrs().toString());
         m.put("hb_back_addr", core.network.heartbeatBack().addrs().toString());
         m.put("osd_objectstore", core.settings.objectStore());
-        m.put("ceph_release", CephRelease.NAME);
-        m.put("ceph_version", CephRelease.LONG);
-        m.put("ceph_version_short", CephRelease.VERSION);
+        m.putAll(CephRelease.METADATA);
         m.put("default_device_class", core.settings.deviceClass());
         String rotational = core.settings.isRotating() ? "1" : "0";
         m.put("rotational", rotational);

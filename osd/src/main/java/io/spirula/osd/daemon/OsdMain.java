@@ -75,7 +75,7 @@ public final class OsdMain {
     private final DaemonOptions options;
     private final Config config;
     private final OsdSettings settings;
-    private final Path folder;
+    private final Path folder; private final Path disk;
     private final MemoryTarget memory;
     private int rebuilds;
 
@@ -84,7 +84,7 @@ public final class OsdMain {
         this.options = options;
         config = options.config();
         folder = Path.of(config.string("osd_data", "/var/lib/ceph/osd/$cluster-$id"));
-        settings = OsdSettings.of(config, HostName.brief(), Map.of());
+        disk = folder.resolve("store"); settings = OsdSettings.of(config, HostName.brief(), Map.of());
         memory = MemoryTarget.read(config, folder);
     }
 
@@ -109,9 +109,7 @@ public final class OsdMain {
         return keepsNothing() ? config : config.withDefaults(Map.of("osd_class", device.type()));
     }
 
-    public static void main(String[] args) {
-        System.exit(run(List.of(args), DaemonLog.NONE));
-    }
+    
 
     /** Runs the program and returns the exit code. */
     public static int run(List<String> args, DaemonLog log) {
@@ -170,14 +168,13 @@ public final class OsdMain {
     }
 
     private void makeOnDisk(Uuid cluster, Uuid fsid) throws InterruptedException {
-        Path disk = folder.resolve("store");
         if (!Files.isDirectory(disk)) {
             RocksStore.create(disk);
         }
         NettyReactor reactor = NettyReactor.start("mkfs");
         CountDownLatch durable = new CountDownLatch(1);
         try {
-            ObjectStore store = openStore(disk, reactor, why -> {
+            ObjectStore store = openStore( reactor, why -> {
                 program.failed(why);
                 durable.countDown();
             });
@@ -195,12 +192,11 @@ public final class OsdMain {
 
     /** Checks the integrity of the store, as ceph-bluestore-tool fsck does for BlueStore. */
     private int checkStore() {
-        Path disk = folder.resolve("store");
         StoreCheck.Result result;
         try {
             result = StoreCheck.run(disk, System.out::println);
         } catch (StoreException e) {
-            throw e.kind() == StoreException.Kind.DAMAGED ? forPeople(disk, e) : e;
+            throw e.kind() == StoreException.Kind.DAMAGED ? forPeople( e) : e;
         }
         System.out.println("fsck " + (result.problems() == 0 ? "success" : "found " + result.problems() + " problems")
                 + ": " + result.objects() + " objects, " + result.blocks() + " blocks of " + result.bytes()
@@ -214,7 +210,6 @@ public final class OsdMain {
             throw new OsdException("there is no OSD in " + folder + ": make one with --mkfs");
         }
         program.heedSignals(log);
-        Path disk = folder.resolve("store");
         for (; ; rebuilds++) {
             try {
                 runDaemon(log);
@@ -222,10 +217,10 @@ public final class OsdMain {
             } catch (RuntimeException e) {
                 if (!leadsToRebuild(e)) {
                     throw e instanceof StoreException why && why.kind() == StoreException.Kind.DAMAGED
-                            ? forPeople(disk, why)
+                            ? forPeople( why)
                             : e;
                 }
-                rebuild(disk, e.getCause() instanceof StoreException why ? why.getMessage() : e.getMessage());
+                rebuild( e.getCause() instanceof StoreException why ? why.getMessage() : e.getMessage());
                 if (!program.prepareRestart()) {
                     return 0;
                 }
@@ -237,14 +232,13 @@ public final class OsdMain {
         return failure != null && rebuilds < MAX_REBUILDS && StoreRebuild.isRemedyFor(failure);
     }
 
-    private void rebuild(Path disk, @Nullable String damage) {
+    private void rebuild( @Nullable String damage) {
         LOG.warn("rebuilding the damaged database of the store in {}: {}", disk, damage);
         try {
             StoreRebuild.run(disk, limits());
         } catch (StoreException e) {
             // A file that is missing or unreadable makes the rebuild fail, too.
             throw forPeople(
-                    disk,
                     e.kind() == StoreException.Kind.IO
                             ? new StoreException(StoreException.Kind.DAMAGED, String.valueOf(e.getMessage()), e)
                             : e);
@@ -266,7 +260,7 @@ public final class OsdMain {
         NettyReactor reactor = NettyReactor.start("osd", this::broken);
         try (MetricsPage metrics = new MetricsPage(placed, host)) {
             ObjectStore store =
-                    keepsNothing() ? memory(reactor) : openStore(folder.resolve("store"), reactor, program::failed);
+                    keepsNothing() ? memory(reactor) : openStore( reactor, program::failed);
             MemoryTarget.follow(placed, folder);
             RandomGenerator random = new SecureRandom();
             PortRange ports = HostAddresses.ports(placed); DataBuffers buffers = DataBuffers.create(); OsdDaemon.Env env = new OsdDaemon.Env(
@@ -338,21 +332,21 @@ public final class OsdMain {
         return bytes <= 0 ? limits : limits.withBlockBytes(bytes);
     }
 
-    private ObjectStore openStore(Path disk, NettyReactor reactor, Consumer<RuntimeException> failed)
+    private ObjectStore openStore( NettyReactor reactor, Consumer<RuntimeException> failed)
             throws InterruptedException {
         RocksOptions rocks = limits();
         try {
             return DaemonProgram.on(
-                    reactor, () -> RocksStore.open(disk, rocks, reactor, why -> failed.accept(forPeople(disk, why))));
+                    reactor, () -> RocksStore.open(disk, rocks, reactor, why -> failed.accept(forPeople( why))));
         } catch (StoreException e) {
             throw e.kind() == StoreException.Kind.IO
                     ? e
-                    : forPeople(disk, e); // for example, files without read permission
+                    : forPeople( e); // for example, files without read permission
         }
     }
 
     /** Returns the failure of a store with a message that tells an operator what to do. */
-    private static RuntimeException forPeople(Path disk, StoreException why) {
+    private RuntimeException forPeople( StoreException why) {
         String line = switch (why.kind()) {
             case NO_SPACE -> "there is no room left for the store in " + disk + ": make some and start again";
             case DAMAGED ->
@@ -367,7 +361,7 @@ public final class OsdMain {
     /** Stops the program after an exception that a task on the reactor did not catch. */
     private void broken(Throwable why) {
         if (why instanceof StoreException e) {
-            program.failed(forPeople(folder.resolve("store"), e));
+            program.failed(forPeople( e));
         } else {
             program.die(why);
         }

@@ -162,7 +162,7 @@ public final class RgwMain {
             List<Endpoint> endpoints,
             User.@Nullable AccessKey given)
             throws InterruptedException {
-        boolean standalone = options.values().containsKey(STANDALONE);
+        boolean standalone = rados == null;
         GatewaySettings settings = GatewaySettings.of(config, standalone);
         try (Gateway gateway = await(Gateway.open(reactor, store, settings));
                 MetricsPage metrics = new MetricsPage(config.withDefaults(NO_METRICS), "0.0.0.0")) {
@@ -244,10 +244,7 @@ public final class RgwMain {
         } catch (TimeoutException e) {
             throw new StoreException("the store did not answer within " + PATIENCE.toSeconds() + " s", e);
         } catch (ExecutionException e) {
-            if (e.getCause() instanceof RuntimeException cause) {
-                throw cause;
-            }
-            throw new IllegalStateException(e.getCause());
+            throw e.getCause() instanceof RuntimeException cause ? cause : new IllegalStateException(e.getCause());
         }
     }
 

@@ -1,5 +1,6 @@
 package io.spirula.tools.launch;
 
+import java.util.function.ToIntBiFunction;
 import io.spirula.common.admin.DaemonLog;
 import io.spirula.common.config.CommonOptions;
 import io.spirula.common.config.Config;
@@ -15,9 +16,11 @@ import java.util.function.ToIntFunction;
 final class DaemonLaunch {
     private DaemonLaunch() {}
 
-    /** Runs the program and returns its exit code. */
-    static int run(String[] args, EntityType type, ToIntFunction<DaemonLog> daemon) {
-        List<String> arguments = List.of(args);
+    /** Runs the program, and ends the process with its exit code. */
+static void launch(String[] args, EntityType type, ToIntBiFunction<List<String>, DaemonLog> daemon) {
+System.exit(run(List.of(args), type, daemon)); }
+
+private static int run(List<String> arguments, EntityType type, ToIntBiFunction<List<String>, DaemonLog> daemon) {
         int answered = new InformationOptions(type, System.out, System.err).answer(arguments, System.getenv());
         if (answered >= 0) {
             return answered;
@@ -27,25 +30,14 @@ final class DaemonLaunch {
             config = CommonOptions.parse(arguments, type, CommonOptions.Kind.DAEMON, System.getenv())
                     .config();
         } catch (ConfigException e) {
-            return daemon.applyAsInt(DaemonLog.NONE); // The daemon reports the same error.
+            return daemon.applyAsInt(arguments, DaemonLog.NONE); // The daemon reports the same error.
         }
         if (arguments.contains("--mkfs")) {
-            return daemon.applyAsInt(DaemonLogging.start(config, true));
+            return daemon.applyAsInt(arguments, DaemonLogging.start(config, true));
         }
         DaemonLog log = DaemonLogging.start(config, false);
-        PidFile pidFile;
-        try {
-            pidFile = PidFile.write(config);
-        } catch (ConfigException e) {
+        try (PidFile _ = PidFile.write(config)) { return daemon.applyAsInt(arguments, log); } catch (ConfigException e) {
             System.err.println(System.getProperty("spirula.program", "daemon") + ": " + e.getMessage());
-            return 1;
-        }
-        try {
-            return daemon.applyAsInt(log);
-        } finally {
-            if (pidFile != null) {
-                pidFile.remove();
-            }
-        }
+            return 1; }
     }
 }

@@ -9,6 +9,6 @@ public final class MdsCommand {
     private MdsCommand() {}
 
     public static void main(String[] args) {
-        System.exit(DaemonLaunch.run(args, EntityType.MDS, log -> MdsMain.run(List.of(args), log)));
+        DaemonLaunch.launch(args, EntityType.MDS, MdsMain::run);
     }
 }

@@ -1,5 +1,6 @@
 package io.spirula.tools.launch;
 
+import io.spirula.mon.daemon.MonDaemon;
 import io.spirula.common.types.EntityType;
 import io.spirula.mon.daemon.MonMain;
 import io.spirula.tools.cephfs.MdsSubvolumes;
@@ -11,12 +12,8 @@ public final class MonCommand {
     private MonCommand() {}
 
     public static void main(String[] args) {
-        System.exit(DaemonLaunch.run(
-                args,
-                EntityType.MON,
-                log -> MonMain.run(List.of(args), log, daemon -> {
-                    daemon.removeImagesWith(RadosImages::new);
-                    daemon.manageSubvolumesWith(MdsSubvolumes::new);
-                })));
+        DaemonLaunch.launch(args, EntityType.MON, (words, log) -> MonMain.run(words, log, MonCommand::addClients)); }
+
+private static void addClients(MonDaemon daemon) { daemon.removeImagesWith(RadosImages::new); daemon.manageSubvolumesWith(MdsSubvolumes::new);
     }
 }

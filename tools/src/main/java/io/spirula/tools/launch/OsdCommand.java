@@ -9,6 +9,6 @@ public final class OsdCommand {
     private OsdCommand() {}
 
     public static void main(String[] args) {
-        System.exit(DaemonLaunch.run(args, EntityType.OSD, log -> OsdMain.run(List.of(args), log)));
+        DaemonLaunch.launch(args, EntityType.OSD, OsdMain::run);
     }
 }

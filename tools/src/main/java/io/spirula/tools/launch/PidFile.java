@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
  * The file of the option {@code pid_file}, which contains the daemon's process id. It is locked while the daemon runs,
  * and removed when the daemon ends. Ceph: global/pidfile.cc.
  */
-record PidFile(Path path, FileChannel file, CountDownLatch removed) {
+record PidFile(Path path, FileChannel file, CountDownLatch removed) implements AutoCloseable {
     private static final long END_SECONDS = 10;
 
     /**
@@ -58,7 +58,8 @@ record PidFile(Path path, FileChannel file, CountDownLatch removed) {
         }
     }
 
-    void remove() {
+    /** Removes the file. */
+@Override public void close() {
         try {
             Files.deleteIfExists(path);
             file.close();

@@ -9,6 +9,6 @@ public final class RgwCommand {
     private RgwCommand() {}
 
     public static void main(String[] args) {
-        System.exit(DaemonLaunch.run(args, EntityType.CLIENT, log -> RgwMain.run(List.of(args), log)));
+        DaemonLaunch.launch(args, EntityType.CLIENT, RgwMain::run);
     }
 }
