@@ -1,5 +1,7 @@
 package io.spirula.common.auth;
 
+import java.util.random.RandomGenerator;
+import java.time.Instant;
 import io.spirula.common.config.Config;
 import io.spirula.common.encoding.MalformedInput;
 import io.spirula.common.types.EntityName;
@@ -101,6 +103,10 @@ public record Keyring(SortedMap<EntityName, EntityAuth> entries, String missing)
         more.put(name, auth);
         return new Keyring(more);
     }
+
+/** Returns this keyring with a random key for an entity. */
+public Keyring withNewKey(EntityName name, Map<String, String> caps, RandomGenerator random, Instant now) {
+return with(name, new EntityAuth(CryptoKey.generate(random, now), caps)); }
 
     /** Returns the text of the keyring file, as {@code ceph auth get} and ceph-authtool print it. */
     public String print() {

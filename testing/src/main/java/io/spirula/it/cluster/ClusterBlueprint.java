@@ -1,5 +1,6 @@
 package io.spirula.it.cluster;
 
+import java.util.Objects;
 import io.spirula.common.auth.AuthSettings;
 import io.spirula.common.auth.CryptoKey;
 import io.spirula.common.auth.EntityAuth;
@@ -53,13 +54,9 @@ public record ClusterBlueprint(Uuid fsid, Keyring keyring, List<EntityAddr> moni
             RandomGenerator random,
             Instant now) {
         Uuid fsid = Uuid.random(random);
-        Map<String, String> all = Map.of("mds", "allow *", "mgr", "allow *", "mon", "allow *", "osd", "allow *");
-        Keyring keyring = Keyring.EMPTY
-                .with(EntityName.parse("mon."), entity(Map.of("mon", "allow *"), random, now))
-                .with(ADMIN, entity(all, random, now));
+        Keyring keyring = Keyring.EMPTY.withNewKey(EntityName.parse("mon."), EntityAuth.MON_CAPS, random, now).withNewKey(ADMIN, EntityAuth.ADMIN_CAPS, random, now);
         for (int osd = 0; osd < osds; osd++) {
-            Map<String, String> caps = Map.of("mgr", "allow profile osd", "mon", "allow profile osd", "osd", "allow *");
-            keyring = keyring.with(osdName(osd), entity(caps, random, now));
+            keyring = keyring.withNewKey(osdName(osd), EntityAuth.OSD_CAPS, random, now);
         }
         StringBuilder conf = new StringBuilder("""
             [global]
@@ -99,9 +96,7 @@ public record ClusterBlueprint(Uuid fsid, Keyring keyring, List<EntityAddr> moni
                 .collect(Collectors.joining(","));
     }
 
-    private static EntityAuth entity(Map<String, String> caps, RandomGenerator random, Instant now) {
-        return new EntityAuth(CryptoKey.generate(random, now), caps);
-    }
+    
 
     public static EntityName osdName(int osd) {
         return new EntityName(EntityType.OSD, Integer.toString(osd));
@@ -139,11 +134,7 @@ public record ClusterBlueprint(Uuid fsid, Keyring keyring, List<EntityAddr> moni
 
     /** Returns the key of {@code client.admin} as keyrings contain it. */
     public String adminKey() {
-        CryptoKey key = keyring.key(ADMIN);
-        if (key == null) {
-            throw new IllegalStateException("the administrator has no key");
-        }
-        return key.toBase64();
+        return Objects.requireNonNull(keyring.key(ADMIN), "the administrator has no key").toBase64();
     }
 
     public List<EntityAddrs> monitors() {

@@ -1,5 +1,6 @@
 package io.spirula.it.cluster;
 
+import io.spirula.common.admin.http.ReactorCall;
 import io.spirula.common.msgr.netty.NettyReactor;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -19,7 +20,7 @@ record ClusterReactor(NettyReactor reactor) implements AutoCloseable {
 
     /** Runs a task on the thread. Returns its result, or throws its exception. */
     <T> T call(Supplier<T> task) {
-        return await(done -> done.complete(task.get()));
+        return await(done -> done.accept(task.get()));
     }
 
     /** Runs a task without a result, like {@link #call}. */
@@ -31,25 +32,7 @@ record ClusterReactor(NettyReactor reactor) implements AutoCloseable {
     }
 
     /** Starts a task on the thread and waits until it reports its completion. */
-    <T> T await(Consumer<CompletableFuture<T>> start) {
-        CompletableFuture<T> done = new CompletableFuture<>();
-        reactor.execute(() -> {
-            try {
-                start.accept(done);
-            } catch (RuntimeException e) {
-                done.completeExceptionally(e);
-            }
-        });
-        try {
-            return done.get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
-        } catch (ExecutionException e) {
-            throw e.getCause() instanceof RuntimeException known ? known : new IllegalStateException(e.getCause());
-        } catch (TimeoutException e) {
-            throw new IllegalStateException("the cluster's thread does not get on", e);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new IllegalStateException("interrupted", e);
-        }
+    <T> T await(Consumer<Consumer<T>> start) { try { return ReactorCall.await(reactor, start, PATIENCE); } catch (TimeoutException e) { throw new IllegalStateException("the cluster's thread does not get on", e); }
     }
 
     @Override

@@ -264,7 +264,7 @@ public final class InProcessCluster implements AutoCloseable {
 
     /** Stops an OSD as SIGTERM does. Returns once it is down in the cluster's map. Its disk remains. */
     public void stopOsd(int osd) {
-        thread.await(done -> osds.get(osd).stop(() -> done.complete(osd)));
+        thread.await(done -> osds.get(osd).stop(() -> done.accept(osd)));
         awaitMap("osd." + osd + " is down", map -> !map.isUp(osd));
     }
 
@@ -337,7 +337,7 @@ public final class InProcessCluster implements AutoCloseable {
         }
         // Stopping OSDs wait for the monitors' acknowledgement, so the monitors are stopped last.
         for (InProcessOsd osd : osds) {
-            thread.await(done -> osd.stop(() -> done.complete(osd)));
+            thread.await(done -> osd.stop(() -> done.accept(osd)));
         }
         thread.run(() -> monitors.forEach(InProcessMonitor::stop));
         thread.close();

@@ -42,13 +42,7 @@ record HostCommands(Site site) {
 
     /** Returns the script that creates the first monitor, with new keys. */
     static String firstMonitor(String name, String address, SecureRandom random, Instant now) {
-        Map<String, String> all = new TreeMap<>();
-        List.of("mds", "mgr", "mon", "osd").forEach(service -> all.put(service, "allow *"));
-        Keyring admin =
-                Keyring.EMPTY.with(EntityName.client("admin"), new EntityAuth(CryptoKey.generate(random, now), all));
-        Keyring mon = Keyring.EMPTY.with(
-                EntityName.parse("mon."), new EntityAuth(CryptoKey.generate(random, now), Map.of("mon", "allow *")));
-        String conf = "[global]\n\tfsid = " + Uuid.random(random) + "\n\tmon_host = "
+        Keyring admin = Keyring.EMPTY.withNewKey(EntityName.client("admin"), EntityAuth.ADMIN_CAPS, random, now); Keyring mon = Keyring.EMPTY.withNewKey(EntityName.parse("mon."), EntityAuth.MON_CAPS, random, now); String conf = "[global]\n\tfsid = " + Uuid.random(random) + "\n\tmon_host = "
                 + (address.contains(":") ? "[" + address + "]" : address);
         return Scripts.firstMonitor(name, address, conf, admin.print(), mon.print());
     }

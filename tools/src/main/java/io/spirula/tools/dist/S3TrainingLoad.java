@@ -1,5 +1,6 @@
 package io.spirula.tools.dist;
 
+import io.spirula.rgw.checksum.Hmac;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.spirula.common.encoding.Bytes;
@@ -33,7 +34,7 @@ import javax.crypto.spec.SecretKeySpec;
  * The load with which the {@link StartupCaches} train an S3 gateway: small and large objects and lists, in the forms in
  * which common clients send them.
  */
-final class S3TrainingLoad {
+record S3TrainingLoad(URI endpoint) {
     static final String ACCESS_KEY = "TRAININGACCESSKEY000";
     static final String SECRET_KEY = "trainingsecretkey00000000000000000000000";
 
@@ -46,11 +47,7 @@ final class S3TrainingLoad {
     private static final int CLIENTS = 4;
     private static final int TIMEOUT_MS = 60_000;
 
-    private final URI endpoint;
-
-    private S3TrainingLoad(URI endpoint) {
-        this.endpoint = endpoint;
-    }
+    
 
     /** @param args the gateway's address, and the number of objects, at least 400 */
     public static void main(String[] args) {
@@ -205,12 +202,11 @@ final class S3TrainingLoad {
         String canonical =
                 String.join("\n", method, path, parameters, lines, names, headers.getOrDefault(PAYLOAD, UNSIGNED));
         String hash = ChecksumAlgorithm.SHA256.of(Bytes.of(canonical)).hex();
-        Bytes key = Bytes.of("AWS4" + SECRET_KEY);
+        byte[] key = ("AWS4" + SECRET_KEY).getBytes(UTF_8);
         for (String part : scope) {
-            key = hmac(key, part);
+            key = Hmac.sha256(key, part);
         }
-        String signature = hmac(key, String.join("\n", ALGORITHM, time, String.join("/", scope), hash))
-                .hex();
+        String signature = Hmac.hex(Hmac.sha256(key, String.join("\n", ALGORITHM, time, String.join("/", scope), hash)));
         if (presigned) {
             return path + "?" + parameters + "&X-Amz-Signature=" + signature;
         }
@@ -220,13 +216,5 @@ final class S3TrainingLoad {
         return parameters.isEmpty() ? path : path + "?" + parameters;
     }
 
-    private static Bytes hmac(Bytes key, String text) {
-        try {
-            Mac mac = Mac.getInstance("HmacSHA256");
-            mac.init(new SecretKeySpec(key.toArray(), "HmacSHA256"));
-            return Bytes.wrap(mac.doFinal(text.getBytes(UTF_8)));
-        } catch (GeneralSecurityException e) {
-            throw new IllegalStateException(e);
-        }
-    }
+    
 }

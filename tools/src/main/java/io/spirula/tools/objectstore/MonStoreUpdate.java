@@ -20,19 +20,15 @@ import org.jspecify.annotations.Nullable;
  * rebuilt. Source of its texts: tools/rebuild_mondb.cc.
  */
 record MonStoreUpdate(OfflineStore osd, Path data, PrintStream out) {
-    private static final Map<String, String> OSD_CAPS =
-            Map.of("mgr", "allow profile osd", "mon", "allow profile osd", "osd", "allow *");
+    
 
     private record Maps(@Nullable Bytes full, @Nullable Bytes incremental) {}
 
     void run(Path monStore) throws IOException {
         MetaStore maps = osd.ask(MetaStore::open);
-        try (RebuiltStore rebuilt = RebuiltStore.open(monStore)) {
+        EntityName name = EntityName.parse("osd." + maps.superblock().whoami()); try (RebuiltStore rebuilt = RebuiltStore.open(monStore)) {
             rebuilt.cluster(maps.superblock().clusterFsid());
-            addKey(
-                    rebuilt,
-                    new EntityName(
-                            EntityType.OSD, Integer.toString(maps.superblock().whoami())));
+            addKey(rebuilt, name);
             int added = 0;
             for (int epoch = Math.max(1, maps.oldest()); epoch <= maps.newest(); epoch++) {
                 int wanted = epoch;
@@ -45,7 +41,7 @@ record MonStoreUpdate(OfflineStore osd, Path data, PrintStream out) {
             rebuilt.flush();
             out.printf(
                     "%-8s: %d osdmaps trimmed, %d osdmaps added.%n",
-                    "osd." + maps.superblock().whoami(), 0, added);
+                    name, 0, added);
         }
     }
 
@@ -59,6 +55,6 @@ record MonStoreUpdate(OfflineStore osd, Path data, PrintStream out) {
         if (auth == null) {
             throw new CommandFailed("key for " + name + " not found in keyring: " + file);
         }
-        rebuilt.addKey(name, auth.caps().isEmpty() ? new EntityAuth(auth.key(), OSD_CAPS) : auth);
+        rebuilt.addKey(name, auth.caps().isEmpty() ? new EntityAuth(auth.key(), EntityAuth.OSD_CAPS) : auth);
     }
 }

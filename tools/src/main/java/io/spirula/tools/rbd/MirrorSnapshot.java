@@ -1,5 +1,6 @@
 package io.spirula.tools.rbd;
 
+import io.spirula.common.auth.CryptoKey;
 import io.spirula.common.command.Refusal;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Decoder;
@@ -164,15 +165,9 @@ final class MirrorSnapshot {
     }
 
     private Bytes signedName(RbdPool data, long id) {
-        try {
-            Mac mac = Mac.getInstance("HmacSHA256");
-            mac.init(new SecretKeySpec(secret.toArray(), mac.getAlgorithm()));
-            Bytes signed = new Encoder().u64(data.io().poolId()).u64(id).toBytes();
-            Decoder signature = new Decoder(Bytes.wrap(mac.doFinal(signed.toArray())));
-            return Bytes.of(prefix + new UUID(signature.u64(), signature.u64()));
-        } catch (GeneralSecurityException e) {
-            throw new IllegalStateException(e);
-        }
+        Bytes signed = new Encoder().u64(data.io().poolId()).u64(id).toBytes();
+Decoder signature = new Decoder(Bytes.wrap(CryptoKey.hmacSha256(secret, signed.toArray(), signed.size())));
+return Bytes.of(prefix + new UUID(signature.u64(), signature.u64()));
     }
 
     private String stateObject(long snapshot, int part) {

@@ -47,14 +47,10 @@ record ClusterCreation(ClusterFolder folder, ClusterPlan plan, Path bin) {
     }
 
     private void writeKeyring() throws IOException {
-        Keyring keyring = Keyring.EMPTY
-                .with(EntityName.parse("mon."), auth(Map.of("mon", "allow *")))
-                .with(
-                        EntityName.client("admin"),
-                        auth(Map.of("mds", "allow *", "mgr", "allow *", "mon", "allow *", "osd", "allow *")));
+        Instant now = Instant.now(); Keyring keyring = Keyring.EMPTY.withNewKey(EntityName.parse("mon."), EntityAuth.MON_CAPS, RANDOM, now).withNewKey(EntityName.client("admin"), EntityAuth.ADMIN_CAPS, RANDOM, now);
         for (String daemon : plan.daemons()) {
             if (!daemon.startsWith("mon.")) {
-                keyring = keyring.with(EntityName.parse(daemon), auth(capsOf(daemon)));
+                keyring = keyring.withNewKey(EntityName.parse(daemon), capsOf(daemon), RANDOM, now);
             }
         }
         Files.createFile(
@@ -64,16 +60,14 @@ record ClusterCreation(ClusterFolder folder, ClusterPlan plan, Path bin) {
 
     private static Map<String, String> capsOf(String daemon) {
         return switch (daemon.substring(0, daemon.indexOf('.'))) {
-            case "osd" -> Map.of("mgr", "allow profile osd", "mon", "allow profile osd", "osd", "allow *");
+            case "osd" -> EntityAuth.OSD_CAPS;
             case "mds" ->
                 Map.of("mds", "allow", "mgr", "allow profile mds", "mon", "allow profile mds", "osd", "allow rwx");
             default -> Map.of("mgr", "allow rw", "mon", "allow rw", "osd", "allow rwx"); // The S3 gateway.
         };
     }
 
-    private EntityAuth auth(Map<String, String> caps) {
-        return new EntityAuth(CryptoKey.generate(RANDOM, Instant.now()), caps);
-    }
+    
 
     private record Mkfs(DaemonProcess daemon, Process process) {}
 
