@@ -15,7 +15,9 @@ final class Doctor {
     private static final int NEARLY_FULL = 85;
     private static final double SKEW_SECONDS = 0.1;
 
-    private Doctor() {}
+    private final List<Finding> findings = new ArrayList<>();
+
+private Doctor() {}
 
     /**
      * A finding.
@@ -63,8 +65,9 @@ final class Doctor {
      * @param facts the output of the script
      * @param span the time during which the script ran
      */
-    static List<Finding> findings(String facts, Span span) {
-        List<Finding> findings = new ArrayList<>();
+    static List<Finding> findings(String facts, Span span) { return new Doctor().examine(facts, span); }
+
+private List<Finding> examine(String facts, Span span) {
         long memory = 0;
         long daemons = 0;
         StringBuilder conf = new StringBuilder();
@@ -72,77 +75,64 @@ final class Doctor {
             String[] words = line.strip().split(" ");
             String value = words.length > 1 ? words[1] : "";
             switch (words[0]) {
-                case "time" -> clock(span.ahead(Double.parseDouble(value)), findings);
+                case "time" -> clock(span.ahead(Double.parseDouble(value)));
                 case "user" -> {
                     if (value.equals("no")) {
-                        findings.add(new Finding(true, "there is no user ceph: install the package spirula"));
+                        danger("there is no user ceph: install the package spirula");
                     }
                 }
                 case "synchronized" -> {
                     if (value.equals("no")) {
-                        findings.add(new Finding(
-                                false,
-                                "no time service sets the clock, and monitors need equal clocks:"
-                                        + " apt install systemd-timesyncd"));
+                        warn("no time service sets the clock, and monitors need equal clocks:"
+                                        + " apt install systemd-timesyncd");
                     }
                 }
                 case "memory" -> memory = Long.parseLong(value);
                 case "daemons" -> daemons = Long.parseLong(value);
-                case "disk" -> disk(value, Integer.parseInt(words[2]), Integer.parseInt(words[3]), findings);
+                case "disk" -> disk(value, Integer.parseInt(words[2]), Integer.parseInt(words[3]));
                 case "readonly" ->
-                    findings.add(new Finding(
-                            true,
-                            value + " can't be written to: the disk may have failed, see 'dmesg' and"
-                                    + " 'spirula replace-osd'"));
+                    danger(value + " can't be written to: the disk may have failed, see 'dmesg' and"
+                                    + " 'spirula replace-osd'");
                 case "unmounted" ->
-                    findings.add(new Finding(
-                            true, "the disk of " + value + " is not mounted: 'mount " + value + "' says why"));
+                    danger("the disk of " + value + " is not mounted: 'mount " + value + "' says why");
                 case "missing" ->
-                    findings.add(new Finding(true, "the folder behind " + value + " is gone: is its disk mounted?"));
+                    danger("the folder behind " + value + " is gone: is its disk mounted?");
                 case "failed" ->
-                    findings.add(new Finding(
-                            true,
-                            value + " has failed: 'journalctl -u " + value + "' says why; 'systemctl reset-failed "
-                                    + value + "' lets it start again"));
+                    danger(value + " has failed: 'journalctl -u " + value + "' says why; 'systemctl reset-failed "
+                                    + value + "' lets it start again");
                 case "taken" ->
-                    findings.add(new Finding(
-                            false,
-                            "another program listens at port " + value
-                                    + ", which a monitor needs: 'ss -tlnp' shows it"));
+                    warn("another program listens at port " + value
+                                    + ", which a monitor needs: 'ss -tlnp' shows it");
                 case "conf" -> conf.append(line.substring("conf".length())).append('\n');
                 default -> {}
             }
         }
-        configuration(conf.toString(), findings);
+        configuration(conf.toString());
         if (daemons * DAEMON_KIB > memory) {
-            findings.add(new Finding(
-                    true,
-                    daemons + " daemons need " + daemons + " GiB of memory at least, and the host has "
-                            + memory / MIB_KIB + " MiB: add memory or move OSDs to other hosts"));
+            danger(daemons + " daemons need " + daemons + " GiB of memory at least, and the host has "
+                            + memory / MIB_KIB + " MiB: add memory or move OSDs to other hosts");
         }
         return findings;
     }
 
-    private static void configuration(String text, List<Finding> findings) {
+    private void configuration(String text) {
         try {
             CephConf.parse(text, "/etc/ceph/ceph.conf")
                     .mistakes()
-                    .forEach(line -> findings.add(new Finding(false, line)));
+                    .forEach(this::warn);
         } catch (ConfigException e) {
-            findings.add(new Finding(true, "no daemon can start: " + e.getMessage()));
+            danger("no daemon can start: " + e.getMessage());
         }
     }
 
-    private static void clock(double ahead, List<Finding> findings) {
+    private void clock(double ahead) {
         if (Math.abs(ahead) > SKEW_SECONDS) {
-            findings.add(new Finding(
-                    true,
-                    "the clock differs by " + Math.round(Math.abs(ahead) * 10) / 10.0
-                            + " s from the clock of the host where this command runs: monitors need equal clocks"));
+            danger("the clock differs by " + Math.round(Math.abs(ahead) * 10) / 10.0
+                            + " s from the clock of the host where this command runs: monitors need equal clocks");
         }
     }
 
-    private static void disk(String folder, int usedPercent, int inodesPercent, List<Finding> findings) {
+    private void disk(String folder, int usedPercent, int inodesPercent) {
         int most = Math.max(usedPercent, inodesPercent);
         if (most >= NEARLY_FULL) {
             String what = usedPercent >= inodesPercent ? "space" : "inodes";
@@ -150,4 +140,8 @@ final class Doctor {
                     most >= FULL, "the file system of " + folder + " has used " + most + " % of its " + what));
         }
     }
+
+private void danger(String text) { findings.add(new Finding(true, text)); }
+
+private void warn(String text) { findings.add(new Finding(false, text)); }
 }

@@ -43,7 +43,9 @@ public final class Distribution {
             new Command("spirula", "io.spirula.tools.deploy.Spirula", "short"),
             new Command("vstart", "io.spirula.tools.vstart.Vstart", "short"));
 
-    private final Path home;
+    private static final boolean IS_ARM = System.getProperty("os.arch").equals("aarch64");
+
+private final Path home;
     private final Path lib;
 
     private Distribution(Path home) {
@@ -85,7 +87,7 @@ public final class Distribution {
             }
             if (name.startsWith("rocksdbjni-")) {
                 withoutNatives(jar, lib.resolve(name));
-            } else if (name.contains("native-epoll-") && !name.contains(nettyPlatform())) {
+            } else if (name.contains("native-epoll-") && !name.contains(IS_ARM ? "linux-aarch_64" : "linux-x86_64")) {
                 continue;
             } else {
                 Files.copy(jar, lib.resolve(name), StandardCopyOption.COPY_ATTRIBUTES);
@@ -98,7 +100,7 @@ public final class Distribution {
 
     /** Copies a jar without its native libraries. Copies the one for this platform to {@code lib/native}. */
     private void withoutNatives(Path jar, Path target) throws IOException {
-        String wanted = rocksLibrary();
+        String wanted = IS_ARM ? "librocksdbjni-linux-aarch64.so" : "librocksdbjni-linux64.so";
         Path library = lib.resolve("native").resolve(wanted);
         try (ZipInputStream in = new ZipInputStream(Files.newInputStream(jar));
                 OutputStream file = Files.newOutputStream(target);
@@ -123,16 +125,10 @@ public final class Distribution {
 
     /** Returns the processor's architecture as Linux names it. */
     static String architecture() {
-        return System.getProperty("os.arch").equals("aarch64") ? "aarch64" : "x86_64";
+        return IS_ARM ? "aarch64" : "x86_64";
     }
 
-    private static String rocksLibrary() {
-        return architecture().equals("aarch64") ? "librocksdbjni-linux-aarch64.so" : "librocksdbjni-linux64.so";
-    }
-
-    private static String nettyPlatform() {
-        return architecture().equals("aarch64") ? "linux-aarch_64" : "linux-x86_64";
-    }
+    
 
     /** Copies a completion script to the place where shells look for it. */
     private void completion(Path sources, String script, String place) throws IOException {

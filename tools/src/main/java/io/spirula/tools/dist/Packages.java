@@ -15,31 +15,18 @@ import java.util.Objects;
  *
  * <p>The Debian package has the distribution in {@code /usr/lib/spirula}, links to its commands in {@code /usr/bin},
  * and the files from {@code tools/src/main/dist/debian}: systemd units, configuration files and maintainer scripts.
+ *
+ * @param extra the files that only the Debian package has, below their final paths
+ * @param version the version in Maven's form
  */
-final class Packages {
+record Packages(Path home, Path extra, String version) {
     private static final String HOME = "usr/lib/spirula";
 
-    private final Path home;
-    private final Path target;
-    private final Path extra;
-    private final String version;
-
-    /**
-     * Packs a distribution.
-     *
-     * @param extra the files that only the Debian package has, below their final paths
-     * @param version the version in Maven's form
-     */
-    Packages(Path home, Path extra, String version) {
-        this.home = home;
-        target = Objects.requireNonNull(home.getParent());
-        this.extra = extra;
-        this.version = version;
-    }
+    
 
     void tarball() throws IOException, InterruptedException {
         String name = "spirula-" + version;
-        run(List.of(
+        run(
                 "tar",
                 "--create",
                 "--gzip",
@@ -48,31 +35,31 @@ final class Packages {
                 "--group=root:0",
                 "--transform=s,^spirula," + name + ",S", // S: the targets of links stay as they are.
                 "--file=" + home.resolveSibling(name + "-linux-" + architecture() + ".tar.gz"),
-                "--directory=" + target,
-                home.getFileName().toString()));
+                "--directory=" + home.getParent(),
+                home.getFileName().toString());
     }
 
     /** Writes the container image with {@code image.sh}. */
     void image(Path script) throws IOException, InterruptedException {
-        Path archive = target.resolve("spirula-" + version + "-image-" + architecture() + ".tar");
+        Path archive = home.resolveSibling("spirula-" + version + "-image-" + architecture() + ".tar");
         run(new ProcessBuilder("bash", script.toString(), home.toString(), "spirula:" + version)
                 .inheritIO()
                 .redirectOutput(archive.toFile()));
     }
 
     void debian() throws IOException, InterruptedException {
-        Path root = Files.createTempDirectory(target, "debian");
+        Path target = Objects.requireNonNull(home.getParent()); Path root = Files.createTempDirectory(target, "debian");
         try {
             Files.createDirectories(root.resolve(HOME).getParent());
-            run(List.of("chmod", "755", root.toString()));
-            run(List.of(
+            run("chmod", "755", root.toString());
+            run(
                     "cp",
                     "--archive",
                     "--link",
                     home.toString(),
-                    root.resolve(HOME).toString()));
-            run(List.of("cp", "--recursive", extra + "/.", root.toString()));
-            run(List.of("chmod", "-R", "u=rwX,go=rX", root.toString()));
+                    root.resolve(HOME).toString());
+            run("cp", "--recursive", extra + "/.", root.toString());
+            run("chmod", "-R", "u=rwX,go=rX", root.toString());
             Path bin = Files.createDirectories(root.resolve("usr/bin"));
             try (var commands = Files.list(home.resolve("bin"))) {
                 for (Path command : commands.toList()) {
@@ -88,10 +75,10 @@ final class Packages {
                             .replace("@VERSION@", debianVersion(version))
                             .replace("@FORMATS@", StoreFormat.READABLE)
                             .replace("@ARCHITECTURE@", architecture().equals("aarch64") ? "arm64" : "amd64"));
-            run(List.of(
-                    "dpkg-deb", "--build", "--root-owner-group", "-Zzstd", "-z6", root.toString(), target.toString()));
+            run(
+                    "dpkg-deb", "--build", "--root-owner-group", "-Zzstd", "-z6", root.toString(), target.toString());
         } finally {
-            run(List.of("rm", "-rf", root.toString()));
+            run("rm", "-rf", root.toString());
         }
     }
 
@@ -100,7 +87,7 @@ final class Packages {
         return maven.replace('-', '~');
     }
 
-    private static void run(List<String> command) throws IOException, InterruptedException {
+    private static void run(String... command) throws IOException, InterruptedException {
         run(new ProcessBuilder(command).inheritIO());
     }
 

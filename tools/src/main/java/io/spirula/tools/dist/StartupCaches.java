@@ -140,14 +140,9 @@ final class StartupCaches {
 
     /** Starts an S3 gateway on a store, sends it a load with so many objects, and stops it. */
     private boolean serveS3(List<String> store, int objects, Path work) throws IOException, InterruptedException {
-        ProcessBuilder builder =
-                new ProcessBuilder(home.resolve("bin/radosgw").toString(), "--rgw-frontends", "endpoint=127.0.0.1:0");
-        builder.command()
-                .addAll(List.of("--access-key", S3TrainingLoad.ACCESS_KEY, "--secret-key", S3TrainingLoad.SECRET_KEY));
-        builder.command().addAll(store);
-        builder.environment().put("SPIRULA_AOT_OUTPUT", caches.toString());
-        builder.redirectErrorStream(true);
-        Process process = builder.start();
+        List<String> command = new ArrayList<>(List.of("radosgw", "--rgw-frontends", "endpoint=127.0.0.1:0"));
+command.addAll(List.of("--access-key", S3TrainingLoad.ACCESS_KEY, "--secret-key", S3TrainingLoad.SECRET_KEY));
+command.addAll(store); Process process = prepare(command, true).start();
         try (BufferedReader output = process.inputReader()) {
             String line = output.readLine();
             while (line != null && !line.startsWith(ENDPOINT)) {
@@ -168,17 +163,18 @@ final class StartupCaches {
         }
     }
 
-    private boolean run(List<String> step, Path work, boolean recording) throws IOException, InterruptedException {
+    private ProcessBuilder prepare(List<String> step, boolean recording) {
         List<String> command = new ArrayList<>(step);
         command.set(0, home.resolve("bin").resolve(step.get(0)).toString());
         ProcessBuilder builder = new ProcessBuilder(command);
         if (recording) {
             builder.environment().put("SPIRULA_AOT_OUTPUT", caches.toString());
         }
-        builder.redirectErrorStream(true)
-                .redirectOutput(ProcessBuilder.Redirect.appendTo(
-                        work.resolve("training.log").toFile()));
-        Process process = builder.start();
+        return builder.redirectErrorStream(true); }
+
+private boolean run(List<String> step, Path work, boolean recording) throws IOException, InterruptedException {
+var log = ProcessBuilder.Redirect.appendTo(work.resolve("training.log").toFile());
+Process process = prepare(step, recording).redirectOutput(log).start();
         process.getOutputStream().close();
         if (!process.waitFor(STEP_SECONDS, TimeUnit.SECONDS)) {
             process.destroyForcibly();

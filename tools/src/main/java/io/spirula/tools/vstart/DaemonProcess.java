@@ -102,29 +102,13 @@ record DaemonProcess(ClusterFolder folder, String name, Path bin) {
     }
 
     /** Stops the daemon. Kills it if it does not end within {@code patience}. */
-    void stop(Duration patience) throws InterruptedException {
-        Optional<ProcessHandle> process = running();
-        if (process.isEmpty()) {
-            return;
-        }
-        process.get().destroy();
-        try {
-            process.get().onExit().get(patience.toMillis(), TimeUnit.MILLISECONDS);
-        } catch (TimeoutException e) {
-            process.get().destroyForcibly();
-            awaitEnd(process.get());
-        } catch (ExecutionException e) {
-            throw new IllegalStateException(e);
-        }
-    }
+    void stop(Duration patience) {
+running().ifPresent(process -> { process.destroy();
+if (!endsWithin(process, patience)) { process.destroyForcibly();
+if (!endsWithin(process, Duration.ofSeconds(10))) { throw new VstartException("process " + process.pid() + " does not end, not even when killed"); } } }); }
 
-    private static void awaitEnd(ProcessHandle process) throws InterruptedException {
-        try {
-            process.onExit().get(10, TimeUnit.SECONDS);
-        } catch (TimeoutException | ExecutionException e) {
-            throw new VstartException("process " + process.pid() + " does not end, not even when killed");
-        }
-    }
+private static boolean endsWithin(ProcessHandle process, Duration time) {
+return process.onExit().thenApply(ended -> true).completeOnTimeout(false, time.toMillis(), TimeUnit.MILLISECONDS).join(); }
 
     /** Returns the last lines of the daemon's output or log, which usually contain the reason why it ended. */
     String lastWords() {

@@ -114,29 +114,21 @@ private int run(FreePorts ports) throws IOException, InterruptedException {
     private int stop() throws InterruptedException {
         // The gateway needs the OSDs, so it is stopped first. Metadata servers and OSDs notify the monitors.
         List<DaemonProcess> chosen = chosen();
-        chosen.stream().filter(d -> d.program().equals("radosgw")).forEach(Vstart::stopOne);
+        chosen.stream().filter(d -> d.program().equals("radosgw")).forEach(d -> d.stop(STOP_PATIENCE));
         List<Thread> stops = chosen.reversed().stream()
                 .filter(d -> d.program().equals("ceph-osd") || d.program().equals("ceph-mds"))
-                .map(d -> Thread.startVirtualThread(() -> stopOne(d)))
+                .map(d -> Thread.startVirtualThread(() -> d.stop(STOP_PATIENCE)))
                 .toList();
         for (Thread stop : stops) {
             stop.join();
         }
-        for (DaemonProcess daemon : chosen) {
-            daemon.stop(STOP_PATIENCE);
-        }
+        chosen.forEach(d -> d.stop(STOP_PATIENCE));
         return 0;
     }
 
-    private static void stopOne(DaemonProcess daemon) {
-        try {
-            daemon.stop(STOP_PATIENCE);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
-    }
+    
 
-    private int status() throws InterruptedException {
+    private int status() {
         boolean allRun = true;
         for (DaemonProcess daemon : chosen()) {
             String state = daemon.running().map(p -> "running, pid " + p.pid()).orElse("not running");
