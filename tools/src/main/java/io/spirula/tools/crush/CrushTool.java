@@ -132,7 +132,7 @@ public final class CrushTool {
             compile();
         }
         if (options.build) {
-            map = new MapBuilder(options, err).build();
+            map = new MapBuilder(options, new CrushEditor(CrushMap.empty()), err).build();
         }
     }
 

@@ -14,18 +14,11 @@ import java.util.Optional;
 /**
  * Implements {@code crushtool --build}: creates a map of devices of weight 1 with layers of equal buckets above them.
  */
-final class MapBuilder {
+record MapBuilder(Options options, CrushEditor editor, PrintStream err) {
     /** The length at which Ceph truncates the names of buckets. */
     private static final int NAME_MAX = 19;
 
-    private final Options options;
-    private final PrintStream err;
-    private final CrushEditor editor = new CrushEditor(CrushMap.empty());
-
-    MapBuilder(Options options, PrintStream err) {
-        this.options = options;
-        this.err = err;
-    }
+    
 
     CrushMap build() {
         if (options.layers.isEmpty()) {

@@ -57,9 +57,7 @@ public final class ErasureCodeTool {
     public static int run(List<String> args, Map<String, String> environment, PrintStream out, PrintStream err) {
         try {
             List<String> words = Tool.clientOptions(args, environment).rest();
-            if (words.isEmpty()
-                    || words.getFirst().equals("-h")
-                    || words.getFirst().equals("--help")) {
+            if (words.isEmpty() || Tool.wantsHelp(words.subList(0, 1))) {
                 out.print(USAGE);
                 return 0;
             }

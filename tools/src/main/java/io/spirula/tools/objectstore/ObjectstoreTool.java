@@ -206,20 +206,10 @@ public final class ObjectstoreTool {
 
     /** Returns the chosen group, with all of its shards in this store if none of them is named, or all groups. */
     private List<CollectionId> chosen(OfflineStore store) {
-        CollectionId chosen = group;
-        ShardPgId pg = chosen == null ? null : chosen.pg();
-        if (pg == null) {
-            return chosen == null ? groups(store) : List.of(required(store));
-        }
-        List<CollectionId> shards = new ArrayList<>();
-        for (CollectionId id : groups(store)) {
-            ShardPgId one = id.pg();
-            boolean isWanted = pg.shard() == ShardPgId.NO_SHARD || one != null && one.shard() == pg.shard();
-            if (one != null && one.pg().equals(pg.pg()) && isWanted) {
-                shards.add(id);
-            }
-        }
-        return shards.isEmpty() ? List.of(required(store)) : shards;
+        if (group == null) { return groups(store); }
+ShardPgId wanted = group.pg();
+List<CollectionId> shards = wanted == null || wanted.shard() != ShardPgId.NO_SHARD ? List.of() : groups(store).stream().filter(id -> Objects.requireNonNull(id.pg()).pg().equals(wanted.pg())).toList();
+return shards.isEmpty() ? List.of(required(store)) : shards;
     }
 
     /** Returns all objects in the store, or those with a name. */

@@ -57,11 +57,11 @@ public final class OsdMapTool {
     }
 
     public static void main(String[] args) {
-        Tool.exit(out -> run(args, System.in, out, System.err));
+        Tool.exit(out -> run(args, out, System.err));
     }
 
     /** Runs the command and returns its exit code. */
-    public static int run(String[] args, InputStream in, PrintStream out, PrintStream err) {
+    public static int run(String[] args,  PrintStream out, PrintStream err) {
         if (args.length == 0) {
             err.println(ME + "-h or --help for usage");
             return FAILURE;
@@ -98,7 +98,7 @@ public final class OsdMapTool {
             throw new CommandFailed(FAILURE);
         }
         if (!options.unsupported.isEmpty()) {
-            throw fail(options.unsupported + " is not supported", FAILURE);
+            throw fail(options.unsupported + " is not supported");
         }
         if (options.files.size() != 1) {
             throw misuse(options.files.isEmpty() ? "must specify osdmap filename" : "too many arguments");
@@ -144,16 +144,14 @@ public final class OsdMapTool {
         return new CommandFailed(FAILURE);
     }
 
-    private static CommandFailed fail(String message, int code) {
-        return new CommandFailed(code, ME + message);
-    }
+    private static CommandFailed fail(String message) { return new CommandFailed(ME + message); }
 
     private void create(String file) {
         if (!options.clobber && Files.exists(Path.of(file))) {
-            throw fail(file + " exists, --clobber to overwrite", UNREADABLE);
+            throw new CommandFailed(UNREADABLE, ME + file + " exists, --clobber to overwrite");
         }
         if (options.createSimple && options.numOsds < 1) {
-            throw fail("osd count must be > 0", FAILURE);
+            throw fail("osd count must be > 0");
         }
         MapCreation creation = new MapCreation(config, Instant.now());
         map = options.createSimple ? creation.ofSize(options.numOsds) : creation.ofSections();
@@ -167,9 +165,9 @@ public final class OsdMapTool {
         try {
             map = OsdMap.CODEC.fromBytes(MapFiles.read(file));
         } catch (IOException e) {
-            throw fail("couldn't open " + file + ": " + e.getMessage(), UNREADABLE);
+            throw new CommandFailed(UNREADABLE, ME + "couldn't open " + file + ": " + e.getMessage());
         } catch (MalformedInput e) {
-            throw fail("error decoding osdmap '" + file + "'", UNREADABLE);
+            throw new CommandFailed(UNREADABLE, ME + "error decoding osdmap '" + file + "'");
         }
     }
 
@@ -184,7 +182,7 @@ public final class OsdMapTool {
             } catch (IOException e) {
                 throw new CommandFailed("unable to read " + file + ": " + MapFiles.reason(e));
             } catch (MalformedInput e) {
-                throw fail("error decoding osdmap '" + file + "'", FAILURE);
+                throw fail("error decoding osdmap '" + file + "'");
             }
         }
     }
@@ -252,7 +250,7 @@ public final class OsdMapTool {
                 osd = Integer.parseInt(each.substring(0, colon).strip());
                 weight = Float.parseFloat(each.substring(colon + 1).strip());
             } catch (NumberFormatException e) {
-                throw fail("'" + each + "' is not an OSD's number and a weight", FAILURE);
+                throw fail("'" + each + "' is not an OSD's number and a weight");
             }
             CrushEditor crush = new CrushEditor(map.crushMap());
             if (crush.itemWeight(osd) != null) {
@@ -283,23 +281,23 @@ public final class OsdMapTool {
 
     private void applyIncremental() {
         if (options.output.isEmpty()) {
-            throw fail("--apply-incremental needs -o OUT for the map that results", FAILURE);
+            throw fail("--apply-incremental needs -o OUT for the map that results");
         }
         OsdMapIncremental inc;
         try {
             inc = OsdMapIncremental.CODEC.fromBytes(MapFiles.read(options.applyIncremental));
         } catch (IOException e) {
-            throw fail("error reading incremental from " + options.applyIncremental + ": " + e.getMessage(), FAILURE);
+            throw fail("error reading incremental from " + options.applyIncremental + ": " + e.getMessage());
         } catch (MalformedInput e) {
-            throw fail("error decoding incremental '" + options.applyIncremental + "': " + e.getMessage(), FAILURE);
+            throw fail("error decoding incremental '" + options.applyIncremental + "': " + e.getMessage());
         }
         try {
             map = map.apply(inc);
         } catch (IllegalArgumentException | MalformedInput e) {
-            throw fail("error applying incremental '" + options.applyIncremental + "': " + e.getMessage(), FAILURE);
+            throw fail("error applying incremental '" + options.applyIncremental + "': " + e.getMessage());
         }
         if (inc.fullCrc() != 0 && map.crc() != inc.fullCrc()) {
-            throw fail("the resulting map is not the one that the incremental was made for", FAILURE);
+            throw fail("the resulting map is not the one that the incremental was made for");
         }
         out.println(ME + "writing epoch " + Integer.toUnsignedString(map.epoch()) + " to " + options.output);
         MapFiles.write(options.output, map.encoded(), ME + "error writing to '" + options.output + "': ");
@@ -312,12 +310,12 @@ public final class OsdMapTool {
             bytes = MapFiles.read(options.importCrush);
             crush = CrushMap.decode(bytes.toArray());
         } catch (IOException e) {
-            throw fail("error reading crush map from " + options.importCrush + ": " + e.getMessage(), FAILURE);
+            throw fail("error reading crush map from " + options.importCrush + ": " + e.getMessage());
         } catch (MalformedCrushMap e) {
-            throw fail("error decoding crush map '" + options.importCrush + "': " + e.getMessage(), FAILURE);
+            throw fail("error decoding crush map '" + options.importCrush + "': " + e.getMessage());
         }
         if (crush.maxDevices() > map.maxOsd()) {
-            throw fail("crushmap max_devices " + crush.maxDevices() + " > osdmap max_osd " + map.maxOsd(), FAILURE);
+            throw fail("crushmap max_devices " + crush.maxDevices() + " > osdmap max_osd " + map.maxOsd());
         }
         map = map.apply(OsdMapIncremental.after(map).crush(bytes).build());
         out.println(ME + "imported " + bytes.size() + " byte crush map from " + options.importCrush);

@@ -1,5 +1,7 @@
 package io.spirula.tools.rados;
 
+import io.spirula.common.encoding.Encoder;
+import java.util.function.Consumer;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.pg.ObjectInfo;
 import io.spirula.common.types.Errno;
@@ -89,13 +91,8 @@ final class PoolExport {
             offset += data.size();
             block = data.size() < BLOCK ? Bytes.EMPTY : io.read(object.name(), offset, BLOCK);
         }
-        dump.section(
-                DumpFile.XATTRS,
-                1,
-                body -> body.map(
-                        found.get(xattrs),
-                        (name, o) -> o.bytes(Bytes.of("_" + name.utf8())),
-                        (value, o) -> o.bytes(value)));
+        Consumer<Encoder> attributes = body -> body.map(found.get(xattrs), (k, o) -> o.bytes(Bytes.of("_" + k.utf8())), (v, o) -> o.bytes(v));
+dump.section(DumpFile.XATTRS, 1, attributes);
         dump.section(DumpFile.OMAP_HEADER, 1, body -> body.bytes(found.get(omapHeader)));
         ReadOperation.OmapPage page = found.get(firstPage);
         while (!page.entries().isEmpty()) {

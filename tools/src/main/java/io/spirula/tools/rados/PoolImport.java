@@ -132,14 +132,7 @@ final class PoolImport {
     private void contents(IoCtx io, Bytes object, WriteOperation start, boolean isWritten) throws IOException {
         WriteOperation changes = start;
         long size = 0;
-        while (true) {
-            DumpFile.Section section = dump.next();
-            if (section.type() == DumpFile.OBJECT_END) {
-                if (isWritten) {
-                    io.operate(object, changes);
-                }
-                return;
-            }
+        for (DumpFile.Section section = dump.next(); section.type() != DumpFile.OBJECT_END; section = dump.next()) {
             if (section.type() < DumpFile.DATA || section.type() > DumpFile.OMAP) {
                 skip(section);
             } else if (isWritten) {
@@ -149,9 +142,7 @@ final class PoolImport {
                     size = 0;
                 }
                 add(section, changes);
-                size += section.body().size();
-            }
-        }
+                size += section.body().size(); } } if (isWritten) { io.operate(object, changes); }
     }
 
     private static void add(DumpFile.Section section, WriteOperation changes) {

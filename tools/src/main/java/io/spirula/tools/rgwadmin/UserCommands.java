@@ -89,10 +89,7 @@ final class UserCommands {
         if (parameters.user().isEmpty()) {
             throw Failure.invalid("ERROR: uid not specified");
         }
-        User user = Session.await(session.gateway().users().find(parameters.user()));
-        if (user == null) {
-            throw Failure.notFound("User has not been initialized or user does not exist");
-        }
+        User user = Failure.found(Session.await(session.gateway().users().find(parameters.user())), "User has not been initialized or user does not exist");
         Usage usage = Session.await(session.gateway().buckets().usage(user));
         String now = Times.utc(session.gateway().clock().now());
         session.print(session.formatter()

@@ -61,7 +61,7 @@ class OsdMapToolTest {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         ByteArrayOutputStream err = new ByteArrayOutputStream();
         int code = OsdMapTool.run(
-                words, InputStream.nullInputStream(), new PrintStream(out, true), new PrintStream(err, true));
+                words,  new PrintStream(out, true), new PrintStream(err, true));
         return new Result(code, relative(out), relative(err));
     }
 
@@ -176,7 +176,7 @@ class OsdMapToolTest {
         ClosedPipe pipe = new ClosedPipe();
         OsdMapTool.run(
                 inFolder("map --test-crush"),
-                InputStream.nullInputStream(),
+                
                 new PrintStream(pipe, true),
                 new PrintStream(OutputStream.nullOutputStream()));
         assertThat(pipe.taken.toString(StandardCharsets.UTF_8))
