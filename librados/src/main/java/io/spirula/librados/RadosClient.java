@@ -115,7 +115,8 @@ final class RadosClient implements Dispatcher, MonClientListener, MapSource, Aut
                 ClientAuth.CLIENT_SERVICES,
                 environment.random(),
                 reactor.clock());
-        messenger = environment.messengers.make(new EntityId(EntityType.CLIENT, -1), MessengerOptions.client(), auth, null);
+        messenger =
+                environment.messengers.make(new EntityId(EntityType.CLIENT, -1), MessengerOptions.client(), auth, null);
         monClient = new MonClient(
                 MonClientSettings.of(config), monitors, reactor, environment.random(), messenger, auth, this);
         objecter = new Objecter(reactor, messenger, this, Features.PACIFIC);

@@ -1,8 +1,8 @@
 package io.spirula.librados;
 
-import io.spirula.common.msgr.MessengerFactory;
 import io.spirula.common.encoding.DataBuffers;
 import io.spirula.common.env.Reactor;
+import io.spirula.common.msgr.MessengerFactory;
 import io.spirula.common.msgr.netty.NettyMessenger;
 import io.spirula.common.msgr.netty.NettyReactor;
 import java.security.SecureRandom;
@@ -34,9 +34,7 @@ public final class RadosEnvironment {
     static RadosEnvironment on(NettyReactor reactor, DataBuffers buffers) {
         RandomGenerator random = new SecureRandom();
         return new RadosEnvironment(
-                reactor,
-                random,
-                NettyMessenger.factory(reactor, random).adjusted(o -> o.withLentData(buffers)));
+                reactor, random, NettyMessenger.factory(reactor, random).adjusted(o -> o.withLentData(buffers)));
     }
 
     public Reactor reactor() {

@@ -1,7 +1,5 @@
 package io.spirula.librados;
 
-import io.spirula.common.msgr.MessengerFactory;
-import io.spirula.common.auth.AuthClient;
 import io.spirula.common.auth.Keyring;
 import io.spirula.common.auth.UnknownKeyType;
 import io.spirula.common.config.Config;
@@ -13,11 +11,9 @@ import io.spirula.common.env.Reactor;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.message.mgr.MgrOpen;
 import io.spirula.common.message.mon.LogEntry;
-import io.spirula.common.msgr.Messenger;
-import io.spirula.common.msgr.MessengerOptions;
+import io.spirula.common.msgr.MessengerFactory;
 import io.spirula.common.msgr.netty.NettyReactor;
 import io.spirula.common.pg.stats.PoolStats;
-import io.spirula.common.types.EntityId;
 import io.spirula.common.types.Errno;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
@@ -37,8 +33,6 @@ public final class RadosInternals {
             "/etc/ceph/$cluster.$name.keyring,/etc/ceph/$cluster.keyring,/etc/ceph/keyring,/etc/ceph/keyring.bin";
 
     private RadosInternals() {}
-
-    
 
     /** Connects with a configuration that has been read already. Throws RadosException, ConfigException. */
     public static Rados connect(Config config) {

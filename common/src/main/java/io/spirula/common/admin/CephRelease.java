@@ -13,7 +13,8 @@ public final class CephRelease {
     public static final String OF_COMMANDS = "ceph version " + VERSION + " (spirula) " + NAME + " (stable)";
 
     /** The entries about the release in a daemon's metadata. */
-public static final Map<String, String> METADATA = Map.of("ceph_release", NAME, "ceph_version", LONG, "ceph_version_short", VERSION);
+    public static final Map<String, String> METADATA =
+            Map.of("ceph_release", NAME, "ceph_version", LONG, "ceph_version_short", VERSION);
 
-private CephRelease() {}
+    private CephRelease() {}
 }

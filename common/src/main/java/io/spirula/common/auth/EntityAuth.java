@@ -12,13 +12,15 @@ import java.util.TreeMap;
  */
 public record EntityAuth(CryptoKey key, SortedMap<String, String> caps) {
     /** The usual capabilities of {@code mon.}. */
-public static final Map<String, String> MON_CAPS = Map.of("mon", "allow *");
-/** The usual capabilities of {@code client.admin}. */
-public static final Map<String, String> ADMIN_CAPS = Map.of("mds", "allow *", "mgr", "allow *", "mon", "allow *", "osd", "allow *");
-/** The usual capabilities of an OSD. */
-public static final Map<String, String> OSD_CAPS = Map.of("mgr", "allow profile osd", "mon", "allow profile osd", "osd", "allow *");
+    public static final Map<String, String> MON_CAPS = Map.of("mon", "allow *");
+    /** The usual capabilities of {@code client.admin}. */
+    public static final Map<String, String> ADMIN_CAPS =
+            Map.of("mds", "allow *", "mgr", "allow *", "mon", "allow *", "osd", "allow *");
+    /** The usual capabilities of an OSD. */
+    public static final Map<String, String> OSD_CAPS =
+            Map.of("mgr", "allow profile osd", "mon", "allow profile osd", "osd", "allow *");
 
-public EntityAuth {
+    public EntityAuth {
         caps = Collections.unmodifiableSortedMap(new TreeMap<>(caps));
     }
 

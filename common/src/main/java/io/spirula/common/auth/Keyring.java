@@ -1,7 +1,5 @@
 package io.spirula.common.auth;
 
-import java.util.random.RandomGenerator;
-import java.time.Instant;
 import io.spirula.common.config.Config;
 import io.spirula.common.encoding.MalformedInput;
 import io.spirula.common.types.EntityName;
@@ -9,10 +7,12 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.Collections;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -104,9 +104,10 @@ public record Keyring(SortedMap<EntityName, EntityAuth> entries, String missing)
         return new Keyring(more);
     }
 
-/** Returns this keyring with a random key for an entity. */
-public Keyring withNewKey(EntityName name, Map<String, String> caps, RandomGenerator random, Instant now) {
-return with(name, new EntityAuth(CryptoKey.generate(random, now), caps)); }
+    /** Returns this keyring with a random key for an entity. */
+    public Keyring withNewKey(EntityName name, Map<String, String> caps, RandomGenerator random, Instant now) {
+        return with(name, new EntityAuth(CryptoKey.generate(random, now), caps));
+    }
 
     /** Returns the text of the keyring file, as {@code ceph auth get} and ceph-authtool print it. */
     public String print() {

@@ -8,11 +8,11 @@ import org.jspecify.annotations.Nullable;
 
 /** Creates the messengers of a daemon or a client on its reactor, for a real or a simulated network. */
 public interface MessengerFactory {
-/** @param server null for a messenger that is never bound */
-Messenger make(EntityId self, MessengerOptions options, AuthClient client, @Nullable AuthServer server);
+    /** @param server null for a messenger that is never bound */
+    Messenger make(EntityId self, MessengerOptions options, AuthClient client, @Nullable AuthServer server);
 
-/** Returns a factory that changes the options of each messenger. */
-default MessengerFactory adjusted(UnaryOperator<MessengerOptions> change) {
-return (self, options, client, server) -> make(self, change.apply(options), client, server);
-}
+    /** Returns a factory that changes the options of each messenger. */
+    default MessengerFactory adjusted(UnaryOperator<MessengerOptions> change) {
+        return (self, options, client, server) -> make(self, change.apply(options), client, server);
+    }
 }

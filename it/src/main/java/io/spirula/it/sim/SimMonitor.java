@@ -1,15 +1,9 @@
 package io.spirula.it.sim;
 
-import io.spirula.common.auth.AuthClient;
-import io.spirula.common.auth.AuthServer;
 import io.spirula.common.maps.mon.MonMap;
-import io.spirula.common.msgr.Messenger;
-import io.spirula.common.msgr.MessengerOptions;
-import io.spirula.common.types.EntityId;
 import io.spirula.common.types.EntityName;
 import io.spirula.common.types.EntityType;
 import io.spirula.it.cluster.ClusterBlueprint;
-import io.spirula.mon.daemon.MessengerFactory;
 import io.spirula.mon.daemon.MonDaemon;
 import io.spirula.mon.quorum.QuorumStatus;
 import io.spirula.mon.store.KeyValueStore;
@@ -144,6 +138,4 @@ public final class SimMonitor {
         host.restart();
         daemon = run();
     }
-
-    
 }

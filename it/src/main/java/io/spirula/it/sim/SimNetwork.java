@@ -1,7 +1,7 @@
 package io.spirula.it.sim;
 
-import io.spirula.common.msgr.MessengerFactory;
 import io.spirula.common.message.Message;
+import io.spirula.common.msgr.MessengerFactory;
 import io.spirula.common.types.EntityAddr;
 import io.spirula.librados.RadosEnvironment;
 import io.spirula.librados.RadosInternals;
@@ -82,12 +82,12 @@ public final class SimNetwork {
 
     /** Returns the environment of a client process on a host. */
     public RadosEnvironment environment(SimHost host) {
-        return RadosInternals.environment(
-                host,
-                simulation.newRandom(),
-                messengers(host)); }
+        return RadosInternals.environment(host, simulation.newRandom(), messengers(host));
+    }
 
-public MessengerFactory messengers(SimHost host) { return (self, options, client, server) -> new SimMessenger(this, host, self, options, client, server); }
+    public MessengerFactory messengers(SimHost host) {
+        return (self, options, client, server) -> new SimMessenger(this, host, self, options, client, server);
+    }
 
     /** Returns whether a message from a host is on its way, or waits for a connection. */
     public boolean isSending(SimHost from) {

@@ -1,22 +1,16 @@
 package io.spirula.it.sim;
 
-import io.spirula.common.auth.AuthClient;
-import io.spirula.common.auth.AuthServer;
 import io.spirula.common.config.Config;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.maps.mon.MonInfo;
 import io.spirula.common.monclient.MonClientSettings;
-import io.spirula.common.msgr.Messenger;
 import io.spirula.common.msgr.MessengerOptions;
-import io.spirula.common.types.EntityId;
-import io.spirula.common.types.EntityType;
 import io.spirula.common.types.ObjectId;
 import io.spirula.common.types.ShardPgId;
 import io.spirula.common.types.Uuid;
 import io.spirula.it.cluster.ClusterBlueprint;
 import io.spirula.osd.OsdException;
 import io.spirula.osd.daemon.OsdDaemon;
-import io.spirula.osd.daemon.OsdMessengers;
 import io.spirula.osd.daemon.OsdSettings;
 import io.spirula.osd.hook.ObjectHooks;
 import io.spirula.osd.location.LocationHook;
@@ -201,7 +195,8 @@ public final class SimOsd {
                 host,
                 random,
                 store,
-                network.messengers(host), MessengerOptions.osd(),
+                network.messengers(host),
+                MessengerOptions.osd(),
                 MonInfo.unnamed(blueprint.monitors()),
                 MonClientSettings.of(config),
                 blueprint.authSettings(ClusterBlueprint.osdName(id)),
@@ -288,6 +283,4 @@ public final class SimOsd {
         store = open();
         daemon = run();
     }
-
-    
 }

@@ -1,9 +1,6 @@
 package io.spirula.mds.daemon;
 
-import io.spirula.common.msgr.MessengerFactory;
 import io.spirula.common.admin.AdminCommands;
-import io.spirula.common.auth.AuthClient;
-import io.spirula.common.auth.AuthServer;
 import io.spirula.common.auth.AuthSettings;
 import io.spirula.common.auth.AuthenticatedPeer;
 import io.spirula.common.auth.ClientAuth;
@@ -37,6 +34,7 @@ import io.spirula.common.monclient.MonClientSettings;
 import io.spirula.common.msgr.Connection;
 import io.spirula.common.msgr.Dispatcher;
 import io.spirula.common.msgr.Messenger;
+import io.spirula.common.msgr.MessengerFactory;
 import io.spirula.common.msgr.MessengerOptions;
 import io.spirula.common.msgr.Policy;
 import io.spirula.common.types.EntityAddr;
@@ -71,8 +69,6 @@ public final class MdsDaemon implements Dispatcher, MonClientListener, MetadataP
     private static final Duration START_TIMEOUT = Duration.ofMinutes(5);
     private static final Duration FAREWELL = Duration.ofSeconds(2);
     private static final Duration TICK = Duration.ofSeconds(1);
-
-    
 
     /**
      * The dependencies of a metadata server.

@@ -1,8 +1,5 @@
 package io.spirula.mon.daemon;
 
-import io.spirula.common.types.EntityId;
-import io.spirula.common.msgr.MessengerOptions;
-import io.spirula.common.msgr.MessengerFactory;
 import io.spirula.common.auth.AuthSettings;
 import io.spirula.common.auth.Keyring;
 import io.spirula.common.auth.MonAuthClient;
@@ -24,9 +21,12 @@ import io.spirula.common.message.mon.LogMessage;
 import io.spirula.common.message.quorum.MonGlobalId;
 import io.spirula.common.msgr.LocalAddresses;
 import io.spirula.common.msgr.Messenger;
+import io.spirula.common.msgr.MessengerFactory;
+import io.spirula.common.msgr.MessengerOptions;
 import io.spirula.common.msgr.Traffic;
 import io.spirula.common.types.EntityAddr;
 import io.spirula.common.types.EntityAddrs;
+import io.spirula.common.types.EntityId;
 import io.spirula.common.types.EntityName;
 import io.spirula.common.types.EntityType;
 import io.spirula.common.types.Uuid;
@@ -198,8 +198,8 @@ public final class MonDaemon {
                 env.random());
         MonAuthClient authClient =
                 new MonAuthClient(settings, new EntityName(EntityType.MON, ""), auth.keyServer(), env.random());
-        EntityId self = new EntityId(EntityType.MON, initialMap.rank(name));
-messenger = env.messengers().make(self, MessengerOptions.mon(), authClient, authServer);
+        EntityId id = new EntityId(EntityType.MON, initialMap.rank(name));
+        messenger = env.messengers().make(id, MessengerOptions.mon(), authClient, authServer);
         QuorumMember quorum = QuorumMember.of(name, addrs, env, monmap, paxos, messenger, new QuorumListener());
         membership = quorum.membership();
         membership.hints(stored.members().stream()

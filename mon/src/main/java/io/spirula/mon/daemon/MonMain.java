@@ -3,8 +3,6 @@ package io.spirula.mon.daemon;
 import io.spirula.common.admin.AdminDesk;
 import io.spirula.common.admin.CephRelease;
 import io.spirula.common.admin.DaemonLog;
-import io.spirula.common.auth.AuthClient;
-import io.spirula.common.auth.AuthServer;
 import io.spirula.common.config.Config;
 import io.spirula.common.config.ConfigException;
 import io.spirula.common.config.SystemNames;
@@ -12,12 +10,9 @@ import io.spirula.common.daemon.DaemonOptions;
 import io.spirula.common.daemon.DaemonProgram;
 import io.spirula.common.daemon.HostAddresses;
 import io.spirula.common.daemon.HostFacts;
-import io.spirula.common.msgr.Messenger;
-import io.spirula.common.msgr.MessengerOptions;
 import io.spirula.common.msgr.PortRange;
 import io.spirula.common.msgr.netty.NettyMessenger;
 import io.spirula.common.msgr.netty.NettyReactor;
-import io.spirula.common.types.EntityId;
 import io.spirula.common.types.EntityType;
 import io.spirula.mon.store.RocksKeyValueStore;
 import io.spirula.mon.store.StoreFailure;
@@ -47,17 +42,14 @@ public final class MonMain {
 
     private MonMain() {}
 
-    
-
-    
-
     /**
      * Runs the program and returns its exit code.
      *
      * @param clients gives the manager its access to rbd images and to subvolumes
      */
     public static int run(List<String> args, DaemonLog log, Consumer<MonDaemon> clients) {
-        DaemonProgram program = new DaemonProgram("ceph-mon", Set.of(StoreFailure.class)); return program.run(() -> {
+        DaemonProgram program = new DaemonProgram("ceph-mon", Set.of(StoreFailure.class));
+        return program.run(() -> {
             DaemonOptions options = DaemonOptions.parse(args, EntityType.MON, OWN_OPTIONS, System.getenv());
             String name = options.config().name().id();
             if (name.isEmpty() || options.config().name().type() != EntityType.MON) {
@@ -91,7 +83,10 @@ public final class MonMain {
         }
     }
 
-    private static int serve(DaemonProgram program, Config given, Path folder, DaemonLog log, Consumer<MonDaemon> clients) throws InterruptedException { String name = given.name().id();
+    private static int serve(
+            DaemonProgram program, Config given, Path folder, DaemonLog log, Consumer<MonDaemon> clients)
+            throws InterruptedException {
+        String name = given.name().id();
         program.heedSignals(log);
         RocksKeyValueStore store = RocksKeyValueStore.open(folder.resolve("store.db"));
         Config config = MonDaemon.isPlaced(store, name) ? given : HostAddresses.withPublic(given);
@@ -99,7 +94,7 @@ public final class MonMain {
         CommitThread commits = new CommitThread(store, reactor, program::failed);
         RandomGenerator random = new SecureRandom();
         PortRange ports = HostAddresses.ports(given);
-MonDaemon.Env env = new MonDaemon.Env(
+        MonDaemon.Env env = new MonDaemon.Env(
                 reactor,
                 random,
                 store,
@@ -146,6 +141,4 @@ MonDaemon.Env env = new MonDaemon.Env(
         facts.put("devices", "");
         return facts;
     }
-
-    
 }

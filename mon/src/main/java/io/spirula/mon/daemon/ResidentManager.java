@@ -1,6 +1,5 @@
 package io.spirula.mon.daemon;
 
-import io.spirula.common.msgr.MessengerOptions;
 import io.spirula.common.admin.AdminCommands;
 import io.spirula.common.auth.AuthSettings;
 import io.spirula.common.auth.MonAuthClient;
@@ -14,6 +13,7 @@ import io.spirula.common.message.mon.LogEntry;
 import io.spirula.common.metrics.PerfRegistry;
 import io.spirula.common.monclient.ClusterLogClient;
 import io.spirula.common.msgr.Messenger;
+import io.spirula.common.msgr.MessengerOptions;
 import io.spirula.common.msgr.Traffic;
 import io.spirula.common.types.EntityAddr;
 import io.spirula.common.types.EntityId;
@@ -96,7 +96,7 @@ final class ResidentManager {
         ServiceAuthServer authServer =
                 new ServiceAuthServer(settings, services.auth().keyServer(), env.random());
         EntityId self = new EntityId(EntityType.MGR, GLOBAL_ID);
-messenger = env.messengers().make(self, MessengerOptions.mon(), authClient, authServer);
+        messenger = env.messengers().make(self, MessengerOptions.mon(), authClient, authServer);
         messenger.setDispatcher(role);
         messenger.countIn(traffic);
         balancer = new Balancer(
@@ -109,8 +109,7 @@ messenger = env.messengers().make(self, MessengerOptions.mon(), authClient, auth
         autoscale = new PoolAutoscale(services.osdmap(), services.pgMap(), config, env.clock());
         pgNumSteps = new PgNumSteps(services.osdmap(), services.pgMap(), config, env.clock());
         server = new ManagementServer(services, config, commands, env.reactor(), env.random());
-        log = services.log()
-                .client(config.name(), () -> self, messenger::addrs, env.reactor());
+        log = services.log().client(config.name(), () -> self, messenger::addrs, env.reactor());
     }
 
     /** Adds the commands of {@code ceph tell mgr}. Source: mgr/ClusterState.cc and mgr/MgrStandby.cc. */

@@ -1,7 +1,5 @@
 package io.spirula.mon.daemon;
 
-import io.spirula.common.auth.AuthClient;
-import io.spirula.common.auth.AuthServer;
 import io.spirula.common.auth.CryptoKey;
 import io.spirula.common.auth.Keyring;
 import io.spirula.common.config.CephConf;

@@ -1,7 +1,5 @@
 package io.spirula.osd.daemon;
 
-import io.spirula.common.msgr.MessengerOptions;
-import io.spirula.common.msgr.MessengerFactory;
 import io.spirula.common.auth.ClientAuth;
 import io.spirula.common.auth.ServiceAuthServer;
 import io.spirula.common.config.Live;
@@ -11,6 +9,8 @@ import io.spirula.common.message.osd.OsdMarkMeDown;
 import io.spirula.common.monclient.ClusterLogClient;
 import io.spirula.common.monclient.MonClient;
 import io.spirula.common.monclient.MonClientListener;
+import io.spirula.common.msgr.MessengerFactory;
+import io.spirula.common.msgr.MessengerOptions;
 import io.spirula.common.types.EntityAddrs;
 import io.spirula.common.types.EntityId;
 import io.spirula.common.types.EntityName;
@@ -62,7 +62,7 @@ final class OsdCore {
         ClientAuth auth = new ClientAuth(env.auth(), name, env.keyring(), SERVICES, random, reactor.clock());
         ServiceAuthServer server = new ServiceAuthServer(env.auth(), auth.rotatingKeys(), random);
         EntityId id = new EntityId(EntityType.OSD, whoami);
-MessengerFactory m = env.messengers();
+        MessengerFactory m = env.messengers();
         network = new OsdNetwork(
                 m.make(id, env.clientOptions(), auth, server),
                 m.make(id, MessengerOptions.osd(), auth, server),

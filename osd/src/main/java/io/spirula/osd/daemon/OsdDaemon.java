@@ -1,7 +1,5 @@
 package io.spirula.osd.daemon;
 
-import io.spirula.common.msgr.MessengerOptions;
-import io.spirula.common.msgr.MessengerFactory;
 import io.spirula.common.auth.AuthSettings;
 import io.spirula.common.auth.Keyring;
 import io.spirula.common.command.CommandTable;
@@ -12,6 +10,8 @@ import io.spirula.common.message.mon.MonGetOsdMap;
 import io.spirula.common.metrics.PerfRegistry;
 import io.spirula.common.monclient.MonClientListener;
 import io.spirula.common.monclient.MonClientSettings;
+import io.spirula.common.msgr.MessengerFactory;
+import io.spirula.common.msgr.MessengerOptions;
 import io.spirula.common.msgr.Traffic;
 import io.spirula.common.types.EntityAddrs;
 import io.spirula.common.types.Uuid;
@@ -56,7 +56,8 @@ public final class OsdDaemon {
             Reactor reactor,
             RandomGenerator random,
             ObjectStore store,
-            MessengerFactory messengers, MessengerOptions clientOptions,
+            MessengerFactory messengers,
+            MessengerOptions clientOptions,
             List<MonInfo> monitors,
             MonClientSettings monClient,
             AuthSettings auth,

@@ -24,7 +24,6 @@ import io.spirula.common.msgr.PortRange;
 import io.spirula.common.msgr.netty.NettyMessenger;
 import io.spirula.common.msgr.netty.NettyReactor;
 import io.spirula.common.store.DurableFolder;
-import io.spirula.common.types.EntityId;
 import io.spirula.common.types.EntityType;
 import io.spirula.common.types.Uuid;
 import io.spirula.osd.OsdException;
@@ -75,7 +74,8 @@ public final class OsdMain {
     private final DaemonOptions options;
     private final Config config;
     private final OsdSettings settings;
-    private final Path folder; private final Path disk;
+    private final Path folder;
+    private final Path disk;
     private final MemoryTarget memory;
     private int rebuilds;
 
@@ -84,7 +84,8 @@ public final class OsdMain {
         this.options = options;
         config = options.config();
         folder = Path.of(config.string("osd_data", "/var/lib/ceph/osd/$cluster-$id"));
-        disk = folder.resolve("store"); settings = OsdSettings.of(config, HostName.brief(), Map.of());
+        disk = folder.resolve("store");
+        settings = OsdSettings.of(config, HostName.brief(), Map.of());
         memory = MemoryTarget.read(config, folder);
     }
 
@@ -108,8 +109,6 @@ public final class OsdMain {
     private Config withClass(Config config, BlockDevice device) {
         return keepsNothing() ? config : config.withDefaults(Map.of("osd_class", device.type()));
     }
-
-    
 
     /** Runs the program and returns the exit code. */
     public static int run(List<String> args, DaemonLog log) {
@@ -174,7 +173,7 @@ public final class OsdMain {
         NettyReactor reactor = NettyReactor.start("mkfs");
         CountDownLatch durable = new CountDownLatch(1);
         try {
-            ObjectStore store = openStore( reactor, why -> {
+            ObjectStore store = openStore(reactor, why -> {
                 program.failed(why);
                 durable.countDown();
             });
@@ -196,7 +195,7 @@ public final class OsdMain {
         try {
             result = StoreCheck.run(disk, System.out::println);
         } catch (StoreException e) {
-            throw e.kind() == StoreException.Kind.DAMAGED ? forPeople( e) : e;
+            throw e.kind() == StoreException.Kind.DAMAGED ? forPeople(e) : e;
         }
         System.out.println("fsck " + (result.problems() == 0 ? "success" : "found " + result.problems() + " problems")
                 + ": " + result.objects() + " objects, " + result.blocks() + " blocks of " + result.bytes()
@@ -217,10 +216,10 @@ public final class OsdMain {
             } catch (RuntimeException e) {
                 if (!leadsToRebuild(e)) {
                     throw e instanceof StoreException why && why.kind() == StoreException.Kind.DAMAGED
-                            ? forPeople( why)
+                            ? forPeople(why)
                             : e;
                 }
-                rebuild( e.getCause() instanceof StoreException why ? why.getMessage() : e.getMessage());
+                rebuild(e.getCause() instanceof StoreException why ? why.getMessage() : e.getMessage());
                 if (!program.prepareRestart()) {
                     return 0;
                 }
@@ -232,7 +231,7 @@ public final class OsdMain {
         return failure != null && rebuilds < MAX_REBUILDS && StoreRebuild.isRemedyFor(failure);
     }
 
-    private void rebuild( @Nullable String damage) {
+    private void rebuild(@Nullable String damage) {
         LOG.warn("rebuilding the damaged database of the store in {}: {}", disk, damage);
         try {
             StoreRebuild.run(disk, limits());
@@ -259,16 +258,19 @@ public final class OsdMain {
                 OsdSettings.of(placed, HostName.brief(), Map.of()).publicAddr().host();
         NettyReactor reactor = NettyReactor.start("osd", this::broken);
         try (MetricsPage metrics = new MetricsPage(placed, host)) {
-            ObjectStore store =
-                    keepsNothing() ? memory(reactor) : openStore( reactor, program::failed);
+            ObjectStore store = keepsNothing() ? memory(reactor) : openStore(reactor, program::failed);
             MemoryTarget.follow(placed, folder);
             RandomGenerator random = new SecureRandom();
-            PortRange ports = HostAddresses.ports(placed); DataBuffers buffers = DataBuffers.create(); OsdDaemon.Env env = new OsdDaemon.Env(
+            PortRange ports = HostAddresses.ports(placed);
+            DataBuffers buffers = DataBuffers.create();
+            OsdDaemon.Env env = new OsdDaemon.Env(
                     withFacts(placed, device, metrics),
                     reactor,
                     random,
                     store,
-                    NettyMessenger.factory(reactor, random).adjusted(o -> o.withPorts(ports).withLentData(buffers)), clients(),
+                    NettyMessenger.factory(reactor, random)
+                            .adjusted(o -> o.withPorts(ports).withLentData(buffers)),
+                    clients(),
                     monitors,
                     MonClientSettings.of(placed),
                     AuthSettings.configured(EntityType.OSD, placed),
@@ -332,21 +334,18 @@ public final class OsdMain {
         return bytes <= 0 ? limits : limits.withBlockBytes(bytes);
     }
 
-    private ObjectStore openStore( NettyReactor reactor, Consumer<RuntimeException> failed)
-            throws InterruptedException {
+    private ObjectStore openStore(NettyReactor reactor, Consumer<RuntimeException> failed) throws InterruptedException {
         RocksOptions rocks = limits();
         try {
             return DaemonProgram.on(
-                    reactor, () -> RocksStore.open(disk, rocks, reactor, why -> failed.accept(forPeople( why))));
+                    reactor, () -> RocksStore.open(disk, rocks, reactor, why -> failed.accept(forPeople(why))));
         } catch (StoreException e) {
-            throw e.kind() == StoreException.Kind.IO
-                    ? e
-                    : forPeople( e); // for example, files without read permission
+            throw e.kind() == StoreException.Kind.IO ? e : forPeople(e); // for example, files without read permission
         }
     }
 
     /** Returns the failure of a store with a message that tells an operator what to do. */
-    private RuntimeException forPeople( StoreException why) {
+    private RuntimeException forPeople(StoreException why) {
         String line = switch (why.kind()) {
             case NO_SPACE -> "there is no room left for the store in " + disk + ": make some and start again";
             case DAMAGED ->
@@ -361,7 +360,7 @@ public final class OsdMain {
     /** Stops the program after an exception that a task on the reactor did not catch. */
     private void broken(Throwable why) {
         if (why instanceof StoreException e) {
-            program.failed(forPeople( e));
+            program.failed(forPeople(e));
         } else {
             program.die(why);
         }
@@ -403,6 +402,4 @@ public final class OsdMain {
         long messages = config.integer("osd_client_message_cap", options.heldMessagesMax());
         return options.withHeldMax(bytes, (int) Math.min(Integer.MAX_VALUE, messages));
     }
-
-    
 }

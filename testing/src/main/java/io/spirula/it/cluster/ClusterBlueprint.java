@@ -1,8 +1,6 @@
 package io.spirula.it.cluster;
 
-import java.util.Objects;
 import io.spirula.common.auth.AuthSettings;
-import io.spirula.common.auth.CryptoKey;
 import io.spirula.common.auth.EntityAuth;
 import io.spirula.common.auth.Keyring;
 import io.spirula.common.config.CephConf;
@@ -18,7 +16,7 @@ import io.spirula.librados.Rados;
 import io.spirula.librados.RadosBuilder;
 import java.time.Instant;
 import java.util.List;
-import java.util.Map;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
@@ -54,7 +52,9 @@ public record ClusterBlueprint(Uuid fsid, Keyring keyring, List<EntityAddr> moni
             RandomGenerator random,
             Instant now) {
         Uuid fsid = Uuid.random(random);
-        Keyring keyring = Keyring.EMPTY.withNewKey(EntityName.parse("mon."), EntityAuth.MON_CAPS, random, now).withNewKey(ADMIN, EntityAuth.ADMIN_CAPS, random, now);
+        Keyring keyring = Keyring.EMPTY
+                .withNewKey(EntityName.parse("mon."), EntityAuth.MON_CAPS, random, now)
+                .withNewKey(ADMIN, EntityAuth.ADMIN_CAPS, random, now);
         for (int osd = 0; osd < osds; osd++) {
             keyring = keyring.withNewKey(osdName(osd), EntityAuth.OSD_CAPS, random, now);
         }
@@ -96,8 +96,6 @@ public record ClusterBlueprint(Uuid fsid, Keyring keyring, List<EntityAddr> moni
                 .collect(Collectors.joining(","));
     }
 
-    
-
     public static EntityName osdName(int osd) {
         return new EntityName(EntityType.OSD, Integer.toString(osd));
     }
@@ -134,7 +132,8 @@ public record ClusterBlueprint(Uuid fsid, Keyring keyring, List<EntityAddr> moni
 
     /** Returns the key of {@code client.admin} as keyrings contain it. */
     public String adminKey() {
-        return Objects.requireNonNull(keyring.key(ADMIN), "the administrator has no key").toBase64();
+        return Objects.requireNonNull(keyring.key(ADMIN), "the administrator has no key")
+                .toBase64();
     }
 
     public List<EntityAddrs> monitors() {

@@ -3,9 +3,6 @@ package io.spirula.it.cluster;
 import io.spirula.common.admin.http.ReactorCall;
 import io.spirula.common.msgr.netty.NettyReactor;
 import java.time.Duration;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -32,7 +29,12 @@ record ClusterReactor(NettyReactor reactor) implements AutoCloseable {
     }
 
     /** Starts a task on the thread and waits until it reports its completion. */
-    <T> T await(Consumer<Consumer<T>> start) { try { return ReactorCall.await(reactor, start, PATIENCE); } catch (TimeoutException e) { throw new IllegalStateException("the cluster's thread does not get on", e); }
+    <T> T await(Consumer<Consumer<T>> start) {
+        try {
+            return ReactorCall.await(reactor, start, PATIENCE);
+        } catch (TimeoutException e) {
+            throw new IllegalStateException("the cluster's thread does not get on", e);
+        }
     }
 
     @Override

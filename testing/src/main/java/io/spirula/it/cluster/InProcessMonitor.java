@@ -1,15 +1,9 @@
 package io.spirula.it.cluster;
 
-import io.spirula.common.auth.AuthClient;
-import io.spirula.common.auth.AuthServer;
-import io.spirula.common.msgr.Messenger;
-import io.spirula.common.msgr.MessengerOptions;
 import io.spirula.common.msgr.netty.NettyMessenger;
 import io.spirula.common.msgr.netty.NettyReactor;
-import io.spirula.common.types.EntityId;
 import io.spirula.common.types.EntityName;
 import io.spirula.common.types.EntityType;
-import io.spirula.mon.daemon.MessengerFactory;
 import io.spirula.mon.daemon.MonDaemon;
 import io.spirula.mon.daemon.MonMain;
 import io.spirula.mon.quorum.MonState;
@@ -91,6 +85,4 @@ final class InProcessMonitor {
     boolean isLeader() {
         return daemon != null && daemon.services().quorum().get().state() == MonState.LEADER;
     }
-
-    
 }

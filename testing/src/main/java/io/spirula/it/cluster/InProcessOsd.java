@@ -1,21 +1,15 @@
 package io.spirula.it.cluster;
 
-import io.spirula.common.auth.AuthClient;
-import io.spirula.common.auth.AuthServer;
 import io.spirula.common.config.Config;
 import io.spirula.common.maps.mon.MonInfo;
 import io.spirula.common.monclient.MonClientSettings;
-import io.spirula.common.msgr.Messenger;
 import io.spirula.common.msgr.MessengerOptions;
 import io.spirula.common.msgr.netty.NettyMessenger;
 import io.spirula.common.msgr.netty.NettyReactor;
-import io.spirula.common.types.EntityId;
 import io.spirula.common.types.EntityName;
-import io.spirula.common.types.EntityType;
 import io.spirula.common.types.Uuid;
 import io.spirula.osd.cls.ObjectClasses;
 import io.spirula.osd.daemon.OsdDaemon;
-import io.spirula.osd.daemon.OsdMessengers;
 import io.spirula.osd.daemon.OsdSettings;
 import io.spirula.osd.hook.ObjectHooks;
 import io.spirula.osd.location.LocationHook;
@@ -72,7 +66,8 @@ final class InProcessOsd {
                 reactor,
                 random,
                 opened,
-                NettyMessenger.factory(reactor, random), MessengerOptions.osd(),
+                NettyMessenger.factory(reactor, random),
+                MessengerOptions.osd(),
                 MonInfo.unnamed(blueprint.monitors()),
                 MonClientSettings.of(config),
                 blueprint.authSettings(name),
@@ -101,6 +96,4 @@ final class InProcessOsd {
             stopped.run();
         });
     }
-
-    
 }

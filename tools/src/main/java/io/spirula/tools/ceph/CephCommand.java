@@ -124,9 +124,12 @@ public final class CephCommand {
                 return watch(rados, link, options.watch);
             }
             List<CommandTarget> targets = link.expand(target);
-boolean told = !target.equals(CommandTarget.MONITORS);
+            boolean told = !target.equals(CommandTarget.MONITORS);
             boolean asks = told && words.equals(List.of("help"));
-            if (options.help || asks) { if (targets.isEmpty()) { throw new CommandFailed(Errno.ENOENT, "Error ENOENT: there is no " + target); }
+            if (options.help || asks) {
+                if (targets.isEmpty()) {
+                    throw new CommandFailed(Errno.ENOENT, "Error ENOENT: there is no " + target);
+                }
                 String whose =
                         !told ? "Monitor commands:" : "Tell " + target.service() + " commands" + (asks ? "" : ":");
                 CephHelp.heading(whose, out);

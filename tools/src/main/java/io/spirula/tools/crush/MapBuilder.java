@@ -18,8 +18,6 @@ record MapBuilder(Options options, CrushEditor editor, PrintStream err) {
     /** The length at which Ceph truncates the names of buckets. */
     private static final int NAME_MAX = 19;
 
-    
-
     CrushMap build() {
         if (options.layers.isEmpty()) {
             throw new CommandFailed("crushtool: must specify at least one layer");

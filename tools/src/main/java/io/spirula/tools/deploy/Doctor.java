@@ -17,7 +17,7 @@ final class Doctor {
 
     private final List<Finding> findings = new ArrayList<>();
 
-private Doctor() {}
+    private Doctor() {}
 
     /**
      * A finding.
@@ -65,9 +65,11 @@ private Doctor() {}
      * @param facts the output of the script
      * @param span the time during which the script ran
      */
-    static List<Finding> findings(String facts, Span span) { return new Doctor().examine(facts, span); }
+    static List<Finding> findings(String facts, Span span) {
+        return new Doctor().examine(facts, span);
+    }
 
-private List<Finding> examine(String facts, Span span) {
+    private List<Finding> examine(String facts, Span span) {
         long memory = 0;
         long daemons = 0;
         StringBuilder conf = new StringBuilder();
@@ -84,7 +86,7 @@ private List<Finding> examine(String facts, Span span) {
                 case "synchronized" -> {
                     if (value.equals("no")) {
                         warn("no time service sets the clock, and monitors need equal clocks:"
-                                        + " apt install systemd-timesyncd");
+                                + " apt install systemd-timesyncd");
                     }
                 }
                 case "memory" -> memory = Long.parseLong(value);
@@ -92,17 +94,14 @@ private List<Finding> examine(String facts, Span span) {
                 case "disk" -> disk(value, Integer.parseInt(words[2]), Integer.parseInt(words[3]));
                 case "readonly" ->
                     danger(value + " can't be written to: the disk may have failed, see 'dmesg' and"
-                                    + " 'spirula replace-osd'");
-                case "unmounted" ->
-                    danger("the disk of " + value + " is not mounted: 'mount " + value + "' says why");
-                case "missing" ->
-                    danger("the folder behind " + value + " is gone: is its disk mounted?");
+                            + " 'spirula replace-osd'");
+                case "unmounted" -> danger("the disk of " + value + " is not mounted: 'mount " + value + "' says why");
+                case "missing" -> danger("the folder behind " + value + " is gone: is its disk mounted?");
                 case "failed" ->
                     danger(value + " has failed: 'journalctl -u " + value + "' says why; 'systemctl reset-failed "
-                                    + value + "' lets it start again");
+                            + value + "' lets it start again");
                 case "taken" ->
-                    warn("another program listens at port " + value
-                                    + ", which a monitor needs: 'ss -tlnp' shows it");
+                    warn("another program listens at port " + value + ", which a monitor needs: 'ss -tlnp' shows it");
                 case "conf" -> conf.append(line.substring("conf".length())).append('\n');
                 default -> {}
             }
@@ -110,16 +109,14 @@ private List<Finding> examine(String facts, Span span) {
         configuration(conf.toString());
         if (daemons * DAEMON_KIB > memory) {
             danger(daemons + " daemons need " + daemons + " GiB of memory at least, and the host has "
-                            + memory / MIB_KIB + " MiB: add memory or move OSDs to other hosts");
+                    + memory / MIB_KIB + " MiB: add memory or move OSDs to other hosts");
         }
         return findings;
     }
 
     private void configuration(String text) {
         try {
-            CephConf.parse(text, "/etc/ceph/ceph.conf")
-                    .mistakes()
-                    .forEach(this::warn);
+            CephConf.parse(text, "/etc/ceph/ceph.conf").mistakes().forEach(this::warn);
         } catch (ConfigException e) {
             danger("no daemon can start: " + e.getMessage());
         }
@@ -128,7 +125,7 @@ private List<Finding> examine(String facts, Span span) {
     private void clock(double ahead) {
         if (Math.abs(ahead) > SKEW_SECONDS) {
             danger("the clock differs by " + Math.round(Math.abs(ahead) * 10) / 10.0
-                            + " s from the clock of the host where this command runs: monitors need equal clocks");
+                    + " s from the clock of the host where this command runs: monitors need equal clocks");
         }
     }
 
@@ -141,7 +138,11 @@ private List<Finding> examine(String facts, Span span) {
         }
     }
 
-private void danger(String text) { findings.add(new Finding(true, text)); }
+    private void danger(String text) {
+        findings.add(new Finding(true, text));
+    }
 
-private void warn(String text) { findings.add(new Finding(false, text)); }
+    private void warn(String text) {
+        findings.add(new Finding(false, text));
+    }
 }

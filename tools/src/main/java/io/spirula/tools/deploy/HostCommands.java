@@ -1,6 +1,5 @@
 package io.spirula.tools.deploy;
 
-import io.spirula.common.auth.CryptoKey;
 import io.spirula.common.auth.EntityAuth;
 import io.spirula.common.auth.Keyring;
 import io.spirula.common.types.EntityName;
@@ -42,7 +41,9 @@ record HostCommands(Site site) {
 
     /** Returns the script that creates the first monitor, with new keys. */
     static String firstMonitor(String name, String address, SecureRandom random, Instant now) {
-        Keyring admin = Keyring.EMPTY.withNewKey(EntityName.client("admin"), EntityAuth.ADMIN_CAPS, random, now); Keyring mon = Keyring.EMPTY.withNewKey(EntityName.parse("mon."), EntityAuth.MON_CAPS, random, now); String conf = "[global]\n\tfsid = " + Uuid.random(random) + "\n\tmon_host = "
+        Keyring admin = Keyring.EMPTY.withNewKey(EntityName.client("admin"), EntityAuth.ADMIN_CAPS, random, now);
+        Keyring mon = Keyring.EMPTY.withNewKey(EntityName.parse("mon."), EntityAuth.MON_CAPS, random, now);
+        String conf = "[global]\n\tfsid = " + Uuid.random(random) + "\n\tmon_host = "
                 + (address.contains(":") ? "[" + address + "]" : address);
         return Scripts.firstMonitor(name, address, conf, admin.print(), mon.print());
     }

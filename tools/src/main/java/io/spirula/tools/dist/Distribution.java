@@ -45,7 +45,7 @@ public final class Distribution {
 
     private static final boolean IS_ARM = System.getProperty("os.arch").equals("aarch64");
 
-private final Path home;
+    private final Path home;
     private final Path lib;
 
     private Distribution(Path home) {
@@ -127,8 +127,6 @@ private final Path home;
     static String architecture() {
         return IS_ARM ? "aarch64" : "x86_64";
     }
-
-    
 
     /** Copies a completion script to the place where shells look for it. */
     private void completion(Path sources, String script, String place) throws IOException {

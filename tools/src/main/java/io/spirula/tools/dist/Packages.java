@@ -6,7 +6,6 @@ import io.spirula.osd.store.rocks.StoreFormat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Objects;
 
 /**
@@ -21,8 +20,6 @@ import java.util.Objects;
  */
 record Packages(Path home, Path extra, String version) {
     private static final String HOME = "usr/lib/spirula";
-
-    
 
     void tarball() throws IOException, InterruptedException {
         String name = "spirula-" + version;
@@ -48,16 +45,12 @@ record Packages(Path home, Path extra, String version) {
     }
 
     void debian() throws IOException, InterruptedException {
-        Path target = Objects.requireNonNull(home.getParent()); Path root = Files.createTempDirectory(target, "debian");
+        Path target = Objects.requireNonNull(home.getParent());
+        Path root = Files.createTempDirectory(target, "debian");
         try {
             Files.createDirectories(root.resolve(HOME).getParent());
             run("chmod", "755", root.toString());
-            run(
-                    "cp",
-                    "--archive",
-                    "--link",
-                    home.toString(),
-                    root.resolve(HOME).toString());
+            run("cp", "--archive", "--link", home.toString(), root.resolve(HOME).toString());
             run("cp", "--recursive", extra + "/.", root.toString());
             run("chmod", "-R", "u=rwX,go=rX", root.toString());
             Path bin = Files.createDirectories(root.resolve("usr/bin"));
@@ -75,8 +68,7 @@ record Packages(Path home, Path extra, String version) {
                             .replace("@VERSION@", debianVersion(version))
                             .replace("@FORMATS@", StoreFormat.READABLE)
                             .replace("@ARCHITECTURE@", architecture().equals("aarch64") ? "arm64" : "amd64"));
-            run(
-                    "dpkg-deb", "--build", "--root-owner-group", "-Zzstd", "-z6", root.toString(), target.toString());
+            run("dpkg-deb", "--build", "--root-owner-group", "-Zzstd", "-z6", root.toString(), target.toString());
         } finally {
             run("rm", "-rf", root.toString());
         }

@@ -1,10 +1,10 @@
 package io.spirula.tools.dist;
 
-import io.spirula.rgw.checksum.Hmac;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.rgw.checksum.ChecksumAlgorithm;
+import io.spirula.rgw.checksum.Hmac;
 import io.spirula.rgw.message.UriText;
 import java.io.IOException;
 import java.io.InputStream;
@@ -13,7 +13,6 @@ import java.io.UncheckedIOException;
 import java.net.HttpURLConnection;
 import java.net.Proxy;
 import java.net.URI;
-import java.security.GeneralSecurityException;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
@@ -27,8 +26,6 @@ import java.util.concurrent.Executors;
 import java.util.function.IntConsumer;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import javax.crypto.Mac;
-import javax.crypto.spec.SecretKeySpec;
 
 /**
  * The load with which the {@link StartupCaches} train an S3 gateway: small and large objects and lists, in the forms in
@@ -46,8 +43,6 @@ record S3TrainingLoad(URI endpoint) {
             DateTimeFormatter.ofPattern("yyyyMMdd'T'HHmmss'Z'").withZone(ZoneOffset.UTC);
     private static final int CLIENTS = 4;
     private static final int TIMEOUT_MS = 60_000;
-
-    
 
     /** @param args the gateway's address, and the number of objects, at least 400 */
     public static void main(String[] args) {
@@ -206,7 +201,8 @@ record S3TrainingLoad(URI endpoint) {
         for (String part : scope) {
             key = Hmac.sha256(key, part);
         }
-        String signature = Hmac.hex(Hmac.sha256(key, String.join("\n", ALGORITHM, time, String.join("/", scope), hash)));
+        String signature =
+                Hmac.hex(Hmac.sha256(key, String.join("\n", ALGORITHM, time, String.join("/", scope), hash)));
         if (presigned) {
             return path + "?" + parameters + "&X-Amz-Signature=" + signature;
         }
@@ -215,6 +211,4 @@ record S3TrainingLoad(URI endpoint) {
                 ALGORITHM + " Credential=" + credential + ", SignedHeaders=" + names + ", Signature=" + signature);
         return parameters.isEmpty() ? path : path + "?" + parameters;
     }
-
-    
 }

@@ -141,8 +141,9 @@ final class StartupCaches {
     /** Starts an S3 gateway on a store, sends it a load with so many objects, and stops it. */
     private boolean serveS3(List<String> store, int objects, Path work) throws IOException, InterruptedException {
         List<String> command = new ArrayList<>(List.of("radosgw", "--rgw-frontends", "endpoint=127.0.0.1:0"));
-command.addAll(List.of("--access-key", S3TrainingLoad.ACCESS_KEY, "--secret-key", S3TrainingLoad.SECRET_KEY));
-command.addAll(store); Process process = prepare(command, true).start();
+        command.addAll(List.of("--access-key", S3TrainingLoad.ACCESS_KEY, "--secret-key", S3TrainingLoad.SECRET_KEY));
+        command.addAll(store);
+        Process process = prepare(command, true).start();
         try (BufferedReader output = process.inputReader()) {
             String line = output.readLine();
             while (line != null && !line.startsWith(ENDPOINT)) {
@@ -170,11 +171,12 @@ command.addAll(store); Process process = prepare(command, true).start();
         if (recording) {
             builder.environment().put("SPIRULA_AOT_OUTPUT", caches.toString());
         }
-        return builder.redirectErrorStream(true); }
+        return builder.redirectErrorStream(true);
+    }
 
-private boolean run(List<String> step, Path work, boolean recording) throws IOException, InterruptedException {
-var log = ProcessBuilder.Redirect.appendTo(work.resolve("training.log").toFile());
-Process process = prepare(step, recording).redirectOutput(log).start();
+    private boolean run(List<String> step, Path work, boolean recording) throws IOException, InterruptedException {
+        var log = ProcessBuilder.Redirect.appendTo(work.resolve("training.log").toFile());
+        Process process = prepare(step, recording).redirectOutput(log).start();
         process.getOutputStream().close();
         if (!process.waitFor(STEP_SECONDS, TimeUnit.SECONDS)) {
             process.destroyForcibly();

@@ -1,13 +1,12 @@
 package io.spirula.tools.launch;
 
-import java.util.function.ToIntBiFunction;
 import io.spirula.common.admin.DaemonLog;
 import io.spirula.common.config.CommonOptions;
 import io.spirula.common.config.Config;
 import io.spirula.common.config.ConfigException;
 import io.spirula.common.types.EntityType;
 import java.util.List;
-import java.util.function.ToIntFunction;
+import java.util.function.ToIntBiFunction;
 
 /**
  * Starts a daemon's program: handles options such as {@code --version}, sets up the log and the pid file, and runs the
@@ -17,10 +16,11 @@ final class DaemonLaunch {
     private DaemonLaunch() {}
 
     /** Runs the program, and ends the process with its exit code. */
-static void launch(String[] args, EntityType type, ToIntBiFunction<List<String>, DaemonLog> daemon) {
-System.exit(run(List.of(args), type, daemon)); }
+    static void launch(String[] args, EntityType type, ToIntBiFunction<List<String>, DaemonLog> daemon) {
+        System.exit(run(List.of(args), type, daemon));
+    }
 
-private static int run(List<String> arguments, EntityType type, ToIntBiFunction<List<String>, DaemonLog> daemon) {
+    private static int run(List<String> arguments, EntityType type, ToIntBiFunction<List<String>, DaemonLog> daemon) {
         int answered = new InformationOptions(type, System.out, System.err).answer(arguments, System.getenv());
         if (answered >= 0) {
             return answered;
@@ -36,8 +36,11 @@ private static int run(List<String> arguments, EntityType type, ToIntBiFunction<
             return daemon.applyAsInt(arguments, DaemonLogging.start(config, true));
         }
         DaemonLog log = DaemonLogging.start(config, false);
-        try (PidFile _ = PidFile.write(config)) { return daemon.applyAsInt(arguments, log); } catch (ConfigException e) {
+        try (PidFile _ = PidFile.write(config)) {
+            return daemon.applyAsInt(arguments, log);
+        } catch (ConfigException e) {
             System.err.println(System.getProperty("spirula.program", "daemon") + ": " + e.getMessage());
-            return 1; }
+            return 1;
+        }
     }
 }

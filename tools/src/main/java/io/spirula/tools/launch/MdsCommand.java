@@ -2,7 +2,6 @@ package io.spirula.tools.launch;
 
 import io.spirula.common.types.EntityType;
 import io.spirula.mds.daemon.MdsMain;
-import java.util.List;
 
 /** The {@code ceph-mds} command. */
 public final class MdsCommand {

@@ -2,7 +2,6 @@ package io.spirula.tools.launch;
 
 import io.spirula.common.types.EntityType;
 import io.spirula.osd.daemon.OsdMain;
-import java.util.List;
 
 /** The {@code ceph-osd} command. */
 public final class OsdCommand {

@@ -59,7 +59,8 @@ record PidFile(Path path, FileChannel file, CountDownLatch removed) implements A
     }
 
     /** Removes the file. */
-@Override public void close() {
+    @Override
+    public void close() {
         try {
             Files.deleteIfExists(path);
             file.close();

@@ -2,7 +2,6 @@ package io.spirula.tools.launch;
 
 import io.spirula.common.types.EntityType;
 import io.spirula.rgw.daemon.RgwMain;
-import java.util.List;
 
 /** The {@code radosgw} command. */
 public final class RgwCommand {

@@ -82,7 +82,8 @@ public record BackupFile(Backup monitors, @Nullable GatewayBackup gateway) {
         Path folder = file.toAbsolutePath().resolveSibling(".");
         Path partial = Files.createTempFile(folder, "backup", ".partial");
         try {
-            Bytes whole = Bytes.concat(List.of(body, ChecksumAlgorithm.SHA256.of(body))); Files.write(partial, whole.toArray(), StandardOpenOption.WRITE, StandardOpenOption.SYNC);
+            Bytes whole = Bytes.concat(List.of(body, ChecksumAlgorithm.SHA256.of(body)));
+            Files.write(partial, whole.toArray(), StandardOpenOption.WRITE, StandardOpenOption.SYNC);
             Files.move(partial, file, StandardCopyOption.ATOMIC_MOVE);
             DurableFolder.sync(folder);
         } finally {

@@ -4,7 +4,6 @@ import io.spirula.common.auth.EntityAuth;
 import io.spirula.common.auth.Keyring;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.types.EntityName;
-import io.spirula.common.types.EntityType;
 import io.spirula.mon.daemon.RebuiltStore;
 import io.spirula.osd.daemon.MetaStore;
 import io.spirula.tools.CommandFailed;
@@ -12,7 +11,6 @@ import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,13 +18,13 @@ import org.jspecify.annotations.Nullable;
  * rebuilt. Source of its texts: tools/rebuild_mondb.cc.
  */
 record MonStoreUpdate(OfflineStore osd, Path data, PrintStream out) {
-    
 
     private record Maps(@Nullable Bytes full, @Nullable Bytes incremental) {}
 
     void run(Path monStore) throws IOException {
         MetaStore maps = osd.ask(MetaStore::open);
-        EntityName name = EntityName.parse("osd." + maps.superblock().whoami()); try (RebuiltStore rebuilt = RebuiltStore.open(monStore)) {
+        EntityName name = EntityName.parse("osd." + maps.superblock().whoami());
+        try (RebuiltStore rebuilt = RebuiltStore.open(monStore)) {
             rebuilt.cluster(maps.superblock().clusterFsid());
             addKey(rebuilt, name);
             int added = 0;
@@ -39,9 +37,7 @@ record MonStoreUpdate(OfflineStore osd, Path data, PrintStream out) {
             }
             rebuilt.addOsd(maps.superblock().osdFsid());
             rebuilt.flush();
-            out.printf(
-                    "%-8s: %d osdmaps trimmed, %d osdmaps added.%n",
-                    name, 0, added);
+            out.printf("%-8s: %d osdmaps trimmed, %d osdmaps added.%n", name, 0, added);
         }
     }
 

@@ -206,10 +206,16 @@ public final class ObjectstoreTool {
 
     /** Returns the chosen group, with all of its shards in this store if none of them is named, or all groups. */
     private List<CollectionId> chosen(OfflineStore store) {
-        if (group == null) { return groups(store); }
-ShardPgId wanted = group.pg();
-List<CollectionId> shards = wanted == null || wanted.shard() != ShardPgId.NO_SHARD ? List.of() : groups(store).stream().filter(id -> Objects.requireNonNull(id.pg()).pg().equals(wanted.pg())).toList();
-return shards.isEmpty() ? List.of(required(store)) : shards;
+        if (group == null) {
+            return groups(store);
+        }
+        ShardPgId wanted = group.pg();
+        List<CollectionId> shards = wanted == null || wanted.shard() != ShardPgId.NO_SHARD
+                ? List.of()
+                : groups(store).stream()
+                        .filter(id -> Objects.requireNonNull(id.pg()).pg().equals(wanted.pg()))
+                        .toList();
+        return shards.isEmpty() ? List.of(required(store)) : shards;
     }
 
     /** Returns all objects in the store, or those with a name. */

@@ -22,7 +22,6 @@ import io.spirula.crush.MalformedCrushMap;
 import io.spirula.tools.CommandFailed;
 import io.spirula.tools.Tool;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -61,7 +60,7 @@ public final class OsdMapTool {
     }
 
     /** Runs the command and returns its exit code. */
-    public static int run(String[] args,  PrintStream out, PrintStream err) {
+    public static int run(String[] args, PrintStream out, PrintStream err) {
         if (args.length == 0) {
             err.println(ME + "-h or --help for usage");
             return FAILURE;
@@ -144,7 +143,9 @@ public final class OsdMapTool {
         return new CommandFailed(FAILURE);
     }
 
-    private static CommandFailed fail(String message) { return new CommandFailed(ME + message); }
+    private static CommandFailed fail(String message) {
+        return new CommandFailed(ME + message);
+    }
 
     private void create(String file) {
         if (!options.clobber && Files.exists(Path.of(file))) {

@@ -1,8 +1,7 @@
 package io.spirula.tools.rados;
 
-import io.spirula.common.encoding.Encoder;
-import java.util.function.Consumer;
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.encoding.Encoder;
 import io.spirula.common.pg.ObjectInfo;
 import io.spirula.common.types.Errno;
 import io.spirula.common.types.ObjectId;
@@ -21,6 +20,7 @@ import java.nio.file.Path;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.Map;
+import java.util.function.Consumer;
 
 /** The command {@code rados export}, which writes all objects of a pool to a file that stock's tool reads, too. */
 final class PoolExport {
@@ -91,8 +91,9 @@ final class PoolExport {
             offset += data.size();
             block = data.size() < BLOCK ? Bytes.EMPTY : io.read(object.name(), offset, BLOCK);
         }
-        Consumer<Encoder> attributes = body -> body.map(found.get(xattrs), (k, o) -> o.bytes(Bytes.of("_" + k.utf8())), (v, o) -> o.bytes(v));
-dump.section(DumpFile.XATTRS, 1, attributes);
+        Consumer<Encoder> attributes =
+                body -> body.map(found.get(xattrs), (k, o) -> o.bytes(Bytes.of("_" + k.utf8())), (v, o) -> o.bytes(v));
+        dump.section(DumpFile.XATTRS, 1, attributes);
         dump.section(DumpFile.OMAP_HEADER, 1, body -> body.bytes(found.get(omapHeader)));
         ReadOperation.OmapPage page = found.get(firstPage);
         while (!page.entries().isEmpty()) {

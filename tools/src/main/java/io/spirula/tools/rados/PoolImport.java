@@ -142,7 +142,12 @@ final class PoolImport {
                     size = 0;
                 }
                 add(section, changes);
-                size += section.body().size(); } } if (isWritten) { io.operate(object, changes); }
+                size += section.body().size();
+            }
+        }
+        if (isWritten) {
+            io.operate(object, changes);
+        }
     }
 
     private static void add(DumpFile.Section section, WriteOperation changes) {

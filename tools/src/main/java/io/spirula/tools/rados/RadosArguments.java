@@ -27,16 +27,18 @@ record RadosArguments(List<String> words, Map<String, String> values, Set<String
             """.split("\\s+"));
 
     /** Options of stock's command that choose objects or keys. If they were ignored, commands would act on others. */
-private static final Set<String> UNSUPPORTED = Set.of("--obj-name-file", "--omap-key-file", "--pgid");
+    private static final Set<String> UNSUPPORTED = Set.of("--obj-name-file", "--omap-key-file", "--pgid");
 
-static RadosArguments parse(List<String> arguments) {
+    static RadosArguments parse(List<String> arguments) {
         Map<String, String> values = new HashMap<>();
         Set<String> flags = new HashSet<>();
         CommandLine line =
                 new CommandLine(arguments, option -> new CommandFailed("Option " + option + " requires an argument."));
         List<String> words = line.parse(word -> {
             String option = usualSpelling(line.name());
-            if (UNSUPPORTED.contains(option.replace('_', '-'))) { throw new CommandFailed("rados: " + option + " is not supported"); } else if (VALUED.contains(option)) {
+            if (UNSUPPORTED.contains(option.replace('_', '-'))) {
+                throw new CommandFailed("rados: " + option + " is not supported");
+            } else if (VALUED.contains(option)) {
                 values.put(option.substring("--".length()), line.value());
             } else if (FLAGS.contains(word)) {
                 flags.add(word);

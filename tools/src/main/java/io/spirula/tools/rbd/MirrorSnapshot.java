@@ -8,15 +8,12 @@ import io.spirula.common.encoding.Encoder;
 import io.spirula.common.types.Errno;
 import io.spirula.librados.RadosException;
 import io.spirula.tools.Requests;
-import java.security.GeneralSecurityException;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.Consumer;
-import javax.crypto.Mac;
-import javax.crypto.spec.SecretKeySpec;
 
 /**
  * Takes one mirror snapshot of a primary image, and removes those that no peer needs. If a client holds the image's
@@ -166,8 +163,8 @@ final class MirrorSnapshot {
 
     private Bytes signedName(RbdPool data, long id) {
         Bytes signed = new Encoder().u64(data.io().poolId()).u64(id).toBytes();
-Decoder signature = new Decoder(Bytes.wrap(CryptoKey.hmacSha256(secret, signed.toArray(), signed.size())));
-return Bytes.of(prefix + new UUID(signature.u64(), signature.u64()));
+        Decoder signature = new Decoder(Bytes.wrap(CryptoKey.hmacSha256(secret, signed.toArray(), signed.size())));
+        return Bytes.of(prefix + new UUID(signature.u64(), signature.u64()));
     }
 
     private String stateObject(long snapshot, int part) {

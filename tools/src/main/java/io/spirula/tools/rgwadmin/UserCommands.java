@@ -89,7 +89,9 @@ final class UserCommands {
         if (parameters.user().isEmpty()) {
             throw Failure.invalid("ERROR: uid not specified");
         }
-        User user = Failure.found(Session.await(session.gateway().users().find(parameters.user())), "User has not been initialized or user does not exist");
+        User user = Failure.found(
+                Session.await(session.gateway().users().find(parameters.user())),
+                "User has not been initialized or user does not exist");
         Usage usage = Session.await(session.gateway().buckets().usage(user));
         String now = Times.utc(session.gateway().clock().now());
         session.print(session.formatter()

@@ -1,6 +1,5 @@
 package io.spirula.tools.vstart;
 
-import io.spirula.common.auth.CryptoKey;
 import io.spirula.common.auth.EntityAuth;
 import io.spirula.common.auth.Keyring;
 import io.spirula.common.types.EntityName;
@@ -47,7 +46,10 @@ record ClusterCreation(ClusterFolder folder, ClusterPlan plan, Path bin) {
     }
 
     private void writeKeyring() throws IOException {
-        Instant now = Instant.now(); Keyring keyring = Keyring.EMPTY.withNewKey(EntityName.parse("mon."), EntityAuth.MON_CAPS, RANDOM, now).withNewKey(EntityName.client("admin"), EntityAuth.ADMIN_CAPS, RANDOM, now);
+        Instant now = Instant.now();
+        Keyring keyring = Keyring.EMPTY
+                .withNewKey(EntityName.parse("mon."), EntityAuth.MON_CAPS, RANDOM, now)
+                .withNewKey(EntityName.client("admin"), EntityAuth.ADMIN_CAPS, RANDOM, now);
         for (String daemon : plan.daemons()) {
             if (!daemon.startsWith("mon.")) {
                 keyring = keyring.withNewKey(EntityName.parse(daemon), capsOf(daemon), RANDOM, now);
@@ -66,8 +68,6 @@ record ClusterCreation(ClusterFolder folder, ClusterPlan plan, Path bin) {
             default -> Map.of("mgr", "allow rw", "mon", "allow rw", "osd", "allow rwx"); // The S3 gateway.
         };
     }
-
-    
 
     private record Mkfs(DaemonProcess daemon, Process process) {}
 

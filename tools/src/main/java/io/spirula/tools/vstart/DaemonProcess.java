@@ -11,9 +11,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
 
 /**
@@ -103,12 +101,23 @@ record DaemonProcess(ClusterFolder folder, String name, Path bin) {
 
     /** Stops the daemon. Kills it if it does not end within {@code patience}. */
     void stop(Duration patience) {
-running().ifPresent(process -> { process.destroy();
-if (!endsWithin(process, patience)) { process.destroyForcibly();
-if (!endsWithin(process, Duration.ofSeconds(10))) { throw new VstartException("process " + process.pid() + " does not end, not even when killed"); } } }); }
+        running().ifPresent(process -> {
+            process.destroy();
+            if (!endsWithin(process, patience)) {
+                process.destroyForcibly();
+                if (!endsWithin(process, Duration.ofSeconds(10))) {
+                    throw new VstartException("process " + process.pid() + " does not end, not even when killed");
+                }
+            }
+        });
+    }
 
-private static boolean endsWithin(ProcessHandle process, Duration time) {
-return process.onExit().thenApply(ended -> true).completeOnTimeout(false, time.toMillis(), TimeUnit.MILLISECONDS).join(); }
+    private static boolean endsWithin(ProcessHandle process, Duration time) {
+        return process.onExit()
+                .thenApply(ended -> true)
+                .completeOnTimeout(false, time.toMillis(), TimeUnit.MILLISECONDS)
+                .join();
+    }
 
     /** Returns the last lines of the daemon's output or log, which usually contain the reason why it ended. */
     String lastWords() {

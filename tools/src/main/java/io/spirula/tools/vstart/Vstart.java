@@ -1,12 +1,12 @@
 package io.spirula.tools.vstart;
 
-import java.nio.file.DirectoryNotEmptyException;
-import java.nio.file.FileAlreadyExistsException;
-import java.nio.file.NoSuchFileException;
-import java.nio.file.AccessDeniedException;
 import io.spirula.common.config.ConfigException;
 import java.io.IOException;
 import java.io.PrintStream;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.DirectoryNotEmptyException;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -54,14 +54,17 @@ public final class Vstart {
     }
 
     /** Returns the reason that the message of an exception lacks, if it is only a path. */
-private static String reason(IOException e) { return switch (e) {
-case AccessDeniedException _ -> ": Permission denied";
-case NoSuchFileException _ -> ": No such file or directory";
-case FileAlreadyExistsException _ -> ": File exists";
-case DirectoryNotEmptyException _ -> ": Directory not empty";
-default -> ""; }; }
+    private static String reason(IOException e) {
+        return switch (e) {
+            case AccessDeniedException _ -> ": Permission denied";
+            case NoSuchFileException _ -> ": No such file or directory";
+            case FileAlreadyExistsException _ -> ": File exists";
+            case DirectoryNotEmptyException _ -> ": Directory not empty";
+            default -> "";
+        };
+    }
 
-private int run(FreePorts ports) throws IOException, InterruptedException {
+    private int run(FreePorts ports) throws IOException, InterruptedException {
         if (!arguments.verb().equals("start") && !folder.exists()) {
             throw new VstartException("vstart: no cluster in " + folder.root());
         }
@@ -125,8 +128,6 @@ private int run(FreePorts ports) throws IOException, InterruptedException {
         chosen.forEach(d -> d.stop(STOP_PATIENCE));
         return 0;
     }
-
-    
 
     private int status() {
         boolean allRun = true;

@@ -1,9 +1,9 @@
 package io.spirula.tools.vstart;
 
-import java.nio.file.LinkOption;
-import java.nio.file.Files;
-import java.io.IOException;
 import io.spirula.tools.CommandLine;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -60,19 +60,27 @@ record VstartArguments(String verb, ClusterFolder folder, List<String> daemons, 
             throw new VstartException("vstart: name the folder of the cluster with --dir");
         }
         Path root = realFolder(Path.of(dir).toAbsolutePath().normalize());
-        return new VstartArguments(args[0], new ClusterFolder(root), daemons, options); }
+        return new VstartArguments(args[0], new ClusterFolder(root), daemons, options);
+    }
 
-/**
- * Resolves the links in the path of a folder that need not exist yet. Daemons are recognized by the path in their command lines, so a folder must have only one.
- */
-private static Path realFolder(Path path) throws IOException {
-Path parent = path.getParent();
-if (parent == null || Files.isDirectory(path)) { return path.toRealPath(); }
-Path real = realFolder(parent).resolve(path.getFileName());
-if (Files.isSymbolicLink(real) && Files.notExists(real)) { return realFolder(real.resolveSibling(Files.readSymbolicLink(real))); }
-if (Files.exists(real, LinkOption.NOFOLLOW_LINKS)) { throw new VstartException("vstart: " + path + " is not a folder"); }
-return real;
-}
+    /**
+     * Resolves the links in the path of a folder that need not exist yet. Daemons are recognized by the path in their
+     * command lines, so a folder must have only one.
+     */
+    private static Path realFolder(Path path) throws IOException {
+        Path parent = path.getParent();
+        if (parent == null || Files.isDirectory(path)) {
+            return path.toRealPath();
+        }
+        Path real = realFolder(parent).resolve(path.getFileName());
+        if (Files.isSymbolicLink(real) && Files.notExists(real)) {
+            return realFolder(real.resolveSibling(Files.readSymbolicLink(real)));
+        }
+        if (Files.exists(real, LinkOption.NOFOLLOW_LINKS)) {
+            throw new VstartException("vstart: " + path + " is not a folder");
+        }
+        return real;
+    }
 
     /**
      * Returns the parameters of a new cluster. Throws VstartException for values out of range.

@@ -60,8 +60,7 @@ class OsdMapToolTest {
     private Result run(String... words) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         ByteArrayOutputStream err = new ByteArrayOutputStream();
-        int code = OsdMapTool.run(
-                words,  new PrintStream(out, true), new PrintStream(err, true));
+        int code = OsdMapTool.run(words, new PrintStream(out, true), new PrintStream(err, true));
         return new Result(code, relative(out), relative(err));
     }
 
@@ -176,7 +175,6 @@ class OsdMapToolTest {
         ClosedPipe pipe = new ClosedPipe();
         OsdMapTool.run(
                 inFolder("map --test-crush"),
-                
                 new PrintStream(pipe, true),
                 new PrintStream(OutputStream.nullOutputStream()));
         assertThat(pipe.taken.toString(StandardCharsets.UTF_8))
@@ -212,8 +210,9 @@ class OsdMapToolTest {
         assertThat(folder.resolve("new")).doesNotExist();
     }
 
-@Test void theHelpNamesTheOptionsThatAreRefused() {
-assertThat(run("--help").out).contains("\n The options --upmap* are not supported");
-assertThat(run("map", "--upmap", "-").err).isEqualTo("osdmaptool: --upmap is not supported\n");
-}
+    @Test
+    void theHelpNamesTheOptionsThatAreRefused() {
+        assertThat(run("--help").out).contains("\n The options --upmap* are not supported");
+        assertThat(run("map", "--upmap", "-").err).isEqualTo("osdmaptool: --upmap is not supported\n");
+    }
 }

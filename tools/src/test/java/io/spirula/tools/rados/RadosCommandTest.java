@@ -1,7 +1,5 @@
 package io.spirula.tools.rados;
 
-import org.junit.jupiter.params.provider.ValueSource;
-import org.junit.jupiter.params.ParameterizedTest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.common.encoding.Bytes;
@@ -11,6 +9,8 @@ import java.io.PrintStream;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the parts of the {@code rados} command that need no cluster. */
 class RadosCommandTest {
@@ -99,10 +99,10 @@ class RadosCommandTest {
         assertThat(objects.matches(3, Bytes.wrap(data))).isFalse();
     }
 
-@ParameterizedTest
-@ValueSource(strings = {"--pgid", "--omap-key-file", "--obj-name-file", "--obj_name_file"})
-void anUnsupportedChoiceOfObjectsOrKeysIsRefused(String option) {
-assertThat(run("rm", option, "x", "object")).isEqualTo(1);
-assertThat(err).hasToString("rados: " + option + " is not supported\n");
-}
+    @ParameterizedTest
+    @ValueSource(strings = {"--pgid", "--omap-key-file", "--obj-name-file", "--obj_name_file"})
+    void anUnsupportedChoiceOfObjectsOrKeysIsRefused(String option) {
+        assertThat(run("rm", option, "x", "object")).isEqualTo(1);
+        assertThat(err).hasToString("rados: " + option + " is not supported\n");
+    }
 }

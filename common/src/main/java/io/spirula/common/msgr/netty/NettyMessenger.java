@@ -1,12 +1,12 @@
 package io.spirula.common.msgr.netty;
 
-import io.spirula.common.msgr.MessengerFactory;
 import io.spirula.common.auth.AuthClient;
 import io.spirula.common.auth.AuthServer;
 import io.spirula.common.msgr.AsyncMessenger;
 import io.spirula.common.msgr.Connection;
 import io.spirula.common.msgr.Dispatcher;
 import io.spirula.common.msgr.Messenger;
+import io.spirula.common.msgr.MessengerFactory;
 import io.spirula.common.msgr.MessengerOptions;
 import io.spirula.common.msgr.Traffic;
 import io.spirula.common.types.EntityAddr;
@@ -33,10 +33,12 @@ public final class NettyMessenger implements Messenger {
             @Nullable AuthServer authServer,
             RandomGenerator random) {
         messenger = new AsyncMessenger(
-                reactor, new NettyTransport(reactor, options), self, options, authClient, authServer, random); }
+                reactor, new NettyTransport(reactor, options), self, options, authClient, authServer, random);
+    }
 
-public static MessengerFactory factory(NettyReactor reactor, RandomGenerator random) {
-return (self, options, client, server) -> new NettyMessenger(reactor, self, options, client, server, random); }
+    public static MessengerFactory factory(NettyReactor reactor, RandomGenerator random) {
+        return (self, options, client, server) -> new NettyMessenger(reactor, self, options, client, server, random);
+    }
 
     @Override
     public void setDispatcher(Dispatcher dispatcher) {

@@ -17,7 +17,6 @@ import io.spirula.common.types.EntityType;
 import io.spirula.it.cluster.ClusterBlueprint;
 import io.spirula.it.sim.SimCluster;
 import io.spirula.it.sim.SimHost;
-import io.spirula.it.sim.SimMessenger;
 import io.spirula.it.sim.SimulationFailure;
 import io.spirula.mds.daemon.MdsDaemon;
 import io.spirula.mds.daemon.MdsException;
