@@ -1,7 +1,9 @@
 package io.spirula.tools.crush;
 
 import io.spirula.common.format.JsonFormatter;
+import io.spirula.common.maps.CrushTable;
 import io.spirula.common.maps.FormatterSink;
+import io.spirula.crush.ChooseArgs;
 import io.spirula.crush.CrushCompiler;
 import io.spirula.crush.CrushContent;
 import io.spirula.crush.CrushDecompiler;
@@ -254,7 +256,7 @@ public final class CrushTool {
             location.forEach((type, name) -> out.println(type + "\t" + name));
         }
         if (options.tree) {
-            out.print(TreeTable.of(map));
+            out.print(CrushTable.of(map, true, pool -> pool == ChooseArgs.DEFAULT ? "(compat)" : Long.toString(pool)));
         }
         if (options.bucketTree) {
             bucketTree();

@@ -1,4 +1,4 @@
-package io.spirula.tools.crush;
+package io.spirula.common.maps;
 
 import io.spirula.common.format.TextTable;
 import io.spirula.crush.Bucket;
@@ -9,22 +9,22 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
+import java.util.function.LongFunction;
 import java.util.stream.IntStream;
 
-/** Prints the hierarchy as a table, as {@code crushtool --tree} does. Ceph: CrushTreePlainDumper. */
-final class TreeTable {
-    private TreeTable() {}
+/** Prints the CRUSH hierarchy as a table, with a column for each weight set. Ceph: CrushTreePlainDumper. */
+public final class CrushTable {
+    private CrushTable() {}
 
-    static String of(CrushContent map) {
+    /** @param shadow whether to show the trees of the device classes, too */
+    public static String of(CrushContent map, boolean shadow, LongFunction<String> weightSetName) {
         List<String> headings = new ArrayList<>(List.of("ID", "CLASS", "WEIGHT"));
-        map.chooseArgs()
-                .keySet()
-                .forEach(pool -> headings.add(pool == ChooseArgs.DEFAULT ? "(compat)" : Long.toString(pool)));
+        map.chooseArgs().keySet().forEach(pool -> headings.add(weightSetName.apply(pool)));
         int numbers = headings.size();
         headings.add("TYPE NAME");
         TextTable table = new TextTable(headings.toArray(String[]::new))
                 .rightUnderLeft(IntStream.range(0, numbers).toArray());
-        for (CrushTree.Node node : CrushTree.of(map, true)) {
+        for (CrushTree.Node node : CrushTree.of(map, shadow)) {
             List<String> cells = new ArrayList<>();
             cells.add(Integer.toString(node.id()));
             cells.add(Objects.requireNonNullElse(map.itemClass(node.id()), ""));
@@ -41,9 +41,10 @@ final class TreeTable {
         return table.toString();
     }
 
+    /** Returns an item's weight at the first position of a weight set, or an empty text if it has none. */
     private static String weightIn(CrushContent map, ChooseArgs args, CrushTree.Node node) {
         Bucket parent = map.bucket(node.parent());
-        int[][] sets = args.of(node.parent()).weightSets();
+        int[][] sets = parent == null ? new int[0][] : args.of(node.parent()).weightSets();
         return parent == null || sets.length == 0
                 ? ""
                 : weight(Integer.toUnsignedLong(sets[0][parent.positionOf(node.id())]) / 65536f);
