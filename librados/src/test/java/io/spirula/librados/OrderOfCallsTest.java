@@ -72,7 +72,9 @@ class OrderOfCallsTest {
                             "auth_client_required", "none",
                             "objecter_inflight_ops", String.valueOf(LIMIT))),
             new RadosEnvironment(
-                    reactor, new SplittableRandom(1), (self, options, auth) -> new FakeMessenger(new FakeReactor())),
+                    reactor,
+                    new SplittableRandom(1),
+                    (self, options, auth, server) -> new FakeMessenger(new FakeReactor())),
             null);
     private final List<Integer> started = new ArrayList<>();
     private int calls;

@@ -20,7 +20,8 @@ class RadosEnvironmentTest {
             .monHost("v2:10.0.0.1:3300")
             .option("auth_client_required", "none")
             .connectTimeout(Duration.ofSeconds(7))
-            .environment(new RadosEnvironment(reactor, new SplittableRandom(1), (self, options, auth) -> messenger));
+            .environment(
+                    new RadosEnvironment(reactor, new SplittableRandom(1), (self, options, auth, server) -> messenger));
 
     @Test
     void aBlockingCallOnTheReactorIsRefusedBeforeItDoesAnything() {
