@@ -58,14 +58,11 @@ public record CopyChunk(
     }
 
     private void encode(Encoder out) {
-        Bytes pairs = new Encoder()
-                .map(omap, (k, e) -> e.bytes(k), (v, e) -> e.bytes(v))
-                .toBytes();
         out.u64(size)
                 .time(mtime)
                 .map(attributes, (k, e) -> e.bytes(k), (v, e) -> e.bytes(v))
                 .bytes(data)
-                .bytes(omap.isEmpty() ? Bytes.EMPTY : pairs)
+                .sized(this::encodeOmap)
                 .put(Cursor.CODEC, cursor)
                 .bytes(omapHeader)
                 .u32(0) // the snapshots of a clone
@@ -77,6 +74,12 @@ public record CopyChunk(
                 .u64(truncateSequence)
                 .u64(truncateSize)
                 .u32(0); // the results of earlier requests
+    }
+
+    private void encodeOmap(Encoder out) {
+        if (!omap.isEmpty()) {
+            out.map(omap, (k, e) -> e.bytes(k), (v, e) -> e.bytes(v));
+        }
     }
 
     private static CopyChunk decode(Decoder in) {
