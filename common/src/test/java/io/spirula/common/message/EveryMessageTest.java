@@ -135,6 +135,13 @@ class EveryMessageTest {
         return Bytes.wrap(bytes);
     }
 
+    @ParameterizedTest
+    @MethodSource("samples")
+    void aMessageFindsTheTypeThatDecodedIt(Recording sample) {
+        assertThat(MessageRegistry.decode(sample.payload()).type().code())
+                .isEqualTo(sample.payload().type());
+    }
+
     @Test
     void anUnknownTypeIsRefused() {
         assertThatThrownBy(() -> MessageRegistry.decode(
