@@ -13,16 +13,7 @@ import java.util.List;
 /**
  * Authentication by the method {@code none}: the client states its name without any proof. Ceph: AuthNoneAuthorizer.
  */
-final class AuthNone implements AuthClient.Exchange {
-    private final EntityName name;
-    private final long globalId;
-    private final List<ConnectionMode> modes;
-
-    AuthNone(EntityName name, long globalId, List<ConnectionMode> modes) {
-        this.name = name;
-        this.globalId = globalId;
-        this.modes = modes;
-    }
+record AuthNone(EntityName name, long globalId, List<ConnectionMode> modes) implements AuthClient.Exchange {
 
     /** Accepts a client without checking its identity. */
     static Reply accept(Bytes authorizer) {

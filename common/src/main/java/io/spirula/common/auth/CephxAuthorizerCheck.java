@@ -11,13 +11,14 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks the cephx authorizer of one accepted connection: first the ticket, then the answer to a challenge. Ceph:
- * cephx_verify_authorizer.
+ * Checks the authorizer of one accepted connection: first the ticket, then the answer to a challenge. The method
+ * {@code none} has neither. Ceph: cephx_verify_authorizer.
  */
-final class CephxAuthorizerCheck {
+final class CephxAuthorizerCheck implements AuthServer.Exchange {
     private final EntityType service;
     private final ServiceKeys keys;
     private final RandomGenerator random;
+    private ConnectionMode mode = ConnectionMode.CRC;
     private boolean challenged;
     private long challenge;
 
@@ -65,7 +66,24 @@ final class CephxAuthorizerCheck {
         });
     }
 
-    Reply check(Bytes authorizer, ConnectionMode mode) {
+    @Override
+    public Reply request(AuthMethod method, ConnectionMode chosen, Bytes payload) {
+        mode = chosen;
+        if (payload.isEmpty() || payload.get(0) != Cephx.MODE_AUTHORIZER) {
+            return new Reply.Denied(Errno.EOPNOTSUPP, "an authentication that is not for a service");
+        }
+        return method == AuthMethod.NONE ? AuthNone.accept(payload) : check(payload);
+    }
+
+    @Override
+    public Reply more(Bytes payload) {
+        if (!challenged) {
+            throw new MalformedInput("an AUTH_REQUEST_MORE without a challenge");
+        }
+        return check(payload);
+    }
+
+    private Reply check(Bytes authorizer) {
         Contents shown = read(new Decoder(authorizer), keys, service);
         if (shown == null) {
             return new Reply.Denied(Errno.EACCES, "the ticket has expired or is encrypted with an unknown secret");
@@ -79,7 +97,7 @@ final class CephxAuthorizerCheck {
         if (!shown.haveChallenge() || shown.challengePlusOne() != challenge + 1) {
             return new Reply.Denied(Errno.EACCES, "wrong answer to the challenge");
         }
-        Bytes secret = randomBytes(mode.connectionSecretSize(), random);
+        Bytes secret = mode.newSecret(random);
         Bytes answer = sessionKey.seal(out -> {
             out.u8(secret.isEmpty() ? 1 : 2).u64(shown.nonce() + 1);
             if (!secret.isEmpty()) {
@@ -92,11 +110,5 @@ final class CephxAuthorizerCheck {
                 new AuthenticatedPeer(ticket.name(), ticket.globalId(), caps),
                 new Encoder().bytes(answer).toBytes(),
                 new AuthClient.Outcome(sessionKey.secret(), secret));
-    }
-
-    static Bytes randomBytes(int count, RandomGenerator random) {
-        byte[] bytes = new byte[count];
-        random.nextBytes(bytes);
-        return Bytes.wrap(bytes);
     }
 }

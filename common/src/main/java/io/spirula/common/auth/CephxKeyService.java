@@ -20,16 +20,7 @@ import org.jspecify.annotations.Nullable;
  * The cephx service of the monitors: authenticates entities by their keys and issues tickets. Ceph:
  * CephxServiceHandler.
  */
-final class CephxKeyService {
-    private final KeyServer keyServer;
-    private final BooleanSupplier allowInsecureReclaim;
-    private final RandomGenerator random;
-
-    CephxKeyService(KeyServer keyServer, BooleanSupplier allowInsecureReclaim, RandomGenerator random) {
-        this.keyServer = keyServer;
-        this.allowInsecureReclaim = allowInsecureReclaim;
-        this.random = random;
-    }
+record CephxKeyService(KeyServer keyServer, BooleanSupplier allowInsecureReclaim, RandomGenerator random) {
 
     /**
      * The identity that a client claims when it logs in.
@@ -54,8 +45,7 @@ final class CephxKeyService {
         if (in.u16() != Cephx.GET_AUTH_SESSION_KEY) {
             return new Reply.Denied(Errno.EACCES, "a request before the login");
         }
-        Bytes connectionSecret = CephxAuthorizerCheck.randomBytes(mode.connectionSecretSize(), random);
-        return authenticate(login, in, connectionSecret);
+        return authenticate(login, in, mode.newSecret(random));
     }
 
     /**

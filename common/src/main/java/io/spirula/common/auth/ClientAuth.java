@@ -125,18 +125,13 @@ public final class ClientAuth implements AuthClient {
      * @param result 0, or a negative errno, which is thrown as an AuthException
      */
     public void handleReply(int result, Bytes payload) {
-        if (result < 0) {
-            throw new AuthException(-result, "the monitor refused to renew the tickets (error " + result + ")");
-        }
+        requireRenewed(result);
         if (method != AuthMethod.CEPHX) {
             return;
         }
         Decoder in = new Decoder(payload);
         int type = in.u16();
-        int status = in.i32();
-        if (status < 0) {
-            throw new AuthException(-status, "the monitor refused to renew the tickets (error " + status + ")");
-        }
+        requireRenewed(in.i32());
         switch (type) {
             case Cephx.GET_AUTH_SESSION_KEY -> readLogin(in, asked);
             case Cephx.GET_PRINCIPAL_SESSION_KEY -> {
@@ -148,6 +143,12 @@ public final class ClientAuth implements AuthClient {
             case Cephx.GET_ROTATING_KEY ->
                 rotatingKeys.set(requireKey().open(in.bytes(), body -> body.get(RotatingSecrets.CODEC)));
             default -> throw new MalformedInput("an unexpected reply of type " + type);
+        }
+    }
+
+    private static void requireRenewed(int result) {
+        if (result < 0) {
+            throw new AuthException(-result, "the monitor refused to renew the tickets (error " + result + ")");
         }
     }
 
@@ -259,10 +260,7 @@ public final class ClientAuth implements AuthClient {
             if (globalId != 0 && id != globalId) {
                 throw new AuthException(Errno.EAGAIN, "another monitor has already accepted this client");
             }
-            Outcome outcome = Outcome.NOTHING;
-            if (trying == AuthMethod.CEPHX) {
-                outcome = cephxDone(payload);
-            }
+            Outcome outcome = trying == AuthMethod.CEPHX ? cephxDone(payload) : Outcome.NOTHING;
             globalId = id;
             method = trying;
             return outcome;

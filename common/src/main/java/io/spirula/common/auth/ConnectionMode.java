@@ -1,7 +1,9 @@
 package io.spirula.common.auth;
 
+import io.spirula.common.encoding.Bytes;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /** The protection of frames after authentication: checksums or encryption. Ceph: CEPH_CON_MODE_*. */
@@ -21,9 +23,11 @@ public enum ConnectionMode {
         return code;
     }
 
-    /** Returns the number of secret bytes that this connection mode needs. */
-    public int connectionSecretSize() {
-        return this == SECURE ? 64 : 0;
+    /** Returns the random secret of a connection in this mode, which is empty unless the mode encrypts. */
+    Bytes newSecret(RandomGenerator random) {
+        byte[] secret = new byte[this == SECURE ? 64 : 0];
+        random.nextBytes(secret);
+        return Bytes.wrap(secret);
     }
 
     /** Returns the connection mode with a code, or null if it is not supported. */

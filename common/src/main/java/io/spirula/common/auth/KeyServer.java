@@ -7,6 +7,7 @@ import io.spirula.common.types.EntityName;
 import io.spirula.common.types.EntityType;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -21,14 +22,21 @@ import org.jspecify.annotations.Nullable;
 public final class KeyServer implements ServiceKeys {
     private static final EntityName MON_KEY = new EntityName(EntityType.MON, "");
 
-    private final SecretSource entities;
+    private final Function<EntityName, @Nullable EntityAuth> entities;
     private final Supplier<TicketTimes> times;
     private final RandomGenerator random;
     private final Clock clock;
     private RotatingKeys rotating = RotatingKeys.EMPTY;
 
-    /** @param times returns the tickets' current times to live */
-    public KeyServer(SecretSource entities, Supplier<TicketTimes> times, RandomGenerator random, Clock clock) {
+    /**
+     * @param entities looks up the entities of the committed auth database, and the monitors' own key as {@code mon.}
+     * @param times returns the tickets' current times to live
+     */
+    public KeyServer(
+            Function<EntityName, @Nullable EntityAuth> entities,
+            Supplier<TicketTimes> times,
+            RandomGenerator random,
+            Clock clock) {
         this.entities = entities;
         this.times = times;
         this.random = random;
@@ -36,14 +44,13 @@ public final class KeyServer implements ServiceKeys {
     }
 
     /** Creates a key server with pacific's times to live: 72 hours for monitors and one hour for services. */
-    public KeyServer(SecretSource entities, RandomGenerator random, Clock clock) {
+    public KeyServer(Function<EntityName, @Nullable EntityAuth> entities, RandomGenerator random, Clock clock) {
         this(entities, () -> TicketTimes.DEFAULT, random, clock);
     }
 
     /** Returns the rotating secrets to commit now, or null if no rotation is due. */
     public @Nullable RotatingKeys dueRotation() {
-        RotatingKeys next = rotating.rotated(
-                clock.now(), times.get().monitors(), times.get().services(), random);
+        RotatingKeys next = rotating.rotated(clock.now(), times.get(), random);
         return next == rotating ? null : next;
     }
 
@@ -56,16 +63,16 @@ public final class KeyServer implements ServiceKeys {
     }
 
     public @Nullable EntityAuth find(EntityName name) {
-        return entities.find(name);
+        return entities.apply(name);
     }
 
     @Override
     public @Nullable CryptoKey serviceSecret(EntityType service, long secretId) {
         if (secretId == TicketBlob.MON_KEY) {
-            EntityAuth mon = service == EntityType.MON ? entities.find(MON_KEY) : null;
+            EntityAuth mon = service == EntityType.MON ? find(MON_KEY) : null;
             return mon == null ? null : mon.key();
         }
-        return rotating.serviceSecret(service, secretId);
+        return rotating.of(service).find(secretId);
     }
 
     @Override
@@ -79,7 +86,7 @@ public final class KeyServer implements ServiceKeys {
      */
     @Nullable
     Bytes rotatingFor(EntityName daemon) {
-        EntityAuth auth = entities.find(daemon);
+        EntityAuth auth = find(daemon);
         boolean isService = daemon.type() != EntityType.CLIENT && daemon.type() != EntityType.AUTH;
         if (auth == null || !isService) {
             return null;
@@ -100,13 +107,10 @@ public final class KeyServer implements ServiceKeys {
         Instant now = clock.now();
         var current = rotating.of(service).current(now);
         CryptoKey secret = current.getValue().key();
-        Duration ttl = service == EntityType.AUTH
-                ? times.get().monitors()
-                : times.get().services();
         Bytes caps = service == EntityType.AUTH || service == EntityType.MON
                 ? Bytes.EMPTY
                 : auth.encodedCaps(service.toString());
-        return issue(service, holder, globalId, caps, ttl, current.getKey(), secret);
+        return issue(service, holder, globalId, caps, current.getKey(), secret);
     }
 
     /**
@@ -115,20 +119,13 @@ public final class KeyServer implements ServiceKeys {
      */
     @Nullable
     Issued issueForMonitors(EntityName holder) {
-        EntityAuth mon = entities.find(MON_KEY);
-        return mon == null
-                ? null
-                : issue(EntityType.MON, holder, 0, Bytes.EMPTY, times.get().services(), TicketBlob.MON_KEY, mon.key());
+        EntityAuth mon = find(MON_KEY);
+        return mon == null ? null : issue(EntityType.MON, holder, 0, Bytes.EMPTY, TicketBlob.MON_KEY, mon.key());
     }
 
     private Issued issue(
-            EntityType service,
-            EntityName holder,
-            long globalId,
-            Bytes caps,
-            Duration ttl,
-            Long secretId,
-            CryptoKey serviceSecret) {
+            EntityType service, EntityName holder, long globalId, Bytes caps, long secretId, CryptoKey serviceSecret) {
+        Duration ttl = times.get().at(service);
         Instant now = clock.now();
         AuthTicket ticket = new AuthTicket(holder, globalId, now, now.plus(ttl), false, caps);
         CryptoKey sessionKey = CryptoKey.generate(random, now);

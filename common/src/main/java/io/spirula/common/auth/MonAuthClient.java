@@ -9,20 +9,11 @@ import java.util.random.RandomGenerator;
 /**
  * Authenticates a monitor to other monitors, by a ticket that it issues itself with the key {@code mon.}. Ceph:
  * Monitor::get_authorizer.
+ *
+ * @param name an entity of type {@code mon}; its id does not matter
  */
-public final class MonAuthClient implements AuthClient {
-    private final AuthSettings settings;
-    private final EntityName name;
-    private final KeyServer keyServer;
-    private final RandomGenerator random;
-
-    /** @param name an entity of type {@code mon}; its id does not matter */
-    public MonAuthClient(AuthSettings settings, EntityName name, KeyServer keyServer, RandomGenerator random) {
-        this.settings = settings;
-        this.name = name;
-        this.keyServer = keyServer;
-        this.random = random;
-    }
+public record MonAuthClient(AuthSettings settings, EntityName name, KeyServer keyServer, RandomGenerator random)
+        implements AuthClient {
 
     @Override
     public Exchange begin(EntityType peerType) {

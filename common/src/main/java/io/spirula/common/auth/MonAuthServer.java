@@ -67,7 +67,7 @@ public final class MonAuthServer implements AuthServer {
 
     private final class MonExchange implements Exchange {
         private ConnectionMode mode = ConnectionMode.CRC;
-        private @Nullable CephxAuthorizerCheck authorizer;
+        private final Exchange authorizer = new CephxAuthorizerCheck(EntityType.MON, keyServer, random);
         private CephxKeyService.@Nullable Login login;
 
         @Override
@@ -76,11 +76,7 @@ public final class MonAuthServer implements AuthServer {
             Decoder in = new Decoder(payload);
             int purpose = in.u8();
             if (purpose == Cephx.MODE_AUTHORIZER) {
-                if (method == AuthMethod.NONE) {
-                    return AuthNone.accept(payload);
-                }
-                authorizer = new CephxAuthorizerCheck(EntityType.MON, keyServer, random);
-                return authorizer.check(payload, mode);
+                return authorizer.request(method, mode, payload);
             }
             if (purpose < Cephx.MODE_MON || purpose > Cephx.MODE_MON_MAX) {
                 return new Reply.Denied(Errno.EACCES, "an authentication for purpose " + purpose);
@@ -109,11 +105,8 @@ public final class MonAuthServer implements AuthServer {
 
         @Override
         public Reply more(Bytes payload) {
-            if (authorizer != null) {
-                return authorizer.check(payload, mode);
-            }
             if (login == null) {
-                throw new MalformedInput("an AUTH_REQUEST_MORE without a challenge");
+                return authorizer.more(payload);
             }
             try {
                 return cephx.logIn(login, payload, mode);

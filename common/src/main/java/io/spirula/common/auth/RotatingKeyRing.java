@@ -44,7 +44,6 @@ public final class RotatingKeyRing implements ServiceKeys {
 
     @Override
     public @Nullable CryptoKey serviceSecret(EntityType wanted, long secretId) {
-        RotatingSecrets.Secret secret = wanted == service ? secrets.secrets().get(secretId) : null;
-        return secret == null ? null : secret.key();
+        return wanted == service ? secrets.find(secretId) : null;
     }
 }

@@ -12,7 +12,6 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.random.RandomGenerator;
-import org.jspecify.annotations.Nullable;
 
 /** The rotating secrets of all services, which the monitors agree on and persist. Immutable. */
 public record RotatingKeys(SortedMap<EntityType, RotatingSecrets> services) {
@@ -39,25 +38,15 @@ public record RotatingKeys(SortedMap<EntityType, RotatingSecrets> services) {
         return services.getOrDefault(service, RotatingSecrets.EMPTY);
     }
 
-    /** Returns a secret by its id, or null if it is too old or does not exist yet. */
-    @Nullable
-    CryptoKey serviceSecret(EntityType service, long secretId) {
-        RotatingSecrets.Secret secret = of(service).secrets().get(secretId);
-        return secret == null ? null : secret.key();
-    }
-
     /**
      * Returns these keys with all secrets that must exist now, or this object if none is missing. Each secret expires
      * one time to live after the previous one.
-     *
-     * @param monTtl the lifetime of the monitors' own tickets (auth_mon_ticket_ttl)
-     * @param serviceTtl the lifetime of services' tickets (auth_service_ticket_ttl)
      */
-    public RotatingKeys rotated(Instant now, Duration monTtl, Duration serviceTtl, RandomGenerator random) {
+    public RotatingKeys rotated(Instant now, TicketTimes times, RandomGenerator random) {
         TreeMap<EntityType, RotatingSecrets> next = new TreeMap<>(services);
         boolean changed = false;
         for (EntityType service : SERVICES) {
-            Duration ttl = service == EntityType.AUTH ? monTtl : serviceTtl;
+            Duration ttl = times.at(service);
             RotatingSecrets secrets = of(service);
             while (secrets.needsNext(now)) {
                 Instant begin = secrets.secrets().isEmpty() ? now : later(now.plus(ttl), secrets.lastExpiration());

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The secrets of one service by their id: the previous, the current and the next one. Ceph: RotatingSecrets.
@@ -46,6 +47,13 @@ public record RotatingSecrets(SortedMap<Long, Secret> secrets, long maxVersion) 
         in.u8();
         Map<Long, Secret> secrets = in.map(Decoder::u64, d -> d.get(Secret.CODEC));
         return new RotatingSecrets(new TreeMap<>(secrets), in.u64());
+    }
+
+    /** Returns a secret by its id, or null if it is too old or does not exist yet. */
+    @Nullable
+    CryptoKey find(long secretId) {
+        Secret secret = secrets.get(secretId);
+        return secret == null ? null : secret.key;
     }
 
     /** Returns these secrets with one more and without the oldest ones. */

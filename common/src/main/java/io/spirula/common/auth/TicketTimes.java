@@ -1,6 +1,7 @@
 package io.spirula.common.auth;
 
 import io.spirula.common.config.Config;
+import io.spirula.common.types.EntityType;
 import java.time.Duration;
 
 /**
@@ -11,6 +12,10 @@ import java.time.Duration;
  */
 public record TicketTimes(Duration monitors, Duration services) {
     public static final TicketTimes DEFAULT = new TicketTimes(Duration.ofHours(72), Duration.ofHours(1));
+
+    Duration at(EntityType service) {
+        return service == EntityType.AUTH ? monitors : services;
+    }
 
     public static TicketTimes of(Config config) {
         return new TicketTimes(

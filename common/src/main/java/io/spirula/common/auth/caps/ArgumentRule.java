@@ -57,13 +57,10 @@ sealed interface ArgumentRule {
 
     /** Returns whether all arguments that have a rule are present and satisfy it. */
     static boolean accept(Map<String, ArgumentRule> rules, Map<String, String> arguments) {
-        for (Map.Entry<String, ArgumentRule> rule : rules.entrySet()) {
+        return rules.entrySet().stream().allMatch(rule -> {
             String value = arguments.get(rule.getKey());
-            if (value == null || !rule.getValue().accepts(value)) {
-                return false;
-            }
-        }
-        return true;
+            return value != null && rule.getValue().accepts(value);
+        });
     }
 
     /** Parses rules such as {@code " with a=1 b prefix c"}. Returns an empty map if there are none. */

@@ -73,10 +73,6 @@ public final class MonCaps {
                                 && (g.fileSystem().isEmpty() || g.fileSystem().equals(name)));
     }
 
-    public boolean allowsAll() {
-        return grants.stream().anyMatch(Grant::isEverything);
-    }
-
     /**
      * Returns whether access to a service is permitted.
      *

@@ -1,6 +1,5 @@
 package io.spirula.common.auth.caps;
 
-import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -91,29 +90,25 @@ record OsdGrant(
      * OSDCapGrant::expand_profile.
      */
     List<OsdGrant> expanded() {
-        List<OsdGrant> grants = new ArrayList<>();
-        switch (profile) {
-            case "" -> grants.add(this);
-            case "read-only" -> grants.add(plain(match, Spec.of(OsdPermissions.READ)));
-            case "read-write" -> grants.add(plain(match, Spec.of(OsdPermissions.READ_WRITE)));
-            case "rbd" -> {
-                OsdMatch anywhere = OsdMatch.EVERYTHING;
-                grants.add(plain(anywhere.withPrefix("rbd_info"), Spec.of(OsdPermissions.READ)));
-                grants.add(plain(anywhere.withPrefix("rbd_children"), Spec.of(OsdPermissions.CLASS_READ)));
-                grants.add(plain(anywhere.withPrefix("rbd_mirroring"), Spec.of(OsdPermissions.CLASS_READ)));
-                OsdMatch wholePool = new OsdMatch(match.pool(), null, null, "");
-                grants.add(plain(wholePool, Spec.ofClass("rbd", "metadata_list")));
-                grants.add(plain(match, Spec.of(OsdPermissions.RWX)));
-            }
-            case "rbd-read-only" -> {
-                grants.add(plain(match, Spec.of(OsdPermissions.READ_CLASS_READ)));
-                OsdMatch headers = match.withPrefix("rbd_header.");
-                grants.add(plain(headers, Spec.ofClass("rbd", "child_attach")));
-                grants.add(plain(headers, Spec.ofClass("rbd", "child_detach")));
-            }
-            default -> {}
-        }
-        return grants;
+        OsdMatch anywhere = OsdMatch.EVERYTHING;
+        return switch (profile) {
+            case "" -> List.of(this);
+            case "read-only" -> List.of(plain(match, Spec.of(OsdPermissions.READ)));
+            case "read-write" -> List.of(plain(match, Spec.of(OsdPermissions.READ_WRITE)));
+            case "rbd" ->
+                List.of(
+                        plain(anywhere.withPrefix("rbd_info"), Spec.of(OsdPermissions.READ)),
+                        plain(anywhere.withPrefix("rbd_children"), Spec.of(OsdPermissions.CLASS_READ)),
+                        plain(anywhere.withPrefix("rbd_mirroring"), Spec.of(OsdPermissions.CLASS_READ)),
+                        plain(new OsdMatch(match.pool(), null, null, ""), Spec.ofClass("rbd", "metadata_list")),
+                        plain(match, Spec.of(OsdPermissions.RWX)));
+            case "rbd-read-only" ->
+                List.of(
+                        plain(match, Spec.of(OsdPermissions.READ_CLASS_READ)),
+                        plain(match.withPrefix("rbd_header."), Spec.ofClass("rbd", "child_attach")),
+                        plain(match.withPrefix("rbd_header."), Spec.ofClass("rbd", "child_detach")));
+            default -> List.of();
+        };
     }
 
     private static OsdGrant plain(OsdMatch match, Spec spec) {

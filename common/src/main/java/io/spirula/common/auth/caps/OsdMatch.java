@@ -51,13 +51,9 @@ record OsdMatch(
 
     /** Parses the objects of a grant. If there is no condition, the grant matches all objects. */
     static OsdMatch read(CapText in) {
-        Tag tag = Tag.read(in);
-        if (tag != null) {
-            return new OsdMatch("", null, tag, "");
-        }
         int start = in.position();
         String namespace = readNamespace(in);
-        tag = namespace == null ? null : Tag.read(in);
+        Tag tag = Tag.read(in);
         if (tag != null) {
             return new OsdMatch("", namespace, tag, "");
         }

@@ -185,31 +185,22 @@ sealed interface RegexSyntax {
                 members.set(name.charAt(0));
                 return;
             }
-            for (char c = 0; c < 128; c++) {
-                members.set(c, members.get(c) || isOf(name, c));
-            }
-        }
-
-        private static boolean isOf(String name, char c) {
-            boolean lower = c >= 'a' && c <= 'z';
-            boolean upper = c >= 'A' && c <= 'Z';
-            boolean digit = c >= '0' && c <= '9';
-            boolean visible = c > 32 && c < 127;
-            return switch (name) {
-                case "alpha" -> lower || upper;
-                case "lower" -> lower;
-                case "upper" -> upper;
-                case "digit" -> digit;
-                case "alnum" -> lower || upper || digit;
-                case "xdigit" -> digit || c >= 'a' && c <= 'f' || c >= 'A' && c <= 'F';
-                case "space" -> c == ' ' || c >= 9 && c <= 13;
-                case "blank" -> c == ' ' || c == '\t';
-                case "punct" -> visible && !(lower || upper || digit);
-                case "graph" -> visible;
-                case "print" -> visible || c == ' ';
-                case "cntrl" -> c < 32 || c == 127;
+            String ranges = switch (name) {
+                case "alpha" -> "a-zA-Z";
+                case "lower" -> "a-z";
+                case "upper" -> "A-Z";
+                case "digit" -> "0-9";
+                case "alnum" -> "a-zA-Z0-9";
+                case "xdigit" -> "0-9a-fA-F";
+                case "space" -> " \t-\r";
+                case "blank" -> " \t";
+                case "punct" -> "!-/:-@[-`{-~";
+                case "graph" -> "!-~";
+                case "print" -> " -~";
+                case "cntrl" -> "\0-\037\177";
                 default -> throw new IllegalArgumentException("no class of characters " + name);
             };
+            members.or(new Parser(ranges + "]").bracket().members);
         }
     }
 }

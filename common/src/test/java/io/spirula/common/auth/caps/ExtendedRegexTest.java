@@ -2,6 +2,8 @@ package io.spirula.common.auth.caps;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.Locale;
+import java.util.Objects;
 import java.util.Random;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
@@ -143,5 +145,16 @@ class ExtendedRegexTest {
             text.append((char) ('a' + random.nextInt(3)));
         }
         return text.toString();
+    }
+
+    @Test
+    void classesOfCharactersAreThoseOfPosix() {
+        for (String name : "Alpha Lower Upper Digit Alnum XDigit Space Blank Punct Graph Print Cntrl".split(" ")) {
+            var regex = Objects.requireNonNull(ExtendedRegex.compile("[[:" + name.toLowerCase(Locale.ROOT) + ":]]"));
+            for (int c = 0; c < 256; c++) {
+                String text = Character.toString(c);
+                assertThat(regex.matches(text)).as(name + " " + c).isEqualTo(text.matches("\\p{" + name + "}"));
+            }
+        }
     }
 }
