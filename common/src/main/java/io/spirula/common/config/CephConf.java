@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -23,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * one, and values may be quoted. If a key occurs more than once, the last value applies.
  */
 public final class CephConf {
-    public static final CephConf EMPTY = new CephConf("(none)", Map.of(), List.of());
+    public static final CephConf EMPTY = new CephConf("(none)", List.of());
 
     private static final int MAX_BYTES = 16 << 20;
     private static final String SUFFIX = ".conf";
@@ -31,13 +32,19 @@ public final class CephConf {
     private static final Pattern SEPARATORS = Pattern.compile("[\\s_-]+");
 
     private final String source;
-    private final Map<String, Map<String, String>> sections;
+    private final Map<String, Map<String, String>> sections = new LinkedHashMap<>();
     private final List<ConfParser.Line> lines;
 
-    private CephConf(String source, Map<String, Map<String, String>> sections, List<ConfParser.Line> lines) {
+    private CephConf(String source, List<ConfParser.Line> lines) {
         this.lines = lines;
         this.source = source;
-        this.sections = sections;
+        for (ConfParser.Line line : lines) {
+            var section = sections.computeIfAbsent(line.section(), name -> new LinkedHashMap<>());
+            if (!line.key().isEmpty()) {
+                section.remove(line.key());
+                section.put(line.key(), line.value());
+            }
+        }
     }
 
     /**
@@ -75,8 +82,7 @@ public final class CephConf {
     }
 
     public static CephConf parse(String text, String source) {
-        ConfParser parser = new ConfParser(text, source);
-        return new CephConf(source, parser.parse(), parser.lines());
+        return new CephConf(source, new ConfParser(text, source).parse());
     }
 
     /** Returns a message for each line that has no effect on any process, with its number and what to write instead. */

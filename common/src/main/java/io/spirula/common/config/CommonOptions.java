@@ -5,7 +5,6 @@ import io.spirula.common.types.EntityType;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The options that every Ceph program accepts, separated from the program's own arguments: {@code -c/--conf},
@@ -54,8 +53,8 @@ public record CommonOptions(Config config, List<String> rest) {
         private final List<String> rest = new ArrayList<>();
         private EntityType type;
         private String id;
-        private @Nullable String conf;
-        private @Nullable String cluster;
+        private String conf = "";
+        private String cluster = "";
 
         Parser(ArgumentReader words, EntityType type, Kind kind) {
             this.words = words;
@@ -79,7 +78,7 @@ public record CommonOptions(Config config, List<String> rest) {
             }
             String keyring = environment.get("CEPH_KEYRING");
             Map<String, String> variables = keyring == null ? Map.of() : Map.of("keyring", keyring);
-            ConfFiles.Found found = new ConfFiles(cluster, environment).find(conf);
+            ConfFiles.Found found = ConfFiles.find(conf, cluster, environment);
             Config config = new Config(
                     new EntityName(type, id),
                     found.cluster(),
@@ -100,15 +99,15 @@ public record CommonOptions(Config config, List<String> rest) {
                 case "-n", "--name" -> be(words.value(word, inline));
                 case "--id", "--user" -> id = words.value(word, inline);
                 case "--cluster" -> cluster = words.value(word, inline);
-                case "-k" -> options.set("keyring", words.value(word, inline));
-                case "-K" -> options.set("keyfile", words.value(word, inline));
-                case "-m" -> options.set("mon_host", words.value(word, inline));
-                case "--bind" -> options.set("public_addr", words.value(word, inline));
+                case "-k" -> options.overrides.put("keyring", words.value(word, inline));
+                case "-K" -> options.overrides.put("keyfile", words.value(word, inline));
+                case "-m" -> options.overrides.put("mon_host", words.value(word, inline));
+                case "--bind" -> options.overrides.put("public_addr", words.value(word, inline));
                 case "--connect-timeout", "--connect_timeout" ->
                     options.take("--client-mount-timeout", words.value(word, inline));
                 case "-d" -> {
-                    options.set("log_file", "");
-                    options.set("log_to_stderr", "true");
+                    options.overrides.put("log_file", "");
+                    options.overrides.put("log_to_stderr", "true");
                 }
                 // The monitors' options are not requested before the start; they arrive with the session.
                 case "--no-mon-config", "--no_mon_config", "--mon-config", "--mon_config" -> {}
@@ -116,7 +115,7 @@ public record CommonOptions(Config config, List<String> rest) {
                     if (kind == Kind.DAEMON && word.equals("-i")) {
                         id = words.value(word, null);
                     } else if (kind == Kind.DAEMON && word.equals("-M")) {
-                        options.set("monmap", words.value(word, null));
+                        options.overrides.put("monmap", words.value(word, null));
                     } else if (!options.take(word, inline)) {
                         rest.add(argument);
                     }

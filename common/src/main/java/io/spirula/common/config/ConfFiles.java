@@ -2,30 +2,15 @@ package io.spirula.common.config;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 
 /** Finds the configuration file of a program, and with it the cluster's name. Ceph: md_config_t::parse_config_files. */
 final class ConfFiles {
-    private static final String USUAL_CLUSTER = "ceph";
-
-    private final @Nullable String cluster;
-    private final Map<String, String> environment;
+    private ConfFiles() {}
 
     /** A configuration file and the name of its cluster. */
     record Found(CephConf conf, String cluster) {}
-
-    /** @param cluster the cluster's name on the command line, if there is one */
-    ConfFiles(@Nullable String cluster, Map<String, String> environment) {
-        this.cluster = cluster == null || cluster.isEmpty() ? null : cluster;
-        this.environment = environment;
-    }
-
-    private String named() {
-        return cluster == null ? USUAL_CLUSTER : cluster;
-    }
 
     /**
      * Reads the first file that exists: of those on the command line, else of {@code CEPH_CONF}, else of the default
@@ -33,38 +18,28 @@ final class ConfFiles {
      * ConfigException if none of the named files exists.
      *
      * @param list the files that the command line names, separated by commas or semicolons
+     * @param cluster the cluster's name on the command line; like the list, it is empty if there is none
      */
-    Found find(@Nullable String list) {
-        String given = list == null ? "" : list;
-        String files = given.isEmpty() ? environment.getOrDefault("CEPH_CONF", "") : given;
+    static Found find(String list, String cluster, Map<String, String> environment) {
+        String name = cluster.isEmpty() ? "ceph" : cluster;
+        String files = list.isEmpty() ? environment.getOrDefault("CEPH_CONF", "") : list;
         if (files.isEmpty()) {
-            for (Path usual : usual()) {
+            String file = name + ".conf";
+            Path own = Path.of(environment.getOrDefault("HOME", "/"), ".ceph", file);
+            for (Path usual : List.of(Path.of("/etc/ceph", file), own, Path.of(file))) {
                 if (Files.isRegularFile(usual)) {
-                    return new Found(CephConf.load(usual), named());
+                    return new Found(CephConf.load(usual), name);
                 }
             }
-            return new Found(CephConf.EMPTY, named());
+            return new Found(CephConf.EMPTY, name);
         }
-        List<Path> paths = new ArrayList<>();
         for (String file : files.split("[,;]")) {
-            if (!file.isBlank()) {
-                paths.add(Path.of(file.strip().replace("$cluster", named())));
-            }
-        }
-        for (Path path : paths) {
-            if (Files.exists(path) && !Files.isDirectory(path)) {
-                return new Found(
-                        CephConf.load(path), given.isEmpty() || cluster != null ? named() : CephConf.clusterOf(path));
+            Path path = Path.of(file.strip().replace("$cluster", name));
+            if (!file.isBlank() && Files.exists(path) && !Files.isDirectory(path)) {
+                boolean namesCluster = !list.isEmpty() && cluster.isEmpty();
+                return new Found(CephConf.load(path), namesCluster ? CephConf.clusterOf(path) : name);
             }
         }
         throw new ConfigException("no configuration file " + files + ": name one with -c or CEPH_CONF");
-    }
-
-    private List<Path> usual() {
-        String file = named() + ".conf";
-        return List.of(
-                Path.of("/etc/ceph", file),
-                Path.of(environment.getOrDefault("HOME", "/"), ".ceph", file),
-                Path.of(file));
     }
 }

@@ -13,8 +13,12 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Finds the lines of a ceph.conf file that can be parsed and do not do what their author has meant. */
-final class ConfMistakes {
+/**
+ * Finds the lines of a ceph.conf file that can be parsed and do not do what their author has meant.
+ *
+ * @param isStrict whether an unknown option counts although it resembles no known one
+ */
+record ConfMistakes(String source, boolean isStrict) {
     private static final List<String> TYPES = List.of("global", "client", "mon", "osd", "mgr", "mds");
     private static final Pattern VALID_SECTION = Pattern.compile("global|(client|mon|osd|mgr|mds)(\\.\\S+)?");
     private static final Pattern WITH_ID = Pattern.compile("([a-z]+)[. _:-]*(.*)");
@@ -25,15 +29,6 @@ final class ConfMistakes {
 
     private static final int TYPOS_MAX = 2;
     private static final int MESSAGES_MAX = 100;
-
-    private final String source;
-    private final boolean isStrict;
-
-    /** @param isStrict whether an unknown option counts although it resembles no known one */
-    ConfMistakes(String source, boolean isStrict) {
-        this.source = source;
-        this.isStrict = isStrict;
-    }
 
     /** Returns the messages for all headings, and for the options in the sections that matter. */
     List<String> of(List<Line> lines, Predicate<String> matters) {

@@ -1,9 +1,7 @@
 package io.spirula.common.config;
 
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 
 /**
  * Parses the text of a ceph.conf file character by character, as Ceph's common/ConfUtils.cc does. A comment always ends
@@ -16,7 +14,6 @@ final class ConfParser {
 
     private final String text;
     private final String source;
-    private final List<Line> lines = new ArrayList<>();
     private int at;
     private int counted;
     private int lineNumber = 1;
@@ -33,35 +30,21 @@ final class ConfParser {
         this.source = source;
     }
 
-    /**
-     * Returns the values by section and option. If an option occurs more than once, the last value applies. Throws
-     * ConfigException that names the invalid line.
-     */
-    Map<String, Map<String, String>> parse() {
-        Map<String, Map<String, String>> sections = new LinkedHashMap<>();
-        String name = "global";
+    /** Returns the headings and options in their order. Throws ConfigException that names the invalid line. */
+    List<Line> parse() {
+        List<Line> lines = new ArrayList<>();
+        String section = "global";
         while (skipEmptyLines()) {
             int number = currentLine();
             if (peek() == '[') {
-                name = heading();
-                lines.add(new Line(number, name, "", ""));
-                sections.computeIfAbsent(name, s -> new LinkedHashMap<>());
+                section = heading();
+                lines.add(new Line(number, section, "", ""));
             } else {
-                Map<String, String> section = sections.computeIfAbsent(name, s -> new LinkedHashMap<>());
-                String key = key();
-                String value = value();
-                section.remove(key);
-                section.put(key, value);
-                lines.add(new Line(number, name, key, value));
+                lines.add(new Line(number, section, key(), value()));
             }
             endLine();
         }
-        return sections;
-    }
-
-    /** Returns the headings and options that {@link #parse} has found, in their order. */
-    List<Line> lines() {
-        return List.copyOf(lines);
+        return lines;
     }
 
     private int currentLine() {
@@ -218,11 +201,9 @@ final class ConfParser {
     }
 
     private ConfigException malformed(String what, int from) {
-        int to = from;
-        while (to < text.length() && !isLineEnd(text.charAt(to))) {
-            to++;
-        }
-        String shown = text.substring(from, Math.min(to, from + 80));
+        at = from;
+        skipToLineEnd();
+        String shown = text.substring(from, Math.min(at, from + 80));
         return new ConfigException(source + ":" + line(text, from) + ": " + what + ": " + shown);
     }
 

@@ -10,6 +10,7 @@ import java.util.EnumMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
@@ -49,26 +50,23 @@ public final class Config {
 
     /** The sources of a value, in ascending order of priority. Ceph: CONF_DEFAULT and so on. */
     public enum Source {
-        DEFAULT(0, "default"),
-        MON(1, "mon"),
-        FILE(2, "file"),
-        ENV(3, "env"),
-        CMDLINE(4, "cmdline"),
-        OVERRIDE(5, "override");
+        DEFAULT(0),
+        MON(1),
+        FILE(2),
+        ENV(3),
+        CMDLINE(4),
+        OVERRIDE(5);
 
         /** The number of the source in reports to the manager. Ceph: CONF_DEFAULT and so on. */
         private final int level;
 
-        private final String label;
-
-        Source(int level, String label) {
+        Source(int level) {
             this.level = level;
-            this.label = label;
         }
 
         @Override
         public String toString() {
-            return label;
+            return name().toLowerCase(Locale.ROOT);
         }
     }
 
@@ -118,7 +116,7 @@ public final class Config {
         this.environment = Map.copyOf(environment);
         this.overrides = Map.copyOf(overrides);
         this.surroundings = Map.copyOf(surroundings);
-        names = new OptionVariables(name, cluster, surroundings, this::written);
+        names = new OptionVariables(name, cluster, this.surroundings, this::written);
     }
 
     /** Creates the configuration of an entity from a file alone. */
@@ -245,11 +243,7 @@ public final class Config {
     public void set(String option, @Nullable String value) {
         Map<String, String> before = runtime;
         Map<String, String> after = new TreeMap<>(before);
-        if (value == null) {
-            after.remove(option);
-        } else {
-            after.put(option, value);
-        }
+        after.compute(option, (key, old) -> value);
         runtime = Map.copyOf(after);
         notifyObservers(before, runtime);
     }
@@ -306,11 +300,7 @@ public final class Config {
 
     private String defaultOf(Option option) {
         String given = defaults.get(option.name());
-        return given == null ? option.defaultFor(isDaemon()) : given;
-    }
-
-    private boolean isDaemon() {
-        return name.type() != EntityType.CLIENT;
+        return given == null ? option.defaultFor(name.type() != EntityType.CLIENT) : given;
     }
 
     /** Returns an option's value with its variables replaced. */

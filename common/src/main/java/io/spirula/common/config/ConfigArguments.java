@@ -59,11 +59,6 @@ final class ConfigArguments {
         return false;
     }
 
-    /** Sets an option that the command line names by a short option, such as {@code -m}. */
-    void set(String option, String value) {
-        overrides.put(option, value);
-    }
-
     /**
      * Returns the value of a boolean option. The next word is its value only if it is a boolean: {@code --log-to-stderr
      * false} has a value, {@code --log-to-stderr status} has none.

@@ -18,27 +18,17 @@ public final class MonHosts {
     public static final int LEGACY_PORT = 6789;
     private static final Duration LOOKUP_PATIENCE = Duration.ofSeconds(30);
 
-    private final String text;
-    private final NameService names;
-
-    private MonHosts(String text, NameService names) {
-        this.text = text;
-        this.names = names;
-    }
+    private MonHosts() {}
 
     /**
      * Returns the msgr2 addresses of each monitor. Uses the first address of each host name. Throws ConfigException if
      * a name has no address or no monitor supports msgr2.
      */
     public static List<EntityAddrs> parse(String text) {
-        SystemNames names = new SystemNames(LOOKUP_PATIENCE);
-        List<EntityAddrs> monitors = new ArrayList<>();
-        for (List<EntityAddrs> group : new MonHosts(text, names).parse()) {
-            EntityAddrs msgr2 = onlyMsgr2(group.getFirst());
-            if (!msgr2.isEmpty()) {
-                monitors.add(msgr2);
-            }
-        }
+        List<EntityAddrs> monitors = entries(text, new SystemNames(LOOKUP_PATIENCE)).stream()
+                .map(group -> onlyMsgr2(group.getFirst()))
+                .filter(msgr2 -> !msgr2.isEmpty())
+                .toList();
         if (monitors.isEmpty()) {
             throw new ConfigException("mon_host = '" + text + "' has no monitor address for msgr2 (v2:HOST:PORT)");
         }
@@ -50,8 +40,7 @@ public final class MonHosts {
      * monitors.
      */
     public static List<EntityAddrs> all(String text, NameService names) {
-        return new MonHosts(text, names)
-                .parse().stream().flatMap(List::stream).distinct().toList();
+        return entries(text, names).stream().flatMap(List::stream).distinct().toList();
     }
 
     /** Returns a monitor's msgr2 addresses, possibly none. */
@@ -73,14 +62,14 @@ public final class MonHosts {
     }
 
     /** Returns, for each entry of the text, the monitors that it may stand for. */
-    private List<List<EntityAddrs>> parse() {
+    private static List<List<EntityAddrs>> entries(String text, NameService names) {
         List<List<EntityAddrs>> monitors = new ArrayList<>();
-        for (String group : groups()) {
+        for (String group : groups(text)) {
             // The n-th monitor has the n-th address of each name in the entry.
             List<List<EntityAddr>> sameHost = new ArrayList<>();
             for (String one : group.split("[,;\\s]+")) {
                 if (!one.isEmpty()) {
-                    addAddresses(one, sameHost);
+                    addAddresses(one, names, sameHost);
                 }
             }
             if (!sameHost.isEmpty()) {
@@ -94,7 +83,7 @@ public final class MonHosts {
      * Splits the text at separators outside of brackets. A bracketed list is one entry, but {@code [::1]:3300} is an
      * address.
      */
-    private List<String> groups() {
+    private static List<String> groups(String text) {
         List<String> groups = new ArrayList<>();
         StringBuilder current = new StringBuilder();
         int depth = 0;
@@ -120,7 +109,7 @@ public final class MonHosts {
         return group.startsWith("[") && group.endsWith("]") && (group.startsWith("[v") || group.contains(","));
     }
 
-    private void addAddresses(String address, List<List<EntityAddr>> into) {
+    private static void addAddresses(String address, NameService names, List<List<EntityAddr>> into) {
         EntityAddr.Kind kind = address.startsWith("v1:")
                 ? EntityAddr.Kind.LEGACY
                 : address.startsWith("v2:") ? EntityAddr.Kind.MSGR2 : EntityAddr.Kind.ANY;

@@ -9,12 +9,8 @@ public final class OptionDescription {
 
     public static String text(Option o) {
         StringBuilder out = new StringBuilder();
-        out.append(o.name()).append(" - ").append(o.description()).append('\n');
-        out.append("  (")
-                .append(o.type().label())
-                .append(", ")
-                .append(o.level())
-                .append(")\n");
+        out.append(o.name() + " - " + o.description() + "\n");
+        out.append("  (" + o.type().label() + ", " + o.level() + ")\n");
         if (o.daemonDefault().isEmpty()) {
             line(out, "Default", o.defaultFor(false));
         } else {

@@ -31,7 +31,6 @@ public enum OptionType {
     LEVELS;
 
     private static final Pattern LEVEL = Pattern.compile("^\\s*([+-]?\\d{1,9})(?:/\\s*([+-]?\\d{1,9}))?");
-    private static final Pattern NUMBER_AND_REST = Pattern.compile("([\\d+-]*)(.*)", Pattern.DOTALL);
     private static final String SI = "KMGTPE";
 
     /** Returns Ceph's name of this type of options. */
@@ -142,8 +141,8 @@ public enum OptionType {
         if (text.isEmpty()) {
             throw new InvalidValue("strict_sistrtoll: value not specified");
         }
-        Matcher m = split(text);
-        String unit = m.group(2);
+        int end = unitStart(text);
+        String unit = text.substring(end);
         if (unit.isEmpty() || unit.equals("B")) {
             return whole(text); // Ceph first takes a lone B for a unit, and then for a part of the number.
         }
@@ -151,15 +150,15 @@ public enum OptionType {
         if (power < 0) {
             throw new InvalidValue("strict_si_cast: unit prefix not recognized");
         }
-        return inRange("strict_sistrtoll", whole(m.group(1)).multiply(BigInteger.TEN.pow(3 * (power + 1))));
+        return inRange("strict_sistrtoll", whole(text.substring(0, end)).multiply(BigInteger.TEN.pow(3 * (power + 1))));
     }
 
     private static BigInteger iec(String text) {
         if (text.isEmpty()) {
             throw new InvalidValue("strict_iecstrtoll: value not specified");
         }
-        Matcher m = split(text);
-        String unit = m.group(2);
+        int end = unitStart(text);
+        String unit = text.substring(end);
         if (unit.equals("Bi")) {
             throw new InvalidValue("strict_iecstrtoll: illegal prefix \"Bi\"");
         }
@@ -170,15 +169,11 @@ public enum OptionType {
         if (power == 0 && !unit.isEmpty() && !unit.startsWith("B")) {
             throw new InvalidValue("strict_iecstrtoll: unit prefix not recognized");
         }
-        return inRange("strict_iecstrtoll", whole(m.group(1)).shiftLeft(10 * power));
+        return inRange("strict_iecstrtoll", whole(text.substring(0, end)).shiftLeft(10 * power));
     }
 
-    private static Matcher split(String text) {
-        Matcher m = NUMBER_AND_REST.matcher(text);
-        if (!m.matches()) {
-            throw new IllegalStateException(text);
-        }
-        return m;
+    private static int unitStart(String text) {
+        return skip(text, 0, c -> "+-0123456789".indexOf(c) >= 0);
     }
 
     private static String real(String text) {

@@ -12,27 +12,14 @@ import org.jspecify.annotations.Nullable;
 /**
  * Replaces variables such as {@code $name} and <code>${name}</code> in the values of options. A variable is a property
  * of the process or the name of another option. Ceph: md_config_t::expand_meta.
+ *
+ * @param surroundings the values of {@code $pid}, {@code $home} and the like, and of {@code $host} if the option
+ *     {@code host} is empty
+ * @param options returns an option's value as written
  */
-final class OptionVariables {
+record OptionVariables(
+        EntityName self, String cluster, Map<String, String> surroundings, Function<Option, String> options) {
     private static final Pattern NAME = Pattern.compile("\\$(?:([a-z_]+)|\\{([a-z_]+)})");
-
-    private final EntityName self;
-    private final String cluster;
-    private final Map<String, String> surroundings;
-    private final Function<Option, String> options;
-
-    /**
-     * @param surroundings the values of {@code $pid}, {@code $home} and the like, and of {@code $host} if the option
-     *     {@code host} is empty
-     * @param options returns an option's value as written
-     */
-    OptionVariables(
-            EntityName self, String cluster, Map<String, String> surroundings, Function<Option, String> options) {
-        this.self = self;
-        this.cluster = cluster;
-        this.surroundings = Map.copyOf(surroundings);
-        this.options = options;
-    }
 
     /**
      * Replaces the variables in the value of an option. Unknown variables remain, and so do options that refer back to

@@ -2,7 +2,6 @@ package io.spirula.common.config;
 
 import java.io.IOException;
 import java.net.InetAddress;
-import java.net.UnknownHostException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -14,6 +13,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.UnaryOperator;
 import javax.naming.Context;
 import javax.naming.NameNotFoundException;
 import javax.naming.NamingException;
@@ -63,28 +63,21 @@ public final class SystemNames implements NameService {
         if (LiteralAddresses.isLiteral(host)) {
             return new LiteralAddresses().addresses(host);
         }
-        try {
-            return List.of(inTime(host, () -> InetAddress.getAllByName(host)));
-        } catch (UnknownHostException e) {
-            throw new ConfigException("the name '" + host + "' has no address", e);
-        }
+        return List.of(
+                inTime(host, () -> InetAddress.getAllByName(host), why -> "the name '" + host + "' has no address"));
     }
 
     @Override
     public List<ServiceHost> services(String name) {
-        try {
-            return inTime(name, () -> lookUp(name));
-        } catch (UnknownHostException e) {
-            throw new ConfigException("DNS lookup of " + name + " failed: " + e.getMessage(), e);
-        }
+        return inTime(name, () -> lookUp(name), why -> "DNS lookup of " + name + " failed: " + why);
     }
 
-    /** Runs a lookup and waits for it until the deadline. Throws UnknownHostException for any failure. */
-    private <T> T inTime(String name, Callable<T> lookup) throws UnknownHostException {
+    /**
+     * Runs a lookup and waits for it until the deadline. The function turns the reason of a failure into the message.
+     */
+    private <T> T inTime(String name, Callable<T> lookup, UnaryOperator<String> failure) {
         FutureTask<T> task = new FutureTask<>(lookup);
-        Thread thread = new Thread(task, "name-lookup");
-        thread.setDaemon(true);
-        thread.start();
+        Thread.ofPlatform().name("name-lookup").daemon().start(task);
         try {
             return task.get(Math.max(0, deadlineNanos - System.nanoTime()), TimeUnit.NANOSECONDS);
         } catch (TimeoutException e) {
@@ -92,10 +85,8 @@ public final class SystemNames implements NameService {
                     "no answer from the DNS within " + patience.toSeconds() + " s for the name '" + name + "'", e);
         } catch (ExecutionException e) {
             Throwable cause = e.getCause();
-            UnknownHostException unknown =
-                    new UnknownHostException(cause == null ? "no reason given" : String.valueOf(cause.getMessage()));
-            unknown.initCause(cause);
-            throw unknown;
+            String why = cause == null ? "no reason given" : String.valueOf(cause.getMessage());
+            throw new ConfigException(failure.apply(why), e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new ConfigException("interrupted while '" + name + "' was looked up", e);
@@ -157,7 +148,7 @@ public final class SystemNames implements NameService {
         List<InetAddress> addresses = new ArrayList<>();
         for (String type : new String[] {"A", "AAAA"}) {
             for (String address : records(dns, fields[3], type)) {
-                addresses.add(literal(address));
+                addresses.addAll(new LiteralAddresses().addresses(address));
             }
         }
         String target = fields[3].replaceFirst("\\.$", "");
@@ -169,14 +160,6 @@ public final class SystemNames implements NameService {
                         Integer.parseInt(fields[2]),
                         Integer.parseInt(fields[0]),
                         Integer.parseInt(fields[1]));
-    }
-
-    private static InetAddress literal(String address) {
-        try {
-            return InetAddress.getByName(address);
-        } catch (UnknownHostException e) {
-            throw new IllegalStateException("the DNS client returned an invalid address: " + address, e);
-        }
     }
 
     @SuppressWarnings("BanJNDI") // The values of the DNS provider's records are plain text.

@@ -21,23 +21,17 @@ import java.util.stream.Collectors;
 public final class InitialMonitors {
     private static final String SECTION = "mon.";
 
-    private final Config config;
-    private final NameService names;
-
-    private InitialMonitors(Config config, NameService names) {
-        this.config = config;
-        this.names = names;
-    }
+    private InitialMonitors() {}
 
     /**
      * Returns at least one monitor. Throws ConfigException with a hint for the user if there is none. Blocks during DNS
      * lookups.
      */
     public static List<MonInfo> find(Config config, NameService names) {
-        InitialMonitors search = new InitialMonitors(config, names);
         String hosts = config.string("mon_host", "");
-        List<MonInfo> found = hosts.isBlank() ? search.sections() : MonInfo.unnamed(MonHosts.all(hosts, names));
-        found = found.isEmpty() && hosts.isBlank() ? search.services() : found;
+        List<MonInfo> found =
+                hosts.isBlank() ? sections(config.file(), names) : MonInfo.unnamed(MonHosts.all(hosts, names));
+        found = found.isEmpty() && hosts.isBlank() ? services(config, names) : found;
         if (found.isEmpty()) {
             throw new ConfigException("mon_host = '" + hosts + "' names no monitor");
         }
@@ -46,8 +40,7 @@ public final class InitialMonitors {
                 .toList();
     }
 
-    private List<MonInfo> sections() {
-        CephConf file = config.file();
+    private static List<MonInfo> sections(CephConf file, NameService names) {
         List<MonInfo> found = new ArrayList<>();
         for (String section : file.sectionNames()) {
             String name = section.startsWith(SECTION) ? section.substring(SECTION.length()) : "";
@@ -59,7 +52,7 @@ public final class InitialMonitors {
         return found;
     }
 
-    private List<MonInfo> services() {
+    private static List<MonInfo> services(Config config, NameService names) {
         String option = config.string("mon_dns_srv_name", "ceph-mon");
         int split = option.indexOf('_');
         String service = split < 0 ? option : option.substring(0, split);
