@@ -33,6 +33,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongFunction;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -83,6 +84,7 @@ public final class MonClient implements ClusterLogClient.Monitors {
     private String lastTrouble = "none has answered yet";
     private String lastRefusal = "";
     private long lastTid;
+    private long lastWaiter;
     private long openedNanos;
     private int shortSessions;
     private boolean subscriptionsScheduled;
@@ -91,8 +93,8 @@ public final class MonClient implements ClusterLogClient.Monitors {
     private final PendingRequests<CommandOutcome> commands;
     private final PendingRequests<MapVersions> versionQuestions;
     private final PendingRequests<Message> questions;
-    private final SessionWaiters sessionWaiters;
-    private final SessionWaiters keyWaiters;
+    private final PendingRequests<Void> sessionWaiters;
+    private final PendingRequests<Void> keyWaiters;
 
     /**
      * Creates a client, which does not connect before {@link #start}.
@@ -121,8 +123,8 @@ public final class MonClient implements ClusterLogClient.Monitors {
         commands = new PendingRequests<>(reactor);
         versionQuestions = new PendingRequests<>(reactor);
         questions = new PendingRequests<>(reactor);
-        sessionWaiters = new SessionWaiters(reactor);
-        keyWaiters = new SessionWaiters(reactor);
+        sessionWaiters = new PendingRequests<>(reactor);
+        keyWaiters = new PendingRequests<>(reactor);
     }
 
     /** Starts the search for a monitor. Subscriptions and messages may be added before and after. */
@@ -139,20 +141,16 @@ public final class MonClient implements ClusterLogClient.Monitors {
      * deadline, or earlier if this client has no key or the monitors refuse it.
      */
     public CompletableFuture<Void> authenticated(Duration timeout) {
+        if (hasSession()) {
+            return CompletableFuture.completedFuture(null);
+        }
         try {
-            if (!hasSession()) {
-                auth.begin(EntityType.MON); // Fails if this process cannot log in, for example without a key.
-            }
+            auth.begin(EntityType.MON); // Fails if this process cannot log in, for example without a key.
         } catch (AuthException e) {
             return CompletableFuture.failedFuture(new MonClientException(e.errno(), String.valueOf(e.getMessage())));
         }
-        return sessionWaiters.await(
-                hasSession(),
-                timeout,
-                () -> new MonClientException(
-                        Errno.ETIMEDOUT,
-                        "no monitor session within " + PendingRequests.seconds(timeout) + " s with any of "
-                                + addresses(monitors) + ": " + lastTrouble));
+        String late = "no monitor session within " + PendingRequests.seconds(timeout) + " s with any of ";
+        return sessionWaiters.add(++lastWaiter, null, timeout, () -> late + addresses(monitors) + ": " + lastTrouble);
     }
 
     /**
@@ -160,13 +158,17 @@ public final class MonClient implements ClusterLogClient.Monitors {
      * tickets. Daemons wait for it before they listen. Ceph: wait_auth_rotating.
      */
     public CompletableFuture<Void> rotatingKeys(Duration timeout) {
-        return keyWaiters.await(
-                hasSession() && !auth.needsRotatingKeys(),
-                timeout,
-                () -> new MonClientException(
-                        Errno.ETIMEDOUT,
-                        "no rotating keys from the monitors within " + PendingRequests.seconds(timeout) + " s: "
-                                + lastTrouble));
+        if (hasSession() && !auth.needsRotatingKeys()) {
+            return CompletableFuture.completedFuture(null);
+        }
+        String late = "no rotating keys from the monitors within " + PendingRequests.seconds(timeout) + " s: ";
+        return keyWaiters.add(++lastWaiter, null, timeout, () -> late + lastTrouble);
+    }
+
+    private void wakeKeyWaiters() {
+        if (!auth.needsRotatingKeys()) {
+            keyWaiters.takeAll().forEach(waiter -> waiter.complete(null));
+        }
     }
 
     /** Returns this client's cluster-wide id, or 0 before the first session. */
@@ -270,7 +272,8 @@ public final class MonClient implements ClusterLogClient.Monitors {
             PendingRequests<T> pending, LongFunction<Message> make, String what, Duration timeout) {
         long tid = ++lastTid;
         Message question = make.apply(tid);
-        CompletableFuture<T> answer = pending.add(tid, what, question, timeout);
+        Supplier<String> late = () -> "no monitor answered within " + PendingRequests.seconds(timeout) + " s: " + what;
+        CompletableFuture<T> answer = pending.add(tid, question, timeout, late);
         if (state instanceof State.Open open) {
             open.monitor.send(question);
         }
@@ -310,7 +313,7 @@ public final class MonClient implements ClusterLogClient.Monitors {
     private void takeAuthReply(AuthReply reply) {
         try {
             auth.handleReply(reply.result(), reply.payload());
-            keyWaiters.succeedIf(!auth.needsRotatingKeys());
+            wakeKeyWaiters();
         } catch (AuthException e) {
             sessionLost("authentication failed: " + e); // Another login obtains new tickets, or reports why it cannot.
         }
@@ -361,8 +364,8 @@ public final class MonClient implements ClusterLogClient.Monitors {
         versionQuestions.messages().forEach(monitor::send);
         questions.messages().forEach(monitor::send);
         renewKeys(monitor);
-        sessionWaiters.succeedIf(true);
-        keyWaiters.succeedIf(!auth.needsRotatingKeys());
+        sessionWaiters.takeAll().forEach(waiter -> waiter.complete(null));
+        wakeKeyWaiters();
     }
 
     /** Handles the failure of a connection. Returns false if it does not belong to this client. */
@@ -554,10 +557,7 @@ public final class MonClient implements ClusterLogClient.Monitors {
         }
         waiting.clear();
         MonClientException closed = new MonClientException(Errno.ESHUTDOWN, "the client is closed");
-        commands.failAll(closed);
-        versionQuestions.failAll(closed);
-        questions.failAll(closed);
-        sessionWaiters.failAll(closed);
-        keyWaiters.failAll(closed);
+        List.of(commands, versionQuestions, questions, sessionWaiters, keyWaiters)
+                .forEach(pending -> pending.failAll(closed));
     }
 }

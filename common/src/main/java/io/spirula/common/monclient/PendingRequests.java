@@ -7,13 +7,18 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** The unanswered requests to the monitors in the order of their creation, each with a deadline. */
+/**
+ * The unanswered requests to the monitors, or the callers that wait for a session, in the order of their creation. Each
+ * has a deadline.
+ */
 final class PendingRequests<T> {
 
-    private record Pending<T>(Message message, CompletableFuture<T> answer, Reactor.Timer deadline) {}
+    private record Pending<T>(@Nullable Message message, CompletableFuture<T> answer, Reactor.Timer deadline) {}
 
     private final Reactor reactor;
     private final Map<Long, Pending<T>> byTid = new LinkedHashMap<>();
@@ -25,14 +30,14 @@ final class PendingRequests<T> {
     /**
      * Adds a request and returns its future answer.
      *
-     * @param what a description of the request, for the error at the deadline
+     * @param message the message to repeat in a new session, if there is one
+     * @param late returns the text of the error at the deadline
      */
-    CompletableFuture<T> add(long tid, String what, Message message, Duration timeout) {
+    CompletableFuture<T> add(long tid, @Nullable Message message, Duration timeout, Supplier<String> late) {
         CompletableFuture<T> answer = new CompletableFuture<>();
         Reactor.Timer deadline = reactor.schedule(timeout, () -> {
             if (byTid.remove(tid) != null) {
-                answer.completeExceptionally(new MonClientException(
-                        Errno.ETIMEDOUT, "no monitor answered within " + seconds(timeout) + " s: " + what));
+                answer.completeExceptionally(new MonClientException(Errno.ETIMEDOUT, late.get()));
             }
         });
         byTid.put(tid, new Pending<>(message, answer, deadline));
@@ -41,33 +46,32 @@ final class PendingRequests<T> {
 
     /** Completes a request. Returns false if it is not pending any more. */
     boolean complete(long tid, T value) {
-        Pending<T> pending = remove(tid);
+        Pending<T> pending = byTid.remove(tid);
         if (pending == null) {
             return false;
         }
+        pending.deadline.cancel();
         pending.answer.complete(value);
         return true;
     }
 
-    private @Nullable Pending<T> remove(long tid) {
-        Pending<T> pending = byTid.remove(tid);
-        if (pending != null) {
-            pending.deadline.cancel();
-        }
-        return pending;
+    List<Message> messages() {
+        return byTid.values().stream()
+                .map(Pending::message)
+                .filter(Objects::nonNull)
+                .toList();
     }
 
-    List<Message> messages() {
-        return byTid.values().stream().map(Pending::message).toList();
+    /** Removes all requests and returns their futures, which the caller completes. */
+    List<CompletableFuture<T>> takeAll() {
+        byTid.values().forEach(pending -> pending.deadline.cancel());
+        var answers = byTid.values().stream().map(Pending::answer).toList();
+        byTid.clear();
+        return answers;
     }
 
     void failAll(MonClientException error) {
-        for (Long tid : List.copyOf(byTid.keySet())) {
-            Pending<T> pending = remove(tid);
-            if (pending != null) {
-                pending.answer.completeExceptionally(error);
-            }
-        }
+        takeAll().forEach(answer -> answer.completeExceptionally(error));
     }
 
     static String seconds(Duration span) {
