@@ -11,12 +11,7 @@ import io.spirula.common.types.EntityAddrs;
  * is refused. If both sides connect at the same moment, both compare the addresses and come to the same decision. Ceph:
  * ProtocolV2::handle_client_ident, handle_reconnect, handle_existing_connection.
  */
-final class Acceptance {
-    private final AsyncMessenger messenger;
-
-    Acceptance(AsyncMessenger messenger) {
-        this.messenger = messenger;
-    }
+record Acceptance(AsyncMessenger messenger) {
 
     void handle(ProtocolV2 link, int tag, Decoder in) {
         switch (tag) {
@@ -73,7 +68,11 @@ final class Acceptance {
             if (existing.policy().resetCheck()) {
                 existing.resetSession();
             }
-            adoptOrOpen(link, ident, existing);
+            if (existing.isClosed()) { // The dispatcher may close a session that the peer has lost.
+                open(link, ident);
+            } else {
+                existing.adopt(link, ident);
+            }
             return;
         }
         boolean race = known.clientCookie() != ident.cookie()
@@ -85,18 +84,6 @@ final class Acceptance {
             return;
         }
         existing.adopt(link, ident);
-    }
-
-    /**
-     * Continues the session on a new link. Opens a new session if the dispatcher has closed this one after the peer
-     * lost it.
-     */
-    private void adoptOrOpen(ProtocolV2 link, ControlFrames.ClientIdent ident, AsyncConnection existing) {
-        if (existing.isClosed()) {
-            open(link, ident);
-        } else {
-            existing.adopt(link, ident);
-        }
     }
 
     /**

@@ -52,7 +52,7 @@ final class AsyncConnection implements Connection {
     private Policy policy;
     private State state = State.CONNECTING;
     private @Nullable ProtocolV2 protocol;
-    private Reactor.@Nullable Timer retry;
+    private Reactor.Timer retry = () -> {};
     private Duration backoff = Duration.ZERO;
 
     private @Nullable AuthenticatedPeer authenticated;
@@ -130,8 +130,7 @@ final class AsyncConnection implements Connection {
 
     @Override
     public EntityAddr socketAddr() {
-        ProtocolV2 link = protocol;
-        return link == null ? EntityAddr.NONE : link.farAddress();
+        return protocol == null ? EntityAddr.NONE : protocol.farAddress();
     }
 
     @Override
@@ -171,7 +170,7 @@ final class AsyncConnection implements Connection {
             return;
         }
         state = State.CLOSED;
-        cancelRetry();
+        retry.cancel();
         dropLink();
         queue.clear();
         memory.clear();
@@ -398,7 +397,12 @@ final class AsyncConnection implements Connection {
         try {
             messenger.dispatcher().dispatch(this, messenger.decode(payload));
         } catch (MalformedInput e) {
-            messenger.logBroken(this, payload, String.valueOf(e.getMessage()));
+            AsyncMessenger.LOG.warn(
+                    "{}: closed the connection to {}: its message of type {}: {}",
+                    messenger.self(),
+                    this,
+                    payload.type(),
+                    e.getMessage());
             abandon();
         } finally {
             dispatchedBytes = 0;
@@ -493,20 +497,12 @@ final class AsyncConnection implements Connection {
     }
 
     private void retryAfter(Duration delay, Runnable task) {
-        cancelRetry();
+        retry.cancel();
         retry = messenger.reactor().schedule(delay, () -> {
-            retry = null;
             if (state != State.CLOSED && protocol == null) {
                 task.run();
             }
         });
-    }
-
-    private void cancelRetry() {
-        if (retry != null) {
-            retry.cancel();
-            retry = null;
-        }
     }
 
     private void dropLink() {
@@ -526,7 +522,8 @@ final class AsyncConnection implements Connection {
     }
 
     private void overrun() {
-        messenger.logOverrun(this, MAX_QUEUED);
+        AsyncMessenger.LOG.warn(
+                "{}: ended the session with {}: {} messages wait to be sent", messenger.self(), this, MAX_QUEUED);
         abandon();
     }
 
@@ -556,7 +553,7 @@ final class AsyncConnection implements Connection {
     }
 
     private void takeLink(ProtocolV2 link) {
-        cancelRetry();
+        retry.cancel();
         dropLink();
         queue.requeueSent();
         protocol = link;

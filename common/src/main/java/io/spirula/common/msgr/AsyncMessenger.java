@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.random.RandomGenerator;
@@ -26,7 +27,8 @@ import org.slf4j.LoggerFactory;
  * requests, and flushes every link once per turn of the reactor. Performs no I/O itself.
  */
 public final class AsyncMessenger implements Messenger {
-    private static final Logger log = LoggerFactory.getLogger(AsyncMessenger.class);
+    /** The one logger for messengers, their sessions and their links. */
+    static final Logger LOG = LoggerFactory.getLogger(AsyncMessenger.class);
 
     /** The number of connections above which new ones are closed immediately. */
     private static final int MAX_CONNECTIONS = 10_000;
@@ -38,7 +40,6 @@ public final class AsyncMessenger implements Messenger {
     private final @Nullable AuthServer authServer;
     private final RandomGenerator random;
     private final Function<Payload, Message> decoder;
-    private final Acceptance acceptance = new Acceptance(this);
     private final Map<EntityAddr, AsyncConnection> sessions = new LinkedHashMap<>();
     private final Set<ProtocolV2> links = new LinkedHashSet<>();
     private final ArrayDeque<ProtocolV2> unflushed = new ArrayDeque<>();
@@ -211,21 +212,11 @@ public final class AsyncMessenger implements Messenger {
     }
 
     AuthServer authServer() {
-        if (authServer == null) {
-            throw new IllegalStateException("a link was accepted without an AuthServer");
-        }
-        return authServer;
-    }
-
-    Acceptance acceptance() {
-        return acceptance;
+        return Objects.requireNonNull(authServer, "a link was accepted without an AuthServer");
     }
 
     Dispatcher dispatcher() {
-        if (dispatcher == null) {
-            throw new IllegalStateException("a messenger without a dispatcher");
-        }
-        return dispatcher;
+        return Objects.requireNonNull(dispatcher, "a messenger without a dispatcher");
     }
 
     /** Encodes a message. A message to several peers, such as a write to all replicas, is encoded only once. */
@@ -414,7 +405,11 @@ public final class AsyncMessenger implements Messenger {
             if (slowest == null) {
                 return;
             }
-            logSlowReader(slowest);
+            LOG.warn(
+                    "{}: ended the session with {}: it has not read {} bytes, and there is no memory for more replies",
+                    self,
+                    slowest,
+                    slowest.unreadBytes());
             slowest.abandon();
         }
     }
@@ -428,37 +423,5 @@ public final class AsyncMessenger implements Messenger {
             }
         }
         return slowest;
-    }
-
-    // ---- log lines
-
-    void logClosed(ProtocolV2 link, String reason, boolean broken) {
-        if (broken) {
-            log.warn("{}: closed the connection {}: {}", self, link.describe(), reason);
-        } else if (self.type() == EntityType.CLIENT) { // Applications may log at DEBUG by default.
-            log.trace("{}: connection {} ended: {}", self, link.describe(), reason);
-        } else {
-            log.debug("{}: connection {} ended: {}", self, link.describe(), reason);
-        }
-    }
-
-    void logDenied(ProtocolV2 link, String reason) {
-        log.info("{}: refused the peer {}: {}", self, link.describe(), reason);
-    }
-
-    void logBroken(AsyncConnection session, Payload payload, String reason) {
-        log.warn("{}: closed the connection to {}: its message of type {}: {}", self, session, payload.type(), reason);
-    }
-
-    private void logSlowReader(AsyncConnection session) {
-        log.warn(
-                "{}: ended the session with {}: it has not read {} bytes, and there is no memory for more replies",
-                self,
-                session,
-                session.unreadBytes());
-    }
-
-    void logOverrun(AsyncConnection session, int limit) {
-        log.warn("{}: ended the session with {}: {} messages wait to be sent", self, session, limit);
     }
 }

@@ -119,9 +119,9 @@ import io.spirula.common.message.quorum.MonProbe;
 import io.spirula.common.message.quorum.MonSync;
 import io.spirula.common.message.quorum.Route;
 import io.spirula.common.message.quorum.TimeCheck2;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 
 /** The registry of all supported message types. */
 public final class MessageRegistry {
@@ -242,7 +242,8 @@ public final class MessageRegistry {
             ClientCapRelease.TYPE,
             ClientQuota.TYPE);
 
-    private static final Map<Integer, MessageType<?>> BY_CODE = byCode();
+    private static final Map<Integer, MessageType<?>> BY_CODE =
+            ALL.stream().collect(Collectors.toUnmodifiableMap(MessageType::code, type -> type));
 
     private MessageRegistry() {}
 
@@ -264,15 +265,5 @@ public final class MessageRegistry {
                     type + " needs a reader of version " + payload.compatVersion() + ", this one is " + type.version());
         }
         return type.decoder().apply(new Payload.In(payload));
-    }
-
-    private static Map<Integer, MessageType<?>> byCode() {
-        Map<Integer, MessageType<?>> map = new HashMap<>();
-        for (MessageType<?> type : ALL) {
-            if (map.put(type.code(), type) != null) {
-                throw new IllegalStateException("two messages of type " + type.code());
-            }
-        }
-        return Map.copyOf(map);
     }
 }

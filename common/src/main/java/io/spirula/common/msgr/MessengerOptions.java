@@ -28,9 +28,7 @@ public record MessengerOptions(
         DataBuffers dataBuffers) {
     public MessengerOptions {
         heldBytesMax = Math.min(heldBytesMax, Long.MAX_VALUE / 2); // can be added to the other limit
-        EnumMap<EntityType, Policy> copy = new EnumMap<>(EntityType.class);
-        copy.putAll(policies);
-        policies = java.util.Collections.unmodifiableMap(copy);
+        policies = Map.copyOf(policies);
     }
 
     /** Returns the messenger's options for a client, whose connections are all lossy. */

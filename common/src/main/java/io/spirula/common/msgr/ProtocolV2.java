@@ -4,6 +4,7 @@ import io.spirula.common.auth.AuthClient;
 import io.spirula.common.auth.AuthException;
 import io.spirula.common.auth.AuthMethod;
 import io.spirula.common.auth.AuthServer;
+import io.spirula.common.auth.AuthSettings;
 import io.spirula.common.auth.AuthenticatedPeer;
 import io.spirula.common.auth.ConnectionMode;
 import io.spirula.common.auth.CryptoKey;
@@ -13,11 +14,13 @@ import io.spirula.common.encoding.MalformedInput;
 import io.spirula.common.env.Reactor;
 import io.spirula.common.message.Payload;
 import io.spirula.common.types.EntityAddr;
+import io.spirula.common.types.EntityId;
 import io.spirula.common.types.EntityType;
 import io.spirula.common.types.Errno;
 import java.security.MessageDigest;
-import java.util.ArrayList;
+import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -57,7 +60,7 @@ final class ProtocolV2 implements Transport.LinkHandler {
     private State state = State.CONNECTING;
     private Transport.@Nullable Link link;
     private @Nullable FrameWriter writer;
-    private Reactor.@Nullable Timer deadline;
+    private Reactor.Timer deadline = () -> {};
 
     private @Nullable HandshakeRecord record = new HandshakeRecord();
     private final Banner banner = new Banner();
@@ -91,7 +94,7 @@ final class ProtocolV2 implements Transport.LinkHandler {
 
     /** Ends the handshake: cancels its deadline and allows messages. */
     void established() {
-        cancelDeadline();
+        deadline.cancel();
         reader.allowMessages(MAX_FRONT_BYTES, MAX_DATA_BYTES);
         reader.receiveDataInto(messenger.options().dataBuffers());
     }
@@ -142,7 +145,7 @@ final class ProtocolV2 implements Transport.LinkHandler {
     void close() {
         if (state != State.CLOSED) {
             state = State.CLOSED;
-            cancelDeadline();
+            deadline.cancel();
             messenger.forget(this);
             if (link != null) {
                 link.close();
@@ -156,24 +159,18 @@ final class ProtocolV2 implements Transport.LinkHandler {
     }
 
     EntityType peerType() {
-        return java.util.Objects.requireNonNull(peerType);
+        return Objects.requireNonNull(peerType);
     }
 
     Transport.Link link() {
-        return java.util.Objects.requireNonNull(link);
-    }
-
-    boolean isClosed() {
-        return state == State.CLOSED;
+        return Objects.requireNonNull(link);
     }
 
     // ---- events of the link
 
     void startDeadline() {
-        deadline = messenger
-                .reactor()
-                .schedule(
-                        messenger.options().handshakeTimeout(), () -> fail("the handshake took too long", !connecting));
+        Duration timeout = messenger.options().handshakeTimeout();
+        deadline = messenger.reactor().schedule(timeout, () -> fail("the handshake took too long", !connecting));
     }
 
     @Override
@@ -248,7 +245,14 @@ final class ProtocolV2 implements Transport.LinkHandler {
         if (state == State.CLOSED) {
             return;
         }
-        messenger.logClosed(this, reason, broken);
+        EntityId self = messenger.self();
+        if (broken) {
+            AsyncMessenger.LOG.warn("{}: closed the connection {}: {}", self, describe(), reason);
+        } else if (self.type() == EntityType.CLIENT) { // Applications may log at DEBUG by default.
+            AsyncMessenger.LOG.trace("{}: connection {} ended: {}", self, describe(), reason);
+        } else {
+            AsyncMessenger.LOG.debug("{}: connection {} ended: {}", self, describe(), reason);
+        }
         LinkFailure failure = new LinkFailure(kindOfFailure(), reason, refusal);
         close();
         if (connection != null) {
@@ -271,16 +275,9 @@ final class ProtocolV2 implements Transport.LinkHandler {
         return link == null ? EntityAddr.NONE : link.remoteAddress();
     }
 
-    String describe() {
+    private String describe() {
         String far = link == null ? "?" : link.remoteAddress().hostPort();
         return (connecting ? "to " : "from ") + (peerType == null ? "" : peerType + " ") + far;
-    }
-
-    private void cancelDeadline() {
-        if (deadline != null) {
-            deadline.cancel();
-            deadline = null;
-        }
     }
 
     // ---- frames
@@ -324,7 +321,7 @@ final class ProtocolV2 implements Transport.LinkHandler {
     private void handleSessionFrame(int tag) {
         AsyncConnection session = connection;
         if (session == null) {
-            messenger.acceptance().handle(this, tag, new Decoder(reader.segment(0)));
+            new Acceptance(messenger).handle(this, tag, new Decoder(reader.segment(0)));
         } else if (tag == Tag.MESSAGE) {
             session.receive(this, reader);
         } else {
@@ -362,7 +359,7 @@ final class ProtocolV2 implements Transport.LinkHandler {
     }
 
     private AuthClient.Exchange client() {
-        return java.util.Objects.requireNonNull(client);
+        return Objects.requireNonNull(client);
     }
 
     private void authBadMethod(Decoder in) {
@@ -418,7 +415,7 @@ final class ProtocolV2 implements Transport.LinkHandler {
 
     private void authRequestMore(Decoder in) {
         Bytes payload = in.bytes().compact();
-        reply(AuthMethod.CEPHX, java.util.Objects.requireNonNull(server).more(payload));
+        reply(AuthMethod.CEPHX, Objects.requireNonNull(server).more(payload));
     }
 
     private void reply(AuthMethod method, AuthServer.Reply reply) {
@@ -450,7 +447,7 @@ final class ProtocolV2 implements Transport.LinkHandler {
     }
 
     private void deny(AuthMethod method, int errno, String reason) {
-        messenger.logDenied(this, reason);
+        AsyncMessenger.LOG.info("{}: refused the peer {}: {}", messenger.self(), describe(), reason);
         if (errno == Errno.EBUSY) {
             fail(reason, false);
         } else {
@@ -460,16 +457,14 @@ final class ProtocolV2 implements Transport.LinkHandler {
     }
 
     private void badMethod(int method, int errno) {
-        List<Integer> methods = new ArrayList<>();
-        List<Integer> modes = new ArrayList<>();
-        for (AuthMethod allowed : messenger.authServer().settings().methods(peerType())) {
-            methods.add(allowed.code());
-            for (ConnectionMode allowedMode : messenger.authServer().settings().modes(peerType(), allowed)) {
-                if (!modes.contains(allowedMode.code())) {
-                    modes.add(allowedMode.code());
-                }
-            }
-        }
+        AuthSettings settings = messenger.authServer().settings();
+        List<AuthMethod> allowed = settings.methods(peerType());
+        List<Integer> methods = allowed.stream().map(AuthMethod::code).toList();
+        List<Integer> modes = allowed.stream()
+                .flatMap(one -> settings.modes(peerType(), one).stream())
+                .map(ConnectionMode::code)
+                .distinct()
+                .toList();
         send(Tag.AUTH_BAD_METHOD, new ControlFrames.AuthBadMethod(method, -errno, methods, modes).encode());
     }
 
@@ -478,7 +473,7 @@ final class ProtocolV2 implements Transport.LinkHandler {
     /** Switches to the connection's mode and sends the signature of the bytes received so far. */
     private void sign(AuthClient.Outcome outcome) {
         sessionKey = outcome.sessionKey();
-        HandshakeRecord transcript = java.util.Objects.requireNonNull(record);
+        HandshakeRecord transcript = Objects.requireNonNull(record);
         transcript.stop();
         FrameWriter signedWriter = new FrameWriter(link());
         writer = signedWriter;
@@ -497,7 +492,7 @@ final class ProtocolV2 implements Transport.LinkHandler {
     }
 
     private void signature(Decoder in) {
-        HandshakeRecord transcript = java.util.Objects.requireNonNull(record);
+        HandshakeRecord transcript = Objects.requireNonNull(record);
         byte[] expected = signature(transcript.sent());
         byte[] given = in.raw(SIGNATURE_BYTES).toArray();
         record = null;
