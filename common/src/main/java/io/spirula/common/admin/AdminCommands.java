@@ -3,6 +3,7 @@ package io.spirula.common.admin;
 import static io.spirula.common.command.Json.answer;
 
 import io.spirula.common.command.CommandCall;
+import io.spirula.common.command.CommandSpec;
 import io.spirula.common.command.CommandTable;
 import io.spirula.common.command.Json;
 import io.spirula.common.command.Outcome;
@@ -16,6 +17,7 @@ import io.spirula.common.config.OptionType;
 import io.spirula.common.metrics.PerfRegistry;
 import io.spirula.common.types.Errno;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 
@@ -23,14 +25,7 @@ import java.util.Map;
  * The administration commands that every daemon has: options, performance counters, version. Their answers follow
  * Ceph's common/ceph_context.cc and common/admin_socket.cc.
  */
-public final class AdminCommands {
-    private final Config config;
-    private final PerfRegistry counters;
-
-    public AdminCommands(Config config, PerfRegistry counters) {
-        this.config = config;
-        this.counters = counters;
-    }
+public record AdminCommands(Config config, PerfRegistry counters) {
 
     public void register(CommandTable table) {
         about(table);
@@ -64,11 +59,10 @@ public final class AdminCommands {
         table.add("help", "list available commands", "", "r", c -> {
             Json all = Json.object();
             table.all().stream()
-                    .filter(command -> !command.spec().help().isEmpty())
-                    .sorted(java.util.Comparator.comparing(
-                            command -> command.spec().prefix()))
-                    .forEach(command ->
-                            all.put(command.spec().prefix(), command.spec().help()));
+                    .map(CommandTable.Command::spec)
+                    .filter(spec -> !spec.help().isEmpty())
+                    .sorted(Comparator.comparing(CommandSpec::prefix))
+                    .forEach(spec -> all.put(spec.prefix(), spec.help()));
             return answer(c, all);
         });
     }

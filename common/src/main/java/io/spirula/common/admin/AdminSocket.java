@@ -53,9 +53,7 @@ public final class AdminSocket implements AutoCloseable {
         server = ServerSocketChannel.open(StandardProtocolFamily.UNIX);
         server.bind(UnixDomainSocketAddress.of(path));
         Files.setPosixFilePermissions(path, PosixFilePermissions.fromString("rwxr-xr-x"));
-        thread = new Thread(this::serve, "admin_socket");
-        thread.setDaemon(true);
-        thread.start();
+        thread = Thread.ofPlatform().name("admin_socket").daemon().start(this::serve);
     }
 
     private void serve() {
@@ -70,8 +68,7 @@ public final class AdminSocket implements AutoCloseable {
 
     /** Handles one connection. A slow client delays the others for a limited time only. */
     private void converse(SocketChannel client) throws IOException {
-        Thread.Builder.OfVirtual guard = Thread.ofVirtual();
-        Thread watch = guard.start(() -> {
+        Thread watch = Thread.startVirtualThread(() -> {
             try {
                 TimeUnit.SECONDS.sleep(SECONDS);
                 client.close();
@@ -85,13 +82,8 @@ public final class AdminSocket implements AutoCloseable {
             String command = read(client);
             if (command != null) {
                 byte[] output = answer(command).toArray();
-                ByteBuffer reply = ByteBuffer.allocate(4 + output.length)
-                        .putInt(output.length)
-                        .put(output)
-                        .flip();
-                while (reply.hasRemaining()) {
-                    client.write(reply);
-                }
+                ByteBuffer reply = ByteBuffer.allocate(4 + output.length).putInt(output.length);
+                Channels.newOutputStream(client).write(reply.put(output).array());
             }
         } finally {
             watch.interrupt();

@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -161,10 +162,8 @@ public record CommandCall(
     }
 
     private static Object scalar(JsonParser json, @Nullable JsonToken token) throws IOException {
-        if (token == null) {
-            throw new IOException("an incomplete object");
-        }
         return switch (token) {
+            case null -> throw new IOException("an incomplete object");
             case VALUE_STRING -> json.getText();
             case VALUE_NUMBER_INT -> whole(json.getBigIntegerValue());
             case VALUE_NUMBER_FLOAT -> json.getDoubleValue();
@@ -239,11 +238,15 @@ public record CommandCall(
 
     /** Returns a text argument, or null if it is missing. */
     public @Nullable String find(String name) {
+        return find(name, String.class);
+    }
+
+    private <T> @Nullable T find(String name, Class<T> type) {
         Object value = arguments.get(name);
-        if (value != null && !(value instanceof String)) {
+        if (value != null && !type.isInstance(value)) {
             throw ofAnotherType(name);
         }
-        return (String) value;
+        return type.cast(value);
     }
 
     public String string(String name) {
@@ -251,39 +254,23 @@ public record CommandCall(
     }
 
     public String string(String name, String fallback) {
-        String value = find(name);
-        return value == null ? fallback : value;
+        return Objects.requireNonNullElse(find(name), fallback);
     }
 
     public List<String> strings(String name) {
-        Object value = arguments.get(name);
-        if (value == null) {
-            return List.of();
-        }
-        if (!(value instanceof List<?> list)) {
-            throw ofAnotherType(name);
-        }
-        return list.stream().map(Object::toString).toList();
+        List<?> list = find(name, List.class);
+        return list == null ? List.of() : list.stream().map(Object::toString).toList();
     }
 
     /** Returns an integer argument. A value that needs a 64th bit is negative. */
     public long integer(String name, long fallback) {
-        Object value = arguments.get(name);
-        return switch (value) {
-            case null -> fallback;
-            case Long number -> number;
-            case BigInteger number -> number.longValue();
-            default -> throw ofAnotherType(name);
-        };
+        return arguments.get(name) instanceof BigInteger large
+                ? large.longValue()
+                : Objects.requireNonNullElse(find(name, Long.class), fallback);
     }
 
     public double real(String name, double fallback) {
-        Object value = arguments.get(name);
-        return switch (value) {
-            case null -> fallback;
-            case Double number -> number;
-            default -> throw ofAnotherType(name);
-        };
+        return Objects.requireNonNullElse(find(name, Double.class), fallback);
     }
 
     /** Returns whether a switch is set: true, or its own name, which clients older than nautilus send. */

@@ -1,6 +1,8 @@
 package io.spirula.common.command;
 
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.format.JsonFormatter;
+import io.spirula.common.format.Numbers;
 import io.spirula.common.types.EntityAddr;
 import java.math.BigDecimal;
 import java.math.MathContext;
@@ -33,10 +35,6 @@ public final class Json {
         return this;
     }
 
-    public boolean has(String name) {
-        return members.containsKey(name);
-    }
-
     /** Wraps existing compact JSON, so that it is inserted unchanged. */
     public static Object raw(String compact) {
         return new Raw(compact);
@@ -58,8 +56,8 @@ public final class Json {
         switch (value) {
             case null -> out.append("null");
             case String s -> quote(s, out);
-            case Double d -> out.append(number(d));
-            case Float f -> out.append(number((double) f));
+            case Double d -> out.append(number(d, 17));
+            case Float f -> out.append(number(f, 17));
             case Number n -> out.append(n.longValue());
             case Boolean b -> out.append(b.booleanValue());
             case Json j -> writeObject(j, out);
@@ -129,32 +127,14 @@ public final class Json {
         return out.toString();
     }
 
-    /** Formats a floating point number with up to 17 significant digits, like {@code %.17g}. */
-    public static String number(double value) {
-        return number(value, 17);
-    }
-
     /** Formats a floating point number with a limit of significant digits, like C++ streams. */
     public static String number(double value, int digits) {
-        if (value == 0 || Double.isNaN(value) || Double.isInfinite(value)) {
+        if (value == 0 || !Double.isFinite(value)) {
             return "0";
         }
         BigDecimal rounded =
                 new BigDecimal(value).round(new MathContext(digits)).stripTrailingZeros();
-        int exponent = rounded.precision() - rounded.scale() - 1;
-        if (exponent >= -5 && exponent < digits) {
-            return rounded.toPlainString();
-        }
-        String mantissa = rounded.unscaledValue().toString();
-        boolean negative = mantissa.startsWith("-");
-        String figures = negative ? mantissa.substring(1) : mantissa;
-        return (negative ? "-" : "")
-                + figures.charAt(0)
-                + (figures.length() > 1 ? "." + figures.substring(1) : "")
-                + "e"
-                + (exponent < 0 ? "-" : "+")
-                + (Math.abs(exponent) < 10 ? "0" : "")
-                + Math.abs(exponent);
+        return Numbers.notation(rounded, -5, digits);
     }
 
     private static void quote(String s, StringBuilder out) {
@@ -162,20 +142,10 @@ public final class Json {
         for (int i = 0; i < s.length(); i++) {
             char c = s.charAt(i);
             switch (c) {
-                case '"' -> out.append("\\\"");
-                case '\\' -> out.append("\\\\");
-                case '\n' -> out.append("\\n");
-                case '\t' -> out.append("\\t");
                 case '\r' -> out.append("\\r");
                 case '\b' -> out.append("\\b");
                 case '\f' -> out.append("\\f");
-                default -> {
-                    if (c < 0x20 || c == 0x7f) {
-                        out.append(String.format("\\u%04x", (int) c));
-                    } else {
-                        out.append(c);
-                    }
-                }
+                default -> JsonFormatter.escape(c, out);
             }
         }
         out.append('"');

@@ -12,16 +12,11 @@ public final class JsonFormatter implements Formatter {
 
     private final boolean pretty;
     private final StringBuilder out = new StringBuilder();
-    private final Deque<Section> open = new ArrayDeque<>();
 
-    private static final class Section {
-        final boolean array;
-        boolean empty = true;
+    /** The closing brackets of the open objects and arrays, the innermost first. */
+    private final Deque<Character> open = new ArrayDeque<>();
 
-        Section(boolean array) {
-            this.array = array;
-        }
-    }
+    private boolean sectionIsEmpty;
 
     private JsonFormatter(boolean pretty) {
         this.pretty = pretty;
@@ -39,28 +34,30 @@ public final class JsonFormatter implements Formatter {
 
     @Override
     public Formatter openObject(String name) {
-        return open(name, '{', false);
+        return open(name, '{', '}');
     }
 
     @Override
     public Formatter openArray(String name) {
-        return open(name, '[', true);
+        return open(name, '[', ']');
     }
 
-    private Formatter open(String name, char bracket, boolean array) {
+    private Formatter open(String name, char bracket, char closing) {
         name(name);
         out.append(bracket);
-        open.push(new Section(array));
+        open.push(closing);
+        sectionIsEmpty = true;
         return this;
     }
 
     @Override
     public Formatter close() {
-        Section section = open.pop();
-        if (pretty && !section.empty) {
+        char closing = open.pop();
+        if (pretty && !sectionIsEmpty) {
             newLine(open.size());
         }
-        out.append(section.array ? ']' : '}');
+        out.append(closing);
+        sectionIsEmpty = false;
         if (pretty && open.isEmpty()) {
             out.append('\n');
         }
@@ -104,18 +101,17 @@ public final class JsonFormatter implements Formatter {
     }
 
     private void name(String name) {
-        Section section = open.peek();
-        if (section == null) {
+        if (open.isEmpty()) {
             return;
         }
-        if (!section.empty) {
+        if (!sectionIsEmpty) {
             out.append(',');
         }
-        section.empty = false;
+        sectionIsEmpty = false;
         if (pretty) {
             newLine(open.size());
         }
-        if (!section.array) {
+        if (open.element() == '}') {
             quote(name, out);
             out.append(pretty ? ": " : ":");
         }
@@ -128,22 +124,20 @@ public final class JsonFormatter implements Formatter {
     private static void quote(String text, StringBuilder out) {
         out.append('"');
         for (int i = 0; i < text.length(); i++) {
-            char c = text.charAt(i);
-            switch (c) {
-                case '"' -> out.append("\\\"");
-                case '\\' -> out.append("\\\\");
-                case '\n' -> out.append("\\n");
-                case '\t' -> out.append("\\t");
-                default -> {
-                    if (c < 0x20 || c == 0x7f) {
-                        out.append(String.format("\\u%04x", (int) c));
-                    } else {
-                        out.append(c);
-                    }
-                }
-            }
+            escape(text.charAt(i), out);
         }
         out.append('"');
+    }
+
+    /** Appends one character of a JSON string. */
+    public static void escape(char c, StringBuilder out) {
+        if (c == '"' || c == '\\') {
+            out.append('\\').append(c);
+        } else if (c < 0x20 || c == 0x7f) {
+            out.append(c == '\n' ? "\\n" : c == '\t' ? "\\t" : String.format("\\u%04x", (int) c));
+        } else {
+            out.append(c);
+        }
     }
 
     /** Returns the JSON text written so far. */

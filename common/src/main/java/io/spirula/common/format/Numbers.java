@@ -38,9 +38,13 @@ public final class Numbers {
             return 1 / value < 0 ? "-0" : "0";
         }
         BigDecimal rounded = new BigDecimal(value).round(new MathContext(digits, RoundingMode.HALF_EVEN));
+        return notation(rounded.stripTrailingZeros(), -4, digits);
+    }
+
+    /** Formats a rounded number, with an exponent if that is below {@code lowest} or at least {@code digits}. */
+    public static String notation(BigDecimal rounded, int lowest, int digits) {
         int exponent = rounded.precision() - rounded.scale() - 1;
-        rounded = rounded.stripTrailingZeros();
-        if (exponent >= -4 && exponent < digits) {
+        if (exponent >= lowest && exponent < digits) {
             return rounded.toPlainString();
         }
         String unscaled = rounded.unscaledValue().abs().toString();

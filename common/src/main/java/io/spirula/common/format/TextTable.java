@@ -2,6 +2,7 @@ package io.spirula.common.format;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * Formats a text table. Each column is as wide as its widest cell, with two spaces between columns. Ceph: TextTable
@@ -53,11 +54,7 @@ public final class TextTable {
 
     /** Adds a row. Cells that are missing at its end are empty. */
     public TextTable row(Object... cells) {
-        List<String> row = new ArrayList<>();
-        for (Object cell : cells) {
-            row.add(cell.toString());
-        }
-        return row(row);
+        return row(Stream.of(cells).map(Object::toString).toList());
     }
 
     public TextTable row(List<String> cells) {

@@ -37,15 +37,9 @@ public final class PageServer implements AutoCloseable {
 
     static {
         // The JDK's server has no other interface for its limits. Times are in seconds.
-        limit("sun.net.httpserver.maxReqTime", 30);
-        limit("sun.net.httpserver.idleInterval", 60);
-        limit("jdk.httpserver.maxConnections", 256);
-    }
-
-    private static void limit(String property, int value) {
-        if (System.getProperty(property) == null) {
-            System.setProperty(property, Integer.toString(value));
-        }
+        System.getProperties().putIfAbsent("sun.net.httpserver.maxReqTime", "30");
+        System.getProperties().putIfAbsent("sun.net.httpserver.idleInterval", "60");
+        System.getProperties().putIfAbsent("jdk.httpserver.maxConnections", "256");
     }
 
     private final HttpServer server;
