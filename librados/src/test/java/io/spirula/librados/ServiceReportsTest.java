@@ -14,7 +14,6 @@ import io.spirula.common.types.EntityName;
 import io.spirula.librados.fake.FakeConnection;
 import io.spirula.librados.fake.FakeMessenger;
 import io.spirula.librados.fake.FakeReactor;
-import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
@@ -32,7 +31,12 @@ class ServiceReportsTest {
     @Test
     void aDaemonRegistersOnceAndReportsAStructureOfCounters() {
         EntityAddrs addrs = new EntityAddrs(List.of(new EntityAddr(EntityAddr.Kind.MSGR2, 0, "10.0.0.2", 6800)));
-        client.daemonCommands.managerIs(MgrMap.EMPTY.withActive("a", 1, addrs, true, Instant.EPOCH, 0));
+        client.daemonCommands.managerIs(MgrMap.EMPTY.with(1, b -> {
+            b.activeName = "a";
+            b.activeGid = 1;
+            b.activeAddrs = addrs;
+            b.available = true;
+        }));
         MgrOpen.Service state = new MgrOpen.Service(Map.of(), Map.of());
         client.reportService("rgw", state);
         client.reportService("rgw", state);

@@ -57,7 +57,7 @@ public record MdsCommands(Services services, MdsmapService mdsmap, FsLookup look
             return Outcome.refused(Errno.EINVAL, FsLookup.noDaemon(call.string("role_or_gid")));
         }
         boolean frozen = FsLookup.bool(call.string("val"));
-        mdsmap.change(map -> Roles.put(map, daemon.withFrozen(frozen)));
+        mdsmap.change(map -> Roles.put(map, daemon.with(d -> d.frozen = frozen)));
         return Outcome.committed((frozen ? "freezing" : "unfreezing") + " mds." + daemon.gid());
     }
 

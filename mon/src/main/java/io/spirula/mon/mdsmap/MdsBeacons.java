@@ -61,7 +61,7 @@ public final class MdsBeacons {
                 if (daemon != null
                         && daemon.holdsRank()
                         && !daemon.exportTargets().equals(m.targets())) {
-                    service.change(map -> Roles.put(map, daemon.withExportTargets(m.targets())));
+                    service.change(map -> Roles.put(map, daemon.with(d -> d.exportTargets = m.targets())));
                 }
             });
         }
@@ -131,8 +131,10 @@ public final class MdsBeacons {
             return;
         }
         health.put(m.gid(), m.health());
-        MdsInfo daemon = known.withLaggySince(Instant.EPOCH)
-                .withJoinFscid(service.pending().idOf(m.fileSystem()));
+        MdsInfo daemon = known.with(d -> {
+            d.laggySince = Instant.EPOCH;
+            d.joinFscid = service.pending().idOf(m.fileSystem());
+        });
         if (!daemon.equals(known)) {
             service.change(map -> Roles.put(map, daemon));
         }

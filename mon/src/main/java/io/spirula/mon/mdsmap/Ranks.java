@@ -107,8 +107,8 @@ public final class Ranks {
                 .toList();
         for (MdsInfo daemon : service.pending().daemons().values()) {
             if (silent.contains(daemon.gid()) && !daemon.isLaggy()) {
-                service.change(map ->
-                        Roles.put(map, daemon.withLaggySince(reactor.clock().now())));
+                service.change(map -> Roles.put(
+                        map, daemon.with(d -> d.laggySince = reactor.clock().now())));
             }
         }
         for (MdsInfo daemon : service.pending().daemons().values()) {

@@ -76,7 +76,9 @@ public final class MgrmapService extends PaxosService {
         MgrMap newest = MgrMap.CODEC.fromBytes(stored);
         int next = Math.max(epoch, newest.epoch() + 1);
         return changes.put(
-                        PREFIX, Integer.toString(next), newest.withEpoch(next).encoded())
+                        PREFIX,
+                        Integer.toString(next),
+                        newest.with(next, b -> {}).encoded())
                 .put(PREFIX, FIRST_COMMITTED, next)
                 .put(PREFIX, LAST_COMMITTED, next);
     }
@@ -93,7 +95,10 @@ public final class MgrmapService extends PaxosService {
     @Override
     protected void createInitial() {
         NavigableSet<String> enabled = new TreeSet<>(List.of("iostat", "nfs", "restful"));
-        pending = MgrMap.EMPTY.withModules(enabled, List.of(), alwaysOn());
+        pending = MgrMap.EMPTY.with(1, b -> {
+            b.modules = enabled;
+            b.alwaysOnModules = alwaysOn();
+        });
         propose();
     }
 
@@ -114,9 +119,15 @@ public final class MgrmapService extends PaxosService {
                 .sorted()
                 .map(m -> new MgrModule(m, true, "", Collections.emptyNavigableMap()))
                 .toList();
-        MgrMap active = latest().withActive(name, gid, addrs, true, clock.now(), features);
-        pending = active.withModules(active.modules(), modules, active.alwaysOnModules())
-                .withEpoch(active.epoch());
+        pending = latest().with(latest().epoch() + 1, b -> {
+            b.activeName = name;
+            b.activeGid = gid;
+            b.activeAddrs = addrs;
+            b.available = true;
+            b.activeChange = clock.now();
+            b.activeFeatures = features;
+            b.availableModules = modules;
+        });
         propose();
     }
 
@@ -126,15 +137,13 @@ public final class MgrmapService extends PaxosService {
 
     public void enable(String module, boolean on) {
         propose();
-        MgrMap before = latest();
-        TreeSet<String> modules = new TreeSet<>(before.modules());
+        TreeSet<String> modules = new TreeSet<>(latest().modules());
         if (on) {
             modules.add(module);
         } else {
             modules.remove(module);
         }
-        pending = before.withModules(modules, before.availableModules(), before.alwaysOnModules())
-                .withEpoch(map.epoch() + 1);
+        pending = latest().with(map.epoch() + 1, b -> b.modules = modules);
     }
 
     /** Publishes the address of a module's pages, or removes it if {@code url} is empty. */
@@ -145,7 +154,7 @@ public final class MgrmapService extends PaxosService {
         propose();
         TreeMap<String, String> services = new TreeMap<>(latest().services());
         services.compute(module, (name, old) -> url.isEmpty() ? null : url);
-        pending = latest().withServices(services).withEpoch(map.epoch() + 1);
+        pending = latest().with(map.epoch() + 1, b -> b.services = services);
     }
 
     /**
@@ -153,15 +162,7 @@ public final class MgrmapService extends PaxosService {
      */
     public void beginAnew() {
         propose();
-        MgrMap before = latest();
-        pending = before.withActive(
-                        before.activeName(),
-                        before.activeGid(),
-                        before.activeAddrs(),
-                        before.available(),
-                        clock.now(),
-                        before.activeFeatures())
-                .withEpoch(map.epoch() + 1);
+        pending = latest().with(map.epoch() + 1, b -> b.activeChange = clock.now());
     }
 
     /** Returns the map of an epoch, or null if it is not in the store. */

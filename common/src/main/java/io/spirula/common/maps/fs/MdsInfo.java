@@ -65,36 +65,21 @@ public record MdsInfo(
         });
     }
 
-    public MdsInfo withLaggySince(Instant since) {
-        return with(c -> c.laggySince = since);
+    /** The fields that change during the life of a daemon, for {@link #with}. */
+    public final class Builder {
+        public int rank = MdsInfo.this.rank;
+        public int incarnation = MdsInfo.this.incarnation;
+        public MdsState state = MdsInfo.this.state;
+        public long stateSeq = MdsInfo.this.stateSeq;
+        public Instant laggySince = MdsInfo.this.laggySince;
+        public List<Integer> exportTargets = MdsInfo.this.exportTargets;
+        public int joinFscid = MdsInfo.this.joinFscid;
+        public boolean frozen = MdsInfo.this.frozen;
     }
 
-    public MdsInfo withExportTargets(List<Integer> ranks) {
-        return with(c -> c.exportTargets = ranks);
-    }
-
-    public MdsInfo withJoinFscid(int fscid) {
-        return with(c -> c.joinFscid = fscid);
-    }
-
-    public MdsInfo withFrozen(boolean isFrozen) {
-        return with(c -> c.frozen = isFrozen);
-    }
-
-    /** A copy of the fields that change during the life of a daemon. */
-    private final class Copy {
-        int rank = MdsInfo.this.rank;
-        int incarnation = MdsInfo.this.incarnation;
-        MdsState state = MdsInfo.this.state;
-        long stateSeq = MdsInfo.this.stateSeq;
-        Instant laggySince = MdsInfo.this.laggySince;
-        List<Integer> exportTargets = MdsInfo.this.exportTargets;
-        int joinFscid = MdsInfo.this.joinFscid;
-        boolean frozen = MdsInfo.this.frozen;
-    }
-
-    private MdsInfo with(Consumer<Copy> change) {
-        Copy c = new Copy();
+    /** Returns a copy with changes. */
+    public MdsInfo with(Consumer<Builder> change) {
+        Builder c = new Builder();
         change.accept(c);
         return new MdsInfo(
                 gid,

@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.NavigableSet;
+import java.util.function.Consumer;
 
 /**
  * The manager map: the active manager, the standbys and the modules. Ceph: MgrMap (mon/MgrMap.h), version 12.
@@ -67,63 +68,39 @@ public record MgrMap(
         clients = List.copyOf(clients);
     }
 
-    /** Returns the map of the next epoch with another active manager. */
-    public MgrMap withActive(String name, long gid, EntityAddrs addrs, boolean serves, Instant since, long features) {
+    /** Returns a copy of this map with another epoch and with changes. */
+    public MgrMap with(int newEpoch, Consumer<Builder> change) {
+        Builder b = new Builder();
+        change.accept(b);
         return new MgrMap(
-                epoch + 1,
-                addrs,
-                gid,
-                serves,
-                name,
+                newEpoch,
+                b.activeAddrs,
+                b.activeGid,
+                b.available,
+                b.activeName,
                 standbys,
-                modules,
-                services,
-                availableModules,
-                since,
-                alwaysOnModules,
-                features,
+                b.modules,
+                b.services,
+                b.availableModules,
+                b.activeChange,
+                b.alwaysOnModules,
+                b.activeFeatures,
                 lastFailureOsdEpoch,
                 clients);
     }
 
-    /** Returns this manager map with another epoch. */
-    public MgrMap withEpoch(int other) {
-        return with(other, modules, services, availableModules, alwaysOnModules);
-    }
-
-    public MgrMap withModules(
-            NavigableSet<String> enabled,
-            List<MgrModule> availableOnes,
-            NavigableMap<Integer, NavigableSet<String>> alwaysOn) {
-        return with(epoch + 1, enabled, services, availableOnes, alwaysOn);
-    }
-
-    /** Returns the manager map of the next epoch with other services. */
-    public MgrMap withServices(NavigableMap<String, String> newServices) {
-        return with(epoch + 1, modules, newServices, availableModules, alwaysOnModules);
-    }
-
-    private MgrMap with(
-            int epoch,
-            NavigableSet<String> modules,
-            NavigableMap<String, String> services,
-            List<MgrModule> availableModules,
-            NavigableMap<Integer, NavigableSet<String>> alwaysOnModules) {
-        return new MgrMap(
-                epoch,
-                activeAddrs,
-                activeGid,
-                available,
-                activeName,
-                standbys,
-                modules,
-                services,
-                availableModules,
-                activeChange,
-                alwaysOnModules,
-                activeFeatures,
-                lastFailureOsdEpoch,
-                clients);
+    /** The changeable fields of a map, for {@link #with}. */
+    public final class Builder {
+        public EntityAddrs activeAddrs = MgrMap.this.activeAddrs;
+        public long activeGid = MgrMap.this.activeGid;
+        public boolean available = MgrMap.this.available;
+        public String activeName = MgrMap.this.activeName;
+        public NavigableSet<String> modules = MgrMap.this.modules;
+        public NavigableMap<String, String> services = MgrMap.this.services;
+        public List<MgrModule> availableModules = MgrMap.this.availableModules;
+        public Instant activeChange = MgrMap.this.activeChange;
+        public NavigableMap<Integer, NavigableSet<String>> alwaysOnModules = MgrMap.this.alwaysOnModules;
+        public long activeFeatures = MgrMap.this.activeFeatures;
     }
 
     public Bytes encoded() {
