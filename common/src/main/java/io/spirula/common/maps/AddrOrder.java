@@ -19,8 +19,9 @@ import java.util.TreeMap;
  * Orders addresses as Ceph's blocklist does: by entity_addr_t's bytes in memory, which is the encoding without its
  * lengths.
  */
-final class AddrOrder implements Comparator<EntityAddr> {
-    static final AddrOrder ORDER = new AddrOrder();
+final class AddrOrder {
+    private static final Comparator<EntityAddr> ORDER =
+            Comparator.comparing(AddrOrder::inMemory, Arrays::compareUnsigned);
     /** The offset of the address type, which follows the marker and the structure's header. */
     private static final int TYPE_AT = 7;
 
@@ -51,11 +52,6 @@ final class AddrOrder implements Comparator<EntityAddr> {
         InetAddress ip = addr.toSocketAddress().getAddress();
         int bits = network.nonce();
         return bits >= 0 && bits <= 8 * base.getAddress().length && new IpNetwork(base, bits).contains(ip);
-    }
-
-    @Override
-    public int compare(EntityAddr a, EntityAddr b) {
-        return Arrays.compareUnsigned(inMemory(a), inMemory(b));
     }
 
     private static byte[] inMemory(EntityAddr addr) {

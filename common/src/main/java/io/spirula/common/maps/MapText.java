@@ -42,11 +42,7 @@ public final class MapText {
     }
 
     private static String socket(EntityAddr addr) {
-        if (addr.host().isEmpty()) {
-            return "(unrecognized address family 0)";
-        }
-        String host = addr.host().indexOf(':') >= 0 ? "[" + addr.host() + "]" : addr.host();
-        return host + ":" + addr.port();
+        return addr.host().isEmpty() ? "(unrecognized address family 0)" : addr.hostPort();
     }
 
     /** Formats the single address that clients before nautilus receive. Ceph: entity_addrvec_t::get_legacy_str. */

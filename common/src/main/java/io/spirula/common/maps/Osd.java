@@ -68,18 +68,8 @@ public record Osd(
     }
 
     /** Returns this entry with the addresses for clients and heartbeats that an OSD announces when it boots. */
-    public Osd withUpAddrs(EntityAddrs newClient, EntityAddrs newHeartbeatBack, EntityAddrs newHeartbeatFront) {
-        return new Osd(
-                state,
-                weight,
-                primaryAffinity,
-                newClient,
-                cluster,
-                newHeartbeatBack,
-                newHeartbeatFront,
-                info,
-                xinfo,
-                uuid);
+    public Osd withUpAddrs(EntityAddrs newClient, EntityAddrs back, EntityAddrs front) {
+        return new Osd(state, weight, primaryAffinity, newClient, cluster, back, front, info, xinfo, uuid);
     }
 
     public Osd withCluster(EntityAddrs addrs) {

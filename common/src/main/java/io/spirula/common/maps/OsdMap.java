@@ -258,11 +258,8 @@ public final class OsdMap extends OsdMapFields {
                 .filter(c -> c == 'D')
                 .count();
         try {
-            return Math.max(
-                    1,
-                    mapped > 0
-                            ? (int) mapped
-                            : Integer.parseInt(profile.getOrDefault("k", "1").strip()));
+            String k = profile.getOrDefault("k", "1").strip();
+            return mapped > 0 ? (int) mapped : Math.max(1, Integer.parseInt(k));
         } catch (NumberFormatException e) {
             return 1; // The monitors accept no such profile, but a map may come from a file.
         }
@@ -293,7 +290,7 @@ public final class OsdMap extends OsdMapFields {
 
     /** Writes the map as members of the open object, as {@code ceph osd dump --format json} does. */
     public void dump(Formatter f) {
-        OsdMapDump.dump(this, f);
+        new OsdMapDump(this, f).all();
     }
 
     /** Returns the text of {@code ceph osd dump}. */
@@ -308,7 +305,7 @@ public final class OsdMap extends OsdMapFields {
 
     /** Writes one OSD as an object, as {@link #dump} contains it. */
     public void dumpOsd(int osd, Formatter f) {
-        OsdMapDump.dumpOsd(this, osd, f);
+        f.object("osd_info", () -> new OsdMapDump(this, f).osd(osd));
     }
 
     /** Returns the text of {@code ceph osd pool ls detail}. */

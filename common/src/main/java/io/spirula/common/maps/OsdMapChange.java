@@ -72,10 +72,8 @@ final class OsdMapChange {
         if (count > MAX_OSDS) {
             throw new MalformedInput("a map for " + count + " OSDs");
         }
-        Osd[] osds = Arrays.copyOf(map.osds, count);
-        if (count > map.osds.length) {
-            Arrays.fill(osds, map.osds.length, count, Osd.NONE);
-        }
+        Osd[] osds = new Osd[count];
+        Arrays.setAll(osds, map::osd);
         map.osds = osds;
     }
 
@@ -109,18 +107,15 @@ final class OsdMapChange {
                 throw new MalformedInput("snapshots of pool " + pool + " were purged that were not removed");
             }
             IntervalSet left = queued.minus(snaps);
-            if (left.isEmpty()) {
-                queue.remove(pool);
-            } else {
-                queue.put(pool, left);
-            }
+            queue.compute(pool, (id, old) -> left.isEmpty() ? null : left);
         });
     }
 
     private void osds() {
         map.osds = map.osds.clone();
         inc.newWeight.forEach((osd, weight) -> change(osd, o -> reweighted(o, weight)));
-        inc.newPrimaryAffinity.forEach((osd, affinity) -> setPrimaryAffinity(osd, affinity));
+        inc.newPrimaryAffinity.forEach((osd, affinity) -> change(osd, o -> o.withPrimaryAffinity(affinity)));
+        map.primaryAffinitySet |= !inc.newPrimaryAffinity.isEmpty();
         inc.newState.forEach((osd, bits) -> flip(osd, bits == 0 ? OsdState.UP : bits));
         inc.newUpClient.forEach((osd, client) -> change(
                 osd,
@@ -143,11 +138,6 @@ final class OsdMapChange {
                 ? changed
                 : changed.withState((osd.state() | OsdState.EXISTS) & ~(OsdState.AUTOOUT | OsdState.NEW))
                         .withXInfo(osd.xinfo().withOldWeight(0));
-    }
-
-    private void setPrimaryAffinity(int osd, int affinity) {
-        map.primaryAffinitySet = true;
-        change(osd, o -> o.withPrimaryAffinity(affinity));
     }
 
     private void flip(int number, int bits) {

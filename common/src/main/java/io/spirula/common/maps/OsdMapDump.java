@@ -4,7 +4,6 @@ import io.spirula.common.format.Formatter;
 import io.spirula.common.format.Times;
 import io.spirula.common.maps.pool.PgPoolText;
 import io.spirula.common.types.EntityAddr;
-import io.spirula.common.types.EntityAddrs;
 import io.spirula.common.types.IntervalSet;
 import java.time.Instant;
 import java.util.List;
@@ -16,23 +15,14 @@ import java.util.stream.IntStream;
 /**
  * Writes an OSD map as structured output: {@code ceph osd dump --format json}. Source: OSDMap::dump (osd/OSDMap.cc).
  */
-final class OsdMapDump {
-    private final OsdMap map;
-    private final Formatter f;
-
-    private OsdMapDump(OsdMap map, Formatter f) {
-        this.map = map;
-        this.f = f;
-    }
-
+record OsdMapDump(OsdMap map, Formatter f) {
     /** Writes the map as members of the open object. */
-    static void dump(OsdMap map, Formatter f) {
-        OsdMapDump dump = new OsdMapDump(map, f);
-        dump.head();
-        dump.pools();
-        dump.osds();
-        dump.placement();
-        dump.rest();
+    void all() {
+        head();
+        pools();
+        osds();
+        placement();
+        rest();
     }
 
     private void head() {
@@ -72,23 +62,16 @@ final class OsdMapDump {
                 })));
     }
 
-    /** Writes one OSD as an object. */
-    static void dumpOsd(OsdMap map, int number, Formatter f) {
-        f.object("osd_info", () -> new OsdMapDump(map, f).osd(number, map.osd(number)));
-    }
-
     private void osds() {
         List<Integer> existing =
                 IntStream.range(0, map.maxOsd()).filter(map::exists).boxed().toList();
-        f.objects("osds", "osd_info", existing, number -> osd(number, map.osd(number)));
-        f.objects(
-                "osd_xinfo",
-                "osd_info",
-                existing,
-                number -> xinfo(number, map.osd(number).xinfo()));
+        f.objects("osds", "osd_info", existing, this::osd);
+        f.objects("osd_xinfo", "osd_info", existing, this::xinfo);
     }
 
-    private void osd(int number, Osd osd) {
+    /** Writes one OSD as members of the open object. */
+    void osd(int number) {
+        Osd osd = map.osd(number);
         f.put("osd", number).put("uuid", osd.uuid().toString());
         f.put("up", osd.isUp() ? 1 : 0).put("in", osd.isIn() ? 1 : 0);
         f.put("weight", OsdMapPrint.share(osd.weight()));
@@ -101,18 +84,15 @@ final class OsdMapDump {
         MapText.dump(f, "cluster_addrs", osd.cluster());
         MapText.dump(f, "heartbeat_back_addrs", osd.heartbeatBack());
         MapText.dump(f, "heartbeat_front_addrs", osd.heartbeatFront());
-        legacy("public_addr", osd.client());
-        legacy("cluster_addr", osd.cluster());
-        legacy("heartbeat_back_addr", osd.heartbeatBack());
-        legacy("heartbeat_front_addr", osd.heartbeatFront());
+        f.put("public_addr", MapText.legacy(osd.client()));
+        f.put("cluster_addr", MapText.legacy(osd.cluster()));
+        f.put("heartbeat_back_addr", MapText.legacy(osd.heartbeatBack()));
+        f.put("heartbeat_front_addr", MapText.legacy(osd.heartbeatFront()));
         f.array("state", () -> new TreeSet<>(OsdState.names(osd.state())).forEach(s -> f.put("state", s)));
     }
 
-    private void legacy(String name, EntityAddrs addrs) {
-        f.put(name, MapText.legacy(addrs));
-    }
-
-    private void xinfo(int number, OsdXInfo xinfo) {
+    private void xinfo(int number) {
+        OsdXInfo xinfo = map.osd(number).xinfo();
         f.put("osd", number).put("down_stamp", Times.local(xinfo.downStamp()));
         f.put("laggy_probability", (double) xinfo.laggyProbability());
         f.put("laggy_interval", xinfo.laggyInterval());

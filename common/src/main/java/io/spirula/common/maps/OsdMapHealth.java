@@ -16,6 +16,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiFunction;
+import java.util.stream.Collectors;
 
 /**
  * The health checks that depend on the OSD map alone, with Ceph's default settings. Source: OSDMap::check_health
@@ -119,10 +120,7 @@ public final class OsdMapHealth {
     }
 
     private void flags() {
-        int warned = 0;
-        for (OsdMapFlag flag : WARNING_FLAGS) {
-            warned |= flag.mask();
-        }
+        int warned = WARNING_FLAGS.stream().mapToInt(OsdMapFlag::mask).sum();
         if ((map.flags() & warned) != 0) {
             String names = String.join(",", OsdMapFlag.names(map.flags() & warned));
             // Ceph reports the length of the flags' text as their number.
@@ -176,20 +174,17 @@ public final class OsdMapHealth {
 
     private void pools() {
         List<String> scrubFlags = new ArrayList<>();
-        boolean noscrub = false;
-        boolean noDeepScrub = false;
-        for (var e : map.pools().entrySet()) {
-            if (e.getValue().has(PoolFlag.NOSCRUB)) {
-                scrubFlags.add("Pool " + name(e.getKey()) + " has noscrub flag");
-                noscrub = true;
+        Set<PoolFlag> set = EnumSet.noneOf(PoolFlag.class);
+        map.pools().forEach((id, pool) -> {
+            for (PoolFlag flag : List.of(PoolFlag.NOSCRUB, PoolFlag.NODEEP_SCRUB)) {
+                if (pool.has(flag)) {
+                    scrubFlags.add("Pool " + name(id) + " has " + flag + " flag");
+                    set.add(flag);
+                }
             }
-            if (e.getValue().has(PoolFlag.NODEEP_SCRUB)) {
-                scrubFlags.add("Pool " + name(e.getKey()) + " has nodeep-scrub flag");
-                noDeepScrub = true;
-            }
-        }
+        });
         if (!scrubFlags.isEmpty()) {
-            String which = noscrub && noDeepScrub ? "noscrub, nodeep-scrub" : noscrub ? "noscrub" : "nodeep-scrub";
+            String which = set.stream().map(PoolFlag::toString).collect(Collectors.joining(", "));
             String summary = "Some pool(s) have the " + which + " flag(s) set";
             add("POOL_SCRUB_FLAGS", HealthCheck.OK, summary, 0, scrubFlags);
         }

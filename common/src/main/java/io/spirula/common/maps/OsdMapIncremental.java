@@ -361,11 +361,6 @@ public final class OsdMapIncremental extends OsdMapIncrementalFields {
             return this;
         }
 
-        public Builder newRangeBlocklist(NavigableMap<EntityAddr, Instant> value) {
-            inc.newRangeBlocklist = AddrOrder.sorted(value);
-            return this;
-        }
-
         public Builder fullCrc(int value) {
             inc.fullCrc = value;
             return this;

@@ -1,6 +1,6 @@
 package io.spirula.common.maps;
 
-import io.spirula.common.encoding.Crc32c;
+import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Decoder;
 import io.spirula.common.encoding.Encoder;
 import io.spirula.common.encoding.MalformedInput;
@@ -27,10 +27,8 @@ final class OsdMapIncrementalCodec {
             o.u32(inc.fullCrc);
         });
         int crcAt = out.size() - 8;
-        Encoder tail = new Encoder(4);
-        tail.u32(inc.fullCrc);
-        int tailCrc = tail.toBytes().slice(0, 4).crc32c(0);
-        out.patchU32(crcAt, Crc32c.combine(out.crc32c(start, crcAt), tailCrc, 4));
+        Bytes tail = new Encoder(4).u32(inc.fullCrc).toBytes();
+        out.patchU32(crcAt, tail.crc32c(out.crc32c(start, crcAt)));
     }
 
     private static int osdVersion(OsdMapIncremental inc) {

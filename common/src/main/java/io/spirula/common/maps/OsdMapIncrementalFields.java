@@ -32,6 +32,7 @@ abstract sealed class OsdMapIncrementalFields implements Cloneable permits OsdMa
     /** A whole encoded map that replaces all other fields; usually empty. */
     Bytes fullMap = Bytes.EMPTY;
 
+    /** A new encoded CRUSH map, or empty bytes. */
     Bytes crush = Bytes.EMPTY;
     /** The new number of entries for OSDs, or -1 if it is unchanged. */
     int newMaxOsd = -1;
@@ -111,15 +112,6 @@ abstract sealed class OsdMapIncrementalFields implements Cloneable permits OsdMa
         return epoch;
     }
 
-    public final Instant modified() {
-        return modified;
-    }
-
-    /** Returns a new encoded CRUSH map, or empty bytes. */
-    public final Bytes crush() {
-        return crush;
-    }
-
     public final NavigableMap<Long, PgPool> newPools() {
         return newPools;
     }
@@ -140,10 +132,6 @@ abstract sealed class OsdMapIncrementalFields implements Cloneable permits OsdMa
 
     public final NavigableMap<Integer, Integer> newWeight() {
         return newWeight;
-    }
-
-    public final NavigableMap<Long, IntervalSet> newRemovedSnaps() {
-        return newRemovedSnaps;
     }
 
     public final NavigableMap<Long, IntervalSet> newPurgedSnaps() {

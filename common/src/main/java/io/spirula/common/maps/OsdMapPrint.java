@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.IntStream;
 
 /** Formats an OSD map as the text of {@code ceph osd dump}. Source: OSDMap::print (osd/OSDMap.cc). */
 final class OsdMapPrint {
@@ -19,7 +20,7 @@ final class OsdMapPrint {
         head(map, out);
         out.append(pools(map)).append('\n');
         out.append("max_osd ").append(map.maxOsd()).append('\n');
-        osds(map, out);
+        IntStream.range(0, map.maxOsd()).filter(map::exists).forEach(i -> line(out, osd(i, map.osd(i))));
         out.append('\n');
         map.pgUpmap.forEach((pg, osds) -> line(out, "pg_upmap", pg, MapText.list(osds)));
         map.pgUpmapItems.forEach((pg, items) -> line(
@@ -72,14 +73,6 @@ final class OsdMapPrint {
         map.pools.forEach((id, pool) ->
                 PgPoolText.print(id, map.poolNames.getOrDefault(id, "<unknown>"), pool, map.removedSnapsQueue, out));
         return out.toString();
-    }
-
-    private static void osds(OsdMap map, StringBuilder out) {
-        for (int i = 0; i < map.maxOsd(); i++) {
-            if (map.exists(i)) {
-                out.append(osd(i, map.osd(i))).append('\n');
-            }
-        }
     }
 
     /** Returns the line of one OSD. */

@@ -8,11 +8,9 @@ import io.spirula.crush.CrushMap;
 import io.spirula.crush.CrushTree;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
@@ -44,24 +42,18 @@ public final class OsdTree {
      */
     public static OsdTree of(OsdMap map, @Nullable IntPredicate kind) {
         List<CrushTree.Node> all = CrushTree.of(map.crushMap(), false);
-        Set<Integer> placed = new HashSet<>();
-        all.forEach(node -> placed.add(node.id()));
+        Map<Integer, CrushTree.Node> byId = new HashMap<>();
+        all.forEach(node -> byId.put(node.id(), node));
         List<CrushTree.Node> strays = new ArrayList<>();
         for (int i = 0; i < map.maxOsd(); i++) {
-            if (map.exists(i) && !placed.contains(i) && (kind == null || kind.test(i))) {
+            if (map.exists(i) && !byId.containsKey(i) && (kind == null || kind.test(i))) {
                 strays.add(new CrushTree.Node(i, 0, 0, 0, List.of()));
             }
         }
-        return new OsdTree(map, filtered(all, kind), strays);
-    }
-
-    private static List<CrushTree.Node> filtered(List<CrushTree.Node> nodes, @Nullable IntPredicate kind) {
-        if (kind == null) {
-            return nodes;
-        }
-        Map<Integer, CrushTree.Node> byId = new HashMap<>();
-        nodes.forEach(node -> byId.put(node.id(), node));
-        return nodes.stream().filter(node -> shown(node, byId, kind)).toList();
+        List<CrushTree.Node> nodes = all.stream()
+                .filter(node -> kind == null || shown(node, byId, kind))
+                .toList();
+        return new OsdTree(map, nodes, strays);
     }
 
     private static boolean shown(CrushTree.Node node, Map<Integer, CrushTree.Node> byId, IntPredicate kind) {

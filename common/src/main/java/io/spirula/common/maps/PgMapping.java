@@ -36,15 +36,12 @@ public final class PgMapping {
         if (pool == null) {
             return UpActing.NOWHERE;
         }
-        if (pool.pgNum() > MAX_KEPT) {
+        // A cached mapping is valid for all hashes of a placement group only if pgp_num is not greater than pg_num.
+        if (pool.pgNum() > MAX_KEPT || pool.pgpNum() > pool.pgNum()) {
             return compute(pool, raw);
         }
         var ofPool = kept.computeIfAbsent(raw.pool(), id -> new AtomicReferenceArray<>(pool.pgNum()));
-        // The cached mapping is valid for all hashes of a placement group only if pgp_num is not greater than pg_num.
         int pg = pool.pgOf(raw.seed());
-        if (pool.pgpNum() > pool.pgNum()) {
-            return compute(pool, raw);
-        }
         UpActing result = ofPool.get(pg);
         if (result == null) {
             result = compute(pool, new PgId(raw.pool(), pg));
@@ -70,12 +67,6 @@ public final class PgMapping {
     List<Integer> raw(PgId raw) {
         PgPool pool = map.pools.get(raw.pool());
         return pool == null ? List.of() : raw(pool, raw.pool(), pool.placementSeed(raw));
-    }
-
-    /** Returns the OSDs that CRUSH chooses, after the replacements of the upmaps. */
-    List<Integer> rawUpmapped(PgId raw) {
-        PgPool pool = map.pools.get(raw.pool());
-        return pool == null ? List.of() : upmapped(new PgId(raw.pool(), pool.pgOf(raw.seed())), raw(raw));
     }
 
     private List<Integer> raw(PgPool pool, long poolId, int seed) {
@@ -105,7 +96,7 @@ public final class PgMapping {
         return osd >= 0 && osd < weights.length && weights[osd] == Osd.OUT;
     }
 
-    private List<Integer> upmapped(PgId pg, List<Integer> raw) {
+    List<Integer> upmapped(PgId pg, List<Integer> raw) {
         return upmapped(pg, raw, map.pgUpmapItems.getOrDefault(pg, List.of()));
     }
 
@@ -115,10 +106,7 @@ public final class PgMapping {
      */
     List<Integer> upmapped(PgId pg, List<Integer> raw, List<UpmapItem> items) {
         List<Integer> whole = map.pgUpmap.get(pg);
-        if (whole != null && whole.stream().anyMatch(this::isOut)) {
-            return raw;
-        }
-        if (whole == null && items.isEmpty()) {
+        if (whole == null ? items.isEmpty() : whole.stream().anyMatch(this::isOut)) {
             return raw;
         }
         List<Integer> mapped = new ArrayList<>(whole == null ? raw : whole);

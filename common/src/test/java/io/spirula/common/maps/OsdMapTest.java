@@ -9,8 +9,6 @@ import io.spirula.common.types.PgId;
 import io.spirula.common.types.Uuid;
 import java.time.Instant;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 class OsdMapTest {
@@ -84,9 +82,8 @@ class OsdMapTest {
         assertThat(host.isBlocklisted(CLIENT.withNonce(78))).isTrue();
         assertThat(host.isBlocklisted(other)).isFalse();
         EntityAddr network = new EntityAddr(EntityAddr.Kind.CIDR, 24, "10.1.2.0", 0);
-        OsdMap range = map.apply(OsdMapIncremental.after(map)
-                .newRangeBlocklist(new TreeMap<>(Map.of(network, NOW)))
-                .build());
+        OsdMap range =
+                map.apply(OsdMapIncremental.after(map).blockRange(network, NOW).build());
         assertThat(range.isBlocklisted(other)).isTrue();
         assertThat(range.isBlocklisted(EntityAddr.msgr2("10.1.3.4", 6800, 77))).isFalse();
         assertThat(OsdMap.CODEC.fromBytes(range.encoded())).isEqualTo(range);

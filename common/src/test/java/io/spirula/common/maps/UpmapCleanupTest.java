@@ -98,7 +98,8 @@ class UpmapCleanupTest {
         map.pools()
                 .forEach((id, pool) -> IntStream.range(0, pool.pgNum())
                         .mapToObj(seed -> new PgId(id, seed))
-                        .filter(pg -> isCrowded(map.crushMap(), pool.crushRule(), mapping.rawUpmapped(pg)))
+                        .filter(pg ->
+                                isCrowded(map.crushMap(), pool.crushRule(), mapping.upmapped(pg, mapping.raw(pg))))
                         .forEach(pg -> changes.removePgUpmap(pg).removePgUpmapItems(pg)));
         return map.apply(changes.build());
     }

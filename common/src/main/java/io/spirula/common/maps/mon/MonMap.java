@@ -17,6 +17,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.NavigableSet;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
@@ -203,11 +204,7 @@ public record MonMap(
     }
 
     private MonInfo monitor(String name) {
-        MonInfo info = monitors.get(name);
-        if (info == null) {
-            throw new IllegalStateException("no monitor '" + name + "'");
-        }
-        return info;
+        return Objects.requireNonNull(monitors.get(name), name);
     }
 
     /** Returns the rank of the monitor with a name, or -1 if there is none. */

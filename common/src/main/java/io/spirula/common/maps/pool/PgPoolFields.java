@@ -14,7 +14,7 @@ abstract sealed class PgPoolFields implements Cloneable permits PgPool {
     int size = 0;
     int minSize = 0;
     int crushRule = 0;
-    int objectHash = 2;
+    int objectHash = ObjectHash.RJENKINS;
     int pgNum = 0;
     int pgpNum = 0;
     int pgNumTarget = 0;

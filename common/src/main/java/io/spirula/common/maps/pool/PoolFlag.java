@@ -1,7 +1,7 @@
 package io.spirula.common.maps.pool;
 
-import java.util.ArrayList;
-import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** A pool's flags. Ceph: pg_pool_t::FLAG_*. */
 public enum PoolFlag {
@@ -43,13 +43,10 @@ public enum PoolFlag {
 
     /** Returns the names of the set flags, joined by commas. */
     public static String names(long flags) {
-        List<String> names = new ArrayList<>();
-        for (PoolFlag flag : values()) {
-            if (flag.in(flags)) {
-                names.add(flag.spelling);
-            }
-        }
-        return String.join(",", names);
+        return Stream.of(values())
+                .filter(flag -> flag.in(flags))
+                .map(PoolFlag::toString)
+                .collect(Collectors.joining(","));
     }
 
     @Override

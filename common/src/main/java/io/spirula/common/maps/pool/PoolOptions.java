@@ -7,7 +7,6 @@ import io.spirula.common.encoding.MalformedInput;
 import io.spirula.common.encoding.Sorted;
 import java.util.List;
 import java.util.NavigableMap;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -64,13 +63,7 @@ public record PoolOptions(NavigableMap<Integer, Object> values) {
         if (number < 0) {
             throw new IllegalArgumentException("no pool option '" + key + "'");
         }
-        TreeMap<Integer, Object> changed = new TreeMap<>(values);
-        if (value == null) {
-            changed.remove(number);
-        } else {
-            changed.put(number, value);
-        }
-        return new PoolOptions(Sorted.copy(changed));
+        return new PoolOptions(Sorted.changed(values, true, all -> all.compute(number, (n, old) -> value)));
     }
 
     private void encode(Encoder out) {
