@@ -24,12 +24,12 @@ public record LastReport(long sequence, int epoch, long state, PgStats.Stamps st
     }
 
     public PgStats into(PgStats stats) {
-        return stats.toBuilder()
-                .reportedSequence(sequence)
-                .reportedEpoch(epoch)
-                .state(state)
-                .stamps(stamps)
-                .build();
+        PgStats.Builder b = stats.new Builder();
+        b.reportedSequence = sequence;
+        b.reportedEpoch = epoch;
+        b.state = state;
+        b.stamps = stamps;
+        return b.build();
     }
 
     public boolean isNewerThan(LastReport other) {

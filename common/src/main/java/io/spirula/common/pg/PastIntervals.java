@@ -66,7 +66,7 @@ public record PastIntervals(int first, int last, SortedSet<PgShard> allParticipa
         };
     }
 
-    private static SortedSet<PgShard> shards(Decoder in) {
+    static SortedSet<PgShard> shards(Decoder in) {
         return new TreeSet<>(in.list(d -> d.get(PgShard.CODEC)));
     }
 }

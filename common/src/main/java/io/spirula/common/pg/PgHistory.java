@@ -6,6 +6,7 @@ import io.spirula.common.encoding.Encoder;
 import io.spirula.common.types.EVersion;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.function.Consumer;
 
 /** A placement group's history, on which its members agree. All numbers are epochs. Ceph: pg_history_t. */
 public record PgHistory(
@@ -35,83 +36,46 @@ public record PgHistory(
         return new PgHistory(epoch, 0, 0, 0, epoch, epoch, epoch, scrub, 0, 0, 0, poolCreated, Duration.ZERO);
     }
 
-    public Builder toBuilder() {
-        return new Builder();
+    /** Returns a copy with changes. */
+    public PgHistory with(Consumer<Builder> change) {
+        Builder b = new Builder();
+        change.accept(b);
+        return b.build();
     }
 
-    /** Builds the history of a placement group from an existing one. */
+    /** The changeable fields, for {@link #with}. */
     public final class Builder {
-        private int epochCreated = PgHistory.this.epochCreated;
+        public int epochCreated = PgHistory.this.epochCreated;
         private int lastEpochStarted = PgHistory.this.lastEpochStarted;
         private int lastEpochClean = PgHistory.this.lastEpochClean;
-        private int lastEpochSplit = PgHistory.this.lastEpochSplit;
-        private int sameIntervalSince = PgHistory.this.sameIntervalSince;
-        private int sameUpSince = PgHistory.this.sameUpSince;
-        private int samePrimarySince = PgHistory.this.samePrimarySince;
-        private ScrubHistory scrub = PgHistory.this.scrub;
-        private int lastEpochMarkedFull = PgHistory.this.lastEpochMarkedFull;
+        public int lastEpochSplit = PgHistory.this.lastEpochSplit;
+        public int sameIntervalSince = PgHistory.this.sameIntervalSince;
+        public int sameUpSince = PgHistory.this.sameUpSince;
+        public int samePrimarySince = PgHistory.this.samePrimarySince;
+        public ScrubHistory scrub = PgHistory.this.scrub;
+
+        /** The epoch in which the pool was last marked full. */
+        public int lastEpochMarkedFull = PgHistory.this.lastEpochMarkedFull;
+
         private int lastIntervalStarted = PgHistory.this.lastIntervalStarted;
         private int lastIntervalClean = PgHistory.this.lastIntervalClean;
-        private Duration priorReadableUntilUpperBound = PgHistory.this.priorReadableUntilUpperBound;
+        public Duration priorReadableUntilUpperBound = PgHistory.this.priorReadableUntilUpperBound;
 
         private Builder() {}
 
-        public Builder epochCreated(int value) {
-            epochCreated = value;
-            return this;
-        }
-
         /** Sets the epoch and the interval in which the group was last active. */
-        public Builder started(int epoch, int interval) {
+        public void started(int epoch, int interval) {
             lastEpochStarted = epoch;
             lastIntervalStarted = interval;
-            return this;
         }
 
         /** Sets the epoch and the interval in which the group was last clean. */
-        public Builder clean(int epoch, int interval) {
+        public void clean(int epoch, int interval) {
             lastEpochClean = epoch;
             lastIntervalClean = interval;
-            return this;
         }
 
-        public Builder lastEpochSplit(int value) {
-            lastEpochSplit = value;
-            return this;
-        }
-
-        public Builder sameIntervalSince(int value) {
-            sameIntervalSince = value;
-            return this;
-        }
-
-        public Builder sameUpSince(int value) {
-            sameUpSince = value;
-            return this;
-        }
-
-        public Builder samePrimarySince(int value) {
-            samePrimarySince = value;
-            return this;
-        }
-
-        public Builder scrub(ScrubHistory value) {
-            scrub = value;
-            return this;
-        }
-
-        /** Sets the epoch in which the pool was last marked full. */
-        public Builder lastEpochMarkedFull(int value) {
-            lastEpochMarkedFull = value;
-            return this;
-        }
-
-        public Builder priorReadableUntilUpperBound(Duration value) {
-            priorReadableUntilUpperBound = value;
-            return this;
-        }
-
-        public PgHistory build() {
+        private PgHistory build() {
             return new PgHistory(
                     epochCreated,
                     lastEpochStarted,

@@ -14,7 +14,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedSet;
-import java.util.TreeSet;
+import java.util.function.Consumer;
 
 /**
  * The statistics of a placement group, which its primary reports. Ceph: pg_stat_t.
@@ -130,108 +130,53 @@ public record PgStats(
         objectLocationCounts = Collections.unmodifiableMap(new LinkedHashMap<>(objectLocationCounts));
     }
 
-    public Builder toBuilder() {
-        return new Builder();
+    /** Returns a copy with changes. */
+    public PgStats with(Consumer<Builder> change) {
+        Builder b = new Builder();
+        change.accept(b);
+        return b.build();
     }
 
-    /** Builds the statistics of a placement group from existing ones. */
+    public PgStats withStats(ObjectStats sums) {
+        return withStats(sums, invalid.stats);
+    }
+
+    /**
+     * Returns a copy with other sums over the objects.
+     *
+     * @param estimated whether the sums are estimates until a scrub has counted the objects
+     */
+    public PgStats withStats(ObjectStats sums, boolean estimated) {
+        Builder b = new Builder();
+        b.stats = sums;
+        b.invalid = estimated == invalid.stats ? invalid : invalid.withStats(estimated);
+        return b.build();
+    }
+
+    /** The changeable fields, for {@link #with}. */
     public final class Builder {
-        private long reportedSequence = PgStats.this.reportedSequence;
-        private int reportedEpoch = PgStats.this.reportedEpoch;
-        private long state = PgStats.this.state;
-        private int created = PgStats.this.created;
-        private int lastEpochClean = PgStats.this.lastEpochClean;
-        private ScrubHistory scrub = PgStats.this.scrub;
-        private ObjectStats stats = PgStats.this.stats;
-        private Mapping mapping = PgStats.this.mapping;
-        private Stamps stamps = PgStats.this.stamps;
+        public long reportedSequence = PgStats.this.reportedSequence;
+        public int reportedEpoch = PgStats.this.reportedEpoch;
+        public long state = PgStats.this.state;
+        public int created = PgStats.this.created;
+        public int lastEpochClean = PgStats.this.lastEpochClean;
+        public ScrubHistory scrub = PgStats.this.scrub;
+        public ObjectStats stats = PgStats.this.stats;
+        public Mapping mapping = PgStats.this.mapping;
+        public Stamps stamps = PgStats.this.stamps;
         private Invalid invalid = PgStats.this.invalid;
-        private List<Integer> blockedBy = PgStats.this.blockedBy;
-        private int snapTrimQueueLength = PgStats.this.snapTrimQueueLength;
-        private IntervalSet purgedSnaps = PgStats.this.purgedSnaps;
-        private List<PgShard> availNoMissing = PgStats.this.availNoMissing;
+        public List<Integer> blockedBy = PgStats.this.blockedBy;
+        public int snapTrimQueueLength = PgStats.this.snapTrimQueueLength;
 
-        private Builder() {}
+        /** The removed snapshots whose data has been deleted. */
+        public IntervalSet purgedSnaps = PgStats.this.purgedSnaps;
 
-        public Builder reportedSequence(long value) {
-            reportedSequence = value;
-            return this;
-        }
+        /** The members that have all objects. */
+        public List<PgShard> availNoMissing = PgStats.this.availNoMissing;
 
-        public Builder reportedEpoch(int value) {
-            reportedEpoch = value;
-            return this;
-        }
+        Builder() {}
 
-        public Builder state(long value) {
-            state = value;
-            return this;
-        }
-
-        public Builder created(int value) {
-            created = value;
-            return this;
-        }
-
-        public Builder lastEpochClean(int value) {
-            lastEpochClean = value;
-            return this;
-        }
-
-        public Builder scrub(ScrubHistory value) {
-            scrub = value;
-            return this;
-        }
-
-        public Builder stats(ObjectStats value) {
-            stats = value;
-            return this;
-        }
-
-        public Builder mapping(Mapping value) {
-            mapping = value;
-            return this;
-        }
-
-        public Builder stamps(Stamps value) {
-            stamps = value;
-            return this;
-        }
-
-        /**
-         * Sets the sums over the objects.
-         *
-         * @param estimated whether the sums are estimates until a scrub has counted the objects
-         */
-        public Builder stats(ObjectStats value, boolean estimated) {
-            stats = value;
-            invalid = invalid.withStats(estimated);
-            return this;
-        }
-
-        public Builder blockedBy(List<Integer> value) {
-            blockedBy = value;
-            return this;
-        }
-
-        public Builder snapTrimQueueLength(int value) {
-            snapTrimQueueLength = value;
-            return this;
-        }
-
-        /** Sets the removed snapshots whose data has been deleted. */
-        public Builder purgedSnaps(IntervalSet value) {
-            purgedSnaps = value;
-            return this;
-        }
-
-        /** Sets the members that have all objects. */
-        public Builder availNoMissing(List<PgShard> value) {
-            availNoMissing = value;
-            return this;
-        }
-
-        public PgStats build() {
+        PgStats build() {
             return new PgStats(
                     version,
                     reportedSequence,
@@ -365,10 +310,6 @@ public record PgStats(
                 snapTrimQueueLength,
                 purgedSnaps,
                 structVersion >= 26 ? in.list(d -> d.get(PgShard.CODEC)) : List.of(),
-                structVersion >= 26 ? in.map(PgStats::decodeShards, Decoder::i32) : Map.of());
-    }
-
-    private static SortedSet<PgShard> decodeShards(Decoder in) {
-        return new TreeSet<>(in.list(d -> d.get(PgShard.CODEC)));
+                structVersion >= 26 ? in.map(PastIntervals::shards, Decoder::i32) : Map.of());
     }
 }

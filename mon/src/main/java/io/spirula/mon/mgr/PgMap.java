@@ -153,7 +153,10 @@ public final class PgMap {
     private static PgStats unheard(Instant now) {
         PgStats.Stamps stamps = new PgStats.Stamps(now, now, now, now, now, now, now, now, now, now);
         ScrubHistory scrub = new ScrubHistory(EVersion.ZERO, now, EVersion.ZERO, now, now);
-        return PgStats.EMPTY.toBuilder().stamps(stamps).scrub(scrub).build();
+        return PgStats.EMPTY.with(b -> {
+            b.stamps = stamps;
+            b.scrub = scrub;
+        });
     }
 
     /** Marks placement groups as stale if their primary is down, because no OSD reports their state. */
@@ -176,7 +179,7 @@ public final class PgMap {
         });
         for (PgId pg : stale) {
             PgStats stats = Objects.requireNonNull(pgs.get(pg));
-            put(pg, stats.toBuilder().state(stats.state() | PgState.STALE).build());
+            put(pg, stats.with(b -> b.state |= PgState.STALE));
         }
     }
 

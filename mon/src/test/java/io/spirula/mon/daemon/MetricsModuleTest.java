@@ -32,10 +32,10 @@ class MetricsModuleTest {
         FakeConnection osd = mon.bootOsd(0);
         mon.bootOsd(1);
         mon.command("{\"prefix\":\"osd pool create\",\"pool\":\"p\",\"pg_num\":4}");
-        PgStats stats = PgStats.EMPTY.toBuilder()
-                .reportedEpoch(9)
-                .state(PgState.ACTIVE | PgState.UNDERSIZED)
-                .build();
+        PgStats stats = PgStats.EMPTY.with(b -> {
+            b.reportedEpoch = 9;
+            b.state = PgState.ACTIVE | PgState.UNDERSIZED;
+        });
         int epoch = mon.daemon.services().osdmap().map().epoch();
         mon.manager.dispatch(
                 osd,

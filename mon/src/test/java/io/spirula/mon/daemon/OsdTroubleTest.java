@@ -112,15 +112,15 @@ class OsdTroubleTest {
     private void report(FakeConnection osd, long bytes, long objects) {
         ObjectStats sum =
                 ObjectStats.ZERO.with(ObjectStats.Counter.BYTES, bytes).with(ObjectStats.Counter.OBJECTS, objects);
-        PgStats stats = PgStats.EMPTY.toBuilder()
-                .reportedSequence(1)
-                .reportedEpoch(map().epoch())
-                .state(2)
-                .created(1)
-                .lastEpochClean(1)
-                .stats(sum)
-                .mapping(new PgStats.Mapping(List.of(0), 0, List.of(0), 0, 1))
-                .build();
+        PgStats stats = PgStats.EMPTY.with(b -> {
+            b.reportedSequence = 1;
+            b.reportedEpoch = map().epoch();
+            b.state = 2;
+            b.created = 1;
+            b.lastEpochClean = 1;
+            b.stats = sum;
+            b.mapping = new PgStats.Mapping(List.of(0), 0, List.of(0), 0, 1);
+        });
         TreeMap<PgId, PgStats> groups = new TreeMap<>(Map.of(new PgId(1, 0), stats));
         mon.manager.dispatch(
                 osd, new PgStatsReport(0, TestMonitor.FSID, OsdStat.ZERO, groups, map().epoch(), Map.of()));

@@ -55,15 +55,15 @@ class PoolResizingTest {
                 .with(Counter.OBJECTS, objects)
                 .with(Counter.OBJECT_COPIES, objects)
                 .with(Counter.BYTES, objects << 20);
-        PgStats stats = PgStats.EMPTY.toBuilder()
-                .reportedSequence(++sequence)
-                .reportedEpoch(map().epoch())
-                .state(state)
-                .created(1)
-                .lastEpochClean(1)
-                .stats(sums)
-                .mapping(new PgStats.Mapping(List.of(0), 0, List.of(0), 0, 1))
-                .build();
+        PgStats stats = PgStats.EMPTY.with(b -> {
+            b.reportedSequence = ++sequence;
+            b.reportedEpoch = map().epoch();
+            b.state = state;
+            b.created = 1;
+            b.lastEpochClean = 1;
+            b.stats = sums;
+            b.mapping = new PgStats.Mapping(List.of(0), 0, List.of(0), 0, 1);
+        });
         TreeMap<PgId, PgStats> groups = new TreeMap<>(Map.of(new PgId(1, seed), stats));
         mon.manager.dispatch(
                 osd, new PgStatsReport(0, TestMonitor.FSID, OsdStat.ZERO, groups, map().epoch(), Map.of()));

@@ -177,14 +177,14 @@ public final class ScaleBenchmark {
     }
 
     private static PgStats clean(PgStats.Mapping members, int epoch) {
-        return PgStats.EMPTY.toBuilder()
-                .reportedSequence(1)
-                .reportedEpoch(epoch)
-                .state(PgState.ACTIVE | PgState.CLEAN)
-                .created(epoch)
-                .lastEpochClean(epoch)
-                .mapping(members)
-                .build();
+        return PgStats.EMPTY.with(b -> {
+            b.reportedSequence = 1;
+            b.reportedEpoch = epoch;
+            b.state = PgState.ACTIVE | PgState.CLEAN;
+            b.created = epoch;
+            b.lastEpochClean = epoch;
+            b.mapping = members;
+        });
     }
 
     private void fail(int osd) {

@@ -64,14 +64,14 @@ class SnapshotsTest {
     }
 
     private void report(int seed, long state, IntervalSet purged) {
-        PgStats stats = PgStats.EMPTY.toBuilder()
-                .reportedSequence(++sequence)
-                .reportedEpoch(map().epoch())
-                .state(state)
-                .created(1)
-                .purgedSnaps(purged)
-                .mapping(new PgStats.Mapping(List.of(0), 0, List.of(0), 0, 1))
-                .build();
+        PgStats stats = PgStats.EMPTY.with(b -> {
+            b.reportedSequence = ++sequence;
+            b.reportedEpoch = map().epoch();
+            b.state = state;
+            b.created = 1;
+            b.purgedSnaps = purged;
+            b.mapping = new PgStats.Mapping(List.of(0), 0, List.of(0), 0, 1);
+        });
         TreeMap<PgId, PgStats> groups = new TreeMap<>(Map.of(new PgId(POOL, seed), stats));
         mon.manager.dispatch(
                 osd, new PgStatsReport(0, TestMonitor.FSID, OsdStat.ZERO, groups, map().epoch(), Map.of()));

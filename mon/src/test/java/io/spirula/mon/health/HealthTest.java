@@ -56,15 +56,15 @@ class HealthTest {
         PgStats.Stamps stamps =
                 new PgStats.Stamps(since, since, since, since, since, since, since, since, since, since);
         PgStats.Mapping mapping = new PgStats.Mapping(List.of(0, 2, 4), 0, List.of(0, 2, 4), 0, 1);
-        PgStats stats = PgStats.EMPTY.toBuilder()
-                .reportedSequence(1)
-                .reportedEpoch(5)
-                .state(state)
-                .created(1)
-                .lastEpochClean(5)
-                .mapping(mapping)
-                .stamps(stamps)
-                .build();
+        PgStats stats = PgStats.EMPTY.with(b -> {
+            b.reportedSequence = 1;
+            b.reportedEpoch = 5;
+            b.state = state;
+            b.created = 1;
+            b.lastEpochClean = 5;
+            b.mapping = mapping;
+            b.stamps = stamps;
+        });
         pgMap.apply(
                 0,
                 new PgStatsReport(
@@ -117,10 +117,11 @@ class HealthTest {
     @Test
     void longQueuesOfRemovedSnapshotsAreTold() {
         for (int seed = 0; seed < 3; seed++) {
-            PgStats stats = PgStats.EMPTY.toBuilder()
-                    .reportedEpoch(5)
-                    .snapTrimQueueLength(seed + 1)
-                    .build();
+            int queued = seed + 1;
+            PgStats stats = PgStats.EMPTY.with(b -> {
+                b.reportedEpoch = 5;
+                b.snapTrimQueueLength = queued;
+            });
             TreeMap<PgId, PgStats> groups = new TreeMap<>(Map.of(new PgId(1, seed), stats));
             pgMap.apply(0, new PgStatsReport(0, MAP.fsid(), OsdStat.ZERO, groups, 5, Map.of()), MAP);
         }

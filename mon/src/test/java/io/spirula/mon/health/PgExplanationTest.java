@@ -39,17 +39,17 @@ class PgExplanationTest {
         PgStats.Stamps stamps = new PgStats.Stamps(
                 Racks.NOW, Racks.NOW, Racks.NOW, Racks.NOW, Racks.NOW, Racks.NOW, Racks.NOW, Racks.NOW, Racks.NOW,
                 Racks.NOW);
-        return none.toBuilder()
-                .reportedSequence(1)
-                .reportedEpoch(5)
-                .state(bits)
-                .created(1)
-                .lastEpochClean(5)
-                .stats(sums)
-                .mapping(new PgStats.Mapping(acting, acting.getFirst(), acting, acting.getFirst(), 1))
-                .stamps(stamps)
-                .blockedBy(blockedBy)
-                .build();
+        return none.with(b -> {
+            b.reportedSequence = 1;
+            b.reportedEpoch = 5;
+            b.state = bits;
+            b.created = 1;
+            b.lastEpochClean = 5;
+            b.stats = sums;
+            b.mapping = new PgStats.Mapping(acting, acting.getFirst(), acting, acting.getFirst(), 1);
+            b.stamps = stamps;
+            b.blockedBy = blockedBy;
+        });
     }
 
     private String explain(@Nullable PgStats stats) {

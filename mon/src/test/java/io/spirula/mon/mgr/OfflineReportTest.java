@@ -38,13 +38,13 @@ class OfflineReportTest {
                 complete.add(new PgShard(i, hasShards ? i : ShardPgId.NO_SHARD));
             }
         }
-        return PgStats.EMPTY.toBuilder()
-                .reportedSequence(1)
-                .reportedEpoch(10)
-                .state(PgState.ACTIVE | (degraded ? PgState.DEGRADED : PgState.CLEAN))
-                .mapping(new PgStats.Mapping(acting, 0, acting, 0, 1))
-                .availNoMissing(complete)
-                .build();
+        return PgStats.EMPTY.with(b -> {
+            b.reportedSequence = 1;
+            b.reportedEpoch = 10;
+            b.state = PgState.ACTIVE | (degraded ? PgState.DEGRADED : PgState.CLEAN);
+            b.mapping = new PgStats.Mapping(acting, 0, acting, 0, 1);
+            b.availNoMissing = complete;
+        });
     }
 
     @ParameterizedTest

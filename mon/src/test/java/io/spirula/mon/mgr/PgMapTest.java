@@ -44,14 +44,12 @@ class PgMapTest {
         long pool = map.pools().firstKey();
         TreeMap<PgId, PgStats> stats = new TreeMap<>();
         for (int seed : seeds) {
-            stats.put(
-                    new PgId(pool, seed),
-                    PgStats.EMPTY.toBuilder()
-                            .reportedSequence(epoch)
-                            .reportedEpoch(epoch)
-                            .lastEpochClean(7)
-                            .state(state)
-                            .build());
+            stats.put(new PgId(pool, seed), PgStats.EMPTY.with(b -> {
+                b.reportedSequence = epoch;
+                b.reportedEpoch = epoch;
+                b.lastEpochClean = 7;
+                b.state = state;
+            }));
         }
         groups.apply(osd, new PgStatsReport(0, Uuid.ZERO, OsdStat.ZERO, stats, epoch, Map.of()), map);
     }
@@ -70,11 +68,11 @@ class PgMapTest {
 
     @Test
     void anOsdHasTheGroupsThatItServesAndNotThoseThatItIsToServe() {
-        PgStats moving = PgStats.EMPTY.toBuilder()
-                .reportedSequence(1)
-                .reportedEpoch(50)
-                .mapping(new PgStats.Mapping(List.of(1), 1, List.of(0), 0, 50))
-                .build();
+        PgStats moving = PgStats.EMPTY.with(b -> {
+            b.reportedSequence = 1;
+            b.reportedEpoch = 50;
+            b.mapping = new PgStats.Mapping(List.of(1), 1, List.of(0), 0, 50);
+        });
         PgId pg = new PgId(map.pools().firstKey(), 0);
         groups.apply(
                 0, new PgStatsReport(0, Uuid.ZERO, OsdStat.ZERO, new TreeMap<>(Map.of(pg, moving)), 50, Map.of()), map);

@@ -99,12 +99,12 @@ class ProgressTest {
     }
 
     private static PgStats stats(int epoch, long state, ObjectStats counts) {
-        return PgStats.EMPTY.toBuilder()
-                .reportedSequence(1)
-                .reportedEpoch(epoch)
-                .state(state)
-                .stats(counts)
-                .build();
+        return PgStats.EMPTY.with(b -> {
+            b.reportedSequence = 1;
+            b.reportedEpoch = epoch;
+            b.state = state;
+            b.stats = counts;
+        });
     }
 
     private void tick() {

@@ -150,9 +150,7 @@ final class Activation {
     /** Tells the primary that this replica's activation is durable. */
     void tellPrimary() {
         int started = Math.max(core.info.history().lastEpochStarted(), core.info.lastEpochStarted());
-        PgHistory history = core.info.history().toBuilder()
-                .started(started, core.interval())
-                .build();
+        PgHistory history = core.info.history().with(b -> b.started(started, core.interval()));
         PgInfo activated = PgInfos.withHistory(core.info, history);
         PgLeaseAck ack = promised == null ? null : new PgLeaseAck(promised.readableUntilUpperBound());
         core.out.send(

@@ -72,10 +72,8 @@ public final class PgCompleteness {
                 .lastBackfill(ObjectId.MAX)
                 .lastUserVersion(userVersion)
                 .started(epoch, interval)
-                .history(info.history().toBuilder().started(epoch, interval).build())
-                .stats(info.stats().toBuilder()
-                        .stats(info.stats().stats(), true)
-                        .build());
+                .history(info.history().with(b -> b.started(epoch, interval)))
+                .stats(info.stats().withStats(info.stats().stats(), true));
         // No other copy has this version, so all of them are backfilled.
         long version = Math.max(info.lastUpdate().version(), userVersion) + 1;
         return withEmptyLog(stored, complete, new EVersion(epoch, version));

@@ -28,8 +28,8 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
-import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -177,9 +177,7 @@ final class PgCore {
      * still serve. Ceph: refresh_prior_readable_until_ub.
      */
     PgInfo told(PgInfo i) {
-        PgHistory history = i.history().toBuilder()
-                .priorReadableUntilUpperBound(lease.prior())
-                .build();
+        PgHistory history = i.history().with(b -> b.priorReadableUntilUpperBound = lease.prior());
         return i.toBuilder().history(history).settled(log.rollbacks().settled()).build();
     }
 
@@ -203,8 +201,8 @@ final class PgCore {
         infoDirty = true;
     }
 
-    void history(UnaryOperator<PgHistory.Builder> change) {
-        info(PgInfos.withHistory(info, change.apply(info.history().toBuilder()).build()));
+    void history(Consumer<PgHistory.Builder> change) {
+        info(PgInfos.withHistory(info, info.history().with(change)));
     }
 
     /** Returns the first epoch with the present members. */
@@ -335,7 +333,7 @@ final class PgCore {
     void undoAfter(EVersion version) {
         if (info.lastUpdate().compareTo(version) > 0) {
             merge().rewind(version);
-            takeStats(info.stats().toBuilder().stats(info.stats().stats(), true).build());
+            takeStats(info.stats().withStats(info.stats().stats(), true));
             followLog();
         }
     }
@@ -376,8 +374,7 @@ final class PgCore {
         }
         Decoder in = new Decoder(fast);
         info = PgInfos.withUpdate(info, in.get(EVersion.CODEC), in.get(EVersion.CODEC), in.u64());
-        PgStats stats =
-                info.stats().toBuilder().stats(in.get(ObjectStats.CODEC)).build();
+        PgStats stats = info.stats().withStats(in.get(ObjectStats.CODEC));
         boolean isOld = !in.hasRemaining(); // written by a version that did not keep reports
         return PgInfos.withStats(info, isOld ? stats : in.get(LastReport.CODEC).into(stats));
     }

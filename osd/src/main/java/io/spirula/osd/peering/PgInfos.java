@@ -21,8 +21,7 @@ final class PgInfos {
     static PgInfo created(ShardPgId pg, Instant at) {
         Instant never = Instant.EPOCH;
         PgStats.Stamps stamps = new PgStats.Stamps(at, at, at, at, at, at, at, at, never, never);
-        return withStats(
-                PgInfo.empty(pg), PgStats.EMPTY.toBuilder().stamps(stamps).build());
+        return withStats(PgInfo.empty(pg), PgStats.EMPTY.with(b -> b.stamps = stamps));
     }
 
     static PgInfo withUpdate(PgInfo i, EVersion lastUpdate, EVersion lastComplete, long lastUserVersion) {
@@ -50,7 +49,7 @@ final class PgInfos {
     }
 
     static PgInfo withCounters(PgInfo i, ObjectStats counters) {
-        return withStats(i, i.stats().toBuilder().stats(counters).build());
+        return withStats(i, i.stats().withStats(counters));
     }
 
     static PgInfo withMissing(PgInfo i, long missing) {
@@ -65,26 +64,26 @@ final class PgInfos {
     }
 
     static PgHistory withIntervals(PgHistory h, int sameInterval, int sameUp, int samePrimary) {
-        return h.toBuilder()
-                .sameIntervalSince(sameInterval)
-                .sameUpSince(sameUp)
-                .samePrimarySince(samePrimary)
-                .build();
+        return h.with(b -> {
+            b.sameIntervalSince = sameInterval;
+            b.sameUpSince = sameUp;
+            b.samePrimarySince = samePrimary;
+        });
     }
 
     /** Returns the union of two histories: the later value of each field. Ceph: pg_history_t::merge. */
     static PgHistory merge(PgHistory mine, PgHistory other) {
-        return mine.toBuilder()
-                .epochCreated(Math.max(mine.epochCreated(), other.epochCreated()))
-                .started(
-                        Math.max(mine.lastEpochStarted(), other.lastEpochStarted()),
-                        Math.max(mine.lastIntervalStarted(), other.lastIntervalStarted()))
-                .clean(
-                        Math.max(mine.lastEpochClean(), other.lastEpochClean()),
-                        Math.max(mine.lastIntervalClean(), other.lastIntervalClean()))
-                .lastEpochSplit(Math.max(mine.lastEpochSplit(), other.lastEpochSplit()))
-                .lastEpochMarkedFull(Math.max(mine.lastEpochMarkedFull(), other.lastEpochMarkedFull()))
-                .scrub(mine.scrub().merge(other.scrub()))
-                .build();
+        return mine.with(b -> {
+            b.epochCreated = Math.max(mine.epochCreated(), other.epochCreated());
+            b.started(
+                    Math.max(mine.lastEpochStarted(), other.lastEpochStarted()),
+                    Math.max(mine.lastIntervalStarted(), other.lastIntervalStarted()));
+            b.clean(
+                    Math.max(mine.lastEpochClean(), other.lastEpochClean()),
+                    Math.max(mine.lastIntervalClean(), other.lastIntervalClean()));
+            b.lastEpochSplit = Math.max(mine.lastEpochSplit(), other.lastEpochSplit());
+            b.lastEpochMarkedFull = Math.max(mine.lastEpochMarkedFull(), other.lastEpochMarkedFull());
+            b.scrub = mine.scrub().merge(other.scrub());
+        });
     }
 }

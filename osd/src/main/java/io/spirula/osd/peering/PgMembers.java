@@ -496,7 +496,7 @@ public final class PgMembers {
 
     /** On the primary: stores the time and the error counts of a scrub. */
     public void scrubbed(ScrubHistory scrub, ObjectStats stats, Transaction transaction) {
-        core.history(h -> h.scrub(scrub));
+        core.history(h -> h.scrub = scrub);
         core.info(PgInfos.withCounters(core.info, stats));
         core.persist(transaction);
     }
@@ -518,10 +518,7 @@ public final class PgMembers {
     public void backfilledHere(ObjectId lastBackfill, PgStats stats, Transaction transaction) {
         PgInfo mine = PgInfos.withBackfill(core.info, lastBackfill);
         core.info(PgInfos.withStats(
-                mine,
-                mine.stats().toBuilder()
-                        .stats(stats.stats(), stats.invalid().stats())
-                        .build()));
+                mine, mine.stats().withStats(stats.stats(), stats.invalid().stats())));
         core.persist(transaction);
     }
 }

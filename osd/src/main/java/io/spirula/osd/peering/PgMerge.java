@@ -87,11 +87,8 @@ record PgMerge(PgCore target, PgMergeMeta meta, int pgNum, Transaction transacti
     }
 
     private static PgStats sum(PgStats a, PgStats b) {
-        return a.toBuilder()
-                .stats(
-                        a.stats().plus(b.stats()),
-                        a.invalid().stats() || b.invalid().stats())
-                .build();
+        return a.withStats(
+                a.stats().plus(b.stats()), a.invalid().stats() || b.invalid().stats());
     }
 
     /**
@@ -99,10 +96,10 @@ record PgMerge(PgCore target, PgMergeMeta meta, int pgNum, Transaction transacti
      * was last started and clean are those that the monitors recorded before the merge.
      */
     private void adopt(PgHistory source) {
-        PgHistory history = source.toBuilder()
-                .started(meta.lastEpochStarted(), source.lastIntervalStarted())
-                .clean(meta.lastEpochClean(), source.lastIntervalClean())
-                .build();
+        PgHistory history = source.with(b -> {
+            b.started(meta.lastEpochStarted(), source.lastIntervalStarted());
+            b.clean(meta.lastEpochClean(), source.lastIntervalClean());
+        });
         target.info(PgInfos.withHistory(
                 PgInfos.withStarted(target.info, meta.lastEpochStarted(), target.info.lastIntervalStarted()), history));
     }

@@ -317,7 +317,7 @@ public final class PgPeering {
     private PeeringState advance(PeeringMap next) {
         PeeringMap last = core.map;
         if (next.isPoolFull() && !last.isPoolFull()) {
-            core.history(h -> h.lastEpochMarkedFull(next.epoch()));
+            core.history(h -> h.lastEpochMarkedFull = next.epoch());
         }
         if (!Intervals.isNew(core.pg.pg().seed(), last, next)) {
             core.map = next;
@@ -337,7 +337,7 @@ public final class PgPeering {
         boolean splits = PgLineage.splits(core.pg.pg().seed(), last.pgNum(), next.pgNum());
         core.info(PgInfos.withHistory(
                 PgInfos.withStats(core.info, PgReport.withMapping(core.info.stats(), next)),
-                splits ? begun.toBuilder().lastEpochSplit(next.epoch()).build() : begun));
+                splits ? begun.with(b -> b.lastEpochSplit = next.epoch()) : begun));
         core.map = next;
         core.sendNotify = !core.isPrimary();
         core.out.notice(Effects.Notice.INTERVAL_CHANGED);

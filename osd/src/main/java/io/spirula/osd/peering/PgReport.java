@@ -230,6 +230,6 @@ public final class PgReport {
 
     /** Returns the statistics with the group's up and acting sets from {@code map}. */
     static PgStats withMapping(PgStats s, PeeringMap map) {
-        return s.toBuilder().mapping(mapping(map, map.epoch())).build();
+        return s.with(b -> b.mapping = mapping(map, map.epoch()));
     }
 }

@@ -89,12 +89,12 @@ final class PgSplit {
         int epoch = map.epoch();
         boolean sameUp = before.up().equals(map.up());
         boolean samePrimary = before.primary().equals(map.primary());
-        PgHistory history = h.toBuilder()
-                .epochCreated(epoch)
-                .lastEpochSplit(epoch)
-                .sameUpSince(sameUp ? h.sameUpSince() : epoch)
-                .samePrimarySince(samePrimary ? h.samePrimarySince() : epoch)
-                .build();
+        PgHistory history = h.with(b -> {
+            b.epochCreated = epoch;
+            b.lastEpochSplit = epoch;
+            b.sameUpSince = sameUp ? h.sameUpSince() : epoch;
+            b.samePrimarySince = samePrimary ? h.samePrimarySince() : epoch;
+        });
         return parent.info.toBuilder()
                 .pg(id)
                 .stats(estimate(parent.info.stats(), share))
@@ -103,6 +103,6 @@ final class PgSplit {
     }
 
     private static PgStats estimate(PgStats stats, ObjectStats sums) {
-        return stats.toBuilder().stats(sums, true).build();
+        return stats.withStats(sums, true);
     }
 }

@@ -123,6 +123,6 @@ public final class PgCounters {
     public PgStats into(PgStats group) {
         ObjectStats stats = group.stats()
                 .with(COUNTERS, objects, bytes, reads, readKb, writes, writeKb, objects, omaps, clones, whiteouts);
-        return group.toBuilder().stats(stats, estimated).build();
+        return group.withStats(stats, estimated);
     }
 }

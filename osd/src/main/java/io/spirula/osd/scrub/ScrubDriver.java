@@ -310,6 +310,7 @@ public final class ScrubDriver {
         if (stats.stats().get(Counter.SCRUB_ERRORS) > 0) {
             bits |= PgState.INCONSISTENT | (failedRepair ? PgState.FAILED_REPAIR : 0);
         }
-        return bits == 0 ? stats : stats.toBuilder().state(stats.state() | bits).build();
+        long state = stats.state() | bits;
+        return bits == 0 ? stats : stats.with(b -> b.state = state);
     }
 }

@@ -268,10 +268,10 @@ public final class SnapTrimmer {
                     case FAILED -> PgState.SNAPTRIM_ERROR;
                 };
         IntervalSet done = purged.intersect(removed);
-        return stats.toBuilder()
-                .state(state)
-                .snapTrimQueueLength((int) removed.minus(done).size())
-                .purgedSnaps(done)
-                .build();
+        return stats.with(b -> {
+            b.state = state;
+            b.snapTrimQueueLength = (int) removed.minus(done).size();
+            b.purgedSnaps = done;
+        });
     }
 }

@@ -19,7 +19,7 @@ class ActingChoiceTest {
     private static PgInfo copy(long tail, long head) {
         PgInfo empty = PgInfo.empty(ShardPgId.replica(new PgId(1, 3)));
         return empty.toBuilder()
-                .history(PgHistory.EMPTY.toBuilder().epochCreated(1).build())
+                .history(PgHistory.EMPTY.with(b -> b.epochCreated = 1))
                 .logTail(new EVersion(5, tail))
                 .lastUpdate(new EVersion(5, head))
                 .lastComplete(new EVersion(5, head))
