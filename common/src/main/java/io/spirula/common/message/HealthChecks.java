@@ -2,10 +2,9 @@ package io.spirula.common.message;
 
 import io.spirula.common.encoding.Codec;
 import io.spirula.common.encoding.Decoder;
-import java.util.Collections;
+import io.spirula.common.encoding.Sorted;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 
 /** The raised health checks by their codes, such as {@code OSD_DOWN}. Ceph: health_check_map_t. */
 public record HealthChecks(Map<String, Check> checks) {
@@ -60,6 +59,6 @@ public record HealthChecks(Map<String, Check> checks) {
             in -> new HealthChecks(in.map(Decoder::string, d -> d.get(Check.CODEC))));
 
     public HealthChecks {
-        checks = Collections.unmodifiableMap(new TreeMap<>(checks));
+        checks = Sorted.copy(checks);
     }
 }

@@ -4,6 +4,7 @@ import io.spirula.common.encoding.Codec;
 import io.spirula.common.encoding.Decoder;
 import io.spirula.common.encoding.Encoder;
 import java.util.Arrays;
+import java.util.stream.Collectors;
 
 /**
  * Sums over the objects of a placement group, a pool or the cluster, with one number for each {@link Counter}. Ceph:
@@ -166,12 +167,9 @@ public final class ObjectStats {
     /** Returns the counters that are not 0. */
     @Override
     public String toString() {
-        StringBuilder text = new StringBuilder("{");
-        for (Counter c : COUNTERS) {
-            if (get(c) != 0) {
-                text.append(text.length() > 1 ? " " : "").append(c).append('=').append(get(c));
-            }
-        }
-        return text.append('}').toString();
+        return Arrays.stream(COUNTERS)
+                .filter(c -> get(c) != 0)
+                .map(c -> c + "=" + get(c))
+                .collect(Collectors.joining(" ", "{", "}"));
     }
 }

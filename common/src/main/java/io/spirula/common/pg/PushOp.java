@@ -4,12 +4,11 @@ import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Codec;
 import io.spirula.common.encoding.Decoder;
 import io.spirula.common.encoding.Encoder;
+import io.spirula.common.encoding.Sorted;
 import io.spirula.common.types.EVersion;
 import io.spirula.common.types.IntervalSet;
 import io.spirula.common.types.ObjectId;
-import java.util.Collections;
 import java.util.Map;
-import java.util.TreeMap;
 
 /** A part of an object, sent to an OSD that lacks the object. Ceph: PushOp. */
 public record PushOp(
@@ -26,8 +25,8 @@ public record PushOp(
     public static final Codec<PushOp> CODEC = Codec.struct(1, 1, PushOp::encode, PushOp::decode);
 
     public PushOp {
-        omapEntries = Collections.unmodifiableMap(new TreeMap<>(omapEntries));
-        attributes = Collections.unmodifiableMap(new TreeMap<>(attributes));
+        omapEntries = Sorted.copy(omapEntries);
+        attributes = Sorted.copy(attributes);
     }
 
     private void encode(Encoder out) {

@@ -3,12 +3,11 @@ package io.spirula.common.pg;
 import io.spirula.common.encoding.Codec;
 import io.spirula.common.encoding.Decoder;
 import io.spirula.common.encoding.Encoder;
+import io.spirula.common.encoding.Sorted;
 import io.spirula.common.types.EVersion;
 import io.spirula.common.types.IntervalSet;
 import io.spirula.common.types.ObjectId;
-import java.util.Collections;
 import java.util.Map;
-import java.util.TreeMap;
 
 /**
  * Describes which parts of an object recovery copies. Ceph: ObjectRecoveryInfo.
@@ -30,7 +29,7 @@ public record RecoveryInfo(
     public static final Codec<RecoveryInfo> CODEC = Codec.struct(3, 1, RecoveryInfo::encode, RecoveryInfo::decode);
 
     public RecoveryInfo {
-        cloneSubset = Collections.unmodifiableMap(new TreeMap<>(cloneSubset));
+        cloneSubset = Sorted.copy(cloneSubset);
     }
 
     private void encode(Encoder out) {

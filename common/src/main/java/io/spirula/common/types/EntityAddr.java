@@ -122,12 +122,8 @@ public record EntityAddr(Kind kind, int nonce, String host, int port) implements
         return in.struct(1, (body, version) -> {
             Kind kind = Kind.of(body.u32());
             int nonce = body.i32();
-            int length = body.count(1);
-            if (length == 0) {
-                return new EntityAddr(kind, nonce, "", 0);
-            }
-            Decoder sockaddr = new Decoder(body.raw(length));
-            int family = sockaddr.u16();
+            Decoder sockaddr = new Decoder(body.bytes());
+            int family = sockaddr.hasRemaining() ? sockaddr.u16() : 0;
             if (family == 0) {
                 return new EntityAddr(kind, nonce, "", 0);
             }

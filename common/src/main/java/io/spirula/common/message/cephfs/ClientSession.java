@@ -2,14 +2,13 @@ package io.spirula.common.message.cephfs;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Decoder;
+import io.spirula.common.encoding.Sorted;
 import io.spirula.common.message.Message;
 import io.spirula.common.message.MessageType;
 import io.spirula.common.message.Payload;
 import java.time.Instant;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 
 /**
  * A message that opens, renews or closes a client's session with a metadata server. Ceph: MClientSession.
@@ -43,7 +42,7 @@ public record ClientSession(int op, long seq, Instant stamp, int maxCaps, Map<St
     public static final long FEATURES = 0x1fff | 1 << 17;
 
     public ClientSession {
-        metadata = Collections.unmodifiableSortedMap(new TreeMap<>(metadata));
+        metadata = Sorted.copy(metadata);
     }
 
     public static ClientSession of(int op, long seq) {

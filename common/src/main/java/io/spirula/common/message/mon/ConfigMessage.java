@@ -1,12 +1,11 @@
 package io.spirula.common.message.mon;
 
 import io.spirula.common.encoding.Decoder;
+import io.spirula.common.encoding.Sorted;
 import io.spirula.common.message.Message;
 import io.spirula.common.message.MessageType;
 import io.spirula.common.message.Payload;
-import java.util.Collections;
 import java.util.Map;
-import java.util.TreeMap;
 
 /** The monitors' configuration as it applies to the receiver. Ceph: MConfig. */
 public record ConfigMessage(Map<String, String> options) implements Message {
@@ -14,7 +13,7 @@ public record ConfigMessage(Map<String, String> options) implements Message {
             new MessageType<>(62, "MConfig", 1, 1, ConfigMessage::encode, ConfigMessage::decode);
 
     public ConfigMessage {
-        options = Collections.unmodifiableMap(new TreeMap<>(options));
+        options = Sorted.copy(options);
     }
 
     private void encode(Payload.Out out) {

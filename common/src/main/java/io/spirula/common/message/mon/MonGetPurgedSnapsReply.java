@@ -1,14 +1,13 @@
 package io.spirula.common.message.mon;
 
 import io.spirula.common.encoding.Decoder;
+import io.spirula.common.encoding.Sorted;
 import io.spirula.common.message.Message;
 import io.spirula.common.message.MessageType;
 import io.spirula.common.message.PaxosPrefix;
 import io.spirula.common.message.Payload;
 import io.spirula.common.types.IntervalSet;
-import java.util.Collections;
 import java.util.Map;
-import java.util.TreeMap;
 
 /**
  * The snapshots whose removal was completed in a range of epochs, by epoch and pool. Ceph: MMonGetPurgedSnapsReply.
@@ -21,7 +20,7 @@ public record MonGetPurgedSnapsReply(long version, int start, int last, Map<Inte
             77, "MMonGetPurgedSnapsReply", 1, 1, MonGetPurgedSnapsReply::encode, MonGetPurgedSnapsReply::decode);
 
     public MonGetPurgedSnapsReply {
-        snaps = Collections.unmodifiableMap(new TreeMap<>(snaps));
+        snaps = Sorted.copy(snaps);
     }
 
     private void encode(Payload.Out out) {

@@ -2,13 +2,12 @@ package io.spirula.common.message.mon;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Decoder;
+import io.spirula.common.encoding.Sorted;
 import io.spirula.common.message.Message;
 import io.spirula.common.message.MessageType;
 import io.spirula.common.message.Payload;
 import io.spirula.common.types.Uuid;
-import java.util.Collections;
 import java.util.Map;
-import java.util.TreeMap;
 
 /**
  * Encoded full and incremental OSD maps by epoch, and the range of epochs that the sender has. Ceph: MOSDMap.
@@ -29,9 +28,9 @@ public record OsdMapMessage(
             new MessageType<>(41, "MOSDMap", 4, 3, OsdMapMessage::encode, OsdMapMessage::decode);
 
     public OsdMapMessage {
-        incrementals = Collections.unmodifiableMap(new TreeMap<>(incrementals));
-        fulls = Collections.unmodifiableMap(new TreeMap<>(fulls));
-        gapRemovedSnaps = Collections.unmodifiableMap(new TreeMap<>(gapRemovedSnaps));
+        incrementals = Sorted.copy(incrementals);
+        fulls = Sorted.copy(fulls);
+        gapRemovedSnaps = Sorted.copy(gapRemovedSnaps);
     }
 
     private void encode(Payload.Out out) {

@@ -63,7 +63,7 @@ public record OsdSuperblock(
                 in.i32(),
                 in.i32(),
                 in.get(Uuid.CODEC),
-                in.skip(4).skip(12 * in.count(12)).i32(),
+                in.skip(4).skip(12 * in.count(12)).i32(), // follows the two former fields
                 in.time(),
                 version >= 10 ? in.i32() : 0);
     }

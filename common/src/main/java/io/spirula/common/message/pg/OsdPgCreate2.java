@@ -1,5 +1,6 @@
 package io.spirula.common.message.pg;
 
+import io.spirula.common.encoding.Sorted;
 import io.spirula.common.message.Message;
 import io.spirula.common.message.MessageType;
 import io.spirula.common.message.Payload;
@@ -7,9 +8,7 @@ import io.spirula.common.pg.PastIntervals;
 import io.spirula.common.pg.PgHistory;
 import io.spirula.common.types.ShardPgId;
 import java.time.Instant;
-import java.util.Collections;
 import java.util.Map;
-import java.util.TreeMap;
 
 /**
  * Tells an OSD to create placement groups. Each has the epoch and time of its creation, and its history as far as it is
@@ -26,8 +25,8 @@ public record OsdPgCreate2(int epoch, Map<ShardPgId, Created> pgs, Map<ShardPgId
             new MessageType<>(120, "MOSDPGCreate2", 2, 1, OsdPgCreate2::encode, OsdPgCreate2::decode);
 
     public OsdPgCreate2 {
-        pgs = Collections.unmodifiableMap(new TreeMap<>(pgs));
-        pasts = Collections.unmodifiableMap(new TreeMap<>(pasts));
+        pgs = Sorted.copy(pgs);
+        pasts = Sorted.copy(pasts);
     }
 
     private void encode(Payload.Out out) {

@@ -4,10 +4,9 @@ import io.spirula.common.encoding.Codec;
 import io.spirula.common.encoding.Decoder;
 import io.spirula.common.encoding.Encoder;
 import io.spirula.common.encoding.MalformedInput;
-import java.util.Collections;
+import io.spirula.common.encoding.Sorted;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 
 /**
  * The statistics of an OSD, which it reports to the manager. Ceph: osd_stat_t.
@@ -72,8 +71,8 @@ public record OsdStat(
     public OsdStat {
         heartbeatPeers = List.copyOf(heartbeatPeers);
         opQueueAges = List.copyOf(opQueueAges);
-        alerts = Collections.unmodifiableMap(new TreeMap<>(alerts));
-        pingTimes = Collections.unmodifiableMap(new TreeMap<>(pingTimes));
+        alerts = Sorted.copy(alerts);
+        pingTimes = Sorted.copy(pingTimes);
     }
 
     private void encode(Encoder out) {
