@@ -26,11 +26,11 @@ public final class Failures {
         return cause(error).toString();
     }
 
-    /** Starts an asynchronous step. If the step throws, the returned future fails instead. */
+    /** Starts an asynchronous step. Whatever the step throws fails the returned future, as in {@code thenCompose}. */
     public static <T> CompletableFuture<T> attempt(Supplier<CompletableFuture<T>> step) {
         try {
             return step.get();
-        } catch (RuntimeException e) {
+        } catch (RuntimeException | Error e) {
             return CompletableFuture.failedFuture(e);
         }
     }

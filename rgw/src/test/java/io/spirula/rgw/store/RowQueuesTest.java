@@ -1,0 +1,26 @@
+package io.spirula.rgw.store;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.spirula.common.encoding.Bytes;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+
+class RowQueuesTest {
+    @Test
+    void aChangeThatThrowsAnErrorDoesNotBlockItsRow() {
+        RowQueues queues = new RowQueues();
+        Bytes row = Bytes.of("key");
+        CompletableFuture<String> first = new CompletableFuture<>();
+        queues.add(row, () -> first);
+        CompletableFuture<String> broken = queues.add(row, () -> {
+            throw new StackOverflowError();
+        });
+        CompletableFuture<String> last = queues.add(row, () -> CompletableFuture.completedFuture("done"));
+
+        first.complete("done");
+
+        assertThat(broken).isCompletedExceptionally();
+        assertThat(last).isCompletedWithValue("done");
+    }
+}
