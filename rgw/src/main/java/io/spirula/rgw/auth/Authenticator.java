@@ -12,6 +12,7 @@ import io.spirula.rgw.message.Request;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.message.S3Exception;
 import io.spirula.rgw.stream.ByteSource;
+import io.spirula.rgw.stream.Failures;
 import java.util.Base64;
 import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
@@ -49,11 +50,7 @@ public final class Authenticator {
      * @param bucket the bucket that the Host header names; null if the path contains the bucket
      */
     public CompletableFuture<Authenticated> authenticate(Request request, @Nullable String bucket) {
-        try {
-            return check(request, bucket);
-        } catch (S3Exception e) {
-            return CompletableFuture.failedFuture(e);
-        }
+        return Failures.attempt(() -> check(request, bucket));
     }
 
     /**
@@ -64,11 +61,8 @@ public final class Authenticator {
      * @param bucket the bucket that the form is sent to
      */
     public CompletableFuture<Authenticated> authenticate(Request request, FormUpload form, String bucket) {
-        try {
-            return check(request.withHeaders(form.fields()).withBody(form.file()), bucket, form.fields());
-        } catch (S3Exception e) {
-            return CompletableFuture.failedFuture(e);
-        }
+        Request file = request.withHeaders(form.fields()).withBody(form.file());
+        return Failures.attempt(() -> check(file, bucket, form.fields()));
     }
 
     private CompletableFuture<Authenticated> check(Request file, String bucket, Headers fields) {

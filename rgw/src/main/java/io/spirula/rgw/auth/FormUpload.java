@@ -117,10 +117,8 @@ public record FormUpload(Headers fields, ByteSource file) {
 
         private CompletableFuture<String> line() {
             return in.line(FIELDS_MAX - size, S3Error.MAX_POST_PRE_DATA_LENGTH_EXCEEDED)
+                    .thenApply(S3Error.MALFORMED_POST_REQUEST::throwIfNull)
                     .thenApply(line -> {
-                        if (line == null) {
-                            throw S3Error.MALFORMED_POST_REQUEST.exception();
-                        }
                         count(line.length() + 2);
                         return utf8(line.getBytes(StandardCharsets.ISO_8859_1));
                     });

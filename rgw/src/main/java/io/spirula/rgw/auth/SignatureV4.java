@@ -30,8 +30,6 @@ record SignatureV4(
 
     private static final Pattern BLANKS = Pattern.compile("\\s+");
 
-    private record Parameter(String name, String value) {}
-
     /** Reads the signature in the Authorization header, and checks its time. */
     static SignatureV4 ofHeader(String authorization, Headers headers, Instant now) {
         Map<String, String> fields = new HashMap<>();
@@ -142,19 +140,14 @@ record SignatureV4(
     }
 
     private String canonicalQuery(String raw) {
-        List<Parameter> parameters = new ArrayList<>();
-        for (String part : raw.split("&")) {
-            int equals = part.indexOf('=');
-            String name = UriText.normalParameter(equals < 0 ? part : part.substring(0, equals));
-            if (!part.isEmpty() && !(presigned && name.equals("X-Amz-Signature"))) {
-                parameters.add(
-                        new Parameter(name, equals < 0 ? "" : UriText.normalParameter(part.substring(equals + 1))));
-            }
-        }
-        parameters.sort(Comparator.comparing(Parameter::name).thenComparing(Parameter::value));
+        List<Query.Parameter> parameters = new Query(raw, UriText::normalParameter).all();
+        parameters.sort(Comparator.comparing(Query.Parameter::name).thenComparing(Query.Parameter::value));
         StringBuilder out = new StringBuilder();
-        for (Parameter p : parameters) {
-            out.append(out.isEmpty() ? "" : "&").append(p.name).append('=').append(p.value);
+        for (Query.Parameter p : parameters) {
+            if (!presigned || !p.name().equals("X-Amz-Signature")) {
+                out.append(out.isEmpty() ? "" : "&").append(p.name());
+                out.append('=').append(p.value());
+            }
         }
         return out.toString();
     }

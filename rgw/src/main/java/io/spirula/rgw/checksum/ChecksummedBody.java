@@ -117,10 +117,7 @@ public final class ChecksummedBody implements ByteSource {
             ChecksumAlgorithm algorithm = declared.algorithm();
             Bytes expected = declared.value();
             if (expected == null) {
-                String text = trailer.get(algorithm.header());
-                if (text == null) {
-                    throw S3Error.MALFORMED_TRAILER.exception();
-                }
+                String text = S3Error.MALFORMED_TRAILER.throwIfNull(trailer.get(algorithm.header()));
                 expected = DeclaredChecksum.value(algorithm, text);
             }
             if (!expected.equals(value(algorithm))) {

@@ -81,10 +81,7 @@ public record DeclaredChecksum(
     /** Decodes the value of a checksum's header or trailer. */
     static Bytes value(ChecksumAlgorithm algorithm, String base64) {
         Bytes value = decoded(base64, algorithm.size());
-        if (value == null) {
-            throw S3Error.BAD_DIGEST.exception("Value for " + algorithm.header() + " header is invalid.");
-        }
-        return value;
+        return S3Error.BAD_DIGEST.throwIfNull(value, "Value for %s header is invalid.", algorithm.header());
     }
 
     /** Returns the bytes that base64 stands for; null if it is malformed or has not {@code size} bytes. */

@@ -1,6 +1,7 @@
 package io.spirula.rgw.checksum;
 
 import io.spirula.common.encoding.Bytes;
+import java.math.BigInteger;
 import java.util.Base64;
 import java.util.List;
 
@@ -36,7 +37,7 @@ public record ObjectChecksum(ChecksumAlgorithm algorithm, Bytes value, int parts
                 length = part.length;
                 factor = polynomial.factor(length);
             }
-            crc = polynomial.combine(crc, number(part.checksum), factor);
+            crc = polynomial.combine(crc, new BigInteger(1, part.checksum.toArray()).longValue(), factor);
         }
         return new ObjectChecksum(algorithm, RunningChecksum.bigEndian(crc, algorithm.size()), 0);
     }
@@ -54,13 +55,5 @@ public record ObjectChecksum(ChecksumAlgorithm algorithm, Bytes value, int parts
     /** Returns whether a client's text is this checksum. The number of parts may be left out. */
     public boolean matches(String text) {
         return text().equals(text) || text().equals(text + "-" + parts);
-    }
-
-    private static long number(Bytes bigEndian) {
-        long number = 0;
-        for (int i = 0; i < bigEndian.size(); i++) {
-            number = number << 8 | bigEndian.get(i) & 255;
-        }
-        return number;
     }
 }

@@ -22,11 +22,7 @@ public record LocalKeys(Map<String, DataKey> keys) {
     }
 
     private DataKey find(String masterKey) {
-        DataKey key = keys.get(masterKey);
-        if (key == null) {
-            throw S3Error.INVALID_ARGUMENT.exception("The key " + masterKey + " does not exist.");
-        }
-        return key;
+        return S3Error.INVALID_ARGUMENT.throwIfNull(keys.get(masterKey), "The key %s does not exist.", masterKey);
     }
 
     /** Encrypts a key. Fails with InvalidArgument if the master key does not exist. */
@@ -37,9 +33,6 @@ public record LocalKeys(Map<String, DataKey> keys) {
     /** Decrypts a key. Fails with InvalidArgument if the master key does not exist any more. */
     public DataKey unwrap(String masterKey, Bytes wrapped) {
         DataKey key = find(masterKey).unwrap(wrapped);
-        if (key == null) {
-            throw S3Error.INVALID_ARGUMENT.exception("The key " + masterKey + " has changed.");
-        }
-        return key;
+        return S3Error.INVALID_ARGUMENT.throwIfNull(key, "The key %s has changed.", masterKey);
     }
 }

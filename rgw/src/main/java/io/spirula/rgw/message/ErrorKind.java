@@ -2,7 +2,7 @@ package io.spirula.rgw.message;
 
 import org.jspecify.annotations.Nullable;
 
-/** A kind of refusal. Its checks are for fixed messages: one that has to be put together belongs behind an if. */
+/** A kind of refusal. The message of a check must be a constant, so that a check that passes costs nothing. */
 public interface ErrorKind {
     RuntimeException exception(String message);
 
@@ -20,6 +20,14 @@ public interface ErrorKind {
     default <T> T throwIfNull(@Nullable T value, String message) {
         if (value == null) {
             throw exception(message);
+        }
+        return value;
+    }
+
+    /** Returns a value, or throws this error with {@code subject} in the place of the message's {@code %s}. */
+    default <T> T throwIfNull(@Nullable T value, String message, String subject) {
+        if (value == null) {
+            throw exception(message.formatted(subject));
         }
         return value;
     }

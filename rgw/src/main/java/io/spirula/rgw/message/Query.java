@@ -2,6 +2,7 @@ package io.spirula.rgw.message;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** The parameters of a request's query, decoded, in the order in which they arrived. */
@@ -13,12 +14,17 @@ public final class Query {
 
     /** Parses the part of a URI after the question mark. */
     public Query(String raw) {
+        this(raw, text -> UriText.decode(text, true));
+    }
+
+    /** Parses a query, and converts its names and values with a function. */
+    public Query(String raw, UnaryOperator<String> convert) {
         for (String part : raw.split("&")) {
             if (!part.isEmpty()) {
                 int equals = part.indexOf('=');
                 String name = equals < 0 ? part : part.substring(0, equals);
                 String value = equals < 0 ? "" : part.substring(equals + 1);
-                parameters.add(new Parameter(UriText.decode(name, true), UriText.decode(value, true)));
+                parameters.add(new Parameter(convert.apply(name), convert.apply(value)));
             }
         }
     }

@@ -15,7 +15,7 @@ public final class UriText {
 
     /** Encodes all bytes of the UTF-8 text but letters, digits and {@code - . _ ~}. */
     public static String encode(String text) {
-        return encode(text, false);
+        return encode(text.getBytes(StandardCharsets.UTF_8), false);
     }
 
     /** Encodes all bytes but letters, digits and {@code - . _ ~}. */
@@ -25,11 +25,7 @@ public final class UriText {
 
     /** Encodes like {@link #encode}, and leaves slashes as they are. */
     public static String encodePath(String path) {
-        return encode(path, true);
-    }
-
-    private static String encode(String text, boolean keepSlashes) {
-        return encode(text.getBytes(StandardCharsets.UTF_8), keepSlashes);
+        return encode(path.getBytes(StandardCharsets.UTF_8), true);
     }
 
     private static String encode(byte[] bytes, boolean keepSlashes) {

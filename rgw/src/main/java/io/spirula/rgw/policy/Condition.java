@@ -43,19 +43,11 @@ record Condition(ConditionOperator operator, Quantifier quantifier, boolean ifEx
             return matches(Boolean.toString(actual.isEmpty()), environment);
         }
         Predicate<String> passes = value -> matches(value, environment) != operator.negated();
-        return switch (quantifier) {
-            case FOR_ALL_VALUES -> actual.stream().allMatch(passes);
-            case FOR_ANY_VALUE -> ifMissing(actual) || actual.stream().anyMatch(passes);
-            case DEFAULT ->
-                ifMissing(actual)
-                        || (operator.negated()
-                                ? actual.stream().allMatch(passes)
-                                : actual.stream().anyMatch(passes));
-        };
-    }
-
-    private boolean ifMissing(List<String> actual) {
-        return ifExists && actual.isEmpty();
+        if (ifExists && actual.isEmpty()) {
+            return true;
+        }
+        boolean all = quantifier == Quantifier.FOR_ALL_VALUES || quantifier == Quantifier.DEFAULT && operator.negated();
+        return all ? actual.stream().allMatch(passes) : actual.stream().anyMatch(passes);
     }
 
     private boolean matches(String actual, Environment environment) {

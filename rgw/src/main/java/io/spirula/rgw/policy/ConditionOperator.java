@@ -1,6 +1,7 @@
 package io.spirula.rgw.policy;
 
 import io.spirula.common.types.IpNetwork;
+import io.spirula.rgw.message.Enums;
 import java.math.BigDecimal;
 import java.time.Instant;
 import java.time.LocalDate;
@@ -9,16 +10,17 @@ import java.time.ZoneOffset;
 import java.time.format.DateTimeParseException;
 import java.util.Base64;
 import java.util.Locale;
+import java.util.function.BiPredicate;
 import java.util.function.Function;
 import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /** The comparisons of a request's values with those of a policy's condition. */
 enum ConditionOperator {
-    STRING_EQUALS("StringEquals", false, ConditionOperator::string),
-    STRING_NOT_EQUALS("StringNotEquals", true, ConditionOperator::string),
-    STRING_EQUALS_IGNORE_CASE("StringEqualsIgnoreCase", false, ConditionOperator::stringIgnoreCase),
-    STRING_NOT_EQUALS_IGNORE_CASE("StringNotEqualsIgnoreCase", true, ConditionOperator::stringIgnoreCase),
+    STRING_EQUALS("StringEquals", false, string(String::equals)),
+    STRING_NOT_EQUALS("StringNotEquals", true, string(String::equals)),
+    STRING_EQUALS_IGNORE_CASE("StringEqualsIgnoreCase", false, string(String::equalsIgnoreCase)),
+    STRING_NOT_EQUALS_IGNORE_CASE("StringNotEqualsIgnoreCase", true, string(String::equalsIgnoreCase)),
     STRING_LIKE("StringLike", false, ConditionOperator::like),
     STRING_NOT_LIKE("StringNotLike", true, ConditionOperator::like),
     NUMERIC_EQUALS("NumericEquals", false, number(order -> order == 0)),
@@ -66,12 +68,7 @@ enum ConditionOperator {
 
     /** Returns the operator of a name, or null if there is none. */
     static @Nullable ConditionOperator named(String name) {
-        for (ConditionOperator operator : values()) {
-            if (operator.text.equals(name)) {
-                return operator;
-            }
-        }
-        return null;
+        return Enums.find(values(), operator -> operator.text, name);
     }
 
     /** Returns whether the condition holds if no value of the policy matches. */
@@ -84,16 +81,12 @@ enum ConditionOperator {
         return parser.parse(source, variables);
     }
 
-    private static Value string(String source, boolean variables) {
-        PolicyText text = PolicyText.of(source, variables);
-        return (actual, environment) ->
-                text.expand(environment).stream().anyMatch(value -> value.text().equals(actual));
-    }
-
-    private static Value stringIgnoreCase(String source, boolean variables) {
-        PolicyText text = PolicyText.of(source, variables);
-        return (actual, environment) ->
-                text.expand(environment).stream().anyMatch(value -> value.text().equalsIgnoreCase(actual));
+    private static Parser string(BiPredicate<String, String> same) {
+        return (source, variables) -> {
+            PolicyText text = PolicyText.of(source, variables);
+            return (actual, environment) ->
+                    text.expand(environment).stream().anyMatch(value -> same.test(value.text(), actual));
+        };
     }
 
     private static Value like(String source, boolean variables) {

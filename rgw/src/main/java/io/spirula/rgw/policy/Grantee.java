@@ -4,6 +4,7 @@ import io.spirula.common.encoding.Codec;
 import io.spirula.common.encoding.Decoder;
 import io.spirula.common.encoding.Encoder;
 import io.spirula.common.encoding.MalformedInput;
+import io.spirula.rgw.message.Enums;
 import org.jspecify.annotations.Nullable;
 
 /** To whom an ACL grants a permission. */
@@ -33,12 +34,7 @@ public sealed interface Grantee {
 
         /** Returns the group of a URI, or null if there is none. */
         public static @Nullable Group ofUri(String uri) {
-            for (Group group : values()) {
-                if (group.uri.equals(uri)) {
-                    return group;
-                }
-            }
-            return null;
+            return Enums.find(values(), Group::uri, uri);
         }
 
         /** Returns whether anyone, or anyone with an account, belongs to this group. */

@@ -1,5 +1,6 @@
 package io.spirula.rgw.policy;
 
+import io.spirula.rgw.message.Enums;
 import io.spirula.rgw.message.S3Error;
 import org.jspecify.annotations.Nullable;
 
@@ -20,12 +21,7 @@ public enum ObjectOwnership {
 
     /** Returns the control of a name, or null if there is none. */
     public static @Nullable ObjectOwnership named(String name) {
-        for (ObjectOwnership ownership : values()) {
-            if (ownership.text.equals(name)) {
-                return ownership;
-            }
-        }
-        return null;
+        return Enums.find(values(), ObjectOwnership::toString, name);
     }
 
     /**

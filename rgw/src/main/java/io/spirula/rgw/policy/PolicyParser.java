@@ -131,13 +131,10 @@ final class PolicyParser {
         if (listed != null && excluded != null) {
             throw invalid("A statement cannot have both " + name + " and Not" + name);
         }
-        if (listed != null) {
-            return new Selection<>(false, members.apply(listed));
-        }
-        if (excluded == null) {
+        if (listed == null && excluded == null) {
             throw missing(name);
         }
-        return new Selection<>(true, members.apply(excluded));
+        return new Selection<>(listed == null, members.apply(listed == null ? excluded : listed));
     }
 
     private Selection<Principal> principals(JsonNode statement, Decision effect) {

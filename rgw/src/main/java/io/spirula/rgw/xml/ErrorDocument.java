@@ -1,6 +1,7 @@
 package io.spirula.rgw.xml;
 
 import io.spirula.common.encoding.Bytes;
+import io.spirula.rgw.message.Headers;
 import io.spirula.rgw.message.Response;
 import io.spirula.rgw.message.S3Exception;
 import io.spirula.rgw.stream.ByteSource;
@@ -20,10 +21,7 @@ public final class ErrorDocument {
                 .text("HostId", "spirula")
                 .end("Error")
                 .toBytes();
-        return new Response(
-                error.error().status(),
-                error.headers().set("content-type", "application/xml"),
-                ByteSource.of(body),
-                body.size());
+        Headers headers = error.headers().set("content-type", "application/xml");
+        return new Response(error.error().status(), headers, ByteSource.of(body), body.size());
     }
 }

@@ -2,7 +2,7 @@ package io.spirula.rgw.xml;
 
 import io.spirula.common.encoding.Bytes;
 import java.util.LinkedHashMap;
-import java.util.Map;
+import java.util.SequencedMap;
 
 /**
  * The parsed documents that were used last, by their text. Most requests need configurations of their bucket, and
@@ -11,7 +11,7 @@ import java.util.Map;
 final class ParsedDocuments {
     private final int maxChars;
     /** The least recently used comes first. */
-    private final Map<String, XmlElement> parsed = new LinkedHashMap<>(16, 0.75f, true);
+    private final SequencedMap<String, XmlElement> parsed = new LinkedHashMap<>(16, 0.75f, true);
 
     private int chars;
 
@@ -30,9 +30,7 @@ final class ParsedDocuments {
         parsed.put(document, element);
         chars += document.length();
         while (chars > maxChars) {
-            String oldest = parsed.keySet().iterator().next();
-            parsed.remove(oldest);
-            chars -= oldest.length();
+            chars -= parsed.pollFirstEntry().getKey().length();
         }
         return element;
     }

@@ -29,6 +29,11 @@ public record XmlElement(String name, Map<String, String> attributes, List<XmlEl
     private static final XmlElement EMPTY = new XmlElement("", Map.of(), List.of(), "");
     private static final ParsedDocuments STORED = new ParsedDocuments(1 << 20);
 
+    /** Creates an element that has only children. */
+    public XmlElement(String name, List<XmlElement> children) {
+        this(name, Map.of(), children, "");
+    }
+
     private static XMLInputFactory factory() {
         XMLInputFactory factory = XMLInputFactory.newDefaultFactory();
         factory.setProperty(XMLInputFactory.SUPPORT_DTD, false);
@@ -146,6 +151,14 @@ public record XmlElement(String name, Map<String, String> attributes, List<XmlEl
     public XmlElement path(String childName) {
         XmlElement child = child(childName);
         return child == null ? EMPTY : child;
+    }
+
+    /** Returns this element with a text as its first child, and without other children of that name. */
+    public XmlElement with(String childName, String value) {
+        List<XmlElement> all = new ArrayList<>(children);
+        all.removeIf(child -> child.name.equals(childName));
+        all.addFirst(new XmlElement(childName, Map.of(), List.of(), value));
+        return new XmlElement(name, all);
     }
 
     /** Returns all children with a name. */

@@ -6,6 +6,7 @@ import java.time.LocalDate;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.Arrays;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Writes an XML document element by element, in UTF-8. */
@@ -97,6 +98,17 @@ public final class XmlWriter {
     /** Writes an element with a text in UTF-8. */
     public XmlWriter text(String name, Bytes value) {
         return start(name).value(value).end(name);
+    }
+
+    /** Writes an element with a child for each item. {@code content} writes the content of that child. */
+    public <T> XmlWriter list(String name, String child, Iterable<T> items, Consumer<T> content) {
+        start(name);
+        for (T item : items) {
+            start(child);
+            content.accept(item);
+            end(child);
+        }
+        return end(name);
     }
 
     /** Writes an element with an entity tag, in quotes. */
