@@ -58,10 +58,6 @@ public record Bucket(
         return new Bucket(tenant, name, id, owner, created, versioning, objectLock, other, documents);
     }
 
-    public Bucket withOwner(String other) {
-        return new Bucket(tenant, name, id, other, created, versioning, objectLock, acl, documents);
-    }
-
     /** Returns a bucket with the same settings, and with another name, id and time of creation. */
     public Bucket copy(String newName, String newId, Instant time) {
         return new Bucket(tenant, newName, newId, owner, time, versioning, objectLock, acl, documents);

@@ -223,19 +223,11 @@ public final class Buckets {
     /** Returns the total usage of a user's buckets. Reads the counters of several buckets in parallel. */
     public CompletableFuture<Usage> usage(User user) {
         AtomicReference<Usage> sum = new AtomicReference<>(Usage.NONE);
-        String[] last = {""};
-        return Loop.whileTrue(() -> ownedBuckets(user, last[0], PARALLEL_READS).thenCompose(page -> {
-                    CompletableFuture<Boolean> read = CompletableFuture.completedFuture(!page.isEmpty());
-                    for (Bucket bucket : page) {
-                        last[0] = bucket.name();
-                        CompletableFuture<Usage> one = usage(bucket).exceptionally(ifRemoved(Usage.NONE));
-                        read = read.thenCombine(one, (more, usage) -> {
-                            sum.updateAndGet(usage::plus);
-                            return more;
-                        });
-                    }
-                    return read;
-                }))
+        Function<Bucket, CompletableFuture<?>> add = bucket ->
+                usage(bucket).exceptionally(ifRemoved(Usage.NONE)).thenAccept(one -> sum.updateAndGet(one::plus));
+        return Loop.<Bucket>pages(
+                        last -> ownedBuckets(user, last == null ? "" : last.name(), PARALLEL_READS),
+                        page -> Loop.inBatches(page.iterator(), PARALLEL_READS, add))
                 .thenApply(x -> sum.get());
     }
 
@@ -273,23 +265,14 @@ public final class Buckets {
     private static CompletableFuture<Void> eachPage(
             Function<@Nullable Bucket, CompletableFuture<List<Bucket>>> next,
             Function<Bucket, ? extends CompletableFuture<?>> action) {
-        @Nullable Bucket[] last = {null};
         CompletableFuture<Void> result = new CompletableFuture<>();
-        return Loop.whileTrue(() -> next.apply(last[0]).thenCompose(page -> {
-                    last[0] = page.isEmpty() ? null : page.getLast();
-                    return Loop.each(
-                                    page,
-                                    bucket -> CompletableFuture.completedFuture(bucket)
-                                            .thenCompose(b -> action.apply(b).thenApply(x -> true))
-                                            .handle((x, error) -> error == null
-                                                    || isRemoved(error)
-                                                    || result.completeExceptionally(Failures.cause(error))))
-                            .thenApply(x -> !page.isEmpty());
-                }))
-                .thenCompose(x -> {
-                    result.complete(null);
-                    return result;
-                });
+        Function<Bucket, CompletableFuture<?>> attempt = bucket -> Failures.attempt(
+                        () -> action.apply(bucket).thenApply(x -> true))
+                .exceptionally(error -> isRemoved(error) || result.completeExceptionally(Failures.cause(error)));
+        return Loop.pages(next, page -> Loop.each(page, attempt)).thenCompose(x -> {
+            result.complete(null);
+            return result;
+        });
     }
 
     /** Returns up to {@code max} buckets after the one with this tenant and name, in order. */
@@ -304,12 +287,11 @@ public final class Buckets {
      * @param now the time by which it is decided which creations of buckets have been interrupted
      */
     CompletableFuture<Void> eachDropped(Instant now, Function<Bucket, ? extends CompletableFuture<?>> action) {
+        Instant oldest = now.minus(LONGEST_CREATION);
         return listed(NEW, "")
                 .thenCompose(begun -> Loop.each(
-                        begun.stream()
-                                .filter(bucket -> bucket.created().isBefore(now.minus(LONGEST_CREATION)))
-                                .toList(),
-                        this::abandon))
+                        begun,
+                        bucket -> bucket.created().isBefore(oldest) ? abandon(bucket) : CompletableFuture.allOf()))
                 .thenCompose(x -> eachPage(last -> listed(DROPPED, last == null ? "" : last.id() + "\0"), action));
     }
 

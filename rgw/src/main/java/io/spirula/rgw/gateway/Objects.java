@@ -19,7 +19,6 @@ public final class Objects {
     private final DataStore store;
     private final Bucket bucket;
     private final ObjectIndex index;
-    private final DataReader data;
     private final Quotas quotas;
     private final @Nullable User sender;
 
@@ -43,7 +42,6 @@ public final class Objects {
         this.store = store;
         this.bucket = bucket;
         this.index = index;
-        this.data = new DataReader(store, index);
         this.quotas = quotas;
         this.sender = sender;
     }
@@ -67,14 +65,11 @@ public final class Objects {
             Bytes key, ObjectDraft draft, ByteSource body, Consumer<@Nullable ObjectVersion> condition) {
         DataKey dataKey = draft.key();
         Sealer sealer = dataKey == null ? null : new Sealer(dataKey.cipher(""));
-        return counted(
-                1,
-                draft.expectedLength(),
-                upload -> writer(key, draft.storageClass(), upload.limit(body), sealer)
-                        .write(
-                                draft.expectedLength(),
-                                BlobWriter.INLINE_BYTES,
-                                data -> insert(key, draft, data, condition)));
+        long length = draft.expectedLength();
+        return counted(1, length, upload -> {
+            BlobWriter writer = writer(key, draft.storageClass(), upload.limit(body), sealer);
+            return writer.write(length, BlobWriter.INLINE_BYTES, data -> insert(key, draft, data, condition));
+        });
     }
 
     /** Stores something that counts against the quotas: see {@link Quotas#upload}. */
@@ -129,7 +124,7 @@ public final class Objects {
         if ((dataKey != null) != (version.attribute(Attributes.ENCRYPTION) != null)) {
             throw new IllegalArgumentException("encrypted data needs its key");
         }
-        return data.read(key, version, dataKey, from, length);
+        return new DataReader(store, index).read(key, version, dataKey, from, length);
     }
 
     /** Returns the parts of a version, or an empty list if it was not uploaded in parts. */

@@ -24,9 +24,6 @@ public record Settings(Table table) {
 
     /** Returns the named documents in the order of the names, and skips missing documents. */
     public CompletableFuture<List<String>> findAll(String kind, List<String> names) {
-        if (names.isEmpty()) { // as the groups of most users, which each request needs
-            return CompletableFuture.completedFuture(List.of());
-        }
         return table.readAll(row(kind), names.stream().map(Settings::cell).toList(), Bytes::utf8);
     }
 
@@ -62,9 +59,7 @@ public record Settings(Table table) {
         Bytes from = after.isEmpty() ? Bytes.EMPTY : Bytes.of(after + "\0");
         return table.scanUpTo(Section.SETTING, row(kind), from, row(kind), max).thenApply(page -> {
             Map<String, String> found = new LinkedHashMap<>();
-            for (Table.Entry entry : page.entries()) {
-                found.put(entry.column().utf8(), entry.value().utf8());
-            }
+            page.entries().forEach(e -> found.put(e.column().utf8(), e.value().utf8()));
             return found;
         });
     }

@@ -250,28 +250,7 @@ public final class Uploads {
             Function<List<Part>, String> etag,
             Function<List<Part>, Map<String, String>> attributes,
             Consumer<@Nullable ObjectVersion> condition) {
-        return ObjectIndex.repeat(() -> attempt(key, upload, choose, etag, attributes, condition)
-                        .exceptionallyCompose(Failures.on(
-                                Outdated.class, () -> find(key, upload.id()).thenApply(x -> null))))
-                // The object exists, so the request succeeds even if late parts are left to the garbage collector.
-                .thenCompose(version -> removeLateParts(key, upload).handle((x, error) -> version));
-    }
-
-    /** The row of a key has changed since the parts of its upload were read. */
-    private static final class Outdated extends RuntimeException {}
-
-    /**
-     * Makes one attempt to complete an upload. Fails with {@link Outdated} if it must be tried again, because parts may
-     * have been replaced.
-     */
-    private CompletableFuture<ObjectVersion> attempt(
-            Bytes key,
-            Upload upload,
-            Function<Map<Integer, Part>, List<Part>> choose,
-            Function<List<Part>, String> etag,
-            Function<List<Part>, Map<String, String>> attributes,
-            Consumer<@Nullable ObjectVersion> condition) {
-        return parts(key, upload.id(), 0, MAX_PARTS).thenCompose(page -> {
+        Function<PartPage, CompletableFuture<ObjectVersion>> attempt = page -> {
             Map<Integer, Part> stored = new HashMap<>();
             page.parts().forEach(p -> stored.put(p.number(), p));
             List<Part> chosen = choose.apply(stored);
@@ -297,8 +276,17 @@ public final class Uploads {
                 return version;
             };
             return objects.counted(1, 0, counted -> index.insert(key, condition::accept, draft));
-        });
+        };
+        return ObjectIndex.repeat(() -> parts(key, upload.id(), 0, MAX_PARTS)
+                        .thenCompose(attempt)
+                        .exceptionallyCompose(Failures.on(
+                                Outdated.class, () -> find(key, upload.id()).thenApply(x -> null))))
+                // The object exists, so the request succeeds even if late parts are left to the garbage collector.
+                .thenCompose(version -> removeLateParts(key, upload).handle((x, error) -> version));
     }
+
+    /** The row of a key has changed since the parts of its upload were read, so they may have been replaced. */
+    private static final class Outdated extends RuntimeException {}
 
     private static Cell cell(String id) {
         return new Cell(Section.UPLOAD, Bytes.of(id));

@@ -69,10 +69,8 @@ public record Users(Table table) {
     }
 
     private CompletableFuture<User> update(String id, UnaryOperator<User> edit, @Nullable User refused) {
-        return find(id).thenCompose(before -> {
-            if (before == null) {
-                throw S3Error.NO_SUCH_ENTITY.exception();
-            }
+        return find(id).thenCompose(found -> {
+            User before = S3Error.NO_SUCH_ENTITY.throwIfNull(found);
             if (before.equals(refused)) { // It did not change, so an alias must be taken.
                 throw S3Error.ENTITY_ALREADY_EXISTS.exception();
             }

@@ -8,6 +8,7 @@ import io.spirula.rgw.message.S3Exception;
 import io.spirula.rgw.xml.XmlElement;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -128,11 +129,8 @@ public final class LifecycleConfiguration {
     }
 
     private static Bytes common(Bytes a, Bytes b) {
-        int length = 0;
-        while (length < a.size() && length < b.size() && a.get(length) == b.get(length)) {
-            length++;
-        }
-        return a.slice(0, length);
+        int length = Arrays.mismatch(a.toArray(), b.toArray());
+        return length < 0 ? a : a.slice(0, length);
     }
 
     /**

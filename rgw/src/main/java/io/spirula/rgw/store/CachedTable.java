@@ -7,12 +7,10 @@ import io.spirula.common.env.Clock;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
@@ -126,14 +124,11 @@ public final class CachedTable implements Table {
 
     @Override
     public CompletableFuture<Boolean> commit(RowChange change) {
-        return table.commit(change)
-                .handle((held, error) -> {
+        CompletableFuture<Boolean> result = table.commit(change);
+        return result.handle((held, error) -> {
                     // If it was refused, what is known of the cells that it expected may be wrong.
                     learn(change.row(), change.expected().keySet());
                     learn(change.row(), change.values().keySet());
-                    CompletableFuture<Boolean> result = error == null
-                            ? CompletableFuture.completedFuture(held)
-                            : CompletableFuture.failedFuture(error);
                     List<Cell> old = change.values().keySet().stream()
                             .filter(cell -> !isNew(change, cell) && !isOnlyListed.test(change.row(), cell))
                             .toList();
@@ -141,7 +136,7 @@ public final class CachedTable implements Table {
                             ? result
                             : notices.send(encode(change.row(), old)).thenCompose(x -> result);
                 })
-                .thenCompose(result -> result);
+                .thenCompose(told -> told);
     }
 
     private static boolean isNew(RowChange change, Cell cell) {
@@ -175,10 +170,10 @@ public final class CachedTable implements Table {
         }
         Decoder in = new Decoder(notice);
         Bytes row = in.bytes();
-        learn(row, new HashSet<>(in.list(i -> new Cell(Section.valueOf(i.string()), i.bytes()))));
+        learn(row, in.list(i -> new Cell(Section.valueOf(i.string()), i.bytes())));
     }
 
-    private synchronized void learn(Bytes row, Set<Cell> changed) {
+    private synchronized void learn(Bytes row, Collection<Cell> changed) {
         changes++;
         changed.forEach(cell -> forget(new Place(row, cell)));
     }

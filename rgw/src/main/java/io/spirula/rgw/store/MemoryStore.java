@@ -83,12 +83,7 @@ public final class MemoryStore implements GatewayStore {
         public CompletableFuture<Map<Cell, Bytes>> read(Bytes row, Collection<Cell> cells) {
             return contents().thenApply(table -> {
                 Map<Cell, Bytes> found = new HashMap<>();
-                for (Cell cell : cells) {
-                    Bytes value = table.entries.get(key(row, cell));
-                    if (value != null) {
-                        found.put(cell, value);
-                    }
-                }
+                cells.forEach(cell -> found.computeIfAbsent(cell, _ -> table.entries.get(key(row, cell))));
                 return found;
             });
         }
@@ -99,9 +94,8 @@ public final class MemoryStore implements GatewayStore {
                 Set<Revision> revisions = Set.of(new TableRevision(table, table.changes));
                 List<Entry> page = new ArrayList<>();
                 long bytes = 0;
-                for (Map.Entry<Key, Bytes> e : table.entries
-                        .tailMap(new Key(section, fromRow, fromColumn))
-                        .entrySet()) {
+                Key first = new Key(section, fromRow, fromColumn);
+                for (Map.Entry<Key, Bytes> e : table.entries.tailMap(first).entrySet()) {
                     Key key = e.getKey();
                     if (key.section() != section) {
                         break;
@@ -110,9 +104,7 @@ public final class MemoryStore implements GatewayStore {
                         return new Page(page, true, revisions);
                     }
                     page.add(new Entry(key.row(), key.column(), e.getValue()));
-                    bytes += key.row().size()
-                            + key.column().size()
-                            + e.getValue().size();
+                    bytes += page.getLast().size();
                 }
                 return new Page(page, false, revisions);
             });

@@ -21,7 +21,11 @@ public interface Table {
     int PAGE_BYTES = 4 << 20;
 
     /** One value in a scan. */
-    record Entry(Bytes row, Bytes column, Bytes value) {}
+    record Entry(Bytes row, Bytes column, Bytes value) {
+        int size() {
+            return row.size() + column.size() + value.size();
+        }
+    }
 
     /**
      * A part of a section in order.
@@ -39,10 +43,7 @@ public interface Table {
         public Page limitedTo(int maxBytes) {
             int count = 0;
             for (long bytes = 0; bytes < maxBytes && count < entries.size(); count++) {
-                Entry entry = entries.get(count);
-                bytes += entry.row().size()
-                        + entry.column().size()
-                        + entry.value().size();
+                bytes += entries.get(count).size();
             }
             return count == entries.size() ? this : new Page(entries.subList(0, count), true, revisions);
         }

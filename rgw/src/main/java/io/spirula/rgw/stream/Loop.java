@@ -54,6 +54,16 @@ public final class Loop {
                 .thenApply(x -> requireNonNull(last.get()));
     }
 
+    /** Visits pages until one is empty. {@code next} reads the page behind an element, or the first one for null. */
+    public static <T> CompletableFuture<Void> pages(
+            Function<@Nullable T, CompletableFuture<List<T>>> next, Function<List<T>, CompletableFuture<?>> visitor) {
+        AtomicReference<@Nullable T> last = new AtomicReference<>();
+        return whileTrue(() -> next.apply(last.get()).thenCompose(page -> {
+            last.set(page.isEmpty() ? null : page.getLast());
+            return visitor.apply(page).thenApply(x -> !page.isEmpty());
+        }));
+    }
+
     /** Completes with true after a time. A step returns this to be repeated later. */
     public static CompletableFuture<Boolean> pause(Reactor reactor, Duration delay) {
         CompletableFuture<Boolean> over = new CompletableFuture<>();
@@ -92,6 +102,19 @@ public final class Loop {
         return whileTrue(() -> left.hasNext()
                 ? action.apply(left.next()).thenApply(x -> true)
                 : CompletableFuture.completedFuture(false));
+    }
+
+    /** Runs an action for {@code size} elements at a time, and for the next ones when all of them have succeeded. */
+    public static <T> CompletableFuture<Void> inBatches(
+            Iterator<T> left, int size, Function<T, CompletableFuture<?>> action) {
+        return whileTrue(() -> {
+            List<CompletableFuture<?>> batch = new ArrayList<>();
+            while (left.hasNext() && batch.size() < size) {
+                batch.add(action.apply(left.next()));
+            }
+            return CompletableFuture.allOf(batch.toArray(CompletableFuture[]::new))
+                    .thenApply(x -> left.hasNext());
+        });
     }
 
     @SuppressWarnings("NullAway") // the only value of Void

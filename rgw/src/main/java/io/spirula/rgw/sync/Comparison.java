@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * Compares a bucket in this zone with the same one in another zone, page by page. For a page that is the same in both,
  * only its digest is sent.
  */
-final class Comparison {
+record Comparison(Replica replica, Call.BucketName bucket, Link link, List<String> prefixes) {
     /** The place at which a comparison begins. */
     static final Position START = Position.start(Section.CURRENT);
 
@@ -46,17 +46,9 @@ final class Comparison {
             List<Item> lacking,
             @Nullable Position next) {}
 
-    private final Replica replica;
-    private final Call.BucketName bucket;
-    private final Link link;
-    private final List<String> prefixes;
-
     /** @param prefixes the prefixes of the keys that matter */
     Comparison(Zones zones, Bucket bucket, String zone, List<String> prefixes) {
-        this.replica = zones.replica(bucket);
-        this.bucket = Call.BucketName.of(bucket);
-        this.link = zones.link(zone);
-        this.prefixes = prefixes;
+        this(zones.replica(bucket), Call.BucketName.of(bucket), zones.link(zone), prefixes);
     }
 
     /** Finds the states in a page of this zone that the other one lacks. */

@@ -67,11 +67,6 @@ public final class UsageLog {
         categories.merge(category, traffic, Traffic::plus);
     }
 
-    /** Returns the number of cells that the next flush will change. */
-    public int waiting() {
-        return size;
-    }
-
     /** Adds the counts since the last flush to the log. Keeps those of users whose rows cannot be written. */
     public CompletableFuture<Void> flush() {
         Map<String, Map<Bytes, SortedMap<String, Traffic>>> all = waiting;
@@ -88,19 +83,17 @@ public final class UsageLog {
         Bytes row = Bytes.of(ROW + user);
         List<Cell> cells = new ArrayList<>();
         counted.keySet().forEach(column -> cells.add(new Cell(Section.LOG, column)));
-        return Loop.whileTrue(() -> table.read(row, cells)
-                .thenCompose(found -> {
-                    RowChange change = new RowChange(row);
-                    for (Cell cell : cells) {
-                        Bytes stored = found.get(cell);
-                        SortedMap<String, Traffic> sum = stored == null ? new TreeMap<>() : decode(stored);
-                        counted.getOrDefault(cell.column(), new TreeMap<>())
-                                .forEach((category, traffic) -> sum.merge(category, traffic, Traffic::plus));
-                        change.replace(cell, stored, encode(sum));
-                    }
-                    return table.commit(change);
-                })
-                .thenApply(held -> !held));
+        return Loop.whileTrue(() -> table.read(row, cells).thenCompose(found -> {
+            RowChange change = new RowChange(row);
+            for (Cell cell : cells) {
+                Bytes stored = found.get(cell);
+                SortedMap<String, Traffic> sum = stored == null ? new TreeMap<>() : decode(stored);
+                counted.getOrDefault(cell.column(), new TreeMap<>())
+                        .forEach((category, traffic) -> sum.merge(category, traffic, Traffic::plus));
+                change.replace(cell, stored, encode(sum));
+            }
+            return table.commit(change).thenApply(held -> !held);
+        }));
     }
 
     /** Passes the selected entries to {@code reader}, in the order of users, hours and buckets. */

@@ -158,17 +158,17 @@ public final class FileStore implements GatewayStore {
 
     @Override
     public CompletableFuture<Void> createTable(String name) {
-        return new FileTable(Names.check(name), this).create();
+        return new FileTable(name, this).create();
     }
 
     @Override
     public CompletableFuture<Void> dropTable(String name) {
-        return new FileTable(Names.check(name), this).drop();
+        return new FileTable(name, this).drop();
     }
 
     @Override
     public Table table(String name) {
-        return new FileTable(Names.check(name), this);
+        return new FileTable(name, this);
     }
 
     @Override

@@ -4,6 +4,7 @@ import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Decoder;
 import io.spirula.common.encoding.Encoder;
 import io.spirula.rgw.store.Cell;
+import io.spirula.rgw.store.Names;
 import io.spirula.rgw.store.RowChange;
 import io.spirula.rgw.store.Section;
 import io.spirula.rgw.store.StoreException;
@@ -21,17 +22,11 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** One table of a {@link FileStore}. */
-final class FileTable implements Table {
+record FileTable(String name, TableKeys keys, FileStore store) implements Table {
     private static final Bytes SEALED = Bytes.of("sealed");
 
-    private final String name;
-    private final TableKeys keys;
-    private final FileStore store;
-
     FileTable(String name, FileStore store) {
-        this.name = name;
-        this.store = store;
-        keys = new TableKeys(name);
+        this(Names.check(name), new TableKeys(name), store);
     }
 
     CompletableFuture<Void> create() {
@@ -126,13 +121,12 @@ final class FileTable implements Table {
             long[] bytes = {0};
             boolean[] more = {false};
             store.db.scan(first, end, (key, value) -> {
-                if (entries.size() == max || bytes[0] >= PAGE_BYTES) {
-                    more[0] = true;
-                    return false;
+                more[0] = entries.size() == max || bytes[0] >= PAGE_BYTES;
+                if (!more[0]) {
+                    entries.add(keys.decode(key, value));
+                    bytes[0] += key.size() + value.size();
                 }
-                entries.add(keys.decode(key, value));
-                bytes[0] += key.size() + value.size();
-                return true;
+                return !more[0];
             });
             if (entries.isEmpty()) {
                 requireTable(store.db.find(keys.table()));

@@ -10,15 +10,11 @@ import java.nio.file.Path;
  * Keeps some space of the file system free, so that objects can be removed when it is full. RocksDB needs space for
  * that, and accepts no changes for a while after it had none.
  */
-final class FreeSpace {
+record FreeSpace(Path folder, FileStore fileSystem) {
     static final long RESERVE_BYTES = 64 << 20;
 
-    private final Path folder;
-    private final FileStore fileSystem;
-
     FreeSpace(Path folder) throws IOException {
-        this.folder = folder;
-        fileSystem = Files.getFileStore(folder);
+        this(folder, Files.getFileStore(folder));
     }
 
     /** Throws {@link StoreException.Full} if less than the reserve would be left after a write of {@code bytes}. */

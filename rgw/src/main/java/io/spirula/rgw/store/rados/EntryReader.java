@@ -2,6 +2,7 @@ package io.spirula.rgw.store.rados;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.rgw.store.StoreException;
+import io.spirula.rgw.stream.Loop;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -76,5 +77,16 @@ final class EntryReader {
             max = bytes > PAGE_BYTES ? Math.max(1, max / 2) : Math.min(ShardObjects.MAX_ENTRIES, max * 2);
             return wanted.isEmpty() && (skipped || page.more()) ? next() : CompletableFuture.completedFuture(wanted);
         });
+    }
+
+    /** Returns a limit minus the weight of the entries. Stops reading when nothing of the limit is left. */
+    CompletableFuture<Long> roomBelow(long limit) {
+        long[] room = {limit};
+        return Loop.untilResult(number -> room[0] <= 0
+                ? CompletableFuture.completedFuture(0L)
+                : next().thenApply(entries -> {
+                    entries.forEach((key, value) -> room[0] -= Tally.weight(key, value));
+                    return entries.isEmpty() ? room[0] : null;
+                }));
     }
 }

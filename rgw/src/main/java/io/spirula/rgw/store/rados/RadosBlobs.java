@@ -10,10 +10,10 @@ import io.spirula.rgw.store.Blobs;
 import io.spirula.rgw.store.Names;
 import io.spirula.rgw.store.StoreException;
 import io.spirula.rgw.stream.Loop;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.LongStream;
 
 /** Blobs in one pool. The piece with the number N of a blob ID is the object {@code ID.N}. */
 record RadosBlobs(StoreContext context, Supplier<CompletableFuture<AsyncIoCtx>> pool) implements Blobs {
@@ -38,7 +38,6 @@ record RadosBlobs(StoreContext context, Supplier<CompletableFuture<AsyncIoCtx>> 
     }
 
     /** Fails instead of waiting if the pool is full. */
-    @SuppressWarnings("NullAway") // the only value of Void
     private CompletableFuture<Void> operate(Bytes object, WriteOperation operation) {
         return pool.get()
                 .thenCompose(io -> RadosInternals.operate(io, object, operation, OsdOp.FLAG_FULL_TRY))
@@ -63,24 +62,16 @@ record RadosBlobs(StoreContext context, Supplier<CompletableFuture<AsyncIoCtx>> 
     @Override
     public CompletableFuture<Void> remove(String id, long pieces) {
         Names.check(id);
-        long[] next = {0};
-        return context.call(() -> Loop.whileTrue(() -> {
-            List<CompletableFuture<?>> removals = new ArrayList<>();
-            while (next[0] < pieces && removals.size() < PARALLEL_REMOVALS) {
-                removals.add(operate(object(id, next[0]++), new WriteOperation().remove())
-                        .exceptionallyCompose(RadosBlobs::doneIfGone));
-            }
-            return CompletableFuture.allOf(removals.toArray(CompletableFuture[]::new))
-                    .thenApply(v -> next[0] < pieces);
-        }));
+        Function<Long, CompletableFuture<?>> remove = index ->
+                operate(object(id, index), new WriteOperation().remove()).exceptionallyCompose(RadosBlobs::doneIfGone);
+        return context.call(() -> Loop.inBatches(LongStream.range(0, pieces).iterator(), PARALLEL_REMOVALS, remove));
     }
 
     /** A pool that was deleted must not stop the collection of other garbage. */
-    @SuppressWarnings("NullAway") // the only value of Void
     private static CompletableFuture<Void> doneIfGone(Throwable error) {
         StoreException failure = StoreFailure.of(error);
         return failure instanceof StoreException.Missing || failure instanceof MissingPool
-                ? CompletableFuture.completedFuture(null)
+                ? CompletableFuture.allOf()
                 : CompletableFuture.failedFuture(failure);
     }
 }

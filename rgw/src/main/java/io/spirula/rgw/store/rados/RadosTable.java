@@ -74,8 +74,7 @@ record RadosTable(StoreContext context, Supplier<ShardMap> map) implements Table
             Section section, Bytes fromRow, Bytes fromColumn, @Nullable Bytes lastRow, int max) {
         return context.call(() -> {
             ShardMap shards = map.get();
-            Map<Section, Long> sizes = shards.entryBytes();
-            TableScan scan = new TableScan(section, fromRow, fromColumn, max, sizes.get(section));
+            TableScan scan = new TableScan(section, fromRow, fromColumn, max, shards.entryBytes.get(section));
             Bytes prefix = lastRow != null && fromRow.equals(lastRow)
                     ? OmapKeys.of(fromRow, new Cell(section))
                     : scan.prefix();
@@ -89,7 +88,7 @@ record RadosTable(StoreContext context, Supplier<ShardMap> map) implements Table
                                 : Optional.empty();
                     });
             return Loop.whileTrue(() -> onShard(shards, scan.row(), read)).thenApply(v -> {
-                sizes.put(section, scan.entryBytes());
+                shards.entryBytes.put(section, scan.entryBytes());
                 Page page = scan.result();
                 return lastRow != null && hasPassed.getAsBoolean()
                         ? new Page(page.entries(), false).upTo(lastRow)
@@ -104,7 +103,7 @@ record RadosTable(StoreContext context, Supplier<ShardMap> map) implements Table
             ShardMap shards = map.get();
             Commit commit = new Commit(change);
             return onShard(shards, change.row(), shard -> {
-                ShardState state = shard.state();
+                ShardState state = shard.state;
                 return state != null && state.accepts(commit)
                         ? shard.writer(context, shards).write(commit)
                         : context.care().refresh(shards, shard).thenApply(now -> {

@@ -7,7 +7,10 @@ import org.jspecify.annotations.Nullable;
 final class Shard {
     final Bytes row;
     final Bytes object;
-    private @Nullable ShardState state;
+    /** The state that was seen last, or is presumed. */
+    @Nullable
+    ShardState state;
+
     private @Nullable ShardWriter writer;
 
     /** The weight that this gateway may still add before it must look at the shard's total weight. */
@@ -29,15 +32,6 @@ final class Shard {
 
     ShardState.Link link() {
         return new ShardState.Link(row, object);
-    }
-
-    @Nullable
-    ShardState state() {
-        return state;
-    }
-
-    void setState(ShardState now) {
-        state = now;
     }
 
     ShardWriter writer(StoreContext context, ShardMap shards) {

@@ -51,7 +51,7 @@ final class ShardCare {
         if (state.phase() == Phase.DROPPED) {
             throw new StoreException.Missing("table '" + shards.table + "' is being removed");
         }
-        shard.setState(state);
+        shard.state = state;
         if (state.isTransient() && !shard.busy && !closed) {
             shard.busy = true;
             watch(shards, shard, state).whenComplete((done, error) -> {
@@ -200,11 +200,13 @@ final class ShardCare {
                 return Steps.done(false);
             }
             return objects.state(upper.object()).thenCompose(upperState -> {
-                ShardWeight weight = new ShardWeight(objects, limit);
+                EntryReader first = EntryReader.ofEntries(objects, lower.object, state, Bytes.EMPTY);
+                EntryReader second = EntryReader.ofEntries(objects, upper.object(), upperState, Bytes.EMPTY);
                 return Steps.take(
                         () -> Steps.done(upperState.phase() == Phase.OPEN),
-                        () -> weight.add(lower.object, state),
-                        () -> weight.add(upper.object(), upperState),
+                        () -> first.roomBelow(limit)
+                                .thenCompose(second::roomBelow)
+                                .thenApply(room -> room > 0),
                         () -> new ShardMerge(random, shards, lower).merge(state, upper, upperState));
             });
         });

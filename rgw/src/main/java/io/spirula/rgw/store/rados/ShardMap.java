@@ -28,7 +28,7 @@ final class ShardMap {
     private final Map<Bytes, Bytes> unlisted = new HashMap<>();
 
     /** The average sizes of entries in the last pages. */
-    private final Map<Section, Long> entryBytes = new EnumMap<>(Section.class);
+    final Map<Section, Long> entryBytes = new EnumMap<>(Section.class);
 
     ShardMap(String table, ShardObjects objects, RandomGenerator random, long shardBytes) {
         this.table = table;
@@ -50,10 +50,6 @@ final class ShardMap {
 
     ShardObjects objects() {
         return objects;
-    }
-
-    Map<Section, Long> entryBytes() {
-        return entryBytes;
     }
 
     /** Forgets everything, because the table was dropped and perhaps created again. */
@@ -82,7 +78,7 @@ final class ShardMap {
     Shard find(Bytes row) {
         while (true) {
             Shard shard = shards.floorEntry(row).getValue();
-            ShardState state = shard.state();
+            ShardState state = shard.state;
             if (state == null || state.next() == null || state.covers(row)) {
                 return shard;
             }
@@ -128,7 +124,7 @@ final class ShardMap {
         Map<Bytes, Bytes> found = new HashMap<>(unlisted);
         unlisted.clear();
         return objects.listAll(first().object, OmapKeys.SHARDS, page -> {
-                    first().setState(page.state());
+                    first().state = page.state();
                     page.pairs().forEach(pair -> {
                         Bytes key = pair.getKey().compact();
                         Bytes object = pair.getValue();
@@ -146,14 +142,13 @@ final class ShardMap {
      * Adds shards to the list. Does nothing if the first shard's state has changed, for the table may be another one;
      * then a gateway that finds the shards later adds them.
      */
-    @SuppressWarnings("NullAway") // the only value of Void
     private CompletableFuture<Void> register(Map<Bytes, Bytes> found) {
-        ShardState state = first().state();
+        ShardState state = first().state;
         if (found.isEmpty() || state == null || state.next() == null) {
-            return CompletableFuture.completedFuture(null);
+            return CompletableFuture.allOf();
         }
         Map<Bytes, Bytes> entries = new HashMap<>();
         found.forEach((row, object) -> entries.put(Bytes.concat(List.of(OmapKeys.SHARDS, row)), object));
-        return objects.write(first().object, ShardWrite.of(state).put(entries)).thenApply(done -> null);
+        return objects.write(first().object, ShardWrite.of(state).put(entries)).thenAccept(done -> {});
     }
 }

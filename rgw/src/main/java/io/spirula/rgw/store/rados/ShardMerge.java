@@ -22,19 +22,11 @@ import java.util.random.RandomGenerator;
  * can do so at the same time. A shard that is MERGING can become OPEN again at any time. Then it never has the same
  * name again, so the merge is over, and the lower shard returns to its old state.
  */
-final class ShardMerge {
+record ShardMerge(RandomGenerator random, ShardMap shards, ShardObjects objects, Shard lower) {
     private static final List<Bytes> MERGED = List.of(OmapKeys.MERGED_STATE, OmapKeys.MERGED_TALLY);
 
-    private final ShardObjects objects;
-    private final RandomGenerator random;
-    private final ShardMap shards;
-    private final Shard lower;
-
     ShardMerge(RandomGenerator random, ShardMap shards, Shard lower) {
-        objects = shards.objects();
-        this.random = random;
-        this.shards = shards;
-        this.lower = lower;
+        this(random, shards, shards.objects(), lower);
     }
 
     /**
@@ -119,7 +111,7 @@ final class ShardMerge {
     private CompletableFuture<Boolean> become(ShardState to, ShardWrite write) {
         return objects.write(lower.object, write).thenApply(done -> {
             if (done) {
-                lower.setState(to);
+                lower.state = to;
             }
             return done;
         });

@@ -27,7 +27,7 @@ import java.util.random.RandomGenerator;
  * step is a conditional write of one object with the same result for all, so any gateway can go on where another one
  * has stopped, and several can do so at the same time.
  */
-final class ShardSplit {
+record ShardSplit(RandomGenerator random, ShardMap shards, ShardObjects objects, Shard shard) {
     /** The number of rows among which the middle one is chosen. */
     private static final int SAMPLES = 256;
 
@@ -36,16 +36,8 @@ final class ShardSplit {
     /** The key of a tally in the new shard that has the weight of the entries copied in the first two phases. */
     private static final Bytes COPIED = Bytes.of("\0ccopied");
 
-    private final ShardObjects objects;
-    private final RandomGenerator random;
-    private final ShardMap shards;
-    private final Shard shard;
-
     ShardSplit(RandomGenerator random, ShardMap shards, Shard shard) {
-        objects = shards.objects();
-        this.random = random;
-        this.shards = shards;
-        this.shard = shard;
+        this(random, shards, shards.objects(), shard);
     }
 
     /**
@@ -84,8 +76,8 @@ final class ShardSplit {
 
     private CompletableFuture<Boolean> become(ShardState from, ShardState to, ShardWrite write) {
         return objects.write(shard.object, write).thenApply(done -> {
-            if (done && from.equals(shard.state())) {
-                shard.setState(to);
+            if (done && from.equals(shard.state)) {
+                shard.state = to;
             }
             return done;
         });

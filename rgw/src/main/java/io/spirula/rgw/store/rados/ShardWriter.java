@@ -63,7 +63,7 @@ final class ShardWriter {
     }
 
     private void next() {
-        ShardState state = shard.state();
+        ShardState state = shard.state;
         if (isWriting || state == null) {
             return;
         }

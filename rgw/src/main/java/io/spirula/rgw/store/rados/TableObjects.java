@@ -14,17 +14,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
 /** Creates and removes the objects of whole tables. */
-final class TableObjects {
+record TableObjects(ShardObjects objects, Bytes first) {
     private static final Map<Bytes, Bytes> IS_NEW = Map.of(OmapKeys.STATE, ShardState.INITIAL.encode());
 
     private static final ShardState REMOVED = new ShardState(Phase.DROPPED, null, null);
 
-    private final ShardObjects objects;
-    private final Bytes first;
-
     TableObjects(ShardObjects objects, String table) {
-        this.objects = objects;
-        first = ShardMap.firstObject(table);
+        this(objects, ShardMap.firstObject(table));
     }
 
     /** Creates the table, after the rest of an older one was removed that is only half dropped. */

@@ -3,13 +3,11 @@ package io.spirula.rgw.store.rados;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.rgw.store.StoreException;
 import io.spirula.rgw.stream.Loop;
-import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.Iterator;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 
 /** Adds up the tallies of all shards of a table. */
 final class TableTally {
@@ -29,18 +27,10 @@ final class TableTally {
 
     /** Returns nothing if it must be tried again, because a shard was merged into another one. */
     CompletableFuture<Optional<Tally>> read() {
-        Iterator<Shard> known = shards.all().iterator();
-        return Loop.whileTrue(() -> {
-                    List<CompletableFuture<?>> reads = new ArrayList<>();
-                    while (known.hasNext() && reads.size() < PARALLEL_READS) {
-                        reads.add(read(known.next())
-                                .thenApply(sum -> true)
-                                .exceptionallyCompose(StoreFailure.ifMissing(() -> Steps.done(false))));
-                    }
-                    return CompletableFuture.allOf(reads.toArray(CompletableFuture[]::new))
-                            .thenApply(v -> known.hasNext());
-                })
-                .thenCompose(v -> inOrder());
+        Function<Shard, CompletableFuture<?>> read = shard -> read(shard)
+                .thenApply(sum -> true)
+                .exceptionallyCompose(StoreFailure.ifMissing(() -> Steps.done(false)));
+        return Loop.inBatches(shards.all().iterator(), PARALLEL_READS, read).thenCompose(v -> inOrder());
     }
 
     private CompletableFuture<TallyReader.Sum> read(Shard shard) {

@@ -26,10 +26,7 @@ record TallyReader(ShardObjects objects, RandomGenerator random) {
                     page.pairs().forEach(pair -> found.put(pair.getKey(), pair.getValue()));
                 })
                 .thenCompose(v -> {
-                    Tally sum = Tally.ZERO;
-                    for (Bytes stored : found.values()) {
-                        sum = sum.plus(Tally.decode(stored));
-                    }
+                    Tally sum = found.values().stream().map(Tally::decode).reduce(Tally.ZERO, Tally::plus);
                     Sum result = new Sum(state[0], sum);
                     return found.size() < MANY_TALLIES || state[0].phase() != ShardState.Phase.OPEN
                             ? CompletableFuture.completedFuture(result)
