@@ -9,13 +9,9 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /** Creates, shows and removes IAM accounts, with the options and the document of Ceph 19. */
-public final class AccountAdmin {
-    private final ObjectGateway gateway;
-    private final Accounts accounts;
-
+public record AccountAdmin(ObjectGateway gateway, Accounts accounts) {
     public AccountAdmin(ObjectGateway gateway) {
-        this.gateway = gateway;
-        this.accounts = new Accounts(gateway);
+        this(gateway, new Accounts(gateway));
     }
 
     /** Creates an account. Its ID is drawn and is also its name, unless the parameters name them. */

@@ -30,22 +30,15 @@ public record BucketAdmin(ObjectGateway gateway) {
         });
     }
 
-    private CompletableFuture<Bucket> find(Parameters parameters) {
-        String message = NOT_FOUND + ": failed to fetch bucket info for bucket=" + parameters.text("bucket");
-        return find(parameters, AdminError.NO_SUCH_ENTRY.exception(message));
-    }
-
     /** Passes buckets to {@code visitor} one after the other: those of the parameter uid, or all. */
     public CompletableFuture<Void> each(Parameters parameters, Function<Bucket, CompletableFuture<Void>> visitor) {
         String id = parameters.user();
         return id.isEmpty()
                 ? gateway.buckets().each(visitor)
-                : gateway.users().find(id).thenCompose(user -> {
-                    if (user == null) {
-                        throw AdminError.NO_SUCH_USER.exception("could not find user: " + id);
-                    }
-                    return gateway.buckets().each(user, visitor);
-                });
+                : gateway.users()
+                        .find(id)
+                        .thenApply(user -> AdminError.NO_SUCH_USER.throwIfNull(user, "could not find user: %s", id))
+                        .thenCompose(user -> gateway.buckets().each(user, visitor));
     }
 
     /** Returns a bucket's name as administrators write it. */
@@ -82,7 +75,8 @@ public record BucketAdmin(ObjectGateway gateway) {
     /** Gives a bucket to a user, and another name if the parameter bucket-new-name is there. */
     public CompletableFuture<Bucket> link(Parameters parameters) {
         AdminError.INVALID.throwIf(parameters.user().isEmpty(), "(22) Invalid argument: empty user id");
-        return find(parameters)
+        String message = NOT_FOUND + ": failed to fetch bucket info for bucket=" + parameters.text("bucket");
+        return find(parameters, AdminError.NO_SUCH_ENTRY.exception(message))
                 .thenCompose(bucket -> gateway.users().find(parameters.user()).thenCompose(user -> {
                     if (user == null) {
                         throw AdminError.NO_SUCH_ENTRY.exception(NOT_FOUND + ": failed to fetch user info");
@@ -137,9 +131,7 @@ public record BucketAdmin(ObjectGateway gateway) {
         return find(parameters, missing)
                 .thenCompose(bucket -> gateway.objects(bucket)
                         .delete(Bytes.of(parameters.text("object")), null, bucket.owner(), version -> {
-                            if (version == null) {
-                                throw missing;
-                            }
+                            AdminError.NO_SUCH_ENTRY.throwIf(version == null, NOT_FOUND);
                         })
                         .thenAccept(x -> {}));
     }

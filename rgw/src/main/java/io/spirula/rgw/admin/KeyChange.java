@@ -51,20 +51,16 @@ record KeyChange(ObjectGateway gateway, Parameters parameters) {
     User remove(User user) {
         if (isSwift()) {
             String setting = UserSettings.SWIFT_KEY + parameters.subuser();
-            if (!user.settings().containsKey(setting)) {
-                throw missing();
-            }
+            requireFound(user.settings().containsKey(setting));
             return user.withSetting(setting, null);
         }
         List<AccessKey> keys = new ArrayList<>(user.keys());
-        if (!keys.removeIf(key -> key.accessKey().equals(accessKey()))) {
-            throw missing();
-        }
+        requireFound(keys.removeIf(key -> key.accessKey().equals(accessKey())));
         return user.withKeys(keys);
     }
 
-    private static AdminException missing() {
-        return AdminError.INVALID_ACCESS_KEY.exception("unable to remove access key, unable to find access key");
+    private static void requireFound(boolean found) {
+        AdminError.INVALID_ACCESS_KEY.throwUnless(found, "unable to remove access key, unable to find access key");
     }
 
     private String random(int characters) {

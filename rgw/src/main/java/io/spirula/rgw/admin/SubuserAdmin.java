@@ -25,17 +25,13 @@ public record SubuserAdmin(ObjectGateway gateway, UserAdmin users) {
         };
     }
 
-    private static AdminException noUser() {
-        return AdminError.USER_NOT_LOADED.exception("unable to parse request, user info was not populated");
-    }
-
     /** Creates a subuser with a key, which is one for Swift unless the parameter key-type says s3. */
     public CompletableFuture<User> create(Parameters parameters) {
         String setting = setting(parameters);
         String access = access(parameters);
         String type = parameters.text("key-type").equals("s3") ? "s3" : "swift";
         KeyChange key = new KeyChange(gateway, parameters.with("key-type", type).with("gen-secret", ""));
-        return users.edit(parameters.user(), noUser(), user -> {
+        return users.edit(parameters.user(), UserAdmin.notLoaded(), user -> {
             User changed = user.settings().containsKey(setting)
                     ? user
                     : user.withSetting(setting, access == null ? "<none>" : access);
@@ -47,7 +43,7 @@ public record SubuserAdmin(ObjectGateway gateway, UserAdmin users) {
         String setting = setting(parameters);
         String access = access(parameters);
         KeyChange key = new KeyChange(gateway, parameters);
-        return users.edit(parameters.user(), noUser(), user -> {
+        return users.edit(parameters.user(), UserAdmin.notLoaded(), user -> {
             if (!user.settings().containsKey(setting)) {
                 throw AdminError.NO_SUCH_SUBUSER.exception("unable to modify subuser, subuser does not exist");
             }
@@ -59,7 +55,7 @@ public record SubuserAdmin(ObjectGateway gateway, UserAdmin users) {
     /** Removes a subuser with its keys. */
     public CompletableFuture<User> remove(Parameters parameters) {
         String setting = setting(parameters);
-        return users.edit(parameters.user(), noUser(), user -> {
+        return users.edit(parameters.user(), UserAdmin.notLoaded(), user -> {
             if (!user.settings().containsKey(setting)) {
                 throw AdminError.NO_SUCH_SUBUSER.exception(
                         "unable to remove subuser, subuser not found: " + parameters.subuser());

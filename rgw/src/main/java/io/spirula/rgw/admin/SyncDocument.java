@@ -25,11 +25,9 @@ public final class SyncDocument {
                 .put("metadata_complete_ms", status.metadataMs())
                 .openArray("problems");
         status.problems().forEach((task, problem) -> out.put("problem", "cannot " + task + ": " + problem));
-        out.close().openArray("zones");
-        for (SyncStatus.Peer peer : status.peers()) {
+        out.close().objects("zones", "zone", status.peers(), peer -> {
             Backlog backlog = peer.backlog();
-            out.openObject("zone")
-                    .put("name", period.nameOf(peer.zone()))
+            out.put("name", period.nameOf(peer.zone()))
                     .put("problem", peer.problem())
                     .put("period_problem", peer.periodProblem())
                     .put("delay", peer.delay())
@@ -39,17 +37,12 @@ public final class SyncDocument {
                     .put("behind_seconds", backlog.behindSeconds())
                     .put("pending_changes", backlog.changes())
                     .put("pending_bytes", backlog.bytes())
-                    .put("full_sync_buckets", backlog.uncompared())
-                    .openArray("buckets");
-            backlog.buckets()
-                    .forEach(bucket -> out.openObject("bucket")
-                            .put("bucket", bucket.bucket())
-                            .put("pending_changes", bucket.changes())
-                            .put("oldest_ms", bucket.oldestMs())
-                            .put("problem", bucket.problem())
-                            .close());
-            out.close().close();
-        }
-        return out.close().close();
+                    .put("full_sync_buckets", backlog.uncompared());
+            out.objects("buckets", "bucket", backlog.buckets(), bucket -> {
+                out.put("bucket", bucket.bucket()).put("pending_changes", bucket.changes());
+                out.put("oldest_ms", bucket.oldestMs()).put("problem", bucket.problem());
+            });
+        });
+        return out.close();
     }
 }

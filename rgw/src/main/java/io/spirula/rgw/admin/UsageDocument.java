@@ -32,13 +32,11 @@ public record UsageDocument(UsageFilter filter, Set<String> categories, boolean 
                     }
                     user[0] = entry.user();
                     SortedMap<String, Traffic> sum = sums.computeIfAbsent(entry.user(), x -> new TreeMap<>());
-                    entry.categories().forEach((category, traffic) -> {
-                        if (isShown(category)) {
-                            sum.merge(category, traffic, Traffic::plus);
-                        }
-                    });
+                    SortedMap<String, Traffic> shown = new TreeMap<>(entry.categories());
+                    shown.keySet().removeIf(name -> !categories.isEmpty() && !categories.contains(name));
+                    shown.forEach((category, traffic) -> sum.merge(category, traffic, Traffic::plus));
                     if (entries) {
-                        write(entry, out);
+                        write(entry, shown, out);
                     }
                 })
                 .thenAccept(x -> {
@@ -47,15 +45,11 @@ public record UsageDocument(UsageFilter filter, Set<String> categories, boolean 
                         out.close();
                     }
                     if (summary) {
-                        out.openArray("summary");
-                        sums.forEach((id, sum) -> {
-                            out.openObject("user").put("user", id);
-                            categories(sum, out);
-                            out.openObject("total");
-                            counts(sum.values().stream().reduce(Traffic.NONE, Traffic::plus), out);
-                            out.close().close();
+                        out.objects("summary", "user", sums.entrySet(), sum -> {
+                            categories(sum.getValue(), out.put("user", sum.getKey()));
+                            Traffic total = sum.getValue().values().stream().reduce(Traffic.NONE, Traffic::plus);
+                            out.object("total", () -> counts(total, out));
                         });
-                        out.close();
                     }
                     out.close();
                 });
@@ -67,30 +61,18 @@ public record UsageDocument(UsageFilter filter, Set<String> categories, boolean 
         }
     }
 
-    private boolean isShown(String category) {
-        return categories.isEmpty() || categories.contains(category);
-    }
-
-    private void write(UsageEntry entry, Formatter out) {
+    private static void write(UsageEntry entry, SortedMap<String, Traffic> shown, Formatter out) {
         out.openObject("bucket")
                 .put("bucket", entry.bucket())
                 .put("time", Times.utc(entry.hour()))
                 .put("epoch", entry.hour().getEpochSecond())
                 .put("owner", entry.user());
-        categories(entry.categories(), out);
+        categories(shown, out);
         out.close();
     }
 
-    private void categories(SortedMap<String, Traffic> all, Formatter out) {
-        out.openArray("categories");
-        all.forEach((category, traffic) -> {
-            if (isShown(category)) {
-                out.openObject("entry").put("category", category);
-                counts(traffic, out);
-                out.close();
-            }
-        });
-        out.close();
+    private static void categories(SortedMap<String, Traffic> all, Formatter out) {
+        out.objects("categories", "entry", all.entrySet(), e -> counts(e.getValue(), out.put("category", e.getKey())));
     }
 
     private static void counts(Traffic traffic, Formatter out) {

@@ -38,6 +38,13 @@ public record UserAdmin(ObjectGateway gateway, UserDefaults defaults) {
                     quota(config, "rgw_bucket_default_quota_max_"));
         }
 
+        User newUser(String id, String displayName) {
+            return new User(id, displayName)
+                    .withMaxBuckets(maxBuckets)
+                    .withSetting(Quota.OF_USER, userQuota.enabled() ? userQuota.text() : null)
+                    .withSetting(Quota.OF_BUCKET, bucketQuota.enabled() ? bucketQuota.text() : null);
+        }
+
         private static Quota quota(Config config, String options) {
             long size = config.integer(options + "size", -1);
             long objects = config.integer(options + "objects", -1);
@@ -71,15 +78,8 @@ public record UserAdmin(ObjectGateway gateway, UserDefaults defaults) {
             if (existing != null) {
                 throw AdminError.USER_EXISTS.exception("unable to parse parameters, user: " + id + " exists");
             }
-            User draft = new User(id, parameters.text("display-name")).withMaxBuckets(defaults.maxBuckets());
-            if (defaults.userQuota().enabled()) {
-                draft = draft.withSetting(Quota.OF_USER, defaults.userQuota().text());
-            }
-            if (defaults.bucketQuota().enabled()) {
-                draft = draft.withSetting(
-                        Quota.OF_BUCKET, defaults.bucketQuota().text());
-            }
-            User user = apply(draft, parameters, "unable to create user");
+            User user =
+                    apply(defaults.newUser(id, parameters.text("display-name")), parameters, "unable to create user");
             KeyChange wanted =
                     key.isWanted() ? key : new KeyChange(gateway, new Parameters(Map.of("gen-access-key", "")));
             User complete = during("unable to create user, unable to create access key", wanted::add, user);
@@ -119,12 +119,8 @@ public record UserAdmin(ObjectGateway gateway, UserDefaults defaults) {
         if (parameters.has("email")) {
             changed = changed.withEmail(parameters.text("email").toLowerCase(Locale.ROOT));
         }
-        if (parameters.has("max-buckets")) {
-            changed = changed.withMaxBuckets((int) parameters.number("max-buckets", 0));
-        }
-        if (parameters.has("suspended")) {
-            changed = changed.withSuspended(parameters.isOn("suspended"));
-        }
+        changed = changed.withMaxBuckets((int) parameters.number("max-buckets", user.maxBuckets()));
+        changed = changed.withSuspended(parameters.isOn("suspended", user.suspended()));
         if (parameters.has("op-mask")) {
             changed = changed.withSetting(
                     UserSettings.OPERATIONS,
@@ -182,9 +178,7 @@ public record UserAdmin(ObjectGateway gateway, UserDefaults defaults) {
     }
 
     private static void refuseOther(@Nullable User found, User own, AdminError error, String message) {
-        if (found != null && !found.id().equals(own.id())) {
-            throw new AdminException(error, message);
-        }
+        error.throwIf(found != null && !found.id().equals(own.id()), message);
     }
 
     public CompletableFuture<User> modify(Parameters parameters) {
@@ -242,30 +236,27 @@ public record UserAdmin(ObjectGateway gateway, UserDefaults defaults) {
 
     public CompletableFuture<User> addKey(Parameters parameters) {
         KeyChange key = new KeyChange(gateway, parameters);
-        if (!key.isWanted() && !key.isSwift()) {
-            throw AdminError.INVALID_ACCESS_KEY.exception("unable to parse request, empty access key");
-        }
-        return edit(parameters.user(), notLoaded("unable to parse request, " + NOT_LOADED), key::add);
+        return changeKey(parameters, key.isWanted() || key.isSwift(), key::add);
     }
 
     public CompletableFuture<User> removeKey(Parameters parameters) {
         KeyChange key = new KeyChange(gateway, parameters);
-        if (!parameters.has("access-key") && !key.isSwift()) {
-            throw AdminError.INVALID_ACCESS_KEY.exception("unable to parse request, empty access key");
-        }
-        return edit(parameters.user(), notLoaded("unable to parse request, " + NOT_LOADED), key::remove);
+        return changeKey(parameters, parameters.has("access-key") || key.isSwift(), key::remove);
     }
 
-    private static AdminException notLoaded(String message) {
-        return AdminError.USER_NOT_LOADED.exception(message);
+    private CompletableFuture<User> changeKey(Parameters parameters, boolean namesKey, UnaryOperator<User> change) {
+        AdminError.INVALID_ACCESS_KEY.throwUnless(namesKey, "unable to parse request, empty access key");
+        return edit(parameters.user(), notLoaded(), change);
+    }
+
+    static AdminException notLoaded() {
+        return AdminError.USER_NOT_LOADED.exception("unable to parse request, " + NOT_LOADED);
     }
 
     public CompletableFuture<User> changeCapabilities(Parameters parameters, boolean add) {
         AdminError.INVALID_CAPABILITY.throwIf(parameters.text("caps").isEmpty(), "empty user caps");
-        return edit(
-                parameters.user(),
-                notLoaded(NOT_LOADED),
-                user -> Capabilities.change(user, parameters.text("caps"), add));
+        AdminException missing = AdminError.USER_NOT_LOADED.exception(NOT_LOADED);
+        return edit(parameters.user(), missing, user -> Capabilities.change(user, parameters.text("caps"), add));
     }
 
     /** Changes a user's quota. The setting is {@link Quota#OF_USER} or {@link Quota#OF_BUCKET}. */

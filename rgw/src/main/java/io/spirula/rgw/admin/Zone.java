@@ -131,15 +131,11 @@ public final class Zone {
         empty(out, "sync_status");
         out.openObject("period_map").put("id", period.id()).openArray("zonegroups");
         period.groups().forEach(group -> group(out, Placement.of(global), period, group));
-        out.close().openArray("short_zone_ids");
-        for (Period.Member zone : period.zones()) {
+        out.close().objects("short_zone_ids", "entry", period.zones(), zone -> {
             long shortId = new Decoder(ChecksumAlgorithm.MD5.of(Bytes.of(zone.id()))).u32();
-            out.openObject("entry")
-                    .put("key", zone.id())
-                    .put("val", Math.max(1, shortId))
-                    .close();
-        }
-        out.close().close().put("master_zonegroup", period.masterGroupId()).put("master_zone", period.master());
+            out.put("key", zone.id()).put("val", Math.max(1, shortId));
+        });
+        out.close().put("master_zonegroup", period.masterGroupId()).put("master_zone", period.master());
         out.openObject("period_config");
         new UserDocument(out).quota("bucket_quota", Quota.of(global.get(Quota.OF_BUCKET)));
         new UserDocument(out).quota("user_quota", Quota.of(global.get(Quota.OF_USER)));
@@ -164,25 +160,18 @@ public final class Zone {
                     .filter(flow -> flow.symmetrical() == symmetrical)
                     .toList();
             if (!flows.isEmpty()) {
-                out.openArray(symmetrical ? "symmetrical" : "directional");
-                flows.forEach(flow -> flow(out, flow, period));
-                out.close();
+                out.objects(
+                        symmetrical ? "symmetrical" : "directional", "flow", flows, flow -> flow(out, flow, period));
             }
         }
-        out.close().openArray("pipes");
-        for (SyncPolicy.Pipe pipe : group.pipes()) {
-            out.openObject("pipe").put("id", pipe.id());
-            texts(out.openObject("source").put("bucket", pipe.bucket()), "zones", names(pipe.sources(), period));
-            texts(
-                    out.close().openObject("dest").put("bucket", pipe.destBucket()),
-                    "zones",
-                    names(pipe.destinations(), period));
+        out.close().objects("pipes", "pipe", group.pipes(), pipe -> {
+            out.put("id", pipe.id()).openObject("source").put("bucket", pipe.bucket());
+            texts(out, "zones", names(pipe.sources(), period));
+            out.close().openObject("dest").put("bucket", pipe.destBucket());
+            texts(out, "zones", names(pipe.destinations(), period));
             pipeParameters(out.close(), pipe);
-            out.close();
-        }
-        out.close()
-                .put("status", group.status().name().toLowerCase(Locale.ROOT))
-                .close();
+        });
+        out.put("status", group.status().name().toLowerCase(Locale.ROOT)).close();
     }
 
     public static void pipeParameters(Formatter out, SyncPolicy.Pipe pipe) {
@@ -199,14 +188,12 @@ public final class Zone {
     }
 
     private static void flow(Formatter out, SyncPolicy.Flow flow, Period period) {
-        out.openObject("flow");
         if (flow.symmetrical()) {
             texts(out.put("id", flow.id()), "zones", names(flow.zones(), period));
         } else {
             out.put("source_zone", period.nameOf(flow.zones().getFirst()))
                     .put("dest_zone", period.nameOf(flow.zones().getLast()));
         }
-        out.close();
     }
 
     private static List<String> names(List<String> zones, Period period) {
@@ -214,9 +201,7 @@ public final class Zone {
     }
 
     private static void texts(Formatter out, String name, List<String> texts) {
-        out.openArray(name);
-        texts.forEach(text -> out.put("entry", text));
-        out.close();
+        out.array(name, () -> texts.forEach(text -> out.put("entry", text)));
     }
 
     private static Map<String, String> pools(Placement placement) {

@@ -28,7 +28,7 @@ record Endpoint(
      * Throws ConfigException with a message for the user.
      */
     static List<Endpoint> parse(String option) {
-        List<InetSocketAddress> plain = new ArrayList<>();
+        List<Endpoint> all = new ArrayList<>();
         List<InetSocketAddress> secure = new ArrayList<>();
         File certificates = null;
         File key = null;
@@ -37,8 +37,8 @@ record Endpoint(
             String name = equals < 0 ? word : word.substring(0, equals);
             String value = equals < 0 ? "" : word.substring(equals + 1);
             switch (name) {
-                case "port" -> plain.add(new InetSocketAddress(port(value, option)));
-                case "endpoint" -> plain.add(address(value, HTTP, option));
+                case "port" -> all.add(new Endpoint(new InetSocketAddress(port(value, option)), null, null));
+                case "endpoint" -> all.add(new Endpoint(address(value, HTTP, option), null, null));
                 case "ssl_port" -> secure.add(new InetSocketAddress(port(value, option)));
                 case "ssl_endpoint" -> secure.add(address(value, HTTPS, option));
                 case "ssl_certificate" -> certificates = new File(value);
@@ -51,10 +51,6 @@ record Endpoint(
         }
         if (secure.isEmpty() && certificates != null) {
             LOG.warn("rgw_frontends: there is no TLS, because ssl_certificate needs ssl_port= or ssl_endpoint=");
-        }
-        List<Endpoint> all = new ArrayList<>();
-        for (InetSocketAddress address : plain) {
-            all.add(new Endpoint(address, null, null));
         }
         for (InetSocketAddress address : secure) {
             all.add(new Endpoint(address, certificates, key == null ? certificates : key));

@@ -74,13 +74,8 @@ record SyncMetrics(MetricsText out, Site site, SyncStatus status, String instanc
             List<SyncStatus.Peer> peers, String name, String help, ToDoubleFunction<SyncStatus.Peer> value) {
         out.family("ceph_rgw_sync_" + name, MetricType.GAUGE, help);
         for (SyncStatus.Peer peer : peers) {
-            out.sample(
-                    Labels.of(
-                            "instance_id",
-                            instance,
-                            "dest_zone",
-                            site.membership().period().nameOf(peer.zone())),
-                    value.applyAsDouble(peer));
+            String zone = site.membership().period().nameOf(peer.zone());
+            out.sample(Labels.of("instance_id", instance, "dest_zone", zone), value.applyAsDouble(peer));
         }
     }
 }

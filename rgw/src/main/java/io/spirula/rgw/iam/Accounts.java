@@ -87,9 +87,7 @@ public record Accounts(ObjectGateway gateway) {
      */
     public CompletableFuture<Void> remove(String id) {
         return find(id).thenCompose(account -> {
-            if (account == null) {
-                throw S3Error.NO_SUCH_ENTITY.exception();
-            }
+            S3Error.NO_SUCH_ENTITY.throwIf(account == null);
             return gateway.users()
                     .members(id)
                     .thenAccept(Accounts::requireNone)

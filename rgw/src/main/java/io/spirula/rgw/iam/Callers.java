@@ -41,10 +41,8 @@ public final class Callers {
     }
 
     private CompletableFuture<User> user(String id) {
-        return gateway.users().find(id).thenApply(user -> {
-            if (user == null) {
-                throw S3Error.INVALID_ACCESS_KEY_ID.exception();
-            }
+        return gateway.users().find(id).thenApply(found -> {
+            User user = S3Error.INVALID_ACCESS_KEY_ID.throwIfNull(found);
             S3Error.USER_SUSPENDED.throwIf(user.suspended());
             return user;
         });
@@ -71,10 +69,8 @@ public final class Callers {
     }
 
     private CompletableFuture<Caller> ofRole(User user, Session.AssumedRole assumed) {
-        return Records.roles(gateway).find(assumed.id()).thenCompose(role -> {
-            if (role == null) {
-                throw S3Error.INVALID_ACCESS_KEY_ID.exception();
-            }
+        return Records.roles(gateway).find(assumed.id()).thenCompose(found -> {
+            Role role = S3Error.INVALID_ACCESS_KEY_ID.throwIfNull(found);
             String tenant = role.account() == null ? role.tenant() : null;
             Identity identity = new Identity.RoleSession(
                     role.tenant(), role.account(), role.path(), role.name(), assumed.session());

@@ -2,6 +2,7 @@ package io.spirula.rgw.iam;
 
 import io.spirula.rgw.policy.Arn;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * A provider of OpenID Connect that an account or a tenant trusts.
@@ -26,8 +27,14 @@ public record IdentityProvider(
         return Arn.ofIam(owner, "oidc-provider" + key().substring(owner.length()));
     }
 
-    public IdentityProvider withClientIds(List<String> other) {
-        return new IdentityProvider(id, owner, url, createdMs, other, thumbprints);
+    public IdentityProvider withClient(String client) {
+        Stream<String> all = Stream.concat(clientIds.stream(), Stream.of(client));
+        return new IdentityProvider(id, owner, url, createdMs, all.distinct().toList(), thumbprints);
+    }
+
+    public IdentityProvider withoutClient(String client) {
+        Stream<String> rest = clientIds.stream().filter(other -> !other.equals(client));
+        return new IdentityProvider(id, owner, url, createdMs, rest.toList(), thumbprints);
     }
 
     public IdentityProvider withThumbprints(List<String> other) {

@@ -58,7 +58,7 @@ public record Records<T extends Records.Entity>(Settings settings, String kind, 
 
     /** Returns the entities with these ids, and skips missing entities. */
     public CompletableFuture<List<T>> findAll(List<String> ids) {
-        return ids.isEmpty()
+        return ids.isEmpty() // as the groups of most users, which each request needs
                 ? CompletableFuture.completedFuture(List.of())
                 : settings.findAll(kind, ids.stream().map(id -> ID + id).toList())
                         .thenApply(texts -> texts.stream()
@@ -113,10 +113,8 @@ public record Records<T extends Records.Entity>(Settings settings, String kind, 
     }
 
     private CompletableFuture<T> update(String id, UnaryOperator<T> edit, String refused) {
-        return settings.find(kind, ID + id).thenCompose(text -> {
-            if (text == null) {
-                throw S3Error.NO_SUCH_ENTITY.exception();
-            }
+        return settings.find(kind, ID + id).thenCompose(found -> {
+            String text = S3Error.NO_SUCH_ENTITY.throwIfNull(found);
             if (text.equals(refused)) { // It did not change, so the new key must be taken.
                 throw S3Error.ENTITY_ALREADY_EXISTS.exception();
             }

@@ -6,11 +6,13 @@ import io.spirula.rgw.admin.Metadata;
 import io.spirula.rgw.admin.Parameters;
 import io.spirula.rgw.admin.UserAdmin;
 import io.spirula.rgw.admin.UserDocument;
+import io.spirula.rgw.gateway.Usage;
 import io.spirula.rgw.gateway.User;
 import io.spirula.rgw.gateway.UserSettings;
 import io.spirula.rgw.message.Response;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /** Users, their keys, subusers, capabilities and quotas. */
 record UserApi(AdminCall call) {
@@ -27,8 +29,8 @@ record UserApi(AdminCall call) {
             case "GET quota" -> new LimitApi(call).userQuota();
             case "PUT quota" -> new LimitApi(call).changeUserQuota();
             case "GET " -> call.has("list") ? list() : info();
-            case "PUT " -> users.create(call.withGeneratedKey().parameters()).thenApply(this::document);
-            case "POST " -> users.modify(parameters).thenApply(this::document);
+            case "PUT " -> users.create(call.withGeneratedKey().parameters()).thenApply(user -> document(user, null));
+            case "POST " -> users.modify(parameters).thenApply(user -> document(user, null));
             case "DELETE " -> users.remove(parameters).thenApply(AdminCall::done);
             case "PUT key" -> users.addKey(call.withGeneratedKey().parameters()).thenApply(user -> part(user, part));
             case "DELETE key" -> users.removeKey(parameters).thenApply(AdminCall::done);
@@ -51,9 +53,12 @@ record UserApi(AdminCall call) {
         }
     }
 
-    private Response document(User user) {
+    private Response document(User user, @Nullable Usage usage) {
         Formatter out = call.formatter().openObject("user_info");
         new UserDocument(out).members(user, true);
+        if (usage != null) {
+            new UserDocument(out).statistics(usage);
+        }
         return call.respond(out.close());
     }
 
@@ -69,18 +74,10 @@ record UserApi(AdminCall call) {
     }
 
     private CompletableFuture<Response> info() {
-        return call.namedUser().thenCompose(user -> {
-            if (!call.parameters().isOn("stats")) {
-                return CompletableFuture.completedFuture(document(user));
-            }
-            return call.gateway().buckets().usage(user).thenApply(usage -> {
-                Formatter out = call.formatter().openObject("user_info");
-                UserDocument document = new UserDocument(out);
-                document.members(user, true);
-                document.statistics(usage);
-                return call.respond(out.close());
-            });
-        });
+        return call.namedUser()
+                .thenCompose(user -> call.parameters().isOn("stats")
+                        ? call.gateway().buckets().usage(user).thenApply(usage -> document(user, usage))
+                        : CompletableFuture.completedFuture(document(user, null)));
     }
 
     private CompletableFuture<Response> list() {

@@ -50,11 +50,7 @@ final class AccessKeyActions {
     }
 
     private static User.AccessKey named(User user, String accessKey) {
-        User.AccessKey key = user.key(accessKey);
-        if (key == null) {
-            throw S3Error.NO_SUCH_ENTITY.exception("The user has no access key " + accessKey + ".");
-        }
-        return key;
+        return S3Error.NO_SUCH_ENTITY.throwIfNull(user.key(accessKey), "The user has no access key %s.", accessKey);
     }
 
     private static CompletableFuture<Response> update(ActionRequest request) {

@@ -17,6 +17,7 @@ import io.spirula.rgw.policy.Action;
 import io.spirula.rgw.policy.Arn;
 import io.spirula.rgw.xml.XmlWriter;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -94,20 +95,12 @@ record ActionRequest(Call call, Query form) {
     }
 
     String required(String name) {
-        String value = find(name);
-        if (value == null) {
-            throw invalid("Missing required element " + name);
-        }
-        return value;
+        return S3Error.VALIDATION_ERROR.throwIfNull(find(name), "Missing required element %s", name);
     }
 
     /** Returns a required parameter that is the name of an entity. */
     String name(String parameter, int maxLength) {
-        String name = required(parameter);
-        if (name.length() > maxLength || !NAME.matcher(name).matches()) {
-            throw invalid(parameter + " is too long or contains invalid characters");
-        }
-        return name;
+        return checked(parameter, required(parameter), NAME, maxLength);
     }
 
     /** Returns an optional parameter that is the name of an entity, or null. */
@@ -118,11 +111,14 @@ record ActionRequest(Call call, Query form) {
 
     /** Returns the path of an entity. */
     String path(String parameter, String otherwise) {
-        String path = get(parameter, otherwise);
-        if (path.length() > MAX_PATH || !PATH.matcher(path).matches()) {
+        return checked(parameter, get(parameter, otherwise), PATH, MAX_PATH);
+    }
+
+    private static String checked(String parameter, String value, Pattern form, int maxLength) {
+        if (value.length() > maxLength || !form.matcher(value).matches()) {
             throw invalid(parameter + " is too long or contains invalid characters");
         }
-        return path;
+        return value;
     }
 
     int number(String parameter, int otherwise, int min, int max) {
@@ -190,10 +186,7 @@ record ActionRequest(Call call, Query form) {
     /** Checks an action on an entity. An unauthorized sender does not learn whether the entity exists. */
     <T> T authorized(@Nullable T entity, Function<T, Arn> arn, Action action, String otherwise, String capability) {
         authorize(action, entity == null ? Arn.ofIam(owner(), otherwise) : arn.apply(entity), capability);
-        if (entity == null) {
-            throw S3Error.NO_SUCH_ENTITY.exception("There is no " + otherwise + ".");
-        }
-        return entity;
+        return S3Error.NO_SUCH_ENTITY.throwIfNull(entity, "There is no %s.", otherwise);
     }
 
     /** Returns the response of an operation without a result. */
@@ -216,26 +209,23 @@ record ActionRequest(Call call, Query form) {
      * @param key returns the text that the list is sorted by, which differs between its members
      * @param write writes the content of an element {@code member}
      */
-    <T> void page(XmlWriter xml, String element, List<T> all, Function<T, String> key, BiConsumer<XmlWriter, T> write) {
+    <T> void page(
+            XmlWriter xml, String element, Collection<T> all, Function<T, String> key, BiConsumer<XmlWriter, T> write) {
         String after = get("Marker", "");
         int max = number("MaxItems", PAGE, 1, MAX_MEMBERS);
         List<T> left = all.stream()
                 .filter(item -> key.apply(item).compareTo(after) > 0)
                 .toList();
         List<T> page = left.subList(0, Math.min(max, left.size()));
-        xml.start(element);
-        for (T item : page) {
-            write.accept(xml.start("member"), item);
-            xml.end("member");
-        }
-        xml.end(element).text("IsTruncated", left.size() > max);
+        xml.list(element, "member", page, item -> write.accept(xml, item)).text("IsTruncated", left.size() > max);
         if (left.size() > max) {
             xml.text("Marker", key.apply(page.getLast()));
         }
     }
 
     /** Returns a response whose result is one {@link #page}. */
-    <T> Response answerPage(String element, List<T> all, Function<T, String> key, BiConsumer<XmlWriter, T> write) {
+    <T> Response answerPage(
+            String element, Collection<T> all, Function<T, String> key, BiConsumer<XmlWriter, T> write) {
         return answer(xml -> page(xml, element, all, key, write));
     }
 

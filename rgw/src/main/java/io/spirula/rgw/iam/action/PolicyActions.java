@@ -13,11 +13,12 @@ import io.spirula.rgw.policy.PolicyDocument;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** The operations on the policies of users, groups and roles. They are the same for all three. */
-record PolicyActions(String kind, Finder finder) {
+record PolicyActions(String kind, BiFunction<ActionRequest, Action, CompletableFuture<Holder>> finder) {
     private static final int MAX_NAME = 128;
 
     /** A user, a group or a role, with its policies and the way to change them. */
@@ -25,10 +26,6 @@ record PolicyActions(String kind, Finder finder) {
 
     private interface Update {
         CompletableFuture<?> apply(UnaryOperator<Policies> edit);
-    }
-
-    private interface Finder {
-        CompletableFuture<Holder> find(ActionRequest request, Action action);
     }
 
     static void addTo(Map<String, QueryProtocol.Action> actions) {
@@ -48,7 +45,7 @@ record PolicyActions(String kind, Finder finder) {
     }
 
     private CompletableFuture<Holder> find(ActionRequest request) {
-        return finder.find(request, Action.named("iam:" + request.required("Action")));
+        return finder.apply(request, Action.named("iam:" + request.required("Action")));
     }
 
     /** Finds a user by its name in the sender's account, or by its ID if the sender belongs to none. */

@@ -1,16 +1,15 @@
 package io.spirula.rgw.iam.action;
 
+import io.spirula.common.encoding.Bytes;
 import io.spirula.rgw.iam.IdentityProvider;
 import io.spirula.rgw.message.Response;
 import io.spirula.rgw.policy.Action;
 import io.spirula.rgw.policy.Arn;
-import io.spirula.rgw.xml.XmlWriter;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
-import java.util.stream.Stream;
 
 /** The operations on the providers of OpenID Connect that an IAM account or a tenant trusts. */
 final class ProviderActions {
@@ -29,26 +28,15 @@ final class ProviderActions {
                         .thenApply(x -> request.done()));
         actions.put("AddClientIDToOpenIDConnectProvider", request -> {
             String id = request.required("ClientID");
-            return update(
-                    request,
-                    Action.ADD_CLIENT_ID_TO_OIDC_PROVIDER,
-                    provider -> provider.withClientIds(Stream.concat(provider.clientIds().stream(), Stream.of(id))
-                            .distinct()
-                            .toList()));
+            return update(request, Action.ADD_CLIENT_ID_TO_OIDC_PROVIDER, provider -> provider.withClient(id));
         });
         actions.put("RemoveClientIDFromOpenIDConnectProvider", request -> {
             String id = request.required("ClientID");
-            return update(
-                    request,
-                    Action.REMOVE_CLIENT_ID_FROM_OIDC_PROVIDER,
-                    provider -> provider.withClientIds(provider.clientIds().stream()
-                            .filter(other -> !other.equals(id))
-                            .toList()));
+            return update(request, Action.REMOVE_CLIENT_ID_FROM_OIDC_PROVIDER, provider -> provider.withoutClient(id));
         });
         actions.put("UpdateOpenIDConnectProviderThumbprint", request -> {
-            List<String> thumbprints = request.list("ThumbprintList", "");
-            return update(
-                    request, Action.UPDATE_OIDC_PROVIDER_THUMBPRINT, provider -> provider.withThumbprints(thumbprints));
+            List<String> all = request.list("ThumbprintList", "");
+            return update(request, Action.UPDATE_OIDC_PROVIDER_THUMBPRINT, provider -> provider.withThumbprints(all));
         });
     }
 
@@ -91,27 +79,18 @@ final class ProviderActions {
         return find(request, Action.GET_OIDC_PROVIDER)
                 .thenApply(provider -> request.answer(xml -> {
                     xml.text("Url", provider.url()).text("CreateDate", Instant.ofEpochMilli(provider.createdMs()));
-                    write(xml, "ClientIDList", provider.clientIds());
-                    write(xml, "ThumbprintList", provider.thumbprints());
+                    xml.list("ClientIDList", "member", provider.clientIds(), id -> xml.value(Bytes.of(id)));
+                    xml.list("ThumbprintList", "member", provider.thumbprints(), print -> xml.value(Bytes.of(print)));
                 }));
-    }
-
-    private static void write(XmlWriter xml, String element, List<String> members) {
-        xml.start(element);
-        members.forEach(member -> xml.text("member", member));
-        xml.end(element);
     }
 
     private static CompletableFuture<Response> list(ActionRequest request) {
         request.authorize(Action.LIST_OIDC_PROVIDERS, Arn.ofIam(request.owner(), "oidc-provider/*"), CAPABILITY);
         return request.providers()
                 .list(request.owner())
-                .thenApply(providers -> request.answer(xml -> {
-                    xml.start("OpenIDConnectProviderList");
-                    providers.forEach(provider -> xml.start("member")
-                            .text("Arn", provider.arn().toString())
-                            .end("member"));
-                    xml.end("OpenIDConnectProviderList");
-                }));
+                .thenApply(providers ->
+                        providers.stream().map(IdentityProvider::arn).toList())
+                .thenApply(arns -> request.answer(xml ->
+                        xml.list("OpenIDConnectProviderList", "member", arns, arn -> xml.text("Arn", arn.toString()))));
     }
 }

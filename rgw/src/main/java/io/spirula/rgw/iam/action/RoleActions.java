@@ -73,16 +73,12 @@ final class RoleActions {
                 .text("Description", role.description())
                 .text("MaxSessionDuration", role.maxSessionSeconds());
         if (!role.tags().isEmpty()) {
-            xml.start("Tags");
-            role.tags()
-                    .forEach(
-                            (key, value) -> tag(xml.start("member"), key, value).end("member"));
-            xml.end("Tags");
+            xml.list("Tags", "member", role.tags().entrySet(), tag -> tag(xml, tag));
         }
     }
 
-    private static XmlWriter tag(XmlWriter xml, String key, String value) {
-        return xml.text("Key", key).text("Value", value);
+    private static void tag(XmlWriter xml, Map.Entry<String, String> tag) {
+        xml.text("Key", tag.getKey()).text("Value", tag.getValue());
     }
 
     private static String trustPolicy(ActionRequest request, String parameter) {
@@ -91,9 +87,7 @@ final class RoleActions {
 
     private static String description(ActionRequest request, String otherwise) {
         String text = request.get("Description", otherwise);
-        if (text.length() > MAX_DESCRIPTION) {
-            throw ActionRequest.invalid("Description is too long");
-        }
+        S3Error.VALIDATION_ERROR.throwIf(text.length() > MAX_DESCRIPTION, "Description is too long");
         return text;
     }
 
@@ -173,9 +167,8 @@ final class RoleActions {
     }
 
     private static CompletableFuture<Response> listTags(ActionRequest request) {
-        return find(request, Action.LIST_ROLE_TAGS).thenApply(role -> {
-            List<Map.Entry<String, String>> tags = List.copyOf(role.tags().entrySet());
-            return request.answerPage("Tags", tags, Map.Entry::getKey, (xml, e) -> tag(xml, e.getKey(), e.getValue()));
-        });
+        return find(request, Action.LIST_ROLE_TAGS)
+                .thenApply(role ->
+                        request.answerPage("Tags", role.tags().entrySet(), Map.Entry::getKey, RoleActions::tag));
     }
 }
