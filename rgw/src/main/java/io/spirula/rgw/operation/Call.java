@@ -10,6 +10,7 @@ import io.spirula.rgw.gateway.ObjectVersion;
 import io.spirula.rgw.gateway.Objects;
 import io.spirula.rgw.gateway.User;
 import io.spirula.rgw.gateway.Users;
+import io.spirula.rgw.gateway.Versioning;
 import io.spirula.rgw.iam.Caller;
 import io.spirula.rgw.message.DocumentMemory;
 import io.spirula.rgw.message.Headers;
@@ -99,6 +100,11 @@ public record Call(
     /** Returns the id of the version that the request addresses, or null if it is for the current one. */
     public @Nullable String versionId() {
         return target.versionId();
+    }
+
+    /** Adds the id of a version to a response, unless the bucket has never had versions. */
+    public Response withVersionId(Response response, ObjectVersion of) {
+        return bucket().versioning() == Versioning.OFF ? response : response.with("x-amz-version-id", of.id());
     }
 
     /** Returns the existing version that the request concerns. */

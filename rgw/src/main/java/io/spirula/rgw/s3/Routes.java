@@ -13,10 +13,9 @@ import io.spirula.rgw.operation.Call;
 import io.spirula.rgw.operation.Operation;
 import io.spirula.rgw.operation.Target;
 import io.spirula.rgw.policy.Action;
-import io.spirula.rgw.s3.access.BucketAcl;
+import io.spirula.rgw.s3.access.Acls;
 import io.spirula.rgw.s3.access.BucketPolicy;
 import io.spirula.rgw.s3.access.BucketPublicAccess;
-import io.spirula.rgw.s3.access.ObjectAcl;
 import io.spirula.rgw.s3.access.OwnershipControls;
 import io.spirula.rgw.s3.bucket.AccountUsage;
 import io.spirula.rgw.s3.bucket.BucketVersioning;
@@ -83,99 +82,92 @@ final class Routes {
     private final Map<String, Route> routes = new HashMap<>();
 
     Routes(Executor reactor) {
-        service("GET", "", new ListBuckets(), LIST_ALL_MY_BUCKETS);
-        service("POST", "", new QueryProtocol(TopicOperations::run), null);
+        add("service GET", new ListBuckets(), LIST_ALL_MY_BUCKETS, "list_buckets");
+        add("service POST", new QueryProtocol(TopicOperations::run), null);
 
-        service("GET", "usage", new AccountUsage(), LIST_ALL_MY_BUCKETS);
+        add("service GET usage", new AccountUsage(), LIST_ALL_MY_BUCKETS, "get_self_usage");
 
-        bucket("PUT", "", new CreateBucket(), CREATE_BUCKET);
-        bucket("DELETE", "", new DeleteBucket(), DELETE_BUCKET);
-        bucket("HEAD", "", new HeadBucket(), LIST_BUCKET);
-        bucket("GET", "", new ListObjects(reactor), LIST_BUCKET);
-        bucket("GET", "versions", new ListObjectVersions(), LIST_BUCKET_VERSIONS);
-        bucket("GET", "uploads", new ListMultipartUploads(), LIST_BUCKET_MULTIPART_UPLOADS);
-        bucket("GET", "location", new GetBucketLocation(), GET_BUCKET_LOCATION);
-        bucket("GET", "versioning", BucketVersioning::get, GET_BUCKET_VERSIONING);
-        bucket("PUT", "versioning", BucketVersioning::put, PUT_BUCKET_VERSIONING);
+        add("bucket PUT", new CreateBucket(), CREATE_BUCKET, "create_bucket");
+        add("bucket DELETE", new DeleteBucket(), DELETE_BUCKET);
+        add("bucket HEAD", new HeadBucket(), LIST_BUCKET, "stat_bucket");
+        add("bucket GET", new ListObjects(reactor), LIST_BUCKET, "list_bucket");
+        add("bucket GET versions", new ListObjectVersions(), LIST_BUCKET_VERSIONS, "list_bucket");
+        add("bucket GET uploads", new ListMultipartUploads(), LIST_BUCKET_MULTIPART_UPLOADS, "list_bucket_multiparts");
+        add("bucket GET location", new GetBucketLocation(), GET_BUCKET_LOCATION);
+        add("bucket GET versioning", BucketVersioning::get, GET_BUCKET_VERSIONING);
+        add("bucket PUT versioning", BucketVersioning::put, PUT_BUCKET_VERSIONING, "set_bucket_versioning");
         document(BucketTagging.DOCUMENT, GET_BUCKET_TAGGING, PUT_BUCKET_TAGGING);
-        bucket("GET", "object-lock", LockConfiguration::get, GET_BUCKET_OBJECT_LOCK_CONFIGURATION);
-        bucket("PUT", "object-lock", LockConfiguration::put, PUT_BUCKET_OBJECT_LOCK_CONFIGURATION);
-        bucket("GET", "requestPayment", RequestPayment::get, GET_BUCKET_REQUEST_PAYMENT);
-        bucket("PUT", "requestPayment", RequestPayment.DOCUMENT::put, PUT_BUCKET_REQUEST_PAYMENT);
-        bucket("GET", "replication", Routes::noReplication, GET_REPLICATION_CONFIGURATION);
-        unsupported(
-                "accelerate", "AccelerateConfiguration", GET_ACCELERATE_CONFIGURATION, PUT_ACCELERATE_CONFIGURATION);
-        bucket("GET", "logging", BucketLogging::get, GET_BUCKET_LOGGING);
-        bucket("PUT", "logging", BucketLogging::put, PUT_BUCKET_LOGGING);
-        bucket("POST", "logging", BucketLogging::post, POST_BUCKET_LOGGING);
-        document(Website.DOCUMENT, GET_BUCKET_WEBSITE, PUT_BUCKET_WEBSITE);
+        add("bucket GET object-lock", LockConfiguration::get, GET_BUCKET_OBJECT_LOCK_CONFIGURATION);
+        add("bucket PUT object-lock", LockConfiguration::put, PUT_BUCKET_OBJECT_LOCK_CONFIGURATION);
+        add("bucket GET requestPayment", RequestPayment::get, GET_BUCKET_REQUEST_PAYMENT, "get_request_payment");
+        add(
+                "bucket PUT requestPayment",
+                RequestPayment.DOCUMENT::put,
+                PUT_BUCKET_REQUEST_PAYMENT,
+                "set_request_payment");
+        add("bucket GET replication", Routes::noReplication, GET_REPLICATION_CONFIGURATION);
+        Unsupported accelerate = new Unsupported("AccelerateConfiguration");
+        add("bucket GET accelerate", accelerate::get, GET_ACCELERATE_CONFIGURATION);
+        add("bucket PUT accelerate", accelerate::put, PUT_ACCELERATE_CONFIGURATION);
+        add("bucket GET logging", BucketLogging::get, GET_BUCKET_LOGGING);
+        add("bucket PUT logging", BucketLogging::put, PUT_BUCKET_LOGGING);
+        add("bucket POST logging", BucketLogging::post, POST_BUCKET_LOGGING);
+        add("bucket GET website", Website.DOCUMENT::get, GET_BUCKET_WEBSITE);
+        add("bucket PUT website", Website.DOCUMENT::put, PUT_BUCKET_WEBSITE, "set_bucket_website");
+        add("bucket DELETE website", Website.DOCUMENT::delete, PUT_BUCKET_WEBSITE);
         document(BucketEncryption.DOCUMENT, GET_BUCKET_ENCRYPTION, PUT_BUCKET_ENCRYPTION);
         document(Cors.DOCUMENT, GET_BUCKET_CORS, PUT_BUCKET_CORS);
-        bucket("GET", "lifecycle", BucketLifecycle::get, GET_LIFECYCLE_CONFIGURATION);
-        bucket("PUT", "lifecycle", BucketLifecycle::put, PUT_LIFECYCLE_CONFIGURATION);
-        bucket("DELETE", "lifecycle", BucketLifecycle::delete, PUT_LIFECYCLE_CONFIGURATION);
-        bucket("GET", "notification", BucketNotification::get, GET_BUCKET_NOTIFICATION);
-        bucket("PUT", "notification", BucketNotification::put, PUT_BUCKET_NOTIFICATION);
-        bucket("DELETE", "notification", BucketNotification::delete, PUT_BUCKET_NOTIFICATION);
-        bucket("POST", "delete", new DeleteObjects(), null);
+        add("bucket GET lifecycle", BucketLifecycle::get, GET_LIFECYCLE_CONFIGURATION);
+        add("bucket PUT lifecycle", BucketLifecycle::put, PUT_LIFECYCLE_CONFIGURATION);
+        add("bucket DELETE lifecycle", BucketLifecycle::delete, PUT_LIFECYCLE_CONFIGURATION);
+        add("bucket GET notification", BucketNotification::get, GET_BUCKET_NOTIFICATION);
+        add("bucket PUT notification", BucketNotification::put, PUT_BUCKET_NOTIFICATION);
+        add("bucket DELETE notification", BucketNotification::delete, PUT_BUCKET_NOTIFICATION);
+        add("bucket POST delete", new DeleteObjects(), null, "multi_object_delete");
 
-        bucket("GET", "acl", BucketAcl::get, GET_BUCKET_ACL);
-        bucket("PUT", "acl", BucketAcl::put, PUT_BUCKET_ACL);
-        bucket("GET", "policy", BucketPolicy::get, GET_BUCKET_POLICY);
-        bucket("PUT", "policy", BucketPolicy::put, PUT_BUCKET_POLICY);
-        bucket("DELETE", "policy", BucketPolicy::delete, DELETE_BUCKET_POLICY);
-        bucket("GET", "policyStatus", BucketPolicy::status, GET_BUCKET_POLICY_STATUS);
-        bucket("GET", "publicAccessBlock", BucketPublicAccess::get, GET_BUCKET_PUBLIC_ACCESS_BLOCK);
-        bucket("PUT", "publicAccessBlock", BucketPublicAccess::put, PUT_BUCKET_PUBLIC_ACCESS_BLOCK);
-        bucket("DELETE", "publicAccessBlock", BucketPublicAccess::delete, PUT_BUCKET_PUBLIC_ACCESS_BLOCK);
-        bucket("GET", "ownershipControls", OwnershipControls::get, GET_BUCKET_OWNERSHIP_CONTROLS);
-        bucket("PUT", "ownershipControls", OwnershipControls::put, PUT_BUCKET_OWNERSHIP_CONTROLS);
-        bucket("DELETE", "ownershipControls", OwnershipControls::delete, PUT_BUCKET_OWNERSHIP_CONTROLS);
+        add("bucket GET acl", Acls::getOfBucket, GET_BUCKET_ACL);
+        add("bucket PUT acl", Acls::putOfBucket, PUT_BUCKET_ACL);
+        add("bucket GET policy", BucketPolicy::get, GET_BUCKET_POLICY);
+        add("bucket PUT policy", BucketPolicy::put, PUT_BUCKET_POLICY);
+        add("bucket DELETE policy", BucketPolicy::delete, DELETE_BUCKET_POLICY);
+        add("bucket GET policyStatus", BucketPolicy::status, GET_BUCKET_POLICY_STATUS);
+        add("bucket GET publicAccessBlock", BucketPublicAccess::get, GET_BUCKET_PUBLIC_ACCESS_BLOCK);
+        add("bucket PUT publicAccessBlock", BucketPublicAccess::put, PUT_BUCKET_PUBLIC_ACCESS_BLOCK);
+        add("bucket DELETE publicAccessBlock", BucketPublicAccess::delete, PUT_BUCKET_PUBLIC_ACCESS_BLOCK);
+        add("bucket GET ownershipControls", OwnershipControls::get, GET_BUCKET_OWNERSHIP_CONTROLS);
+        add("bucket PUT ownershipControls", OwnershipControls::put, PUT_BUCKET_OWNERSHIP_CONTROLS);
+        add("bucket DELETE ownershipControls", OwnershipControls::delete, PUT_BUCKET_OWNERSHIP_CONTROLS);
 
-        object("GET", "", new GetObject(), GET_OBJECT);
-        object("HEAD", "", new GetObject(), GET_OBJECT);
-        object("PUT", "", new PutObject(), PUT_OBJECT);
-        object("PUT", "copy", new CopyObject(), PUT_OBJECT);
-        object("DELETE", "", new DeleteObject(), DELETE_OBJECT);
+        add("object GET", new GetObject(), GET_OBJECT);
+        add("object HEAD", new GetObject(), GET_OBJECT, "get_obj");
+        add("object PUT", new PutObject(), PUT_OBJECT);
+        add("object PUT copy", new CopyObject(), PUT_OBJECT, "copy_obj");
+        add("object DELETE", new DeleteObject(), DELETE_OBJECT);
 
-        object("GET", "acl", ObjectAcl::get, GET_OBJECT_ACL);
-        object("PUT", "acl", ObjectAcl::put, PUT_OBJECT_ACL);
+        add("object GET acl", Acls::getOfObject, GET_OBJECT_ACL);
+        add("object PUT acl", Acls::putOfObject, PUT_OBJECT_ACL);
 
-        object("GET", "attributes", new GetObjectAttributes(), GET_OBJECT_ATTRIBUTES);
-        object("GET", "tagging", ObjectTagging::get, GET_OBJECT_TAGGING);
-        object("PUT", "tagging", ObjectTagging.PUT, PUT_OBJECT_TAGGING);
-        object("DELETE", "tagging", ObjectTagging::delete, DELETE_OBJECT_TAGGING);
-        object("GET", "retention", ObjectRetention::get, GET_OBJECT_RETENTION);
-        object("PUT", "retention", ObjectRetention.PUT, PUT_OBJECT_RETENTION);
-        object("GET", "legal-hold", LegalHold::get, GET_OBJECT_LEGAL_HOLD);
-        object("PUT", "legal-hold", LegalHold.PUT, PUT_OBJECT_LEGAL_HOLD);
+        add("object GET attributes", new GetObjectAttributes(), GET_OBJECT_ATTRIBUTES);
+        add("object GET tagging", ObjectTagging::get, GET_OBJECT_TAGGING);
+        add("object PUT tagging", ObjectTagging.PUT, PUT_OBJECT_TAGGING);
+        add("object DELETE tagging", ObjectTagging::delete, DELETE_OBJECT_TAGGING);
+        add("object GET retention", ObjectRetention::get, GET_OBJECT_RETENTION);
+        add("object PUT retention", ObjectRetention.PUT, PUT_OBJECT_RETENTION);
+        add("object GET legal-hold", LegalHold::get, GET_OBJECT_LEGAL_HOLD);
+        add("object PUT legal-hold", LegalHold.PUT, PUT_OBJECT_LEGAL_HOLD);
 
-        object("POST", "uploads", new CreateMultipartUpload(), PUT_OBJECT);
-        object("PUT", "uploadId", new UploadPart(), PUT_OBJECT);
-        object("PUT", "uploadId+copy", new UploadPartCopy(), PUT_OBJECT);
-        object("POST", "uploadId", new CompleteMultipartUpload(), PUT_OBJECT);
-        object("DELETE", "uploadId", new AbortMultipartUpload(), ABORT_MULTIPART_UPLOAD);
-        object("GET", "uploadId", new ListParts(), null);
-    }
-
-    private void service(String method, String subresource, Operation operation, @Nullable Action action) {
-        add("service", method, subresource, operation, action);
-    }
-
-    private void bucket(String method, String subresource, Operation operation, @Nullable Action action) {
-        add("bucket", method, subresource, operation, action);
+        add("object POST uploads", new CreateMultipartUpload(), PUT_OBJECT, "init_multipart");
+        add("object PUT uploadId", new UploadPart(), PUT_OBJECT, "put_obj");
+        add("object PUT uploadId+copy", new UploadPartCopy(), PUT_OBJECT, "put_obj");
+        add("object POST uploadId", new CompleteMultipartUpload(), PUT_OBJECT, "complete_multipart");
+        add("object DELETE uploadId", new AbortMultipartUpload(), ABORT_MULTIPART_UPLOAD, "abort_multipart");
+        add("object GET uploadId", new ListParts(), null, "list_multipart");
     }
 
     private void document(BucketDocument document, Action read, Action write) {
-        bucket("GET", document.name(), document::get, read);
-        bucket("PUT", document.name(), document::put, write);
-        bucket("DELETE", document.name(), document::delete, write);
-    }
-
-    private void unsupported(String subresource, String root, Action read, Action write) {
-        Unsupported configuration = new Unsupported(root);
-        bucket("GET", subresource, configuration::get, read);
-        bucket("PUT", subresource, configuration::put, write);
+        add("bucket GET " + document.name(), document::get, read);
+        add("bucket PUT " + document.name(), document::put, write);
+        add("bucket DELETE " + document.name(), document::delete, write);
     }
 
     /**
@@ -186,13 +178,24 @@ final class Routes {
         throw S3Error.REPLICATION_CONFIGURATION_NOT_FOUND.ofBucket(call.bucket().name());
     }
 
-    private void object(String method, String subresource, Operation operation, @Nullable Action action) {
-        add("object", method, subresource, operation, action);
+    /** Adds a route whose name in the usage log follows from its request, as most names of Ceph's gateway do. */
+    private void add(String request, Operation operation, @Nullable Action action) {
+        String[] words = request.split(" ");
+        String kind = words[0].equals("bucket") ? "bucket" : "obj";
+        String subresource = words.length > 2 ? words[2] : "";
+        String subject = switch (subresource) {
+            case "" -> kind;
+            case "acl" -> "acls";
+            case "cors", "lifecycle" -> subresource;
+            case "tagging" -> kind + "_tags";
+            default -> kind + "_" + subresource.replace('-', '_').replaceAll("([a-z])([A-Z])", "$1_$2");
+        };
+        add(request, operation, action, (words[1] + "_" + subject).toLowerCase(Locale.ROOT));
     }
 
-    private void add(String kind, String method, String subresource, Operation operation, @Nullable Action action) {
-        String category = Categories.of(kind, method, subresource);
-        routes.put(kind + " " + method + " " + subresource, new Route(operation, action, category));
+    /** @param request the kind of the target, the method, and the subresource if there is one */
+    private void add(String request, Operation operation, @Nullable Action action, String category) {
+        routes.put(request, new Route(operation, action, category));
     }
 
     /** Returns the route of a request. Fails with NotImplemented or MethodNotAllowed if there is none. */
@@ -220,7 +223,7 @@ final class Routes {
             subresource = subresource.isEmpty() ? "copy" : subresource + "+copy";
         }
         String kind = target.isService() ? "service " : target.isBucket() ? "bucket " : "object ";
-        Route route = routes.get(kind + request.method() + " " + subresource);
+        Route route = routes.get(kind + request.method() + (subresource.isEmpty() ? "" : " ") + subresource);
         if (route == null) {
             throw new S3Exception(subresource.isEmpty() ? S3Error.METHOD_NOT_ALLOWED : S3Error.NOT_IMPLEMENTED);
         }

@@ -108,13 +108,8 @@ public final class S3Service {
         String id = requestId();
         request.headers().set(Causes.REQUEST_ID, id);
         Meter meter = new Meter(gateway, limiter, options.usageLog(), counters);
-        CompletableFuture<Response> answer;
-        try {
-            answer = run(meter.count(request), meter);
-        } catch (RuntimeException e) {
-            answer = CompletableFuture.failedFuture(e);
-        }
-        return answer.exceptionally(error -> refuse(request, id, Failures.cause(error)))
+        return Failures.attempt(() -> run(meter.count(request), meter))
+                .exceptionally(error -> refuse(request, id, Failures.cause(error)))
                 .thenApply(meter::finish)
                 .thenApply(response -> (response.headers().has("x-amz-request-id")
                                 ? response

@@ -2,6 +2,7 @@ package io.spirula.rgw.s3.access;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.rgw.gateway.Users;
+import io.spirula.rgw.message.Enums;
 import io.spirula.rgw.message.Response;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.message.S3Exception;
@@ -37,9 +38,7 @@ final class AclDocument {
         return Owners.find(users, ids).thenApply(owners -> {
             XmlWriter xml = XmlWriter.s3("AccessControlPolicy");
             owners.write(xml, "Owner", acl.owner());
-            xml.start("AccessControlList");
-            for (Grant grant : acl.grants()) {
-                xml.start("Grant");
+            xml.list("AccessControlList", "Grant", acl.grants(), grant -> {
                 if (grant.grantee() instanceof Grantee.CanonicalUser user) {
                     xml.start("Grantee", TYPE + "\"CanonicalUser\"").text("ID", user.id());
                     xml.text("DisplayName", owners.name(user.id())).end("Grantee");
@@ -48,9 +47,9 @@ final class AclDocument {
                             .text("URI", group.uri())
                             .end("Grantee");
                 }
-                xml.text("Permission", grant.permission().name()).end("Grant");
-            }
-            return Documents.xml(xml.end("AccessControlList").end("AccessControlPolicy"));
+                xml.text("Permission", grant.permission().name());
+            });
+            return Documents.xml(xml.end("AccessControlPolicy"));
         });
     }
 
@@ -77,11 +76,9 @@ final class AclDocument {
         if (grantee == null || permission == null) {
             throw S3Error.MALFORMED_ACL.exception("A grant needs the elements Grantee and Permission.");
         }
-        try {
-            return new Grant(grantee(grantee), Permission.valueOf(permission));
-        } catch (IllegalArgumentException e) {
-            throw S3Error.MALFORMED_ACL.exception("There is no permission " + permission + ".");
-        }
+        Permission known = Enums.find(Permission.values(), Permission::name, permission);
+        return new Grant(
+                grantee(grantee), S3Error.MALFORMED_ACL.throwIfNull(known, "There is no permission %s.", permission));
     }
 
     private static Grantee grantee(XmlElement grantee) {
@@ -103,10 +100,6 @@ final class AclDocument {
     }
 
     private static String required(XmlElement grantee, String name) {
-        String value = grantee.value(name);
-        if (value == null) {
-            throw S3Error.MALFORMED_ACL.exception("The grantee lacks the element " + name + ".");
-        }
-        return value;
+        return S3Error.MALFORMED_ACL.throwIfNull(grantee.value(name), "The grantee lacks the element %s.", name);
     }
 }

@@ -76,12 +76,9 @@ public final class RequestedAcl {
                     return named;
                 });
             case Grantee.EmailAddress email ->
-                users.findByEmail(email.address()).thenApply(user -> {
-                    if (user == null) {
-                        throw S3Error.UNRESOLVABLE_GRANT_BY_EMAIL_ADDRESS.exception();
-                    }
-                    return new Grantee.CanonicalUser(user.id());
-                });
+                users.findByEmail(email.address())
+                        .thenApply(S3Error.UNRESOLVABLE_GRANT_BY_EMAIL_ADDRESS::throwIfNull)
+                        .thenApply(user -> new Grantee.CanonicalUser(user.id()));
         };
     }
 }

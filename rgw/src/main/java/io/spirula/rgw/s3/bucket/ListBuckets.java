@@ -1,6 +1,5 @@
 package io.spirula.rgw.s3.bucket;
 
-import io.spirula.rgw.gateway.Bucket;
 import io.spirula.rgw.gateway.User;
 import io.spirula.rgw.message.Response;
 import io.spirula.rgw.operation.Call;
@@ -21,9 +20,7 @@ public final class ListBuckets implements Operation {
         if (user == null) {
             return Documents.answer("ListAllMyBucketsResult", xml -> xml.text("Buckets", ""));
         }
-        int max = call.query().has("max-buckets")
-                ? Numbers.between(call.query().get("max-buckets", ""), "max-buckets", 1, MAX)
-                : MAX;
+        int max = Numbers.between(call.query().get("max-buckets", Integer.toString(MAX)), "max-buckets", 1, MAX);
         String prefix = call.query().get("prefix", "");
         String after = call.query().get("continuation-token", "");
         return call.buckets().owned(user.id(), prefix, after, max + 1).thenCompose(names -> {
@@ -35,14 +32,9 @@ public final class ListBuckets implements Operation {
                         .text("ID", user.id())
                         .text("DisplayName", user.displayName())
                         .end("Owner");
-                xml.start("Buckets");
-                for (Bucket bucket : buckets) {
-                    xml.start("Bucket")
-                            .text("Name", bucket.name())
-                            .text("CreationDate", bucket.created())
-                            .end("Bucket");
-                }
-                xml.end("Buckets");
+                xml.list("Buckets", "Bucket", buckets, bucket -> {
+                    xml.text("Name", bucket.name()).text("CreationDate", bucket.created());
+                });
                 xml.optional("Prefix", prefix);
                 if (more) {
                     xml.text("ContinuationToken", page.getLast());

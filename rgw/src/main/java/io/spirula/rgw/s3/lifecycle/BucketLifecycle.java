@@ -10,7 +10,6 @@ import io.spirula.rgw.s3.object.StorageClasses;
 import io.spirula.rgw.xml.XmlElement;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -39,10 +38,10 @@ public final class BucketLifecycle {
                 String id = child.value("ID");
                 children.add(
                         child.name().equals("Rule") && (id == null || id.isEmpty())
-                                ? withId(child, call.gateway().uniqueName())
+                                ? child.with("ID", call.gateway().uniqueName())
                                 : child);
             }
-            XmlElement named = new XmlElement(document.name(), Map.of(), children, "");
+            XmlElement named = new XmlElement(document.name(), children);
             String minimum = call.headers().get(MinimumSize.HEADER);
             LifecycleConfiguration.of(named, MinimumSize.of(minimum))
                     .storageClasses()
@@ -50,13 +49,6 @@ public final class BucketLifecycle {
             return store(call, 200, DOCUMENT.text(named), minimum)
                     .thenApply(response -> response.withOptional(MinimumSize.HEADER, minimum));
         });
-    }
-
-    private static XmlElement withId(XmlElement rule, String id) {
-        List<XmlElement> children = new ArrayList<>(rule.children());
-        children.removeIf(c -> c.name().equals("ID"));
-        children.addFirst(new XmlElement("ID", Map.of(), List.of(), id));
-        return new XmlElement(rule.name(), rule.attributes(), children, rule.text());
     }
 
     public static CompletableFuture<Response> delete(Call call) {

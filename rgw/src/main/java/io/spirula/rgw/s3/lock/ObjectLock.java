@@ -2,6 +2,7 @@ package io.spirula.rgw.s3.lock;
 
 import io.spirula.rgw.gateway.Attributes;
 import io.spirula.rgw.gateway.ObjectVersion;
+import io.spirula.rgw.message.Enums;
 import io.spirula.rgw.message.Headers;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.operation.Call;
@@ -56,11 +57,8 @@ public final class ObjectLock {
     }
 
     private static RetentionMode mode(String name) {
-        try {
-            return RetentionMode.valueOf(name);
-        } catch (IllegalArgumentException e) {
-            throw S3Error.INVALID_ARGUMENT.exception("Unknown object lock mode.");
-        }
+        RetentionMode mode = Enums.find(RetentionMode.values(), RetentionMode::name, name);
+        return S3Error.INVALID_ARGUMENT.throwIfNull(mode, "Unknown object lock mode.");
     }
 
     /** Fails with InvalidRequest if the call's bucket does not have object locks. */

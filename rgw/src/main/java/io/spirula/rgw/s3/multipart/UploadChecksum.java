@@ -7,6 +7,7 @@ import io.spirula.rgw.checksum.ObjectChecksum;
 import io.spirula.rgw.gateway.Attributes;
 import io.spirula.rgw.gateway.Part;
 import io.spirula.rgw.gateway.Upload;
+import io.spirula.rgw.message.Enums;
 import io.spirula.rgw.message.Headers;
 import io.spirula.rgw.message.Response;
 import io.spirula.rgw.message.S3Error;
@@ -38,11 +39,8 @@ record UploadChecksum(
         }
         ChecksumType wanted = algorithm.types().iterator().next();
         if (type != null) {
-            try {
-                wanted = ChecksumType.valueOf(type.toUpperCase(Locale.ROOT));
-            } catch (IllegalArgumentException e) {
-                throw S3Error.INVALID_REQUEST.exception("The checksum type " + type + " is not supported.");
-            }
+            ChecksumType named = Enums.find(ChecksumType.values(), ChecksumType::name, type.toUpperCase(Locale.ROOT));
+            wanted = S3Error.INVALID_REQUEST.throwIfNull(named, "The checksum type %s is not supported.", type);
             if (!algorithm.types().contains(wanted)) {
                 throw S3Error.INVALID_REQUEST.exception(
                         "The checksum type " + type + " cannot be used with " + algorithm + ".");

@@ -11,7 +11,6 @@ import io.spirula.rgw.stream.Loop;
 import io.spirula.rgw.xml.XmlElement;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
@@ -31,7 +30,7 @@ public final class BucketNotification {
                 .toList();
         S3Error.NO_SUCH_KEY.throwIf(!id.isEmpty() && rules.isEmpty());
         return CompletableFuture.completedFuture(
-                Response.of(200, "application/xml", Bytes.of(new XmlElement(ROOT, Map.of(), rules, "").toDocument())));
+                Response.of(200, "application/xml", Bytes.of(new XmlElement(ROOT, rules).toDocument())));
     }
 
     private static Stream<XmlElement> rules(Call call) {
@@ -44,23 +43,17 @@ public final class BucketNotification {
         return call.xml(ROOT).thenCompose(document -> {
             List<XmlElement> rules = new ArrayList<>();
             for (XmlElement rule : document.children()) {
-                List<XmlElement> children = new ArrayList<>(rule.children());
-                if (rule.child("Id") == null) {
-                    children.addFirst(new XmlElement(
-                            "Id", Map.of(), List.of(), call.gateway().uniqueName()));
-                }
-                rules.add(new XmlElement(rule.name(), Map.of(), children, ""));
+                boolean hasId = rule.child("Id") != null;
+                rules.add(hasId ? rule : rule.with("Id", call.gateway().uniqueName()));
             }
-            XmlElement configuration = new XmlElement(ROOT, Map.of(), rules, "");
+            XmlElement configuration = new XmlElement(ROOT, rules);
             Topics topics = new Topics(call.gateway());
             return Loop.each(
                             NotificationRule.of(configuration),
-                            rule -> topics.find(rule.topic()).thenAccept(topic -> {
-                                if (topic == null) {
-                                    throw S3Error.INVALID_ARGUMENT.exception("The topic does not exist.");
-                                }
-                                TopicAccess.requirePublish(call, topic);
-                            }))
+                            rule -> topics.find(rule.topic())
+                                    .thenApply(topic ->
+                                            S3Error.INVALID_ARGUMENT.throwIfNull(topic, "The topic does not exist."))
+                                    .thenAccept(topic -> TopicAccess.requirePublish(call, topic)))
                     .thenCompose(x -> DOCUMENT.store(call, configuration));
         });
     }
@@ -74,6 +67,6 @@ public final class BucketNotification {
         List<XmlElement> kept = id.isEmpty()
                 ? List.of()
                 : rules(call).filter(rule -> !id.equals(rule.value("Id"))).toList();
-        return DOCUMENT.store(call, new XmlElement(ROOT, Map.of(), kept, "")).thenApply(x -> Response.of(204));
+        return DOCUMENT.store(call, new XmlElement(ROOT, kept)).thenApply(x -> Response.of(204));
     }
 }

@@ -121,10 +121,8 @@ public final class TopicOperations {
     }
 
     private static CompletableFuture<Response> get(Call call, Query form, Topics topics) {
-        return topics.find(arn(form)).thenApply(topic -> {
-            if (topic == null) {
-                throw S3Error.NOT_FOUND.exception();
-            }
+        return topics.find(arn(form)).thenApply(found -> {
+            Topic topic = S3Error.NOT_FOUND.throwIfNull(found);
             TopicAccess.require(call, topic, Action.GET_TOPIC_ATTRIBUTES);
             checkKafka(call, topic.attributes());
             Formatter endpoint = JsonFormatter.compact().openObject("");
@@ -142,21 +140,16 @@ public final class TopicOperations {
             shown.put(Topic.OPAQUE_DATA, topic.attribute(Topic.OPAQUE_DATA));
             shown.put(Topic.POLICY, topic.attribute(Topic.POLICY));
             return respond("GetTopicAttributes", call, xml -> {
-                xml.start("Attributes");
-                shown.forEach((name, value) -> xml.start("entry")
-                        .text("key", name)
-                        .text("value", value)
-                        .end("entry"));
-                xml.end("Attributes");
+                xml.list("Attributes", "entry", shown.entrySet(), entry -> {
+                    xml.text("key", entry.getKey()).text("value", entry.getValue());
+                });
             });
         });
     }
 
     private static CompletableFuture<Response> set(Call call, Query form, Topics topics) {
-        return topics.update(arn(form), present -> {
-                    if (present == null) {
-                        throw S3Error.NOT_FOUND.exception();
-                    }
+        return topics.update(arn(form), found -> {
+                    Topic present = S3Error.NOT_FOUND.throwIfNull(found);
                     TopicAccess.require(call, present, Action.SET_TOPIC_ATTRIBUTES);
                     Map<String, String> attributes = new TreeMap<>(present.attributes());
                     put(attributes, form.get("AttributeName", ""), form.get("AttributeValue", ""));

@@ -55,9 +55,7 @@ public final class DeleteObject implements Operation {
         /** Fails with NoSuchKey or PreconditionFailed. Without conditions, there need not be a version. */
         void check(@Nullable ObjectVersion version) {
             if (version == null) {
-                if (match != null || modified != null || size != null) {
-                    throw S3Error.NO_SUCH_KEY.exception();
-                }
+                S3Error.NO_SUCH_KEY.throwIf(match != null || modified != null || size != null);
                 return;
             }
             boolean holds = (match == null || EntityTags.matches(match, version.etag()))

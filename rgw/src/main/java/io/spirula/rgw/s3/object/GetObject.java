@@ -3,7 +3,6 @@ package io.spirula.rgw.s3.object;
 import io.spirula.rgw.gateway.Attributes;
 import io.spirula.rgw.gateway.ObjectVersion;
 import io.spirula.rgw.gateway.Part;
-import io.spirula.rgw.gateway.Versioning;
 import io.spirula.rgw.message.Headers;
 import io.spirula.rgw.message.Response;
 import io.spirula.rgw.message.S3Error;
@@ -27,8 +26,7 @@ public final class GetObject implements Operation {
         ObjectVersion version = call.object();
         S3Error failed = failedCondition(call.headers(), "", version);
         if (failed == S3Error.NOT_MODIFIED) {
-            return CompletableFuture.completedFuture(ObjectHeaders.notModified(
-                    version, call.query(), call.bucket().versioning() != Versioning.OFF));
+            return CompletableFuture.completedFuture(ObjectHeaders.notModified(call, version));
         }
         if (failed != null) {
             throw new S3Exception(failed);
@@ -59,15 +57,10 @@ public final class GetObject implements Operation {
         String match = headers.get(prefix + "if-match");
         String noneMatch = headers.get(prefix + "if-none-match");
         long modified = version.modified().getEpochSecond();
-        if (match != null) {
-            if (!EntityTags.matches(match, version.etag())) {
-                return S3Error.PRECONDITION_FAILED;
-            }
-        } else {
-            Instant unmodified = HttpTime.parseOrNull(headers.get(prefix + "if-unmodified-since"));
-            if (unmodified != null && modified > unmodified.getEpochSecond()) {
-                return S3Error.PRECONDITION_FAILED;
-            }
+        Instant unmodified = HttpTime.parseOrNull(headers.get(prefix + "if-unmodified-since"));
+        boolean changed = unmodified != null && modified > unmodified.getEpochSecond();
+        if (match != null ? !EntityTags.matches(match, version.etag()) : changed) {
+            return S3Error.PRECONDITION_FAILED;
         }
         if (noneMatch != null) {
             return EntityTags.matches(noneMatch, version.etag()) ? S3Error.NOT_MODIFIED : null;
@@ -124,7 +117,7 @@ public final class GetObject implements Operation {
                         : call.objects().read(call.key(), version, key, from, length));
         return data.thenApply(body -> {
             Response response = new Response(range == null ? 200 : 206, new Headers(), body, length);
-            ObjectHeaders.write(response, version, call.query(), call.bucket().versioning() != Versioning.OFF);
+            ObjectHeaders.write(response, call, version);
             Expiration.write(response, call, version);
             if (range != null) {
                 response.with("content-range", range.contentRange(version.size()));

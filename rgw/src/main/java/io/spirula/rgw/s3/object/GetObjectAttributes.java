@@ -2,7 +2,6 @@ package io.spirula.rgw.s3.object;
 
 import io.spirula.rgw.gateway.ObjectVersion;
 import io.spirula.rgw.gateway.Part;
-import io.spirula.rgw.gateway.Versioning;
 import io.spirula.rgw.message.Headers;
 import io.spirula.rgw.message.Response;
 import io.spirula.rgw.message.S3Exception;
@@ -57,10 +56,7 @@ public final class GetObjectAttributes implements Operation {
                     }
                     Response response = Documents.xml(xml.end("GetObjectAttributesResponse"))
                             .with("last-modified", HttpTime.format(version.modified()));
-                    if (call.bucket().versioning() != Versioning.OFF) {
-                        response.with("x-amz-version-id", version.id());
-                    }
-                    return response;
+                    return call.withVersionId(response, version);
                 });
     }
 

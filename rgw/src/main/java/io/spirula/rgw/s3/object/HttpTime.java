@@ -42,11 +42,7 @@ public final class HttpTime {
 
     /** Parses a time in a form of HTTP's headers or in ISO 8601. Fails with InvalidArgument. */
     static Instant parse(String text) {
-        Instant time = parseOrNull(text);
-        if (time == null) {
-            throw S3Error.INVALID_ARGUMENT.exception("'" + text + "' is not a valid time.");
-        }
-        return time;
+        return S3Error.INVALID_ARGUMENT.throwIfNull(parseOrNull(text), "'%s' is not a valid time.", text);
     }
 
     /** Parses a time like {@link #parse}. Returns null if it is missing or not valid. */

@@ -3,7 +3,6 @@ package io.spirula.rgw.s3.object;
 import io.spirula.rgw.gateway.Attributes;
 import io.spirula.rgw.gateway.ObjectVersion;
 import io.spirula.rgw.message.Headers;
-import io.spirula.rgw.message.Query;
 import io.spirula.rgw.message.Response;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.message.S3Exception;
@@ -70,7 +69,7 @@ public final class ObjectHeaders {
     }
 
     /** Adds an object's headers to a response to GET or HEAD. Parameters like response-content-type replace them. */
-    static void write(Response response, ObjectVersion version, Query query, boolean versioned) {
+    static void write(Response response, Call call, ObjectVersion version) {
         Headers headers = response.headers();
         headers.set("content-type", "binary/octet-stream");
         version.headers().forEach(headers::set);
@@ -81,9 +80,7 @@ public final class ObjectHeaders {
         if (!version.storageClass().equals("STANDARD")) {
             headers.set("x-amz-storage-class", version.storageClass());
         }
-        if (versioned) {
-            headers.set("x-amz-version-id", version.id());
-        }
+        call.withVersionId(response, version);
         int tags = version.tags().size();
         if (tags > 0) {
             headers.set("x-amz-tagging-count", Integer.toString(tags));
@@ -92,8 +89,8 @@ public final class ObjectHeaders {
         response.withOptional("x-amz-object-lock-retain-until-date", version.attribute(Attributes.RETAIN_UNTIL));
         response.withOptional("x-amz-object-lock-legal-hold", version.attribute(Attributes.LEGAL_HOLD));
         for (String name : STORED) {
-            if (query.has("response-" + name)) {
-                headers.set(name, Headers.encode(query.get("response-" + name, "")));
+            if (call.query().has("response-" + name)) {
+                headers.set(name, Headers.encode(call.query().get("response-" + name, "")));
             }
         }
     }
@@ -106,9 +103,9 @@ public final class ObjectHeaders {
     }
 
     /** Returns the response with status 304, which has the headers that caches renew (RFC 9110, section 15.4.5). */
-    static Response notModified(ObjectVersion version, Query query, boolean versioned) {
+    static Response notModified(Call call, ObjectVersion version) {
         Response whole = Response.of(200);
-        write(whole, version, query, versioned);
+        write(whole, call, version);
         Response response = Response.of(304);
         for (String name : List.of("etag", "last-modified", "cache-control", "expires", "x-amz-version-id")) {
             response.withOptional(name, whole.headers().get(name));

@@ -2,7 +2,6 @@ package io.spirula.rgw.s3.tagging;
 
 import io.spirula.rgw.gateway.Attributes;
 import io.spirula.rgw.gateway.ObjectVersion;
-import io.spirula.rgw.gateway.Versioning;
 import io.spirula.rgw.message.Headers;
 import io.spirula.rgw.message.Response;
 import io.spirula.rgw.operation.Call;
@@ -25,7 +24,7 @@ public final class ObjectTagging {
     public static CompletableFuture<Response> get(Call call) {
         ObjectVersion version = call.object();
         return CompletableFuture.completedFuture(
-                changed(call, version, Documents.xml(TagSet.of(version).toXml())));
+                call.withVersionId(Documents.xml(new TagSet(version.tags()).toXml()), version));
     }
 
     private static void toHeaders(XmlElement tagging, Headers headers) {
@@ -35,20 +34,15 @@ public final class ObjectTagging {
 
     private static CompletableFuture<Response> put(Call call) {
         TagSet tags = TagSet.ofHeader(call.headers().get(HEADER, ""));
-        return update(call, tags.attribute()).thenApply(version -> changed(call, version, Response.of(200)));
+        return update(call, tags.attribute(), 200);
     }
 
     public static CompletableFuture<Response> delete(Call call) {
-        return update(call, null).thenApply(version -> changed(call, version, Response.of(204)));
+        return update(call, null, 204);
     }
 
-    private static CompletableFuture<ObjectVersion> update(Call call, @Nullable String tags) {
-        return call.update(version -> version.withAttribute(Attributes.TAGS, tags));
-    }
-
-    private static Response changed(Call call, ObjectVersion version, Response response) {
-        return call.bucket().versioning() == Versioning.OFF
-                ? response
-                : response.with("x-amz-version-id", version.id());
+    private static CompletableFuture<Response> update(Call call, @Nullable String tags, int status) {
+        return call.update(version -> version.withAttribute(Attributes.TAGS, tags))
+                .thenApply(version -> call.withVersionId(Response.of(status), version));
     }
 }

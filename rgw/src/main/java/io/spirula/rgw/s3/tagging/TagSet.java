@@ -1,7 +1,6 @@
 package io.spirula.rgw.s3.tagging;
 
 import io.spirula.rgw.gateway.Attributes;
-import io.spirula.rgw.gateway.ObjectVersion;
 import io.spirula.rgw.message.Headers;
 import io.spirula.rgw.message.Query;
 import io.spirula.rgw.message.S3Error;
@@ -48,11 +47,6 @@ public record TagSet(SortedMap<String, String> tags) {
             set.add(key.text(), value.text(), max);
         }
         return set;
-    }
-
-    /** Returns the tags of a version. */
-    static TagSet of(ObjectVersion version) {
-        return new TagSet(version.tags());
     }
 
     private void add(String key, String value, int max) {
