@@ -1,11 +1,15 @@
 package io.spirula.it.sim;
 
+import static java.util.Objects.requireNonNullElse;
+
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongFunction;
@@ -33,33 +37,21 @@ public record SeedRuns(long seed, int runs, int jobs, boolean goOn, Map<String, 
      * @param flags the program's own options without a value
      */
     public static SeedRuns parse(List<String> words, String... flags) {
-        long seed = 1;
-        int runs = 1;
-        int jobs = 1;
-        boolean goOn = false;
         Map<String, String> options = new LinkedHashMap<>();
-        for (int i = 0; i < words.size(); i++) {
-            String option = words.get(i);
-            if (option.equals("--keep-going")) {
-                goOn = true;
-                continue;
-            }
-            if (List.of(flags).contains(option)) {
-                options.put(option, "true");
-                continue;
-            }
-            if (++i == words.size()) {
+        for (Iterator<String> rest = words.iterator(); rest.hasNext(); ) {
+            String option = rest.next();
+            boolean isFlag = option.equals("--keep-going") || List.of(flags).contains(option);
+            if (!isFlag && !rest.hasNext()) {
                 throw new IllegalArgumentException(option + " needs a value");
             }
-            String value = words.get(i);
-            switch (option) {
-                case "--seed" -> seed = Long.parseLong(value);
-                case "--runs" -> runs = Integer.parseInt(value);
-                case "--jobs" -> jobs = Integer.parseInt(value);
-                default -> options.put(option, value);
-            }
+            options.put(option, isFlag ? "true" : rest.next());
         }
-        return new SeedRuns(seed, runs, jobs, goOn, options);
+        return new SeedRuns(
+                Long.parseLong(requireNonNullElse(options.remove("--seed"), "1")),
+                Integer.parseInt(requireNonNullElse(options.remove("--runs"), "1")),
+                Integer.parseInt(requireNonNullElse(options.remove("--jobs"), "1")),
+                options.remove("--keep-going") != null,
+                options);
     }
 
     /** Removes a numeric option, and returns its value. */
@@ -94,18 +86,12 @@ public record SeedRuns(long seed, int runs, int jobs, boolean goOn, Map<String, 
                 }
             }
         };
-        List<Thread> others = new ArrayList<>();
+        List<CompletableFuture<Void>> others = new ArrayList<>();
         for (int i = 1; i < jobs; i++) {
-            others.add(Thread.ofPlatform().start(worker));
+            others.add(CompletableFuture.runAsync(worker, Thread.ofPlatform()::start));
         }
         worker.run();
-        for (Thread thread : others) {
-            try {
-                thread.join();
-            } catch (InterruptedException e) {
-                throw new IllegalStateException("interrupted", e);
-            }
-        }
+        others.forEach(CompletableFuture::join); // throws what has ended another job
         long explored = goOn || failed.isEmpty() ? runs : Collections.max(failed) - seed + 1;
         return new Result(explored, List.copyOf(failed));
     }
