@@ -196,12 +196,12 @@ public final class AsyncIoCtx {
             return failed(Errno.EINVAL, "an object needs a name");
         }
         What what = what(object);
-        return begin(0, what, () -> Watch.begin(client, target(object), what, life, timeout(), handler));
+        return begin(0, what, () -> new Watch(this, target(object), what, life, handler).registered);
     }
 
     /** Notifies all watchers of an object and waits for their replies, up to client_notify_timeout. */
     public CompletableFuture<NotifyReplies> notify(Bytes object, Bytes payload) {
-        return notify(object, payload, client.settings.notifyTimeout());
+        return notify(object, payload, client.settings.notifyTimeout);
     }
 
     /**
@@ -439,39 +439,23 @@ public final class AsyncIoCtx {
         if (isWrite && settings.snapshot() != ObjectId.HEAD) {
             return failed(Errno.EROFS, "a snapshot can't be changed: " + what(object));
         }
-        return submit(
-                target(object),
-                settings.snapshot(),
-                operation.lastCall.isEmpty() ? what(object) : what(object) + ", in a call of " + operation.lastCall,
-                List.copyOf(operation.ops),
-                operation.inputBytes,
-                flags,
-                read);
+        Object what =
+                operation.lastCall.isEmpty() ? what(object) : what(object) + ", in a call of " + operation.lastCall;
+        return submit(target(object), what, operation, flags, read);
     }
 
     private <T> CompletableFuture<T> submit(
-            OperationTarget where,
-            long snapshot,
-            Object what,
-            List<ObjectOp> ops,
-            long size,
-            int flags,
-            Function<OsdOpReply, T> read) {
+            OperationTarget where, Object what, ObjectOperation<?> steps, int flags, Function<OsdOpReply, T> read) {
         if (client.isClosed()) {
             return CompletableFuture.failedFuture(RadosClient.closedException());
         }
-        int cost = client.throttle.cost(size);
+        int cost = client.throttle.cost(steps.inputBytes);
         Call<T> call = new Call<>(what, read, client, cost, callbacks);
         boolean isWrite = (flags & OsdOp.FLAG_WRITE) != 0;
-        Operation operation = new Operation(
-                where,
-                ops,
-                flags,
-                isWrite ? settings.snapContext() : SnapContext.EMPTY,
-                snapshot,
-                isWrite ? client.reactor.clock().now() : Instant.EPOCH,
-                timeout(),
-                call);
+        SnapContext snaps = isWrite ? settings.snapContext() : SnapContext.EMPTY;
+        Instant mtime = isWrite ? client.reactor.clock().now() : Instant.EPOCH;
+        Operation operation =
+                new Operation(where, List.copyOf(steps.ops), flags, snaps, settings.snapshot(), mtime, timeout(), call);
         client.admit(cost, timeout(), what, () -> client.objecter.submit(operation), call::refused);
         return call;
     }
@@ -483,15 +467,12 @@ public final class AsyncIoCtx {
         }
         int cost = client.throttle.cost(size);
         CompletableFuture<T> result = new CompletableFuture<>();
-        client.admit(
-                cost,
-                timeout(),
-                what,
-                () -> start.get().whenComplete((value, error) -> {
-                    client.throttle.release(cost);
-                    RadosClient.on(callbacks, () -> RadosClient.finish(result, value, error));
-                }),
-                refusal -> RadosClient.on(callbacks, () -> result.completeExceptionally(refusal)));
+        Runnable admitted = () -> start.get().whenComplete((value, error) -> {
+            client.throttle.release(cost);
+            RadosClient.on(callbacks, () -> RadosClient.finish(result, value, error));
+        });
+        Consumer<RadosException> refused = why -> RadosClient.on(callbacks, () -> result.completeExceptionally(why));
+        client.admit(cost, timeout(), what, admitted, refused);
         return result;
     }
 
@@ -545,14 +526,11 @@ public final class AsyncIoCtx {
         Bytes cookie = Bytes.concat(List.of(filter, ObjectId.CODEC.toBytes(from.position)));
         ObjectOp op =
                 new ObjectOp(code, new ObjectOpArgs.PgList(max, client.osdMap().epoch()), cookie);
-        return submit(
-                new OperationTarget.OfPg(pool.id, settings.namespace(), from.position.hash()),
-                ObjectId.HEAD,
-                "listing pool '" + pool.name + "'",
-                List.of(op),
-                cookie.size(),
-                OsdOp.FLAG_READ | OsdOp.FLAG_PGOP | OsdOp.FLAG_IGNORE_OVERLAY,
-                AsyncIoCtx::readListing);
+        var pg = new OperationTarget.OfPg(pool.id, settings.namespace(), from.position.hash());
+        int flags = OsdOp.FLAG_READ | OsdOp.FLAG_PGOP | OsdOp.FLAG_IGNORE_OVERLAY;
+        String what = "listing pool '" + pool.name + "'";
+        return with(settings.atSnapshot(ObjectId.HEAD))
+                .submit(pg, what, new ReadOperation().add(op), flags, AsyncIoCtx::readListing);
     }
 
     private static Listing readListing(OsdOpReply reply) {

@@ -71,7 +71,7 @@ public final class AsyncRados {
 
     private IoCtx ioCtx(long id, String name) {
         return new IoCtx(new AsyncIoCtx(
-                client, new AsyncIoCtx.PoolRef(id, name), IoSettings.of(client.settings.operationTimeout()), null));
+                client, new AsyncIoCtx.PoolRef(id, name), IoSettings.of(client.settings.operationTimeout), null));
     }
 
     /** Returns a pool's id. Fails with ENOENT if the pool does not exist. */
@@ -127,7 +127,7 @@ public final class AsyncRados {
 
     private <T> CompletableFuture<T> ask(LongFunction<Message> question, String what, Class<T> answer) {
         return client.monClient
-                .request(question, what, client.settings.monitorTimeout())
+                .request(question, what, client.settings.monitorTimeout)
                 .thenApply(answer::cast);
     }
 
@@ -136,7 +136,7 @@ public final class AsyncRados {
      * see {@link CommandResult#orThrow}.
      */
     public CompletableFuture<CommandResult> monCommand(String json, Bytes input) {
-        return command(() -> client.monClient.command(List.of(json), input, client.settings.monitorTimeout()));
+        return command(() -> client.monClient.command(List.of(json), input, client.settings.monitorTimeout));
     }
 
     public CompletableFuture<CommandResult> monCommand(String json) {
@@ -144,14 +144,13 @@ public final class AsyncRados {
     }
 
     public CompletableFuture<CommandResult> osdCommand(int osd, String json, Bytes input) {
-        return command(() -> client.daemonCommands.osd(osd, List.of(json), input, client.settings.operationTimeout()));
+        return command(() -> client.daemonCommands.osd(osd, json, input, client.settings.operationTimeout));
     }
 
     /** Runs a command on the primary OSD of a placement group. */
     public CompletableFuture<CommandResult> pgCommand(PgId pg, String json, Bytes input) {
         return command(() -> client.mapWith(map -> map.pool(pg.pool()) != null)
-                .thenCompose(
-                        map -> client.daemonCommands.pg(pg, List.of(json), input, client.settings.operationTimeout())));
+                .thenCompose(map -> client.daemonCommands.pg(pg, json, input, client.settings.operationTimeout)));
     }
 
     /** Runs a command of the active manager's modules. */
@@ -167,18 +166,16 @@ public final class AsyncRados {
     private CompletableFuture<CommandResult> managerCommand(String json, Bytes input, boolean tell) {
         return command(() -> {
             client.wantManager();
-            return client.daemonCommands.manager(List.of(json), input, tell, client.settings.monitorTimeout());
+            return client.daemonCommands.manager(json, input, tell, client.settings.monitorTimeout);
         });
     }
 
     /** Runs a command of one monitor itself, given by its name or rank, like {@code ceph tell mon.a}. */
     public CompletableFuture<CommandResult> tellMonitor(String monitor, String json, Bytes input) {
-        return command(() -> client.daemonCommands.monitor(
-                Objects.requireNonNull(client.monClient.monMap(), "connected"),
-                monitor,
-                List.of(json),
-                input,
-                client.settings.monitorTimeout()));
+        return command(() -> {
+            var map = Objects.requireNonNull(client.monClient.monMap(), "connected");
+            return client.daemonCommands.monitor(map, monitor, json, input, client.settings.monitorTimeout);
+        });
     }
 
     private CompletableFuture<CommandResult> command(Supplier<CompletableFuture<CommandOutcome>> start) {

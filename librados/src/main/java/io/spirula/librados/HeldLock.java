@@ -100,10 +100,6 @@ public final class HeldLock implements AutoCloseable {
         expiry.cancel();
     }
 
-    private Duration left() {
-        return Duration.ofNanos(expiresNanos - reactor.clock().nanoTime());
-    }
-
     private RadosException expired() {
         return new RadosException(Errno.ETIMEDOUT, this + " expired before it was renewed");
     }
@@ -133,7 +129,7 @@ public final class HeldLock implements AutoCloseable {
         if (why != null) {
             throw new RadosException(why);
         }
-        Duration left = left();
+        Duration left = Duration.ofNanos(expiresNanos - reactor.clock().nanoTime());
         if (left.isNegative()) {
             throw expired(); // the reactor has not run the timer yet
         }

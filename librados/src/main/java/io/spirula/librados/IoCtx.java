@@ -256,7 +256,7 @@ public final class IoCtx {
 
     /** Notifies all watchers of an object and waits for their replies, up to client_notify_timeout. */
     public NotifyReplies notify(Bytes object, Bytes payload) {
-        return notify(object, payload, async.client.settings.notifyTimeout());
+        return notify(object, payload, async.client.settings.notifyTimeout);
     }
 
     public NotifyReplies notify(String object, byte[] payload) {
@@ -427,7 +427,7 @@ public final class IoCtx {
 
     /** @param layout the layout of new objects; existing ones keep theirs */
     public Striper striper(StripeLayout layout) {
-        return new Striper(this, async, layout);
+        return new Striper(this, layout);
     }
 
     /** Returns the entries of pages, each of which is fetched when the one before it has been read. */

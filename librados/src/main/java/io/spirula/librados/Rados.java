@@ -40,7 +40,7 @@ public final class Rados implements AutoCloseable {
         SilentSlf4j.start();
         RadosClient client = new RadosClient(config, environment, callbacks);
         try {
-            return client.await(() -> connect(client, null), client.settings.connectTimeout());
+            return client.await(() -> connect(client, null), client.settings.connectTimeout);
         } catch (RuntimeException e) {
             client.close();
             throw e;

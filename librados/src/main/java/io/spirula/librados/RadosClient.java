@@ -35,7 +35,6 @@ import io.spirula.common.types.Errno;
 import io.spirula.librados.objecter.DaemonCommands;
 import io.spirula.librados.objecter.MapSource;
 import io.spirula.librados.objecter.Objecter;
-import io.spirula.librados.objecter.ServiceReports;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -79,7 +78,6 @@ final class RadosClient implements Dispatcher, MonClientListener, MapSource, Aut
     private final @Nullable NettyReactor ownReactor;
 
     private final Messenger messenger;
-    private final ServiceReports serviceReports;
     private String logSubscription = "";
     private Consumer<LogEntry> logLine = line -> {};
     private long locks;
@@ -91,7 +89,7 @@ final class RadosClient implements Dispatcher, MonClientListener, MapSource, Aut
     RadosClient(Config config, @Nullable RadosEnvironment given, @Nullable Executor callbacks) {
         this.config = config;
         this.callbacks = callbacks;
-        settings = RadosSettings.of(config);
+        settings = new RadosSettings(config);
         List<MonInfo> monitors = InitialMonitors.find(config, names(given));
         AuthSettings authSettings = AuthSettings.configured(EntityType.CLIENT, config);
         Keyring keyring = RadosInternals.keyring(config);
@@ -107,28 +105,21 @@ final class RadosClient implements Dispatcher, MonClientListener, MapSource, Aut
             handlers = callbacks != null ? callbacks : given.reactor();
         }
         reactor = environment.reactor();
-        throttle = new Throttle(reactor, settings.operationsInFlight(), settings.bytesInFlight());
+        throttle = new Throttle(reactor, settings.operationsInFlight, settings.bytesInFlight);
+        var random = environment.random();
         ClientAuth auth = new ClientAuth(
-                authSettings,
-                config.name(),
-                keyring,
-                ClientAuth.CLIENT_SERVICES,
-                environment.random(),
-                reactor.clock());
-        messenger =
-                environment.messengers.make(new EntityId(EntityType.CLIENT, -1), MessengerOptions.client(), auth, null);
-        monClient = new MonClient(
-                MonClientSettings.of(config), monitors, reactor, environment.random(), messenger, auth, this);
+                authSettings, config.name(), keyring, ClientAuth.CLIENT_SERVICES, random, reactor.clock());
+        messenger = environment.messengers.make(new EntityId(EntityType.CLIENT, -1), MessengerOptions.client(), auth, null);
+        monClient = new MonClient(MonClientSettings.of(config), monitors, reactor, random, messenger, auth, this);
         objecter = new Objecter(reactor, messenger, this, Features.PACIFIC);
         daemonCommands = new DaemonCommands(reactor, messenger, objecter, monClient::fsid);
-        serviceReports = new ServiceReports(daemonCommands);
     }
 
     /** Returns the client's name service. A reactor must not wait for the DNS. */
     private NameService names(@Nullable RadosEnvironment given) {
         return given != null && given.reactor().isCurrent()
                 ? new LiteralAddresses()
-                : new SystemNames(settings.connectTimeout());
+                : new SystemNames(settings.connectTimeout);
     }
 
     private static void runOnThreadOfItsOwn(Runnable task) {
@@ -141,8 +132,8 @@ final class RadosClient implements Dispatcher, MonClientListener, MapSource, Aut
         monClient.start();
         objecter.start();
         return monClient
-                .authenticated(settings.connectTimeout())
-                .thenCompose(v -> objecter.mapWaiters().await(objecter.map(), 1, settings.connectTimeout()))
+                .authenticated(settings.connectTimeout)
+                .thenCompose(v -> objecter.mapWaiters().await(objecter.map(), 1, settings.connectTimeout))
                 .whenComplete((map, error) -> {
                     if (ownReactor != null) {
                         NettyStartupLogs.clientStarted();
@@ -260,8 +251,8 @@ final class RadosClient implements Dispatcher, MonClientListener, MapSource, Aut
 
     /** Starts a call that sends one or more requests to the monitors, and waits for its end. */
     <T> T awaitMonitors(Supplier<CompletableFuture<T>> start) {
-        Duration longest = settings.monitorTimeout().multipliedBy(MOST_QUESTIONS);
-        return await(start, settings.operationTimeout().plus(longest));
+        Duration longest = settings.monitorTimeout.multipliedBy(MOST_QUESTIONS);
+        return await(start, settings.operationTimeout.plus(longest));
     }
 
     /**
@@ -277,7 +268,7 @@ final class RadosClient implements Dispatcher, MonClientListener, MapSource, Aut
                 .request(
                         tid -> new PoolOp(tid, known.epoch(), known.fsid(), (int) pool, op, 0, snap, name, -1),
                         "a change of " + what,
-                        settings.monitorTimeout())
+                        settings.monitorTimeout)
                 .thenCompose(answer -> {
                     PoolOpReply reply = (PoolOpReply) answer;
                     if (reply.result() < 0) {
@@ -300,7 +291,7 @@ final class RadosClient implements Dispatcher, MonClientListener, MapSource, Aut
 
     /** Returns a map that is at least as new as the monitors' newest one now. Called on the reactor. */
     CompletableFuture<OsdMap> newestMap() {
-        return monClient.versions("osdmap", settings.monitorTimeout()).thenCompose(v -> mapOf((int) v.newest()));
+        return monClient.versions("osdmap", settings.monitorTimeout).thenCompose(v -> mapOf((int) v.newest()));
     }
 
     /** Returns a map in which {@code contained} holds, or else the newest one. Called on the reactor. */
@@ -311,7 +302,7 @@ final class RadosClient implements Dispatcher, MonClientListener, MapSource, Aut
 
     /** Returns a map of at least this epoch. Called on the reactor. */
     CompletableFuture<OsdMap> mapOf(int epoch) {
-        CompletableFuture<OsdMap> map = objecter.mapWaiters().await(objecter.map(), epoch, settings.monitorTimeout());
+        CompletableFuture<OsdMap> map = objecter.mapWaiters().await(objecter.map(), epoch, settings.monitorTimeout);
         if (!map.isDone()) {
             objecter.requestNewerMap();
         }
@@ -335,7 +326,7 @@ final class RadosClient implements Dispatcher, MonClientListener, MapSource, Aut
 
     @Override
     public void newestEpoch(LongConsumer answer) {
-        monClient.versions("osdmap", settings.monitorTimeout()).thenAccept(v -> answer.accept(v.newest()));
+        monClient.versions("osdmap", settings.monitorTimeout).thenAccept(v -> answer.accept(v.newest()));
     }
 
     // Monitors and other daemons: used within call().
@@ -346,7 +337,7 @@ final class RadosClient implements Dispatcher, MonClientListener, MapSource, Aut
 
     void reportService(String service, MgrOpen.Service state) {
         wantManager();
-        serviceReports.report(service, Long.toString(globalId), state);
+        daemonCommands.reportService(service, Long.toString(globalId), state);
     }
 
     /** Subscribes to the cluster log. Passes each entry of at least {@code level} to {@code line}, on the reactor. */

@@ -1,5 +1,7 @@
 package io.spirula.librados;
 
+import io.spirula.common.encoding.Bytes;
+import io.spirula.common.message.cephfs.FileLayout;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -17,14 +19,8 @@ public record StripeLayout(int stripeUnit, int stripeCount, int objectSize) {
     /** The layout of libradosstriper if the application sets no other: objects of 4 MiB, one after the other. */
     public static final StripeLayout DEFAULT = new StripeLayout(4 << 20, 1, 4 << 20);
 
-    private static final int MIN_STRIPE_UNIT = 64 << 10;
-
     public StripeLayout {
-        if (stripeUnit <= 0
-                || stripeUnit % MIN_STRIPE_UNIT != 0
-                || stripeCount <= 0
-                || objectSize <= 0
-                || objectSize % stripeUnit != 0) {
+        if (!new FileLayout(stripeUnit, stripeCount, objectSize, -1, Bytes.EMPTY).isValid()) {
             throw new IllegalArgumentException(
                     "stripe unit " + stripeUnit + ", stripe count " + stripeCount + ", object size " + objectSize);
         }
@@ -40,8 +36,9 @@ public record StripeLayout(int stripeUnit, int stripeCount, int objectSize) {
         }
     }
 
-    private long bytesOfSet() {
-        return (long) objectSize * stripeCount;
+    /** Returns the layout of a file that is striped in the same way. */
+    FileLayout ofFile() {
+        return new FileLayout(stripeUnit, stripeCount, objectSize, -1, Bytes.EMPTY);
     }
 
     /** Returns where a range of the striped object is stored: one extent for each RADOS object. */
@@ -62,24 +59,5 @@ public record StripeLayout(int stripeUnit, int stripeCount, int objectSize) {
             done += part;
         }
         return List.copyOf(extents.values());
-    }
-
-    /** Returns the first RADOS object of the set that holds the byte at {@code offset}. */
-    long firstOfSet(long offset) {
-        return offset / bytesOfSet() * stripeCount;
-    }
-
-    /** Returns the number of RADOS objects of a striped object of {@code size} bytes without holes. */
-    long objects(long size) {
-        long units = (size % bytesOfSet() + stripeUnit - 1) / stripeUnit;
-        return firstOfSet(size) + Math.min(units, stripeCount);
-    }
-
-    /** Returns the bytes in one RADOS object of a striped object of {@code size} bytes without holes. */
-    long bytesIn(long object, long size) {
-        long inSet = Math.clamp(size - object / stripeCount * bytesOfSet(), 0, bytesOfSet());
-        long stripe = (long) stripeUnit * stripeCount;
-        long inLastStripe = inSet % stripe - object % stripeCount * stripeUnit;
-        return inSet / stripe * stripeUnit + Math.clamp(inLastStripe, 0, stripeUnit);
     }
 }

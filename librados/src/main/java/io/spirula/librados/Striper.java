@@ -1,6 +1,7 @@
 package io.spirula.librados;
 
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.message.cephfs.FileLayout;
 import io.spirula.common.types.Errno;
 import java.util.ArrayList;
 import java.util.HexFormat;
@@ -38,9 +39,9 @@ public final class Striper {
     private final StripeLayout layout;
 
     /** @param layout the layout of new objects */
-    Striper(IoCtx io, AsyncIoCtx async, StripeLayout layout) {
+    Striper(IoCtx io, StripeLayout layout) {
         this.io = io;
-        this.async = async;
+        async = io.async;
         this.layout = layout;
     }
 
@@ -99,25 +100,19 @@ public final class Striper {
                 throw e;
             }
         }
-        operateUnless(
-                Errno.EEXIST,
-                first,
-                new WriteOperation()
-                        .create(true)
-                        .setXattr(STRIPE_UNIT, text(layout.stripeUnit()))
-                        .setXattr(STRIPE_COUNT, text(layout.stripeCount()))
-                        .setXattr(OBJECT_SIZE, text(layout.objectSize()))
-                        .setXattr(SIZE, text(0)));
+        WriteOperation creation = new WriteOperation()
+                .create(true)
+                .setXattr(STRIPE_UNIT, text(layout.stripeUnit()))
+                .setXattr(STRIPE_COUNT, text(layout.stripeCount()))
+                .setXattr(OBJECT_SIZE, text(layout.objectSize()))
+                .setXattr(SIZE, text(0));
+        operateUnless(Errno.EEXIST, first, creation);
         return io.holdShared(first, SHARED_LOCK);
     }
 
     private void extend(Bytes first, long size) {
-        operateUnless(
-                Errno.ECANCELED,
-                first,
-                new WriteOperation()
-                        .compareXattr(SIZE, ObjectOperation.Comparison.GREATER, size)
-                        .setXattr(SIZE, text(size)));
+        WriteOperation ifSmaller = new WriteOperation().compareXattr(SIZE, ObjectOperation.Comparison.GREATER, size);
+        operateUnless(Errno.ECANCELED, first, ifSmaller.setXattr(SIZE, text(size)));
     }
 
     /** Changes an object. Ignores one error, which says that there is nothing to do. */
@@ -169,12 +164,13 @@ public final class Striper {
         try (HeldLock lock = io.holdExclusive(first, EXCLUSIVE_LOCK)) {
             Head head = head(first);
             if (size < head.size) {
-                long kept = Math.max(1, head.layout.objects(size));
+                FileLayout parts = head.layout.ofFile();
+                long kept = Math.max(1, parts.objectCount(size));
                 removeParts(object, kept, head);
                 inParallel(
-                        head.layout.firstOfSet(size),
+                        parts.firstObjectAt(size),
                         kept,
-                        n -> unlessMissing(async.truncate(part(object, n), head.layout.bytesIn(n, size))));
+                        n -> unlessMissing(async.truncate(part(object, n), parts.objectBytes(n, size))));
             }
             lock.check();
             io.setXattr(first, SIZE, text(size)); // last, so that a repeated call finds all parts
@@ -194,7 +190,8 @@ public final class Striper {
     }
 
     private void removeParts(Bytes object, long from, Head head) {
-        inParallel(from, head.layout.objects(head.size), n -> unlessMissing(async.remove(part(object, n))));
+        inParallel(
+                from, head.layout.ofFile().objectCount(head.size), n -> unlessMissing(async.remove(part(object, n))));
     }
 
     /** Returns the names of the striped objects of the IoCtx's namespace. */

@@ -7,9 +7,7 @@ import io.spirula.librados.objecter.ObjectWatch;
 import io.spirula.librados.objecter.Operation;
 import io.spirula.librados.objecter.OperationTarget;
 import java.time.Duration;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A watch on an object, until it is closed or {@link WatchHandler#lost} is called. It survives failures of OSDs and
@@ -20,29 +18,17 @@ public final class Watch implements AutoCloseable {
     private final Object what;
     private final Duration timeout;
     private final Deliveries deliveries;
-    private final CompletableFuture<Watch> registered = new CompletableFuture<>();
-    private @Nullable ObjectWatch core;
+    private final ObjectWatch core;
+    final CompletableFuture<Watch> registered = new CompletableFuture<>();
 
-    private Watch(RadosClient client, Object what, Duration timeout, WatchHandler handler) {
+    /** Begins to register the watch. Called on the reactor. */
+    Watch(AsyncIoCtx io, OperationTarget.OfObject object, Object what, Duration life, WatchHandler handler) {
         this.what = what;
-        this.client = client;
-        this.timeout = timeout;
+        client = io.client;
+        timeout = io.timeout();
         deliveries = new Deliveries(handler, client.handlers);
-    }
-
-    /** Registers the watch. Called on the reactor. */
-    static CompletableFuture<Watch> begin(
-            RadosClient client,
-            OperationTarget.OfObject object,
-            Object what,
-            Duration life,
-            Duration timeout,
-            WatchHandler handler) {
-        Watch watch = new Watch(client, what, timeout, handler);
-        watch.core = client.objecter
-                .lingers()
-                .watch(object, Math.clamp(life.toSeconds(), 0, Integer.MAX_VALUE), timeout, watch.new Events());
-        return watch.registered;
+        int seconds = Math.clamp(life.toSeconds(), 0, Integer.MAX_VALUE);
+        core = client.objecter.lingers().watch(object, seconds, timeout, new Events());
     }
 
     private final class Events implements ObjectWatch.Listener {
@@ -68,11 +54,7 @@ public final class Watch implements AutoCloseable {
     }
 
     private void acknowledge(long notification, Bytes reply) {
-        client.run(() -> core().acknowledge(notification, reply));
-    }
-
-    private ObjectWatch core() {
-        return Objects.requireNonNull(core, "begun");
+        client.run(() -> core.acknowledge(notification, reply));
     }
 
     /**
@@ -80,7 +62,7 @@ public final class Watch implements AutoCloseable {
      * {@link IoCtx#listWatchers}.
      */
     public long cookie() {
-        return core().cookie();
+        return core.cookie();
     }
 
     /**
@@ -89,8 +71,8 @@ public final class Watch implements AutoCloseable {
      */
     public Duration check() {
         long age = client.reactor.isCurrent()
-                ? core().ageMillis()
-                : client.await(() -> client.call(() -> CompletableFuture.completedFuture(core().ageMillis())), timeout);
+                ? core.ageMillis()
+                : client.await(() -> client.call(() -> CompletableFuture.completedFuture(core.ageMillis())), timeout);
         if (age < 0) {
             throw new RadosException((int) -age, "watch " + cookie());
         }
@@ -104,7 +86,7 @@ public final class Watch implements AutoCloseable {
         deliveries.close();
         CompletableFuture<Void> done = new CompletableFuture<>();
         return client.call(() -> {
-            core().end(Operation.Listener.of(
+            core.end(Operation.Listener.of(
                     reply -> {
                         if (reply.result() < 0 && reply.result() != -Errno.ENOENT) {
                             done.completeExceptionally(new RadosException(-reply.result(), "ending a watch"));

@@ -38,9 +38,9 @@ class StripeLayoutTest {
         for (int size = 0; size < 14 * UNIT; size += UNIT / 2 - 1) {
             Map<Long, Long> parts = new TreeMap<>();
             LAYOUT.extents(0, size).forEach(e -> parts.put(e.object(), (long) e.length()));
-            assertThat(LAYOUT.objects(size)).as("size %d", size).isEqualTo(parts.size());
+            assertThat(LAYOUT.ofFile().objectCount(size)).as("size %d", size).isEqualTo(parts.size());
             for (long object = 0; object < 9; object++) {
-                assertThat(LAYOUT.bytesIn(object, size))
+                assertThat(LAYOUT.ofFile().objectBytes(object, size))
                         .as("object %d, size %d", object, size)
                         .isEqualTo(parts.getOrDefault(object, 0L));
             }

@@ -36,10 +36,7 @@ final class Backoffs {
     /** Returns the blocked range with an id, or null if there is none. */
     @Nullable
     Range unblock(ShardPgId pg, long id) {
-        List<Range> list = ranges.get(pg);
-        if (list == null) {
-            return null;
-        }
+        List<Range> list = ranges.getOrDefault(pg, List.of());
         for (Range range : list) {
             if (range.id == id) {
                 list.remove(range);

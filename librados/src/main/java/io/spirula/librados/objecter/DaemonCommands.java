@@ -10,6 +10,8 @@ import io.spirula.common.message.CommandReply;
 import io.spirula.common.message.Message;
 import io.spirula.common.message.mgr.MgrCommand;
 import io.spirula.common.message.mgr.MgrCommandReply;
+import io.spirula.common.message.mgr.MgrOpen;
+import io.spirula.common.message.mgr.MgrReport;
 import io.spirula.common.monclient.CommandOutcome;
 import io.spirula.common.monclient.MonClientException;
 import io.spirula.common.msgr.Connection;
@@ -64,6 +66,7 @@ public final class DaemonCommands {
     private final Map<Long, Pending> pending = new TreeMap<>();
     private EntityAddrs managerAddrs = EntityAddrs.NONE;
     private @Nullable Connection manager;
+    private @Nullable Connection registeredOn;
     private long lastTid;
     private boolean retrying;
 
@@ -74,7 +77,7 @@ public final class DaemonCommands {
         this.fsid = fsid;
     }
 
-    public CompletableFuture<CommandOutcome> osd(int osd, List<String> json, Bytes input, Duration timeout) {
+    public CompletableFuture<CommandOutcome> osd(int osd, String json, Bytes input, Duration timeout) {
         OsdMap map = objecter.map();
         if (map != null && !map.exists(osd)) {
             return failed(Errno.ENOENT, "osd." + osd + " does not exist");
@@ -86,7 +89,7 @@ public final class DaemonCommands {
         return submit(target, false, json, input, timeout);
     }
 
-    public CompletableFuture<CommandOutcome> pg(PgId pg, List<String> json, Bytes input, Duration timeout) {
+    public CompletableFuture<CommandOutcome> pg(PgId pg, String json, Bytes input, Duration timeout) {
         OsdMap map = objecter.map();
         if (map != null && map.pool(pg.pool()) == null) {
             return failed(Errno.ENOENT, "placement group " + pg + " does not exist");
@@ -99,7 +102,7 @@ public final class DaemonCommands {
      * @param tell whether the command is for the manager's process ({@code ceph tell mgr}) instead of its modules.
      *     Source: mgr/MgrClient.cc
      */
-    public CompletableFuture<CommandOutcome> manager(List<String> json, Bytes input, boolean tell, Duration timeout) {
+    public CompletableFuture<CommandOutcome> manager(String json, Bytes input, boolean tell, Duration timeout) {
         Supplier<String> waitingFor = () ->
                 managerAddrs.isEmpty() ? "because there is no active manager" : "from the manager at " + managerAddrs;
         return submit(new Target(this::managerConnection, waitingFor), !tell, json, input, timeout);
@@ -107,7 +110,7 @@ public final class DaemonCommands {
 
     /** Sends a command to one monitor, given by its name or rank. */
     public CompletableFuture<CommandOutcome> monitor(
-            MonMap map, String nameOrRank, List<String> json, Bytes input, Duration timeout) {
+            MonMap map, String nameOrRank, String json, Bytes input, Duration timeout) {
         String name = nameOrRank;
         if (map.rank(name) < 0 && name.matches("\\d{1,4}") && Integer.parseInt(name) < map.size()) {
             name = map.ranks().get(Integer.parseInt(name));
@@ -126,10 +129,11 @@ public final class DaemonCommands {
     }
 
     private CompletableFuture<CommandOutcome> submit(
-            Target target, boolean forModules, List<String> json, Bytes input, Duration timeout) {
+            Target target, boolean forModules, String json, Bytes input, Duration timeout) {
         long tid = ++lastTid;
+        List<String> words = List.of(json);
         Message message =
-                forModules ? new MgrCommand(tid, fsid.get(), json, input) : new Command(tid, fsid.get(), json, input);
+                forModules ? new MgrCommand(tid, fsid.get(), words, input) : new Command(tid, fsid.get(), words, input);
         Pending command = new Pending(target, message);
         pending.put(tid, command);
         command.deadline = reactor.schedule(timeout, () -> {
@@ -137,7 +141,7 @@ public final class DaemonCommands {
                 command.answer.completeExceptionally(new MonClientException(
                         Errno.ETIMEDOUT,
                         "no answer within " + timeout.toMillis() / 1000.0 + " s " + target.waitingFor.get()
-                                + " to the command " + String.join(" ", json)));
+                                + " to the command " + json));
             }
         });
         sendWhatCanBeSent();
@@ -169,8 +173,32 @@ public final class DaemonCommands {
         }
     }
 
-    @Nullable
-    Connection managerConnection() {
+    /**
+     * Registers this client with the active manager, if there is one, as a daemon of a service, and reports its status.
+     * The manager forgets a daemon that has not reported for a minute. Ceph: mgr/MgrClient.cc.
+     */
+    public void reportService(String service, String daemon, MgrOpen.Service state) {
+        Connection to = managerConnection();
+        if (to == null) {
+            return;
+        }
+        if (to != registeredOn) {
+            registeredOn = to;
+            to.send(new MgrOpen(daemon, service, state, Bytes.EMPTY, Bytes.EMPTY));
+        }
+        to.send(new MgrReport(
+                daemon,
+                List.of(),
+                MgrReport.NO_COUNTERS,
+                List.of(),
+                service,
+                state.status(),
+                List.of(),
+                Bytes.EMPTY,
+                MgrReport.NO_METRICS));
+    }
+
+    private @Nullable Connection managerConnection() {
         if (manager == null && !managerAddrs.isEmpty()) {
             manager = messenger.connect(EntityType.MGR, managerAddrs);
         }

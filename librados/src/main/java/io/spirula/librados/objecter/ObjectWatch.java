@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
  * OSD replies that there is no such watch.
  */
 public final class ObjectWatch extends Linger {
-    private static final Duration PING_MAX = Duration.ofSeconds(5);
-    private static final Duration PING_MIN = Duration.ofSeconds(1);
+    private static final long PING_MS_MAX = 5000;
+    private static final long PING_MS_MIN = 1000;
 
     /** Gets the events of a watch, on the reactor. */
     public interface Listener {
@@ -136,9 +136,8 @@ public final class ObjectWatch extends Linger {
     }
 
     private void schedulePing() {
-        Duration interval = seconds == 0 ? PING_MAX : Duration.ofMillis(Math.min(seconds, 60) * 1000L / 3);
-        interval = interval.compareTo(PING_MAX) > 0 ? PING_MAX : interval;
-        nextPing = objecter.reactor.schedule(interval.compareTo(PING_MIN) < 0 ? PING_MIN : interval, this::ping);
+        long millis = seconds == 0 ? PING_MS_MAX : Math.clamp(seconds * 1000L / 3, PING_MS_MIN, PING_MS_MAX);
+        nextPing = objecter.reactor.schedule(Duration.ofMillis(millis), this::ping);
     }
 
     private void ping() {

@@ -1,5 +1,6 @@
 package io.spirula.librados.objecter;
 
+import io.spirula.common.encoding.Bytes;
 import io.spirula.common.env.Reactor;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.maps.pool.PgPool;
@@ -174,18 +175,15 @@ public final class Objecter {
 
     // Replies.
 
-    /** Handles a message. Returns false if it does not belong to the objecter. */
-    public boolean dispatch(Connection connection, Message message) {
+    /** Handles a message. Ignores one that does not belong to the objecter. */
+    public void dispatch(Connection connection, Message message) {
         switch (message) {
             case OsdOpReply reply -> take(connection, reply);
             case OsdMapMessage map -> take(map);
             case OsdBackoff backoff -> take(connection, backoff);
             case WatchNotify notify -> lingers.take(connection, notify);
-            default -> {
-                return false;
-            }
+            default -> {}
         }
-        return true;
     }
 
     private void take(Connection connection, OsdOpReply reply) {
@@ -211,11 +209,9 @@ public final class Objecter {
     private void resubmitAt(Operation op, Redirect redirect) {
         op.flags |= OsdOp.FLAG_REDIRECTED | OsdOp.FLAG_IGNORE_CACHE | OsdOp.FLAG_IGNORE_OVERLAY;
         if (op.place instanceof OperationTarget.OfObject o) {
-            op.place = new OperationTarget.OfObject(
-                    redirect.locator().pool(),
-                    redirect.locator().namespace(),
-                    redirect.locator().key(),
-                    redirect.object().isEmpty() ? o.name() : redirect.object());
+            var to = redirect.locator();
+            Bytes name = redirect.object().isEmpty() ? o.name() : redirect.object();
+            op.place = new OperationTarget.OfObject(to.pool(), to.namespace(), to.key(), name);
         }
         resubmit(op);
     }
@@ -397,9 +393,11 @@ public final class Objecter {
         }
     }
 
-    /** Handles a connection that has been established. Returns false if it is not the objecter's. */
-    public boolean connected(Connection connection) {
-        return sessions.connected(connection);
+    /** Handles a connection that has been established. Ignores one that is not the objecter's. */
+    public void connected(Connection connection) {
+        if (connection.attachment() instanceof OsdSession session) {
+            session.failures = 0;
+        }
     }
 
     /** Handles a lost connection. Returns false if it was not the objecter's. */

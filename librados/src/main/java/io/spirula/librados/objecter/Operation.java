@@ -148,16 +148,10 @@ public final class Operation {
         }
         PgTarget next = now.target(poolId, pool, object.hash());
         boolean wasPaused = paused;
-        paused = isPaused(now);
+        paused = now.pauses(this, base);
         boolean changed = !next.equals(target);
         target = next;
         return changed || forced || wasPaused && !paused ? Change.RESEND : Change.NONE;
-    }
-
-    private boolean isPaused(Placement now) {
-        return isRead() && now.pausesReads()
-                || isWrite() && now.pausesWrites()
-                || waitsWhereFull() && now.isFull(place.pool());
     }
 
     /** Describes what the operation waits for, for the error at its timeout. */
@@ -166,7 +160,7 @@ public final class Operation {
         if (target == null) {
             return what + "the pool is not in the OSD map yet";
         }
-        PgId pg = target.pg();
+        PgId pg = target.shard().pg();
         if (paused) {
             return what + "paused, because the cluster or the pool is full or has the pause flag";
         }

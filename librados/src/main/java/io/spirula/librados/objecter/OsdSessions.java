@@ -63,15 +63,6 @@ final class OsdSessions {
         }
     }
 
-    /** Handles a connection that has been established. Returns false if it is not an OSD session's. */
-    boolean connected(Connection connection) {
-        if (connection.attachment() instanceof OsdSession session) {
-            session.failures = 0;
-            return true;
-        }
-        return false;
-    }
-
     /** Closes an OSD session's lost connection and schedules its reopening. Returns false for other connections. */
     boolean reset(Connection connection) {
         if (!(connection.attachment() instanceof OsdSession session)) {

@@ -11,7 +11,6 @@ import io.spirula.common.types.ObjectId;
 import io.spirula.common.types.PgId;
 import io.spirula.common.types.ShardPgId;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -66,40 +65,23 @@ final class Placement {
 
     private PgTarget compute(PgId pg, PgPool pool) {
         UpActing where = map.pgToUpActing(pg);
-        List<Integer> acting = where.acting();
-        int primary = where.actingPrimary();
-        int shard = pool.isErasure() ? acting.indexOf(primary) : ShardPgId.NO_SHARD;
+        int shard = pool.isErasure() ? where.acting().indexOf(where.actingPrimary()) : ShardPgId.NO_SHARD;
         return new PgTarget(
-                pg,
-                new ShardPgId(pg, shard),
-                primary,
-                where.upPrimary(),
-                where.up(),
-                acting,
-                pool.size(),
-                pool.minSize(),
-                pool.pgNum(),
-                pool.pgNumPending());
+                new ShardPgId(pg, shard), where, pool.size(), pool.minSize(), pool.pgNum(), pool.pgNumPending());
     }
 
-    boolean pausesReads() {
-        return OsdMapFlag.PAUSERD.in(map.flags());
-    }
-
-    boolean pausesWrites() {
-        return OsdMapFlag.PAUSEWR.in(map.flags());
-    }
-
-    boolean isFull(long poolId) {
-        PgPool pool = pool(poolId);
-        return OsdMapFlag.FULL.in(map.flags()) || pool != null && pool.has(PoolFlag.FULL);
+    /** Returns whether an operation on a pool has to wait for a later map. */
+    boolean pauses(Operation op, PgPool pool) {
+        return op.isRead() && map.has(OsdMapFlag.PAUSERD)
+                || op.isWrite() && map.has(OsdMapFlag.PAUSEWR)
+                || op.waitsWhereFull() && (map.has(OsdMapFlag.FULL) || pool.has(PoolFlag.FULL));
     }
 
     /** Returns whether an operation is held back until a later map, so that all maps are needed. */
     boolean wantsEveryMap() {
-        return pausesReads()
-                || pausesWrites()
-                || OsdMapFlag.FULL.in(map.flags())
+        return map.has(OsdMapFlag.PAUSERD)
+                || map.has(OsdMapFlag.PAUSEWR)
+                || map.has(OsdMapFlag.FULL)
                 || map.pools().values().stream().anyMatch(p -> p.has(PoolFlag.FULL));
     }
 }

@@ -143,14 +143,11 @@ public final class DataScan {
     }
 
     private void visitPool(long pool, Visitor visitor, Runnable then) {
-        pools.list(
-                pool,
-                (page, next) -> Window.run(
-                        OBJECTS_AT_ONCE, page.iterator(), (object, done) -> visit(object, visitor, done), next),
-                result -> {
-                    errno = result < 0 ? -result : errno;
-                    then.run();
-                });
+        BiConsumer<Place, Runnable> step = (object, done) -> visit(object, visitor, done);
+        pools.list(pool, (page, next) -> Window.run(OBJECTS_AT_ONCE, page.iterator(), step, next), result -> {
+            errno = result < 0 ? -result : errno;
+            then.run();
+        });
     }
 
     private void visit(Place object, Visitor visitor, Runnable done) {
@@ -169,19 +166,17 @@ public final class DataScan {
             if (succeeded(answer)) {
                 takeLayout(file, answer);
             }
-            measure(
-                    ino,
-                    file,
-                    () -> readBacktrace(first, ino, backtrace -> {
-                        File other = files.get(ino);
-                        if (other == null || other.bytes < file.bytes) {
-                            files.put(ino, file);
-                        }
-                        if (backtrace != null) {
-                            takeNames(backtrace);
-                        }
-                        then.run();
-                    }));
+            Consumer<@Nullable Backtrace> record = backtrace -> {
+                File other = files.get(ino);
+                if (other == null || other.bytes < file.bytes) {
+                    files.put(ino, file);
+                }
+                if (backtrace != null) {
+                    takeNames(backtrace);
+                }
+                then.run();
+            };
+            measure(ino, file, () -> readBacktrace(first, ino, record));
         });
     }
 
@@ -211,13 +206,12 @@ public final class DataScan {
 
     /** Finds the size from the last set of objects. */
     private void measure(long ino, File file, Runnable then) {
-        Striping striping = new Striping(file.layout);
         long most = fs.map().maxFileSize();
         long first = file.lastObject - file.lastObject % file.layout.stripeCount();
         BiConsumer<Long, Runnable> stat =
                 (object, done) -> pools.read(FileObjects.place(ino, file.layout, object), ObjectOps.STAT, answer -> {
                     if (succeeded(answer)) {
-                        long end = striping.fileEnd(object, new Decoder(answer.output()).u64());
+                        long end = file.layout.fileEnd(object, new Decoder(answer.output()).u64());
                         // An empty object may be what a hole has left of the end of the file.
                         end = Math.max(end, object / file.layout.stripeCount() * file.layout.periodBytes());
                         file.bytes = Math.max(file.bytes, Math.clamp(end, 0, most));
@@ -228,10 +222,9 @@ public final class DataScan {
     }
 
     private void readBacktrace(Place object, long ino, Consumer<@Nullable Backtrace> then) {
+        var path = ObjectOps.xattr(Backtrace.ATTRIBUTE);
         pools.read(
-                object,
-                ObjectOps.xattr(Backtrace.ATTRIBUTE),
-                answer -> then.accept(succeeded(answer) ? Backtrace.decode(ino, answer.output()) : null));
+                object, path, answer -> then.accept(succeeded(answer) ? Backtrace.decode(ino, answer.output()) : null));
     }
 
     /** Returns whether an object or an attribute exists, and remembers any other error. */

@@ -35,7 +35,7 @@ record FileObjects(ObjectPools pools, Snapshots snapshots, ObjIntConsumer<Inode>
     }
 
     void remove(Inode inode, Runnable then) {
-        long count = Math.max(1, new Striping(inode.now.layout).objectCount(inode.extentBytes()));
+        long count = Math.max(1, inode.now.layout.objectCount(inode.extentBytes()));
         SnapContext kept = inode.isInSnapshots() ? snapshots.context() : new SnapContext(snapshots.seq(), List.of());
         BiConsumer<Long, Runnable> delete = (object, done) -> pools.write(
                 place(inode, object), List.of(ObjectOps.DELETE), kept, answer -> finish(inode, answer, done));
@@ -44,38 +44,37 @@ record FileObjects(ObjectPools pools, Snapshots snapshots, ObjIntConsumer<Inode>
 
     /** Removes the data behind the last truncation. The first object stays, because it has the backtrace. */
     void truncate(Inode inode, Runnable then) {
-        Striping striping = new Striping(inode.now.layout);
+        FileLayout layout = inode.now.layout;
         FileSize size = inode.now.size;
         BiConsumer<Long, Runnable> trim = (object, done) -> {
-            long keep = striping.objectBytes(object, size.truncateSize());
+            long keep = layout.objectBytes(object, size.truncateSize());
             ObjectOp op = keep == 0 && object > 0 ? ObjectOps.DELETE : ObjectOps.truncate(keep, size.truncateSeq());
             write(inode, object, List.of(op), done);
         };
-        each(striping.firstObjectAt(size.truncateSize()), striping.objectCount(inode.truncateFrom), trim, then);
+        each(layout.firstObjectAt(size.truncateSize()), layout.objectCount(inode.truncateFrom), trim, then);
     }
 
     void probe(Inode inode, Probe probe, Runnable then) {
-        Striping striping = new Striping(inode.now.layout);
+        FileLayout layout = inode.now.layout;
         BiConsumer<Long, Runnable> stat = (object, done) -> pools.read(place(inode, object), ObjectOps.STAT, answer -> {
             if (answer.result() >= 0) {
                 Decoder in = new Decoder(answer.output());
-                long end = striping.fileEnd(object, in.u64());
+                long end = layout.fileEnd(object, in.u64());
                 probe.bytes = Math.max(probe.bytes, end);
                 probe.mtime = end == 0 ? probe.mtime : Collections.max(List.of(probe.mtime, in.time()));
             }
             finish(inode, answer, done);
         });
-        long first = striping.firstObjectAt(inode.now.size.bytes());
-        each(first, striping.objectCount(inode.extentBytes()), stat, then);
+        long first = layout.firstObjectAt(inode.now.size.bytes());
+        each(first, layout.objectCount(inode.extentBytes()), stat, then);
     }
 
     /** Writes the inline data to the first object, with the last truncation, which clients would otherwise repeat. */
     void writeInlineData(Inode inode, Runnable then) {
         Bytes data = inode.now.inline.data();
         FileSize size = inode.now.size;
-        long kept = size.truncateSize() < 0
-                ? size.truncateSize()
-                : new Striping(inode.now.layout).objectBytes(0, size.truncateSize());
+        long kept =
+                size.truncateSize() < 0 ? size.truncateSize() : inode.now.layout.objectBytes(0, size.truncateSize());
         if (data.isEmpty()) {
             then.run();
         } else {
@@ -120,6 +119,6 @@ record FileObjects(ObjectPools pools, Snapshots snapshots, ObjIntConsumer<Inode>
     }
 
     static ObjectPools.Place place(long ino, FileLayout layout, long object) {
-        return new ObjectPools.Place(layout.pool(), layout.namespace(), Striping.objectName(ino, object));
+        return new ObjectPools.Place(layout.pool(), layout.namespace(), FileLayout.objectName(ino, object));
     }
 }

@@ -115,13 +115,12 @@ public final class OutdatedFiles {
     }
 
     private Evidence evidence(Inode file, long number, CopyChunk object) {
-        Striping striping = new Striping(file.now.layout);
         FileSize size = file.now.size;
         boolean awaitsTruncation =
                 size.truncateSize() >= 0 && object.truncateSequence() < Integer.toUnsignedLong(size.truncateSeq());
-        long most = striping.objectBytes(
+        long most = file.now.layout.objectBytes(
                 number, awaitsTruncation ? size.truncateSize() : fs.map().maxFileSize());
-        long end = striping.fileEnd(number, Math.min(object.size(), most));
+        long end = file.now.layout.fileEnd(number, Math.min(object.size(), most));
         return new Evidence(file, end, object.mtime(), object.truncateSequence());
     }
 

@@ -22,7 +22,6 @@ import io.spirula.librados.AsyncIoCtx;
 import io.spirula.librados.IoCtx;
 import io.spirula.librados.Rados;
 import io.spirula.librados.RadosException;
-import io.spirula.mds.data.Striping;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
@@ -251,12 +250,12 @@ final class TreeCopy {
             Position at = position;
             while (at.file < files.size() && pieces.size() < PIECES_AT_ONCE) {
                 File file = files.get(at.file);
-                var striping = new Striping(file.source.layout());
+                FileLayout layout = file.source.layout();
                 long size = file.source.size().bytes();
-                long left = striping.objectBytes(at.object, size) - at.offset;
+                long left = layout.objectBytes(at.object, size) - at.offset;
                 pieces.add(copy(rados.get(), file, at, (int) Math.min(left, PIECE_BYTES)));
                 if (file.source.inline().isInline()
-                        || (left <= PIECE_BYTES && at.object + 1 >= striping.objectCount(size))) {
+                        || (left <= PIECE_BYTES && at.object + 1 >= layout.objectCount(size))) {
                     at = new Position(at.file + 1, 0, 0);
                 } else if (left <= PIECE_BYTES) {
                     at = new Position(at.file, at.object + 1, 0);
@@ -279,13 +278,13 @@ final class TreeCopy {
                 : pool(rados, source)
                         .atSnapshot(source.snap())
                         .async()
-                        .read(Bytes.of(Striping.objectName(source.ino(), at.object)), at.offset, length)
+                        .read(Bytes.of(FileLayout.objectName(source.ino(), at.object)), at.offset, length)
                         .exceptionally(TreeCopy::hole);
         AsyncIoCtx target =
                 pool(rados, file.target).withSnapContext(file.context).async();
         return read.thenCompose(data -> data.isEmpty()
                 ? CompletableFuture.allOf()
-                : target.write(Bytes.of(Striping.objectName(file.target.ino(), at.object)), at.offset, data));
+                : target.write(Bytes.of(FileLayout.objectName(file.target.ino(), at.object)), at.offset, data));
     }
 
     private static Bytes hole(Throwable error) {

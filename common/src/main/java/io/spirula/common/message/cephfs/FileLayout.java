@@ -4,8 +4,9 @@ import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Codec;
 import io.spirula.common.encoding.Decoder;
 import io.spirula.common.encoding.Encoder;
+import java.util.Locale;
 
-/** The way in which a file's bytes are striped over objects. Ceph: file_layout_t. */
+/** The way in which a file's bytes are striped over objects. Ceph: file_layout_t, Striper. */
 public record FileLayout(int stripeUnit, int stripeCount, int objectSize, long pool, Bytes namespace) {
     /** The layout of a directory that has none of its own. */
     public static final FileLayout NONE = new FileLayout(0, 0, 0, -1, Bytes.EMPTY);
@@ -28,6 +29,39 @@ public record FileLayout(int stripeUnit, int stripeCount, int objectSize, long p
     /** Returns the number of bytes in one set of objects. */
     public long periodBytes() {
         return (long) objectSize * stripeCount;
+    }
+
+    public static String objectName(long ino, long object) {
+        return Long.toHexString(ino) + "." + String.format(Locale.ROOT, "%08x", object);
+    }
+
+    /** Returns the number of the first object of the set that holds an offset. */
+    public long firstObjectAt(long offset) {
+        return offset / periodBytes() * stripeCount;
+    }
+
+    /** Returns the number of objects of a file without holes. */
+    public long objectCount(long fileBytes) {
+        long rest = fileBytes % periodBytes();
+        return firstObjectAt(fileBytes) + Math.min(stripeCount, Math.ceilDiv(rest, stripeUnit));
+    }
+
+    /** Returns the size of an object of a file without holes. */
+    public long objectBytes(long object, long fileBytes) {
+        long inSet = Math.clamp(fileBytes - object / stripeCount * periodBytes(), 0, periodBytes());
+        long stripe = (long) stripeUnit * stripeCount;
+        long inLastStripe = inSet % stripe - object % stripeCount * stripeUnit;
+        return inSet / stripe * stripeUnit + Math.clamp(inLastStripe, 0, stripeUnit);
+    }
+
+    /** Returns the offset in the file behind an object's last byte, or 0 if the object is empty. */
+    public long fileEnd(long object, long objectBytes) {
+        if (objectBytes == 0) {
+            return 0;
+        }
+        long last = objectBytes - 1;
+        long unit = last / stripeUnit * stripeCount + object % stripeCount;
+        return object / stripeCount * periodBytes() + unit * stripeUnit + last % stripeUnit + 1;
     }
 
     public FileLayout withNamespace(Bytes name) {

@@ -28,7 +28,6 @@ import io.spirula.common.types.Errno;
 import io.spirula.it.sim.SimCluster;
 import io.spirula.it.sim.Simulation;
 import io.spirula.librados.AsyncIoCtx;
-import io.spirula.mds.data.Striping;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -158,7 +157,7 @@ class RareEventsTest {
             active().restart();
 
             assertThat(simulation.runUntil(isShared, SimFileSystem.PATIENCE)).isTrue();
-            Bytes object = Bytes.of(Striping.objectName(file.ino, 0));
+            Bytes object = Bytes.of(FileLayout.objectName(file.ino, 0));
             assertThat(simulation.await(pool.read(object, 0, 99), SimFileSystem.PATIENCE))
                     .isEqualTo(Bytes.of("small"));
             assertThat(stat(other, name).inline()).isEqualTo(InlineData.NONE);
@@ -194,7 +193,7 @@ class RareEventsTest {
     @Test
     void aSnapshotHasTheDataOfAWriterThatIsEvictedWhileItWaits() {
         long directory = mkdir(client, "d").ino();
-        Bytes object = Bytes.of(Striping.objectName(create(other, "d/f").ino, 0));
+        Bytes object = Bytes.of(FileLayout.objectName(create(other, "d/f").ino, 0));
         AsyncIoCtx pool = simulation
                 .await(fs.rados.async().ioCtx("data"), SimFileSystem.PATIENCE)
                 .async();

@@ -1,30 +1,29 @@
-package io.spirula.mds.data;
+package io.spirula.common.message.cephfs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.common.encoding.Bytes;
-import io.spirula.common.message.cephfs.FileLayout;
 import java.util.stream.LongStream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-class StripingTest {
+class FileLayoutTest {
     private static final int UNIT = 65536;
 
-    private final Striping striping = new Striping(new FileLayout(UNIT, 3, 2 * UNIT, 1, Bytes.EMPTY));
+    private final FileLayout layout = new FileLayout(UNIT, 3, 2 * UNIT, 1, Bytes.EMPTY);
 
     @ParameterizedTest
     @ValueSource(longs = {0, 1, UNIT, UNIT + 1, 3 * UNIT + 5, 6 * UNIT, 6 * UNIT + 1, 1_000_000})
     void theObjectsOfAFileHaveAllItsBytesAndShowItsSize(long size) {
-        long count = striping.objectCount(size);
+        long count = layout.objectCount(size);
 
         assertThat(LongStream.range(0, count)
-                        .map(o -> striping.objectBytes(o, size))
+                        .map(o -> layout.objectBytes(o, size))
                         .sum())
                 .isEqualTo(size);
-        assertThat(striping.objectBytes(count, size)).isZero();
+        assertThat(layout.objectBytes(count, size)).isZero();
         assertThat(LongStream.range(0, count)
-                        .map(o -> striping.fileEnd(o, striping.objectBytes(o, size)))
+                        .map(o -> layout.fileEnd(o, layout.objectBytes(o, size)))
                         .max()
                         .orElse(0))
                 .isEqualTo(size);
