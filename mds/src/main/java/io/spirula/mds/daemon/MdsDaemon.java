@@ -118,12 +118,8 @@ public final class MdsDaemon implements Dispatcher, MonClientListener, MetadataP
         List<EntityType> tickets = List.of(EntityType.MON, EntityType.OSD, EntityType.MDS, EntityType.MGR);
         var auth = new ClientAuth(env.auth(), name, env.keyring(), tickets, env.random(), reactor.clock());
         MessengerOptions options = MessengerOptions.client().withPolicy(EntityType.CLIENT, Policy.STATEFUL_SERVER);
-        messenger = env.messengers()
-                .make(
-                        new EntityId(EntityType.MDS, -1),
-                        options,
-                        auth,
-                        new ServiceAuthServer(env.auth(), auth.rotatingKeys(), env.random()));
+        var server = new ServiceAuthServer(env.auth(), auth.rotatingKeys(), env.random());
+        messenger = env.messengers().make(new EntityId(EntityType.MDS, -1), options, auth, server);
         monitors = new MonClient(
                 MonClientSettings.of(env.config()), env.monitors(), reactor, env.random(), messenger, auth, this);
         log = new ClusterLogClient(name, messenger::self, messenger::addrs, reactor, ClusterLogClient.GATHER, monitors);
@@ -132,7 +128,7 @@ public final class MdsDaemon implements Dispatcher, MonClientListener, MetadataP
         beacon = new BeaconSender(env, reactor, monitors, () -> rank == null ? List.of() : rank.health());
         new AdminCommands(env.config(), counters).register(commands);
         commands.add("status", "high-level status of MDS", "mds", "r", call -> Json.answer(call, status()));
-        RankCommands.register(commands, this::rank);
+        new RankCommands(commands, this::rank).register();
     }
 
     /** Listens, and joins the cluster in the background. Throws UncheckedIOException if the address is taken. */

@@ -100,10 +100,8 @@ final class MonitorServices implements Cluster, MapSource {
                     if (failure == null && outcome.code() == 0) {
                         withNewestOsdMap(then);
                     } else {
-                        LOG.warn(
-                                "cannot blocklist {}: {}",
-                                client,
-                                failure == null ? outcome.status() : failure.getMessage());
+                        String why = failure == null ? outcome.status() : failure.getMessage();
+                        LOG.warn("cannot blocklist {}: {}", client, why);
                         reactor.schedule(PAUSE, () -> blocklist(client, then));
                     }
                 });
@@ -136,10 +134,8 @@ final class MonitorServices implements Cluster, MapSource {
     public Access accessOf(Connection peer) {
         AuthenticatedPeer known = peer.authenticated();
         String text = known == null ? "" : AuthCaps.decode(known.caps());
-        return new Access(MdsCaps.of(
-                text,
-                mdsMap.epoch() == 0 ? "" : mdsMap.name(),
-                peer.socketAddr().ip()));
+        String fileSystem = mdsMap.epoch() == 0 ? "" : mdsMap.name();
+        return new Access(MdsCaps.of(text, fileSystem, peer.socketAddr().ip()));
     }
 
     @Override

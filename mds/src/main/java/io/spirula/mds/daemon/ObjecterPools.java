@@ -22,6 +22,7 @@ import io.spirula.librados.objecter.Operation;
 import io.spirula.librados.objecter.OperationTarget;
 import io.spirula.mds.store.ObjectPools;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -76,24 +77,20 @@ final class ObjecterPools implements ObjectPools {
         }
         reads.increment();
         var args = new ObjectOpArgs.PgList(PAGE, requireNonNull(objecter.map()).epoch());
-        submit(
-                new OperationTarget.OfPg(pool, ALL_NAMESPACES, from.hash()),
-                List.of(new ObjectOp(OsdOpCode.PGNLS, args, ObjectId.CODEC.toBytes(from))),
-                OsdOp.FLAG_READ | OsdOp.FLAG_PGOP | OsdOp.FLAG_IGNORE_OVERLAY,
-                SnapContext.EMPTY,
-                answer -> {
-                    if (answer.result() < 0) {
-                        then.accept(answer.result());
-                        return;
-                    }
-                    PgNlsResponse listed = PgNlsResponse.CODEC.fromBytes(answer.output());
-                    page.accept(
-                            listed.entries().stream()
-                                    .map(e -> new Place(
-                                            pool, e.namespace(), e.name().utf8()))
-                                    .toList(),
-                            () -> list(pool, listed.handle(), page, then));
-                });
+        var op = new ObjectOp(OsdOpCode.PGNLS, args, ObjectId.CODEC.toBytes(from));
+        var pg = new OperationTarget.OfPg(pool, ALL_NAMESPACES, from.hash());
+        int flags = OsdOp.FLAG_READ | OsdOp.FLAG_PGOP | OsdOp.FLAG_IGNORE_OVERLAY;
+        submit(pg, List.of(op), flags, SnapContext.EMPTY, answer -> {
+            if (answer.result() < 0) {
+                then.accept(answer.result());
+                return;
+            }
+            PgNlsResponse listed = PgNlsResponse.CODEC.fromBytes(answer.output());
+            List<Place> objects = listed.entries().stream()
+                    .map(e -> new Place(pool, e.namespace(), e.name().utf8()))
+                    .toList();
+            page.accept(objects, () -> list(pool, listed.handle(), page, then));
+        });
     }
 
     private static OperationTarget target(Place object) {
@@ -109,22 +106,17 @@ final class ObjecterPools implements ObjectPools {
                 then.accept(answer);
             }
         });
-        objecter.submit(new Operation(
-                target, ops, flags, snaps, InodeStat.HEAD, reactor.clock().now(), TIMEOUT, new Operation.Listener() {
-                    @Override
-                    public void answered(OsdOpReply reply) {
-                        deliver.accept(new Answer(
-                                Math.min(0, reply.result()),
-                                reply.ops().isEmpty()
-                                        ? Bytes.EMPTY
-                                        : reply.ops().getLast().output()));
-                    }
+        var listener = Operation.Listener.of(reply -> deliver.accept(answerOf(reply)), (errno, reason) -> {
+            // A missing pool must not pass for a missing object.
+            deliver.accept(new Answer(errno == Errno.ENOENT ? -Errno.ENXIO : -errno, Bytes.EMPTY));
+        });
+        Instant now = reactor.clock().now();
+        objecter.submit(new Operation(target, ops, flags, snaps, InodeStat.HEAD, now, TIMEOUT, listener));
+    }
 
-                    @Override
-                    public void failed(int errno, String reason) {
-                        // A missing pool must not pass for a missing object.
-                        deliver.accept(new Answer(errno == Errno.ENOENT ? -Errno.ENXIO : -errno, Bytes.EMPTY));
-                    }
-                }));
+    private static Answer answerOf(OsdOpReply reply) {
+        Bytes output =
+                reply.ops().isEmpty() ? Bytes.EMPTY : reply.ops().getLast().output();
+        return new Answer(Math.min(0, reply.result()), output);
     }
 }

@@ -136,14 +136,8 @@ final class Export implements Runnable {
 
     private void abort() {
         decided = true;
-        List<Inode> inodes = rank.migrator.inodesOf(subtrees);
-        if (isReturn) {
-            fs.subtrees().put(subtrees, Subtree.Phase.HERE);
-        } else {
-            fs.subtrees().remove(subtrees);
-        }
         peer.aborted();
-        rank.migrator.thawed(subtrees, inodes);
+        rank.migrator.thaw(subtrees);
     }
 
     private void giveUp() {

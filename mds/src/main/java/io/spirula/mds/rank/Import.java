@@ -103,17 +103,9 @@ final class Import implements Runnable {
                 .forEach(held -> rank.coherence.locks().restore(held.ino(), held.rule(), held.lock()));
         subtrees.forEach(isReturn ? fs.subtrees()::erase : fs.subtrees()::store);
         peer.take(handover.number());
-        fs.journal().sync(this::thaw);
-    }
-
-    private void thaw() {
-        List<Inode> inodes = rank.migrator.inodesOf(subtrees);
-        if (isReturn) {
-            fs.subtrees().remove(subtrees);
-        } else {
-            fs.subtrees().put(subtrees, Subtree.Phase.HERE);
-        }
-        rank.migrator.thawed(subtrees, inodes);
-        peer.imported();
+        fs.journal().sync(() -> {
+            rank.migrator.thaw(subtrees);
+            peer.imported();
+        });
     }
 }

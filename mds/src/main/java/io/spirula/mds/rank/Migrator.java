@@ -198,12 +198,18 @@ final class Migrator {
     }
 
     /** Resumes the work on subtrees that were frozen, and that this rank serves now. */
-    void thawed(List<Subtree> served, List<Inode> cached) {
-        long least = fs.settings().exportPause().toNanos();
-        for (Subtree subtree : subtrees.self == 0 ? served : List.<Subtree>of()) {
-            Pause last = pauses.get(subtree.root);
-            long length = last == null ? least : Math.min(2 * last.lengthNanos, least << MAX_DOUBLINGS);
-            pauses.put(subtree.root, new Pause(fs.nanoTime() + length, length));
+    void thaw(List<Subtree> served) {
+        List<Inode> cached = inodesOf(served);
+        if (subtrees.self == 0) {
+            subtrees.remove(served);
+            long least = fs.settings().exportPause().toNanos();
+            for (Subtree subtree : served) {
+                Pause last = pauses.get(subtree.root);
+                long length = last == null ? least : Math.min(2 * last.lengthNanos, least << MAX_DOUBLINGS);
+                pauses.put(subtree.root, new Pause(fs.nanoTime() + length, length));
+            }
+        } else {
+            subtrees.put(served, Subtree.Phase.HERE);
         }
         fs.cache().migrated(List.of());
         cached.forEach(rank.coherence.caps()::settle);

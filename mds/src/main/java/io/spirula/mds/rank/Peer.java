@@ -161,19 +161,14 @@ final class Peer {
         List<Subtree> lent = fs.subtrees().all().stream()
                 .filter(subtree -> subtree.rank == rank)
                 .toList();
-        var status = new PeerStatus(
-                own.sessions.all().stream()
-                        .filter(Session::isOpen)
-                        .map(session -> session.id)
-                        .toList(),
-                taken,
-                handover,
-                lent.stream()
-                        .filter(subtree -> subtree.recalled)
-                        .map(subtree -> subtree.id)
-                        .toList(),
-                state() == MdsState.STOPPING && lent.isEmpty() && isIdle(),
-                directories);
+        List<Long> open = own.sessions.all().stream()
+                .filter(Session::isOpen)
+                .map(session -> session.id)
+                .toList();
+        List<Long> recalled =
+                lent.stream().filter(s -> s.recalled).map(s -> s.id).toList();
+        boolean hasAllBack = state() == MdsState.STOPPING && lent.isEmpty() && isIdle();
+        var status = new PeerStatus(open, taken, handover, recalled, hasAllBack, directories);
         Bytes encoded = PeerStatus.CODEC.toBytes(status);
         directories.clear();
         sending = true;

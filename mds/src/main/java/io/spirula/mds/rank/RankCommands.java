@@ -17,6 +17,7 @@ import io.spirula.mds.store.Window;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -30,51 +31,44 @@ public record RankCommands(CommandTable table, Supplier<@Nullable Rank> current)
         void run(Rank rank, CommandCall call, Consumer<Outcome> done);
     }
 
-    /** A command that answers at once, in JSON. */
-    private interface Query {
-        Object answer(Rank rank, CommandCall call);
-    }
-
-    public static void register(CommandTable table, Supplier<@Nullable Rank> current) {
-        RankCommands commands = new RankCommands(table, current);
+    public void register() {
         for (String noun : List.of("session", "client")) {
-            commands.addQuery(
-                    noun + " ls" + FILTERS, "List client sessions based on a filter", RankCommands::listSessions);
-            commands.add(noun + " evict" + FILTERS, "Evict client session(s) based on a filter", RankCommands::evict);
+            addQuery(noun + " ls" + FILTERS, "List client sessions based on a filter", RankCommands::listSessions);
+            add(noun + " evict" + FILTERS, "Evict client session(s) based on a filter", RankCommands::evict);
         }
         for (String name : List.of("ops", "dump_ops_in_flight")) {
-            commands.addQuery(name, "show the ops currently in flight", RankCommands::listRequests);
+            addQuery(name, "show the ops currently in flight", RankCommands::listRequests);
         }
-        commands.add("flush journal", "Flush the journal to the backing store", RankCommands::flush);
-        commands.add(
-                "cache drop name=timeout,type=CephInt,range=0,req=false", "trim the cache", RankCommands::dropCache);
-        commands.addQuery("get subtrees", "Return the subtree map", RankCommands::listSubtrees);
-        commands.addQuery("damage ls", "List detected metadata damage", RankCommands::listDamage);
-        commands.add(
+        add("flush journal", "Flush the journal to the backing store", RankCommands::flush);
+        add("cache drop name=timeout,type=CephInt,range=0,req=false", "trim the cache", RankCommands::dropCache);
+        addQuery("get subtrees", "Return the subtree map", RankCommands::listSubtrees);
+        addQuery("damage ls", "List detected metadata damage", RankCommands::listDamage);
+        add(
                 "scrub start name=path,type=CephString name=scrubops,type=CephChoices,strings=force|recursive|repair,n=N,req=false",
                 "scrub a directory, and reply when that is done",
                 (rank, call, done) -> scrub(rank, call.string("path"), call.strings("scrubops"), call, done));
-        commands.addQuery(
+        addQuery(
                 "scrub status",
                 "show whether a scrub is running",
                 (rank, call) ->
                         Json.object().put("status", rank.isScrubbing ? "scrub active" : "no active scrubs running"));
-        commands.add(
+        add(
                 "data scan",
                 "restore the files that only the data pools have, and reply when that is done",
                 (rank, call, done) -> scrub(rank, "/", List.of("recursive", "repair", Scrub.SCAN_DATA), call, done));
-        commands.add("damage rm name=damage_id,type=CephInt", "Remove a damage table entry", (rank, call, done) -> {
+        add("damage rm name=damage_id,type=CephInt", "Remove a damage table entry", (rank, call, done) -> {
             rank.fs.damage().clear(call.integer("damage_id", 0));
             done.accept(Outcome.text(""));
         });
-        commands.add(
+        add(
                 "events name=after,type=CephInt,range=0,req=false",
                 "list the events after a position",
                 RankCommands::listEvents);
     }
 
-    private void addQuery(String signature, String help, Query query) {
-        add(signature, help, (rank, call, done) -> done.accept(Json.answer(call, query.answer(rank, call))));
+    /** Adds a command that answers at once, in JSON. */
+    private void addQuery(String signature, String help, BiFunction<Rank, CommandCall, Object> query) {
+        add(signature, help, (rank, call, done) -> done.accept(Json.answer(call, query.apply(rank, call))));
     }
 
     private void add(String signature, String help, Action action) {

@@ -130,11 +130,10 @@ final class Watchdog {
 
     List<MdsHealthMetric> health() {
         List<MdsHealthMetric> metrics = new ArrayList<>();
-        late.stream()
-                .limit(10)
-                .forEach(session -> metrics.add(warning(
-                        MdsHealthMetric.CLIENT_LATE_RELEASE,
-                        "Client " + session + " failing to respond to capability release")));
+        late.stream().limit(10).forEach(session -> {
+            String text = "Client " + session + " failing to respond to capability release";
+            metrics.add(warning(MdsHealthMetric.CLIENT_LATE_RELEASE, text));
+        });
         int slow = server.waitingFor(SLOW).size();
         if (slow > 0) {
             metrics.add(warning(MdsHealthMetric.SLOW_REQUEST, slow + " slow requests are blocked > 30 secs"));
@@ -144,10 +143,8 @@ final class Watchdog {
                     MdsHealthMetric.TRIM, "Behind on trimming (" + fs.journal().segmentCount() + " segments)"));
         }
         if (fs.cache().size() > fs.settings().cacheItems() * 3 / 2) {
-            metrics.add(warning(
-                    MdsHealthMetric.CACHE_OVERSIZED,
-                    "MDS cache is too large (" + fs.cache().size() + "/"
-                            + fs.settings().cacheItems() + " inodes)"));
+            String size = fs.cache().size() + "/" + fs.settings().cacheItems();
+            metrics.add(warning(MdsHealthMetric.CACHE_OVERSIZED, "MDS cache is too large (" + size + " inodes)"));
         }
         if (!fs.damage().all().isEmpty()) {
             metrics.add(new MdsHealthMetric(

@@ -100,13 +100,8 @@ final class Replies {
         } else if (snapshot == InodeStat.HEAD) {
             Cap cap = coherence.caps().capOf(session, inode);
             coherence.caps().issueInReply(cap, offered);
-            grant = new InodeStat.Grant(
-                    cap.issued(),
-                    cap.wanted,
-                    cap.id,
-                    cap.seq(),
-                    (int) fs.subtrees().clock(),
-                    Realms.of(inRealm));
+            int migrateSeq = (int) fs.subtrees().clock();
+            grant = new InodeStat.Grant(cap.issued(), cap.wanted, cap.id, cap.seq(), migrateSeq, Realms.of(inRealm));
         } else if (inode.at(snapshot) != null) {
             taken = fs.snapshots().get(snapshot);
         }

@@ -71,10 +71,8 @@ final class SnapshotOps {
                 entries.clear();
             }
         });
-        var listing = new Listing(
-                request.server.replies.place(directory),
-                last.isEmpty() ? Listing.END | Listing.COMPLETE : Listing.END,
-                entries);
+        int flags = last.isEmpty() ? Listing.END | Listing.COMPLETE : Listing.END;
+        var listing = new Listing(request.server.replies.place(directory), flags, entries);
         return Result.read(directory, InodeStat.HEAD).withExtra(Listing.CODEC.toBytes(listing));
     }
 
@@ -137,12 +135,9 @@ final class SnapshotOps {
 
     private static Bytes name(FilePath path) {
         List<Bytes> names = path.components();
-        FsError.unless(
-                !names.isEmpty()
-                        && !names.getLast().isEmpty()
-                        && names.getLast().get(0) != '_',
-                Errno.EINVAL);
-        return names.getLast();
+        Bytes name = names.isEmpty() ? Bytes.EMPTY : names.getLast();
+        FsError.unless(!name.isEmpty() && name.get(0) != '_', Errno.EINVAL);
+        return name;
     }
 
     private static Bytes newName(Request request, Inode directory) {

@@ -71,11 +71,8 @@ record Target(@Nullable Inode parent, Bytes name, @Nullable Inode inode, long sn
             if (name.isEmpty()) {
                 FsError.unless(at.snapshot == HEAD, Errno.EINVAL);
             } else if (inSnapshots) {
-                at = new Target(
-                        null,
-                        name,
-                        directory,
-                        SnapshotOps.find(request, directory, name).id());
+                long id = SnapshotOps.find(request, directory, name).id();
+                at = new Target(null, name, directory, id);
             } else {
                 long ino = request.entries(directory).find(name, at.snapshot);
                 // A directory that was moved below a snapshot later may name inodes that were not kept for it.

@@ -35,11 +35,8 @@ final class Xattrs {
                 : RequestArgs.Setxattr.REMOVE;
         boolean removes = (flags & RequestArgs.Setxattr.REMOVE) != 0;
         if (name.startsWith(VIRTUAL) && !ORDINARY.contains(name)) {
-            return VirtualXattrs.set(
-                    request,
-                    inode,
-                    name.utf8(),
-                    removes ? null : request.message.data().utf8().replace("\0", ""));
+            String value = removes ? null : request.message.data().utf8().replace("\0", "");
+            return VirtualXattrs.set(request, inode, name.utf8(), value);
         }
         request.check(inode, MdsCaps.WRITE);
         FsError.unless(!name.isEmpty() && name.size() <= Target.MAX_NAME_BYTES, Errno.ERANGE);

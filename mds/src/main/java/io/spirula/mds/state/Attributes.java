@@ -79,14 +79,11 @@ public final class Attributes {
     }
 
     Bytes encodeBulk() {
-        return bulkBytes() == 0
-                ? Bytes.EMPTY
-                : new Encoder()
-                        .bytes(symlink)
-                        .bytes(xattrs)
-                        .bytes(inline.data())
-                        .toBytes()
-                        .compact();
+        if (bulkBytes() == 0) {
+            return Bytes.EMPTY;
+        }
+        Encoder out = new Encoder().bytes(symlink).bytes(xattrs).bytes(inline.data());
+        return out.toBytes().compact();
     }
 
     static Attributes decode(History.Version version) {

@@ -244,12 +244,8 @@ public final class Inode implements Journal.Saved {
     public void save(Journal journal) {
         Bytes key = Table.key(ino);
         if (!isGone()) {
-            journal.put(
-                    tableOf(ino),
-                    key,
-                    new Encoder(320)
-                            .struct(3, isInSnapshots() ? 2 : 1, this::encode)
-                            .toBytes());
+            Encoder record = new Encoder(320).struct(3, isInSnapshots() ? 2 : 1, this::encode);
+            journal.put(tableOf(ino), key, record.toBytes());
         } else if (stored) {
             journal.remove(tableOf(ino), key);
         }

@@ -170,11 +170,8 @@ public final class Namespace {
         }
         inode.links = List.copyOf(links);
         if (index == 0) {
-            move(
-                    inode,
-                    links.isEmpty()
-                            ? null
-                            : requireNonNull(cache.cached(links.getFirst().directory())));
+            Inode.Link next = links.isEmpty() ? null : links.getFirst();
+            move(inode, next == null ? null : requireNonNull(cache.cached(next.directory())));
         }
     }
 

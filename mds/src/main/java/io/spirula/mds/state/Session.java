@@ -223,10 +223,8 @@ public final class Session implements Journal.Saved {
     @Override
     public void save(Journal into) {
         if (state != State.CLOSED) {
-            into.put(
-                    tableOf(into),
-                    Table.key(id),
-                    new Encoder().struct(2, 1, this::encode).toBytes());
+            Encoder record = new Encoder().struct(2, 1, this::encode);
+            into.put(tableOf(into), Table.key(id), record.toBytes());
         }
     }
 

@@ -173,13 +173,10 @@ public final class Snapshots {
     private void save() {
         context = new SnapContext(seq, List.copyOf(byId.descendingKeySet()));
         changedIn = journal.openBatch();
-        Encoder record = new Encoder()
-                .struct(
-                        1,
-                        1,
-                        out -> out.list(all(), Snapshot::encode)
-                                .list(removed, (id, o) -> o.u64(id))
-                                .u64(seq));
+        Encoder record = new Encoder().struct(1, 1, out -> {
+            out.list(all(), Snapshot::encode);
+            out.list(removed, (id, o) -> o.u64(id)).u64(seq);
+        });
         journal.put(Table.GLOBALS, KEY, record.toBytes());
     }
 }

@@ -77,15 +77,10 @@ final class Segment {
      * @param isLast whether the segment is complete afterwards
      */
     static Bytes batch(Bytes changes, int position, boolean isLast) {
-        return new Encoder(changes.size() + 17)
-                .struct(
-                        2,
-                        position == SplitBatch.WHOLE ? 1 : 2,
-                        out -> out.bool(isLast)
-                                .u32(changes.crc32c(-1))
-                                .bytes(changes)
-                                .u8(position))
-                .toBytes();
+        Encoder batch = new Encoder(changes.size() + 17).struct(2, position == SplitBatch.WHOLE ? 1 : 2, out -> {
+            out.bool(isLast).u32(changes.crc32c(-1)).bytes(changes).u8(position);
+        });
+        return batch.toBytes();
     }
 
     /** Applies the batches that follow the known ones. Returns whether the segment is complete. */
