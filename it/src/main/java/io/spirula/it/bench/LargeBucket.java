@@ -52,12 +52,9 @@ public record LargeBucket(NettyReactor reactor, Objects objects, int keys) {
                         .connect();
                 RadosStore store = RadosStore.open(rados, environment, StoreSettings.DEFAULT)
                         .get()) {
+            var encryption = new EncryptionSettings(false, LocalKeys.parse(""));
             ObjectGateway gateway = ObjectGateway.open(
-                            store,
-                            reactor.clock(),
-                            new SecureRandom(),
-                            Duration.ofMinutes(5),
-                            new EncryptionSettings(false, LocalKeys.parse("")))
+                            store, reactor.clock(), new SecureRandom(), Duration.ofMinutes(5), encryption)
                     .get();
             User owner = new User("owner", "Owner");
             gateway.users().replace(null, owner).get();

@@ -77,15 +77,11 @@ public final class S3TestsGateway {
         return switch (args[2]) {
             case "memory" -> new MemoryStore();
             case "folder" -> FileStore.open(Path.of(args[3]), reactor, true);
-            default ->
-                RadosStore.open(
-                                Rados.builder()
-                                        .conf(Path.of(args[3]))
-                                        .environment(environment)
-                                        .connect(),
-                                environment,
-                                StoreSettings.DEFAULT)
+            default -> {
+                var client = Rados.builder().conf(Path.of(args[3])).environment(environment);
+                yield RadosStore.open(client.connect(), environment, StoreSettings.DEFAULT)
                         .join();
+            }
         };
     }
 

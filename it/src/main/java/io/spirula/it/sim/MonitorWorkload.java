@@ -9,7 +9,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Locale;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -34,24 +33,7 @@ public final class MonitorWorkload {
     }
 
     /** The summary of a run. */
-    public record Summary(
-            long seed, long traceHash, long events, int writes, int reads, int elections, int crashes, Duration time) {
-        @Override
-        public String toString() {
-            return String.format(
-                    Locale.ROOT,
-                    "seed %d: %d events, %d writes and %d reads answered, %d leaders, %d crashes in %.1f s, trace"
-                            + " %016x",
-                    seed,
-                    events,
-                    writes,
-                    reads,
-                    elections,
-                    crashes,
-                    time.toMillis() / 1000.0,
-                    traceHash);
-        }
-    }
+    public record Summary(long traceHash, long events, int writes, String line) {}
 
     private static final Duration SETTLE = Duration.ofSeconds(40);
     private static final long MOST_SKEW_MILLIS = 30_000;
@@ -89,15 +71,14 @@ public final class MonitorWorkload {
         random = simulation.newRandom();
         TreeMap<String, String> options = new TreeMap<>();
         options.put("mon_con_tracker_score_halflife", oneOf(HALF_LIVES).toString());
-        cluster = new SimCluster(simulation, settings.monitors, 0, options);
+        cluster = new SimCluster(simulation, settings.monitors, 0, 0, options);
         network = cluster.network();
         monitors = cluster.monitors();
         invariants = new MonitorInvariants(monitors);
         for (int i = 0; i < settings.clients; i++) {
             clients.add(new Client(i));
         }
-        administrator = cluster.patientClient(new SimHost(simulation, "client.administrator"))
-                .connectAsync();
+        administrator = cluster.connect(new SimHost(simulation, "client.administrator"));
     }
 
     private <T> T oneOf(List<T> choices) {
@@ -118,15 +99,9 @@ public final class MonitorWorkload {
     }
 
     private Summary summary() {
-        return new Summary(
-                simulation.seed(),
-                simulation.traceHash(),
-                simulation.executedEvents(),
-                writes,
-                reads,
-                invariants.leaders(),
-                crashes,
-                Duration.ofNanos(simulation.nowNanos()));
+        String counts = writes + " writes and " + reads + " reads answered, " + invariants.leaders() + " leaders, "
+                + crashes + " crashes";
+        return new Summary(simulation.traceHash(), simulation.executedEvents(), writes, simulation.summary(counts));
     }
 
     private void run() {
@@ -190,19 +165,14 @@ public final class MonitorWorkload {
         return leader;
     }
 
-    String state() {
-        return monitors.stream()
-                        .map(m -> m.name()
-                                + (m.host().isUp()
-                                        ? " " + m.status() + " last "
-                                                + m.daemon().services().paxos().lastCommitted()
-                                        : " down"))
-                        .collect(Collectors.joining("; "))
-                + "; waiting: "
-                + clients.stream()
-                        .filter(c -> c.busy)
-                        .map(c -> c.host + ": " + c.now)
-                        .toList();
+    private String state() {
+        StringBuilder out = new StringBuilder();
+        for (SimMonitor m : monitors) {
+            long last = m.daemon().services().paxos().lastCommitted();
+            out.append(m.name() + (m.host().isUp() ? " " + m.status() + " last " + last : " down") + "; ");
+        }
+        var waiting = clients.stream().filter(c -> c.busy).map(c -> c.host + ": " + c.now);
+        return out + "waiting: " + waiting.toList();
     }
 
     // ---- elections
@@ -412,7 +382,7 @@ public final class MonitorWorkload {
         Client(int id) {
             this.id = id;
             host = new SimHost(simulation, "client." + id);
-            rados = cluster.patientClient(host).connectAsync();
+            rados = cluster.connect(host);
         }
 
         void think() {

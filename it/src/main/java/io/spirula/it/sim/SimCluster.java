@@ -5,6 +5,7 @@ import io.spirula.common.pg.PgState;
 import io.spirula.common.pg.PgStats;
 import io.spirula.common.types.EntityAddr;
 import io.spirula.it.cluster.ClusterBlueprint;
+import io.spirula.librados.Rados;
 import io.spirula.librados.RadosBuilder;
 import io.spirula.mon.mgr.PgMap;
 import io.spirula.mon.quorum.MonState;
@@ -15,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 
 /**
@@ -34,11 +36,7 @@ public final class SimCluster {
     private final List<SimOsd> osds = new ArrayList<>();
 
     public SimCluster(Simulation simulation, int osdCount, SortedMap<String, String> options) {
-        this(simulation, 1, osdCount, options);
-    }
-
-    public SimCluster(Simulation simulation, int monitorCount, int osdCount, SortedMap<String, String> options) {
-        this(simulation, monitorCount, osdCount, osdCount, options);
+        this(simulation, 1, osdCount, osdCount, options);
     }
 
     /** @param places the number of hosts that the OSDs share in the CRUSH map */
@@ -125,6 +123,11 @@ public final class SimCluster {
                 .option("rados_mon_op_timeout", FOR_EVER.toSeconds() + "s");
     }
 
+    /** Connects a {@linkplain #patientClient patient client}. */
+    public CompletableFuture<Rados> connect(SimHost host) {
+        return patientClient(host).connectAsync();
+    }
+
     /** Cuts the power: all daemons crash at once. Each disk keeps some of the writes that were not durable yet. */
     public void crash() {
         monitors.forEach(SimMonitor::crash);
@@ -140,11 +143,6 @@ public final class SimCluster {
     /** Runs a task after a delay, whichever hosts crash meanwhile. */
     public void later(Duration delay, Runnable task) {
         simulation.after(delay.toNanos(), operator, task);
-    }
-
-    /** Starts an OSD after a delay, unless it is running then. */
-    public void restartLater(SimOsd osd, Duration delay) {
-        later(delay, osd::restart);
     }
 
     public PgMap pgMap() {

@@ -8,7 +8,7 @@ import java.util.random.RandomGenerator;
  * Determines when a simulated host's reads complete and its writes become durable: writes in order, with delays that
  * are mostly short and sometimes long, like a disk's.
  */
-final class SimDisk {
+public final class SimDisk {
     private static final long LEAST_NANOS = 100_000;
     private static final long MOST_NANOS = 3_000_000;
     private static final long STALL_NANOS = Duration.ofMillis(80).toNanos();
@@ -33,21 +33,21 @@ final class SimDisk {
     }
 
     /** Sets the factor by which all operations are slower than usual. */
-    void slowness(int times) {
+    public void slowness(int times) {
         slowness = times;
     }
 
     /** Sets how long a write may make the process wait before it is taken, as if too much were on its way already. */
-    void patience(Duration most) {
+    public void patience(Duration most) {
         mostWaitNanos = most.toNanos();
     }
 
     /** Makes the disk stop answering. Operations do not end before {@link #answerAgain}. */
-    void hang() {
+    public void hang() {
         hangs = true;
     }
 
-    void answerAgain() {
+    public void answerAgain() {
         hangs = false;
         hanging.forEach(operation -> host.execute(operation.done));
         hanging.clear();

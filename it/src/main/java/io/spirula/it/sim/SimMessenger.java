@@ -83,7 +83,7 @@ public final class SimMessenger implements Messenger {
 
     @Override
     public void rebind(int nonce) {
-        List.copyOf(connections).forEach(SimConnection::close);
+        connections().forEach(SimConnection::close);
         addrs = EntityAddrs.of(addrs.front().withNonce(nonce));
     }
 
@@ -114,8 +114,9 @@ public final class SimMessenger implements Messenger {
         return made;
     }
 
-    boolean isSending() {
-        return connections.stream().anyMatch(SimConnection::isSending);
+    /** Returns a copy, so that the caller may close connections. */
+    List<SimConnection> connections() {
+        return List.copyOf(connections);
     }
 
     private SimConnection track(SimConnection connection) {
@@ -124,24 +125,6 @@ public final class SimMessenger implements Messenger {
             sessions.put(connection.peerAddrs(), connection);
         }
         return connection;
-    }
-
-    /** Breaks the connections to a host. Messages on their way do not arrive, and both ends notice the break. */
-    void breakLinks(SimHost other) {
-        for (SimConnection connection : List.copyOf(connections)) {
-            if (connection.leadsTo(other)) {
-                connection.breakLink();
-            }
-        }
-    }
-
-    /** Ends the lossless sessions with a host, as after an error. The host notices it when it reconnects. */
-    void forgetSessions(SimHost other) {
-        for (SimConnection connection : List.copyOf(connections)) {
-            if (connection.leadsTo(other) && !connection.policy.lossy()) {
-                connection.lose();
-            }
-        }
     }
 
     void forget(SimConnection connection) {
@@ -248,7 +231,7 @@ public final class SimMessenger implements Messenger {
     @Override
     public void shutdown() {
         network.left(this);
-        List.copyOf(connections).forEach(SimConnection::close);
+        connections().forEach(SimConnection::close);
     }
 
     /** The authentication of one connection: the client's and the server's part. */

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -91,7 +92,11 @@ public final class SimNetwork {
 
     /** Returns whether a message from a host is on its way, or waits for a connection. */
     public boolean isSending(SimHost from) {
-        return messengers.stream().anyMatch(m -> m.host == from && m.isSending());
+        return connectionsOf(from).anyMatch(SimConnection::isSending);
+    }
+
+    private Stream<SimConnection> connectionsOf(SimHost host) {
+        return messengers.stream().filter(m -> m.host == host).flatMap(m -> m.connections().stream());
     }
 
     /** Cuts one direction between two hosts until {@link #heal}, or {@link #restore} for the same hosts. */
@@ -107,14 +112,17 @@ public final class SimNetwork {
         }
     }
 
-    /** Breaks all connections between two hosts, with the messages on their way. */
+    /** Breaks all connections between two hosts, with the messages on their way. Both ends notice it. */
     public void breakLinks(SimHost host, SimHost other) {
-        messengers.stream().filter(m -> m.host == host).forEach(m -> m.breakLinks(other));
+        connectionsOf(host).filter(c -> c.leadsTo(other)).forEach(SimConnection::breakLink);
     }
 
-    /** Ends a host's lossless sessions with another host. The messages on their way are lost. */
+    /**
+     * Ends a host's lossless sessions with another host, which notices it when it reconnects. The messages on their way
+     * are lost.
+     */
     public void forgetSessions(SimHost host, SimHost other) {
-        messengers.stream().filter(m -> m.host == host).forEach(m -> m.forgetSessions(other));
+        connectionsOf(host).filter(c -> c.leadsTo(other) && !c.policy.lossy()).forEach(SimConnection::lose);
     }
 
     /** Reverts {@link #isolate}. */

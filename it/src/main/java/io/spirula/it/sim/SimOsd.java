@@ -22,7 +22,6 @@ import io.spirula.osd.store.ObjectStore;
 import io.spirula.osd.store.StoreException;
 import io.spirula.osd.store.Transaction;
 import io.spirula.osd.store.memory.MemoryStore;
-import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -149,23 +148,8 @@ public final class SimOsd {
         offline.close();
     }
 
-    /** Sets the factor by which the disk is slower than usual. */
-    public void diskSlowness(int times) {
-        disk.slowness(times);
-    }
-
-    /** Makes the disk stop answering, until {@link #diskAnswersAgain}. */
-    public void hangDisk() {
-        disk.hang();
-    }
-
-    public void diskAnswersAgain() {
-        disk.answerAgain();
-    }
-
-    /** Sets how long a write may make the OSD wait before the disk takes it. */
-    public void diskPatience(Duration most) {
-        disk.patience(most);
+    public SimDisk disk() {
+        return disk;
     }
 
     /**

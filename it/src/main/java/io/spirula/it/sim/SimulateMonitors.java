@@ -30,7 +30,7 @@ public final class SimulateMonitors {
                 seed -> {
                     MonitorWorkload.Summary summary = MonitorWorkload.run(seed, all);
                     events.addAndGet(summary.events());
-                    return summary;
+                    return summary.line();
                 },
                 seed -> replay(seed, all));
         System.out.println(result.explored() + " schedules explored, " + events

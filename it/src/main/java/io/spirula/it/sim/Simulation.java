@@ -3,6 +3,7 @@ package io.spirula.it.sim;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.PriorityQueue;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
@@ -67,6 +68,13 @@ public final class Simulation {
     /** Returns a hash over the trace. Equal runs have equal hashes. */
     public long traceHash() {
         return trace;
+    }
+
+    /** Returns the line that sums a run up, with the counts of its workload. */
+    public String summary(String counts) {
+        double seconds = Duration.ofNanos(nowNanos).toMillis() / 1000.0;
+        return String.format(
+                Locale.ROOT, "seed %d: %d events, %s in %.1f s, trace %016x", seed, executed, counts, seconds, trace);
     }
 
     /** Adds an observable value to the trace. */

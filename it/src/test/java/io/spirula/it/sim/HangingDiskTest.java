@@ -65,13 +65,13 @@ class HangingDiskTest {
 
     @Test
     void theOsdIsDownUntilTheDiskAnswersAgain() {
-        primary.hangDisk();
+        primary.disk().hang();
         CompletableFuture<?> written = write("after");
         await("it is down", () -> !isUp(), UNTIL_DOWN);
         await(written);
         simulation.runFor(Duration.ofSeconds(60));
         assertThat(isUp()).isFalse();
-        primary.diskAnswersAgain();
+        primary.disk().answerAgain();
         await("it is back", () -> isUp() && cluster.isClean(), PATIENCE);
         assertThat(await(io.read(Bytes.of("o"), 0, 0)).utf8()).isEqualTo("after");
     }
@@ -79,10 +79,10 @@ class HangingDiskTest {
     @Test
     void anOsdWhoseDiskAnswersInTimeStaysUp() {
         for (int round = 0; round < 5; round++) {
-            primary.hangDisk();
+            primary.disk().hang();
             CompletableFuture<?> written = write("round " + round);
             simulation.runFor(Duration.ofSeconds(14));
-            primary.diskAnswersAgain();
+            primary.disk().answerAgain();
             await(written);
             simulation.runFor(Duration.ofSeconds(1));
             assertThat(isUp()).as("round %d", round).isTrue();
@@ -91,19 +91,19 @@ class HangingDiskTest {
 
     @Test
     void anOsdWhoseProcessWasStoppedDoesNotTakeThatForAHangingDisk() {
-        primary.hangDisk();
+        primary.disk().hang();
         CompletableFuture<?> written = write("after");
         simulation.runFor(Duration.ofSeconds(1));
         primary.host().stall(Duration.ofSeconds(200));
         simulation.runFor(Duration.ofSeconds(200));
-        primary.diskAnswersAgain();
+        primary.disk().answerAgain();
         await(written);
         await("it is back", () -> isUp() && cluster.isClean(), PATIENCE);
     }
 
     @Test
     void theOsdStopsIfTheDiskNeverAnswers() {
-        primary.hangDisk();
+        primary.disk().hang();
         CompletableFuture<?> written = write("after");
         simulation.runFor(Duration.ofSeconds(149));
         assertThat(written).isCompleted();

@@ -149,16 +149,13 @@ public sealed interface ModelOp extends Operation {
         Step<Bytes> data = op.read(0, 0);
         Step<Map<Bytes, Bytes>> attributes = op.xattrs();
         Step<ReadOperation.OmapPage> omap = op.omap(Bytes.EMPTY, Bytes.EMPTY, 1000);
-        return io.operate(object, op)
-                .thenApply(result -> new Result(
-                        0,
-                        new ObjectState(
-                                        true,
-                                        result.get(data).compact(),
-                                        compact(result.get(attributes)),
-                                        compact(result.get(omap).entries()))
-                                .withAttributes(all -> all.computeIfPresent(
-                                        RequestPart.VERSION, (name, value) -> RequestPart.versionNumber(value)))));
+        return io.operate(object, op).thenApply(result -> {
+            Bytes contents = result.get(data).compact();
+            TreeMap<Bytes, Bytes> named = compact(result.get(attributes));
+            named.computeIfPresent(RequestPart.VERSION, (name, value) -> RequestPart.versionNumber(value));
+            TreeMap<Bytes, Bytes> pairs = compact(result.get(omap).entries());
+            return new Result(0, new ObjectState(true, contents, named, pairs));
+        });
     }
 
     private static TreeMap<Bytes, Bytes> compact(Map<Bytes, Bytes> pairs) {

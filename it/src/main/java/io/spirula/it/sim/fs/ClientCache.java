@@ -251,10 +251,8 @@ final class ClientCache {
     private void acknowledged(Node node, ClientCaps message) {
         Flush flush = flushes.get(message.tid());
         if (flush != null) {
-            expect(
-                    flushesOf(node).getFirst().message.tid() == message.tid(),
-                    "an acknowledgement overtakes another",
-                    node);
+            long oldest = flushesOf(node).getFirst().message.tid();
+            expect(oldest == message.tid(), "an acknowledgement overtakes another", node);
             flushes.remove(message.tid());
             flush.then.forEach(Runnable::run);
         }
@@ -300,30 +298,14 @@ final class ClientCache {
 
     /** Tells the server the bits that the client holds and wants, and flushes what is dirty. */
     void update(Node node) {
+        FileTimes times = FileTimes.at(Instant.EPOCH);
         var attributes = new ClientCaps.Attributes(
-                node.owner,
-                1,
-                0,
-                Bytes.EMPTY,
-                node.size,
-                FileTimes.at(Instant.EPOCH),
-                FileLayout.NONE,
-                node.inline,
-                0,
-                -1,
-                -1);
+                node.owner, 1, 0, Bytes.EMPTY, node.size, times, FileLayout.NONE, node.inline, 0, -1, -1);
         long oldest = flushes.isEmpty() ? lastFlush + 1 : flushes.firstKey();
+        long tid = node.dirty == 0 ? 0 : ++lastFlush;
+        ClientCaps.State state = node.state(node.dirty);
         var message = new ClientCaps(
-                node.dirty == 0 ? 0 : ++lastFlush,
-                ClientCaps.UPDATE,
-                node.state(node.dirty),
-                0,
-                attributes,
-                node.wantedMaxSize,
-                0,
-                oldest,
-                Caller.ROOT,
-                0);
+                tid, ClientCaps.UPDATE, state, 0, attributes, node.wantedMaxSize, 0, oldest, Caller.ROOT, 0);
         if (node.dirty != 0) {
             flushes.put(lastFlush, new Flush(message, List.copyOf(node.whenFlushed)));
         }
@@ -373,16 +355,10 @@ final class ClientCache {
                 flushesOf(node).forEach(this::repeat);
             }
             if (node.rank == rank || remnant != null) {
-                held.add(new ClientReconnect.Held(
-                        node.ino,
-                        new FilePath(node.directory, node.name),
-                        remnant == null ? node.capId : remnant.id,
-                        node.wanted,
-                        remnant == null ? node.caps : PIN,
-                        1,
-                        List.of(),
-                        List.of(),
-                        0));
+                var path = new FilePath(node.directory, node.name);
+                long id = remnant == null ? node.capId : remnant.id;
+                int bits = remnant == null ? node.caps : PIN;
+                held.add(new ClientReconnect.Held(node.ino, path, id, node.wanted, bits, 1, List.of(), List.of(), 0));
             }
         }
         names.replaceAll((key, known) -> known.rank == rank ? known.withoutLease() : known);

@@ -105,15 +105,11 @@ public final class FileSystemRun {
     }
 
     private void createFileSystem() {
-        Map<String, String> options = Map.of(
-                "mds_bal_interval",
-                random.nextBoolean() ? "0.01" : "0.5",
-                "mds_early_reply",
-                Boolean.toString(random.nextInt(4) > 0),
-                "mds_log_segment_size",
-                random.nextBoolean() ? "4096" : "65536",
-                "mds_cache_memory_limit",
-                random.nextBoolean() ? "1024" : "1G");
+        Map<String, String> options = new TreeMap<>();
+        options.put("mds_bal_interval", random.nextBoolean() ? "0.01" : "0.5");
+        options.put("mds_early_reply", Boolean.toString(random.nextInt(4) > 0));
+        options.put("mds_log_segment_size", random.nextBoolean() ? "4096" : "65536");
+        options.put("mds_cache_memory_limit", random.nextBoolean() ? "1024" : "1G");
         boolean hasRanks = random.nextInt(3) > 0;
         var fs = new SimFileSystem(cluster, options, List.of(), hasRanks ? PinnedTree.MOST_RANKS + 1 : 2);
         servers.addAll(fs.servers);
@@ -179,7 +175,7 @@ public final class FileSystemRun {
             case 9 -> cluster.network().breakLinks(client, server.host);
             default -> {
                 osd.crash();
-                cluster.restartLater(osd, span);
+                cluster.later(span, osd::restart);
             }
         }
     }

@@ -119,14 +119,8 @@ final class ModelClient implements Dispatcher, MonClientListener {
                 blueprint.authSettings(name), name, keyring, List.of(EntityType.MON, EntityType.MDS), random, host);
         MessengerOptions options = MessengerOptions.client().withPolicy(EntityType.MDS, Policy.LOSSLESS_CLIENT);
         messenger = new SimMessenger(cluster.network(), host, new EntityId(EntityType.CLIENT, -1), options, auth, null);
-        monitors = new MonClient(
-                MonClientSettings.of(blueprint.config(name)),
-                MonInfo.unnamed(blueprint.monitors()),
-                host,
-                random,
-                messenger,
-                auth,
-                this);
+        var settings = MonClientSettings.of(blueprint.config(name));
+        monitors = new MonClient(settings, MonInfo.unnamed(blueprint.monitors()), host, random, messenger, auth, this);
         messenger.setDispatcher(this);
         messenger.bind(EntityAddr.msgr2("10.0.3." + (number + 1), 0, 1)); // for an address that can be blocklisted
         host.execute(() -> {

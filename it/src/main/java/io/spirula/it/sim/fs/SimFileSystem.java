@@ -31,7 +31,7 @@ final class SimFileSystem {
 
     SimFileSystem(SimCluster cluster, Map<String, String> options, List<FsHook> hooks, int daemons) {
         simulation = cluster.simulation();
-        rados = simulation.await(cluster.patientClient(cluster.operator()).connectAsync(), PATIENCE);
+        rados = simulation.await(cluster.connect(cluster.operator()), PATIENCE);
         for (int i = 0; i < daemons; i++) {
             servers.add(new SimMds(cluster, i, options, hooks));
             register(servers.get(i).keyring());

@@ -60,20 +60,20 @@ final class HostFaults {
         SimOsd osd = stage.anyOsd(random);
         int times = random.nextInt(5, 200);
         stage.note("osd." + osd.id() + "'s disk is " + times + " times slower");
-        osd.diskSlowness(times);
+        osd.disk().slowness(times);
         if (random.nextBoolean()) {
-            osd.diskPatience(Stage.aWhile(random, 20));
+            osd.disk().patience(Stage.aWhile(random, 20));
         }
         if (random.nextInt(4) == 0) {
             Duration span = Stage.aWhile(random, 100);
             stage.note("osd." + osd.id() + "'s disk does not answer for " + span);
-            osd.hangDisk();
-            stage.trouble(span, osd::diskAnswersAgain);
+            osd.disk().hang();
+            stage.trouble(span, osd.disk()::answerAgain);
             stage.letLast(span);
         }
         stage.trouble(Stage.aWhile(random, 40), () -> {
-            osd.diskSlowness(1);
-            osd.diskPatience(Duration.ZERO);
+            osd.disk().slowness(1);
+            osd.disk().patience(Duration.ZERO);
         });
     }
 

@@ -35,6 +35,7 @@ public final class Stage {
         void restart();
     }
 
+    /** @param number tells two faults with the same task apart */
     private record Trouble(int number, Runnable mending, boolean damages) {}
 
     private final SimCluster cluster;

@@ -14,7 +14,6 @@ import java.util.random.RandomGenerator;
 final class EventSession extends SimClient {
     private static final int OBJECTS = 3;
 
-    private final long pool;
     final EventHistory history = new EventHistory();
 
     private EventPosition position = EventPosition.START;
@@ -22,14 +21,13 @@ final class EventSession extends SimClient {
     private boolean reading;
     private boolean atTheEnd;
 
-    EventSession(SimCluster cluster, RandomGenerator random, long pool) {
+    EventSession(SimCluster cluster, RandomGenerator random) {
         super("events", cluster, random);
-        this.pool = pool;
     }
 
     @Override
     void start() {
-        connect(pool);
+        connectPatiently();
         keepActing(() -> random.nextInt(300));
     }
 

@@ -83,12 +83,9 @@ final class GatewaySession extends SimClient implements Stage.Client {
                         store, host, environment.random(), GARBAGE_DELAY, EncryptionSettings.DEFAULT))
                 .thenAccept(gateway -> {
                     gateway.remember();
-                    S3Service service = new S3Service(
-                            gateway,
-                            environment.reactor(),
-                            new Authenticator(new Keys(gateway), host),
-                            new Addressing(List.of(), List.of()),
-                            ServiceOptions.DEFAULT);
+                    var authenticator = new Authenticator(new Keys(gateway), host);
+                    var addressing = new Addressing(List.of(), List.of());
+                    var service = new S3Service(gateway, host, authenticator, addressing, ServiceOptions.DEFAULT);
                     running = new Running(gateway, new S3Client(host, random, service));
                 });
     }

@@ -47,20 +47,8 @@ final class GatewayWorkload {
 
     private static final List<String> FLEETING_KEYS = List.of("a", "b");
 
-    /** The numbers of placement groups of the gateway's pools, which are small to keep the run short. */
-    private static final Map<String, Integer> POOLS = new TreeMap<>(Map.of(
-            ".rgw.root",
-            1,
-            "default.rgw.log",
-            1,
-            "default.rgw.control",
-            1,
-            StorePools.META,
-            1,
-            StorePools.INDEX,
-            2,
-            StorePools.DATA,
-            2));
+    private static final Set<String> POOLS = new TreeSet<>(List.of(
+            ".rgw.root", "default.rgw.log", "default.rgw.control", StorePools.META, StorePools.INDEX, StorePools.DATA));
 
     final Board board;
     final List<GatewaySession> sessions = new ArrayList<>();
@@ -143,7 +131,7 @@ final class GatewayWorkload {
             return CompletableFuture.completedFuture(null);
         }
         GatewaySession first = sessions.getFirst();
-        return Loop.each(POOLS.entrySet(), pool -> create(operator, pool.getKey(), pool.getValue()))
+        return Loop.each(POOLS, pool -> create(operator, pool))
                 .thenCompose(x -> first.open())
                 .thenCompose(x -> first.gateway().users().replace(null, S3Client.USER))
                 .thenCompose(x -> first.client().send("PUT", MAIN))
@@ -154,7 +142,8 @@ final class GatewayWorkload {
                 });
     }
 
-    private static CompletableFuture<?> create(Rados operator, String pool, int groups) {
+    private static CompletableFuture<?> create(Rados operator, String pool) {
+        int groups = pool.equals(StorePools.INDEX) || pool.equals(StorePools.DATA) ? 2 : 1; // few, for a short run
         String enable = Commands.json("osd pool application enable", "pool", pool, "app", "rgw");
         return operator.async()
                 .monCommand(Commands.json("osd pool create", "pool", pool, "pg_num", groups))
@@ -394,10 +383,9 @@ final class GatewayWorkload {
                     .filter(e -> e.getKey().bucket.equals(bucket))
                     .map(e -> Usage.ofObject(e.getValue().body().size()))
                     .reduce(Usage.NONE, Usage::plus);
-            return session.gateway()
-                    .buckets()
-                    .find("", bucket.substring(1))
-                    .thenCompose(found -> session.gateway().buckets().usage(Objects.requireNonNull(found)))
+            var buckets = session.gateway().buckets();
+            return buckets.find("", bucket.substring(1))
+                    .thenCompose(found -> buckets.usage(Objects.requireNonNull(found)))
                     .thenAccept(usage -> expect("the usage of " + bucket, expected, usage));
         });
     }

@@ -25,6 +25,7 @@ import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.IntPredicate;
+import java.util.stream.Stream;
 
 /**
  * Simulates a cluster of several racks through the loss of a rack, its replacement, a split of all placement groups and
@@ -72,10 +73,7 @@ public final class LargeRun {
         Map<String, String> options =
                 Map.of("osd pool default pg autoscale mode", "off", "mon min osdmap epochs", "20");
         cluster = new SimCluster(simulation, 3, hosts * size.disks, hosts, new TreeMap<>(options));
-        operator = simulation.await(
-                cluster.patientClient(new SimHost(simulation, "client.operator"))
-                        .connectAsync(),
-                PATIENCE);
+        operator = simulation.await(cluster.connect(new SimHost(simulation, "client.operator")), PATIENCE);
     }
 
     /** Runs {@code it/simulate large}. Returns the exit code: 1 if a run failed. */
@@ -159,22 +157,13 @@ public final class LargeRun {
         command("osd crush rule create-replicated", "name", "racks", "root", "default", "type", "rack");
         List<String> profile = List.of("k=2", "m=2", "crush-failure-domain=rack");
         command("osd erasure-code-profile set", "name", "racks", "profile", profile);
-        command("osd pool create", "pool", "replicated", "pg_num", size.groups, "rule", "racks");
-        fillPool("replicated", size.groups, false);
-        command(
-                "osd pool create",
-                "pool",
-                "coded",
-                "pg_num",
-                size.groups / 4,
-                "pool_type",
-                "erasure",
-                "erasure_code_profile",
-                "racks");
-        fillPool("coded", size.groups / 4, true);
+        createPool("replicated", size.groups, false, "rule", "racks");
+        createPool("coded", size.groups / 4, true, "pool_type", "erasure", "erasure_code_profile", "racks");
     }
 
-    private void fillPool(String name, int groups, boolean coded) {
+    private void createPool(String name, int groups, boolean coded, String... placement) {
+        Stream<Object> arguments = Stream.concat(Stream.of("pool", name, "pg_num", groups), Stream.of(placement));
+        command("osd pool create", arguments.toArray());
         command("osd pool application enable", "pool", name, "app", "rados");
         if (coded) {
             command("osd pool set", "pool", name, "var", "allow_ec_overwrites", "val", "true");
@@ -201,11 +190,10 @@ public final class LargeRun {
     }
 
     private boolean isCleanWithout(List<SimOsd> rack) {
+        List<Integer> lost = rack.stream().map(SimOsd::id).toList();
         return cluster.pgMap().pgs().values().stream()
-                .allMatch(stats -> SimCluster.isClean(stats)
-                        && rack.stream()
-                                .map(SimOsd::id)
-                                .noneMatch(stats.mapping().acting()::contains));
+                .allMatch(pg ->
+                        SimCluster.isClean(pg) && pg.mapping().acting().stream().noneMatch(lost::contains));
     }
 
     private void replace(List<SimOsd> rack) {

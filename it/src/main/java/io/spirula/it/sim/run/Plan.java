@@ -16,45 +16,8 @@ import java.util.random.RandomGenerator;
  * The plan of a run, which follows from its seed: the size of the cluster and of the workload, and the strikes of the
  * nemeses. All of it is drawn before the run. Each strike has its own random numbers, so that leaving out a strike does
  * not change the others.
- *
- * @param hosts the number of hosts that the OSDs share in the CRUSH map, whose rule then separates copies by hosts; 0
- *     if each OSD has its own host and copies are separated by OSDs
- * @param filling the number of additional objects, which no client uses; they make recovery and backfill take longer
- * @param hasty the number of clients that give up operations after a few seconds, counted from the last client
- * @param watchers the number of clients that watch objects and notify each other
- * @param snapshots the number of clients that take snapshots of objects
- * @param events whether the pool has events, which a client reads
- * @param erasure whether the pool is erasure-coded
- * @param code the code of an erasure-coded pool
- * @param calls whether clients also send requests of several parts, with calls of object classes and guards
- * @param gateways the number of S3 gateways
- * @param logEntries the maximum length of the groups' logs; 0 for the default. A short log makes an OSD that was down
- *     need backfill. With a very short log, a moment is enough for that, and a client may repeat a request whose entry
- *     has been trimmed.
- * @param actingCosts the numbers of missing objects above which an OSD does not act: the defaults, which no run
- *     reaches, or a few objects
- * @param messageDelay the greatest delay of messages while there are no faults
  */
-record Plan(
-        int osds,
-        int hosts,
-        int monitors,
-        int clients,
-        int objects,
-        int operations,
-        int filling,
-        int hasty,
-        int watchers,
-        int snapshots,
-        boolean events,
-        boolean erasure,
-        Code code,
-        boolean calls,
-        int gateways,
-        int logEntries,
-        ActingCosts actingCosts,
-        Duration messageDelay,
-        List<Strike> strikes) {
+final class Plan {
     /**
      * One strike of a nemesis.
      *
@@ -98,26 +61,64 @@ record Plan(
     private static final int MOST_KINDS = 6;
     private static final List<Integer> LOGS = List.of(0, 0, 10, 2, 2);
 
-    static Plan of(long seed, Settings given) {
+    final int osds;
+    final int monitors;
+    final int clients;
+    final int objects;
+    final int operations;
+    final int gateways;
+    final RandomChange changes;
+    final List<Strike> strikes = new ArrayList<>();
+    /**
+     * The number of hosts that the OSDs share in the CRUSH map, whose rule then separates copies by hosts; 0 if each
+     * OSD has its own host and copies are separated by OSDs.
+     */
+    final int hosts;
+    /** The number of additional objects, which no client uses; they make recovery and backfill take longer. */
+    final int filling;
+    /** The number of clients that give up operations after a few seconds, counted from the last client. */
+    final int hasty;
+    /** The number of clients that watch objects and notify each other. */
+    final int watchers;
+    /** The number of clients that take snapshots of objects. */
+    final int snapshots;
+    /** Whether the pool has events, which a client reads. */
+    final boolean events;
+    /** Whether the pool is erasure-coded. */
+    final boolean erasure;
+    /** The code of an erasure-coded pool. */
+    final Code code;
+    /**
+     * The maximum length of the groups' logs; 0 for the default. A short log makes an OSD that was down need backfill.
+     * With a very short log, a moment is enough for that, and a client may repeat a request whose entry has been
+     * trimmed.
+     */
+    final int logEntries;
+    /** The numbers of missing objects above which an OSD does not act: a few, or the defaults, which no run reaches. */
+    final ActingCosts actingCosts;
+    /** The greatest delay of messages while there are no faults. */
+    final Duration messageDelay;
+
+    Plan(long seed, Settings given) {
         Settings settings = given.withoutOthers();
         // All random values are drawn, whatever the settings say, so that a setting changes only its own value.
         SplittableRandom random = new SplittableRandom(seed ^ 0x5eed);
         Hosts places = Hosts.of(new SplittableRandom(seed ^ 0x4057), settings);
-        boolean erasure =
-                settings.is(Setting.ERASURE, new SplittableRandom(seed ^ 0xe2a5).nextInt(3) == 0 && places.count == 0);
-        int osds = settings.get(Setting.OSDS, 3 + Math.max(0, random.nextInt(-2, 3)) + places.moreOsds);
-        Code code = Code.of(new SplittableRandom(seed ^ 0xc0de), settings);
+        hosts = places.count;
+        erasure = settings.is(Setting.ERASURE, new SplittableRandom(seed ^ 0xe2a5).nextInt(3) == 0 && hosts == 0);
+        int usual = settings.get(Setting.OSDS, 3 + Math.max(0, random.nextInt(-2, 3)) + places.moreOsds);
+        code = Code.of(new SplittableRandom(seed ^ 0xc0de), settings);
         int spare = settings.has(Setting.OSDS) ? 0 : Math.max(0, code.shards() - 4);
-        osds = erasure ? Math.max(osds + spare, code.shards()) : osds;
-        int monitors = settings.get(Setting.MONITORS, random.nextInt(3) == 0 ? 3 : 1);
-        int clients = settings.get(Setting.CLIENTS, random.nextInt(2, 5));
+        osds = erasure ? Math.max(usual + spare, code.shards()) : usual;
+        monitors = settings.get(Setting.MONITORS, random.nextInt(3) == 0 ? 3 : 1);
+        clients = settings.get(Setting.CLIENTS, random.nextInt(2, 5));
         // With few objects, many clients write to the same one. With many, some are unused for long after a fault.
-        int objects = settings.get(Setting.OBJECTS, random.nextInt(2, random.nextBoolean() ? 6 : 24));
-        int operations = settings.get(Setting.OPERATIONS, random.nextInt(20, 80));
-        int strikes = settings.get(Setting.STRIKES, random.nextInt(3, 12));
-        int filling = random.nextBoolean() ? 0 : random.nextInt(60);
-        int logEntries = LOGS.get(random.nextInt(LOGS.size()));
-        Duration messageDelay = Duration.ofNanos(500_000L << random.nextInt(6));
+        objects = settings.get(Setting.OBJECTS, random.nextInt(2, random.nextBoolean() ? 6 : 24));
+        operations = settings.get(Setting.OPERATIONS, random.nextInt(20, 80));
+        int strikeCount = settings.get(Setting.STRIKES, random.nextInt(3, 12));
+        filling = random.nextBoolean() ? 0 : random.nextInt(60);
+        int drawnLog = LOGS.get(random.nextInt(LOGS.size()));
+        messageDelay = Duration.ofNanos(500_000L << random.nextInt(6));
         // Each run uses few kinds of nemeses, so that the same kinds strike together more often than if it used all.
         List<Nemesis> candidates = new ArrayList<>();
         settings.nemeses().forEach(n -> candidates.addAll(Collections.nCopies(n.weight(), n)));
@@ -130,34 +131,22 @@ record Plan(
         for (int i = random.nextInt(1, MOST_KINDS + 1); i > 0; i--) {
             kinds.add(candidates.get(random.nextInt(candidates.size())));
         }
-        List<Strike> all = new ArrayList<>();
         SortedSet<Integer> only = settings.only();
-        for (int number = 1; number <= strikes; number++) {
+        for (int number = 1; number <= strikeCount; number++) {
             Strike strike = places.strike(strike(number, kinds, random.split()));
             if (only == null || only.contains(number)) {
-                all.add(strike);
+                strikes.add(strike);
             }
         }
-        return new Plan(
-                osds,
-                places.count,
-                monitors,
-                clients,
-                objects,
-                operations,
-                filling,
-                Math.min(clients - 1, settings.get(Setting.HASTY, hasty(new SplittableRandom(seed ^ 0x4a57e)))),
-                settings.get(Setting.WATCHERS, watchers(new SplittableRandom(seed ^ 0x3a7c4))),
-                settings.get(Setting.SNAPSHOTS, Math.max(0, new SplittableRandom(seed ^ 0x5a9).nextInt(-1, 3))),
-                !erasure && settings.is(Setting.EVENTS, new SplittableRandom(seed ^ 0xe7e47).nextInt(4) == 0),
-                erasure,
-                code,
-                settings.is(Setting.CALLS, new SplittableRandom(seed ^ 0xca115).nextBoolean()),
-                settings.get(Setting.GATEWAYS, 0),
-                kinds.stream().anyMatch(n -> n.fault() instanceof OldShard) ? 0 : logEntries,
-                actingCosts(new SplittableRandom(seed ^ 0xa57c)),
-                messageDelay,
-                List.copyOf(all));
+        hasty = Math.min(clients - 1, settings.get(Setting.HASTY, hasty(new SplittableRandom(seed ^ 0x4a57e))));
+        watchers = settings.get(Setting.WATCHERS, watchers(new SplittableRandom(seed ^ 0x3a7c4)));
+        snapshots = settings.get(Setting.SNAPSHOTS, Math.max(0, new SplittableRandom(seed ^ 0x5a9).nextInt(-1, 3)));
+        events = !erasure && settings.is(Setting.EVENTS, new SplittableRandom(seed ^ 0xe7e47).nextInt(4) == 0);
+        boolean calls = settings.is(Setting.CALLS, new SplittableRandom(seed ^ 0xca115).nextBoolean());
+        changes = new RandomChange(erasure, erasure && code.overwrites(), calls);
+        gateways = settings.get(Setting.GATEWAYS, 0);
+        logEntries = kinds.stream().anyMatch(n -> n.fault() instanceof OldShard) ? 0 : drawnLog;
+        actingCosts = actingCosts(new SplittableRandom(seed ^ 0xa57c));
     }
 
     private static ActingCosts actingCosts(RandomGenerator random) {

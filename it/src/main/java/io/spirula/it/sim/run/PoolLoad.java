@@ -32,7 +32,6 @@ final class PoolLoad implements Session.Board {
     final List<Session> sessions = new ArrayList<>();
     private final Simulation simulation;
     private final IoCtx io;
-    private final boolean coded;
     private final List<ObjectHistory> objects = new ArrayList<>();
     /** The start times of the operations in progress. */
     private final Map<Integer, Long> begun = new HashMap<>();
@@ -44,13 +43,13 @@ final class PoolLoad implements Session.Board {
     PoolLoad(SimCluster cluster, IoCtx io, boolean coded) {
         simulation = cluster.simulation();
         this.io = io;
-        this.coded = coded;
         for (int i = 0; i < CHANGED_OBJECTS; i++) {
             objects.add(new ObjectHistory("o" + i, true));
         }
+        var pool = new Session.Pool(io.poolName(), new RandomChange(coded, false, false), objects, this);
         for (int i = 0; i < CLIENTS; i++) {
             int number = (int) io.poolId() * CLIENTS + i;
-            sessions.add(new Session(number, cluster, simulation.newRandom(), this, Integer.MAX_VALUE, false));
+            sessions.add(new Session(number, cluster, simulation.newRandom(), pool, Integer.MAX_VALUE, false));
         }
     }
 
@@ -96,21 +95,6 @@ final class PoolLoad implements Session.Board {
         Waits taken = new Waits(waits.operations, Math.max(waits.longestNanos, simulation.nowNanos() - oldest));
         waits = new Waits(0, 0);
         return taken;
-    }
-
-    @Override
-    public long pool() {
-        return io.poolId();
-    }
-
-    @Override
-    public RandomChange changes() {
-        return new RandomChange(coded, false, false);
-    }
-
-    @Override
-    public List<ObjectHistory> objects() {
-        return objects;
     }
 
     @Override

@@ -15,13 +15,13 @@ import io.spirula.it.sim.check.ReplicaComparison;
 import io.spirula.it.sim.check.WatchHistory;
 import io.spirula.it.sim.nemesis.Stage;
 import io.spirula.librados.AsyncIoCtx;
-import io.spirula.librados.IoCtx;
 import io.spirula.librados.Rados;
 import io.spirula.osd.peering.ActingCosts;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
@@ -36,30 +36,9 @@ import java.util.stream.Stream;
  */
 public final class Run implements Session.Board {
     /** The summary of a run. */
-    public record Summary(
-            long seed,
-            long traceHash,
-            long events,
-            int operations,
-            SortedMap<String, Integer> strikes,
-            int epochs,
-            Duration time) {
-        @Override
-        public String toString() {
-            return String.format(
-                    java.util.Locale.ROOT,
-                    "seed %d: %d events, %d operations, %d map epochs, strikes %s in %.1f s, trace %016x",
-                    seed,
-                    events,
-                    operations,
-                    epochs,
-                    strikes,
-                    time.toMillis() / 1000.0,
-                    traceHash);
-        }
-    }
+    public record Summary(long traceHash, long events, int operations, Map<String, Integer> strikes, String line) {}
 
-    private static final String POOL = "data";
+    static final String POOL = "data";
     /** Counts among the strikes how often the operator gave up unfound objects, which may be event objects. */
     private static final String GIVEN_UP = "given-up";
 
@@ -94,27 +73,27 @@ public final class Run implements Session.Board {
     private final List<Orphan> orphans = new ArrayList<>();
     private final ArrayDeque<String> notes = new ArrayDeque<>();
     private final TreeMap<String, Integer> strikes = new TreeMap<>();
-    private long pool;
     private int lastOperation;
     private int answered;
 
     private Run(long seed, Settings settings) {
         simulation = new Simulation(seed);
-        plan = Plan.of(seed, settings);
-        int places = plan.hosts() == 0 ? plan.osds() : plan.hosts();
-        cluster = new SimCluster(simulation, plan.monitors(), plan.osds(), places, options(plan));
+        plan = new Plan(seed, settings);
+        int places = plan.hosts == 0 ? plan.osds : plan.hosts;
+        cluster = new SimCluster(simulation, plan.monitors, plan.osds, places, options(plan));
         operator = cluster.patientClient(new SimHost(simulation, "client.operator"))
                 .operationTimeout(Operator.PATIENCE)
                 .connectAsync();
-        for (int i = 0; i < plan.objects(); i++) {
+        for (int i = 0; i < plan.objects; i++) {
             objects.add(new ObjectHistory("o" + i, plan.keepsClientsOrder()));
         }
+        var pool = new Session.Pool(POOL, plan.changes, objects, this);
         SplittableRandom choices = new SplittableRandom(seed ^ 0xc11e47);
-        for (int i = 0; i < plan.clients(); i++) {
-            boolean hasty = i >= plan.clients() - plan.hasty();
-            sessions.add(new Session(i, cluster, choices.split(), this, plan.operations(), hasty));
+        for (int i = 0; i < plan.clients; i++) {
+            boolean hasty = i >= plan.clients - plan.hasty;
+            sessions.add(new Session(i, cluster, choices.split(), pool, plan.operations, hasty));
         }
-        gateways = new GatewayWorkload(plan.gateways(), cluster, new SplittableRandom(seed ^ 0x53), this);
+        gateways = new GatewayWorkload(plan.gateways, cluster, new SplittableRandom(seed ^ 0x53), this);
         List<Stage.Client> clients = new ArrayList<>(sessions);
         clients.addAll(gateways.sessions);
         stage = new Stage(cluster, operator, clients, this::note);
@@ -127,15 +106,15 @@ public final class Run implements Session.Board {
         options.put("osd heartbeat grace", "10");
         options.put("osd heartbeat interval", "3");
         options.put("osd max markdown count", "1000");
-        if (plan.hosts() > 0) {
+        if (plan.hosts > 0) {
             options.put("osd crush chooseleaf type", "1");
             options.put("mgr/balancer/active", "false");
         }
-        if (plan.logEntries() > 0) {
-            options.put("osd max pg log entries", String.valueOf(plan.logEntries()));
+        if (plan.logEntries > 0) {
+            options.put("osd max pg log entries", String.valueOf(plan.logEntries));
             options.put("osd pg log trim min", "1");
         }
-        ActingCosts costs = plan.actingCosts();
+        ActingCosts costs = plan.actingCosts;
         options.put("osd force auth primary missing objects", String.valueOf(costs.primary()));
         options.put("osd async recovery min cost", String.valueOf(costs.member()));
         return options;
@@ -155,14 +134,9 @@ public final class Run implements Session.Board {
     }
 
     private Summary summary() {
+        String counts = answered + " operations, " + cluster.osdMap().epoch() + " map epochs, strikes " + strikes;
         return new Summary(
-                simulation.seed(),
-                simulation.traceHash(),
-                simulation.executedEvents(),
-                answered,
-                strikes,
-                cluster.osdMap().epoch(),
-                Duration.ofNanos(simulation.nowNanos()));
+                simulation.traceHash(), simulation.executedEvents(), answered, strikes, simulation.summary(counts));
     }
 
     private String story() {
@@ -185,23 +159,23 @@ public final class Run implements Session.Board {
         AsyncIoCtx io = createPool();
         fill(io);
         await("the gateways are open", gateways.start(operator.join()));
-        cluster.network().usualDelay(plan.messageDelay());
+        cluster.network().usualDelay(plan.messageDelay);
         Invariants invariants = Invariants.watch(cluster);
-        if (plan.erasure() && !plan.damagesCopies()) {
+        if (plan.erasure && !plan.damagesCopies()) {
             invariants.expectNoDamage();
         }
         sessions.forEach(Session::start);
         beginWatching(io);
         SplittableRandom choices = new SplittableRandom(simulation.seed() ^ 0x5a9c4);
-        for (int i = 0; i < plan.snapshots(); i++) {
-            snapshots.add(new SnapshotSession(i, cluster, choices.split(), pool, changes()));
+        for (int i = 0; i < plan.snapshots; i++) {
+            snapshots.add(new SnapshotSession(i, cluster, choices.split(), plan.changes));
         }
         snapshots.forEach(SnapshotSession::start);
-        if (plan.events()) {
-            events.add(new EventSession(cluster, new SplittableRandom(simulation.seed() ^ 0xe7e), pool));
+        if (plan.events) {
+            events.add(new EventSession(cluster, new SplittableRandom(simulation.seed() ^ 0xe7e)));
         }
         events.forEach(EventSession::start);
-        for (Plan.Strike strike : plan.strikes()) {
+        for (Plan.Strike strike : plan.strikes) {
             strike(strike);
         }
         watchFor(Duration.ofSeconds(3));
@@ -227,7 +201,7 @@ public final class Run implements Session.Board {
     }
 
     private void beginWatching(AsyncIoCtx io) {
-        if (plan.watchers() == 0) {
+        if (plan.watchers == 0) {
             return;
         }
         for (int i = 0; i < WATCHED; i++) {
@@ -235,8 +209,8 @@ public final class Run implements Session.Board {
             await("the watched object is written", io.writeFull(WatchSession.name(i), Bytes.of("watched")));
         }
         SplittableRandom choices = new SplittableRandom(simulation.seed() ^ 0x3a7c4e5);
-        for (int i = 0; i < plan.watchers(); i++) {
-            watchers.add(new WatchSession(i, cluster, choices.split(), pool, watched));
+        for (int i = 0; i < plan.watchers; i++) {
+            watchers.add(new WatchSession(i, cluster, choices.split(), watched));
         }
         watchers.forEach(WatchSession::start);
     }
@@ -345,29 +319,27 @@ public final class Run implements Session.Board {
 
     private AsyncIoCtx createPool() {
         Rados rados = await("the operator is connected", operator);
-        if (plan.erasure()) {
+        if (plan.erasure) {
             createErasurePool();
         } else {
             await("the pool is created", rados.async().createPool(POOL));
         }
-        if (plan.events()) {
+        if (plan.events) {
             command("osd pool application enable", "pool", POOL, "app", "spirula");
             command("osd pool application set", "pool", POOL, "app", "spirula", "key", "events", "value", "1000000");
         }
         await("the pool is clean", cluster::isClean, BOOT);
-        IoCtx io = await("the operator knows the pool", rados.async().ioCtx(POOL));
-        pool = io.poolId();
-        return io.async();
+        return await("the operator knows the pool", rados.async().ioCtx(POOL)).async();
     }
 
     private void createErasurePool() {
-        List<String> profile = new ArrayList<>(plan.code().profile());
+        List<String> profile = new ArrayList<>(plan.code.profile());
         profile.add("crush-failure-domain=osd");
         command("osd erasure-code-profile set", "name", "p", "force", true, "profile", profile);
         command("osd pool create", "pool", POOL, "pool_type", "erasure", "erasure_code_profile", "p");
         command("osd pool set", "pool", POOL, "var", "allow_ec_overwrites", "val", "true");
         if (plan.damagesCopies()) {
-            int safeSize = plan.code().safeSize();
+            int safeSize = plan.code.safeSize();
             command("osd pool set", "pool", POOL, "var", "min_size", "val", Integer.toString(safeSize));
         }
     }
@@ -379,7 +351,7 @@ public final class Run implements Session.Board {
 
     private void fill(AsyncIoCtx io) {
         List<CompletableFuture<Void>> writes = new ArrayList<>();
-        for (int i = 0; i < plan.filling(); i++) {
+        for (int i = 0; i < plan.filling; i++) {
             writes.add(io.writeFull(Bytes.of("filling" + i), Bytes.of("filling " + i)));
         }
         await("the additional objects are written", CompletableFuture.allOf(writes.toArray(CompletableFuture[]::new)));
@@ -456,27 +428,12 @@ public final class Run implements Session.Board {
 
     private boolean isAnythingUnderWay(SimClient.ClientProcess client) {
         boolean[] found = {cluster.network().isSending(client.host())};
-        cluster.osds().stream()
-                .filter(SimOsd::isUp)
-                .forEach(osd -> osd.daemon()
-                        .groups()
-                        .visit(op -> found[0] |= op.reqid().name().number() == client.number()));
+        for (SimOsd osd : cluster.osds()) {
+            if (osd.isUp()) {
+                osd.daemon().groups().visit(op -> found[0] |= op.reqid().name().number() == client.number());
+            }
+        }
         return found[0];
-    }
-
-    @Override
-    public long pool() {
-        return pool;
-    }
-
-    @Override
-    public RandomChange changes() {
-        return new RandomChange(plan.erasure(), plan.erasure() && plan.code().overwrites(), plan.calls());
-    }
-
-    @Override
-    public List<ObjectHistory> objects() {
-        return objects;
     }
 
     @Override

@@ -22,14 +22,11 @@ import org.jspecify.annotations.Nullable;
  * do nothing else, so that they continue where a writer waits.
  */
 final class Session extends SimClient implements Stage.Client {
-    /** The objects and their histories, which all sessions share. */
+    /** A pool, with the histories of objects and the board that all its sessions share. */
+    record Pool(String name, RandomChange changes, List<ObjectHistory> objects, Board board) {}
+
+    /** Numbers the operations of all sessions, and notes how they end. */
     interface Board {
-        long pool();
-
-        RandomChange changes();
-
-        List<ObjectHistory> objects();
-
         int nextOperation();
 
         void answered(int operation);
@@ -55,7 +52,7 @@ final class Session extends SimClient implements Stage.Client {
     private static final List<Bytes> NAMES = List.of(Bytes.of("a"), Bytes.of("b"));
 
     private final int number;
-    private final Board board;
+    private final Pool pool;
     private final Map<Integer, Integer> inFlight = new LinkedHashMap<>();
     /** The deadline of each operation and connection of a hasty client; otherwise null. */
     private final @Nullable Duration patience;
@@ -66,10 +63,10 @@ final class Session extends SimClient implements Stage.Client {
     private int left;
 
     /** @param hasty whether the client has short deadlines, and a low limit of operations in flight */
-    Session(int number, SimCluster cluster, RandomGenerator random, Board board, int operations, boolean hasty) {
+    Session(int number, SimCluster cluster, RandomGenerator random, Pool pool, int operations, boolean hasty) {
         super("client." + number, cluster, random);
         this.number = number;
-        this.board = board;
+        this.pool = pool;
         left = operations;
         reads = READS.get(random.nextInt(READS.size()));
         patience = hasty ? PATIENCE.get(number % PATIENCE.size()) : null;
@@ -82,7 +79,7 @@ final class Session extends SimClient implements Stage.Client {
     }
 
     private void connect() {
-        open(builder(), board.pool())
+        open(builder(), pool.name)
                 .whenComplete((opened, error) -> cluster.simulation().guard(() -> {
                     if (error == null) {
                         io = opened;
@@ -129,12 +126,12 @@ final class Session extends SimClient implements Stage.Client {
 
     @Override
     void act() {
-        int object = random.nextInt(board.objects().size());
+        int object = random.nextInt(pool.objects.size());
         ModelOp op = choose();
         int room = random.nextInt(3) == 0 ? MOST_IN_FLIGHT : 1;
         // A client that only reads continues with another object while one object, or its OSD, keeps it waiting.
         boolean may = reads == READS_OF ? !inFlight.containsValue(object) : inFlight.size() < room;
-        if (may && io != null && board.objects().get(object).underWay() < MOST_ON_AN_OBJECT) {
+        if (may && io != null && pool.objects.get(object).underWay() < MOST_ON_AN_OBJECT) {
             left = Math.max(0, left - 1);
             perform(object, op);
         }
@@ -146,13 +143,13 @@ final class Session extends SimClient implements Stage.Client {
         if (random.nextInt(READS_OF) < reads) {
             return new ModelOp.Read();
         }
-        return board.changes().next(random, name, unique);
+        return pool.changes.next(random, name, unique);
     }
 
     void perform(int object, ModelOp op) {
-        int id = board.nextOperation();
+        int id = pool.board.nextOperation();
         inFlight.put(id, object);
-        ObjectHistory history = board.objects().get(object);
+        ObjectHistory history = pool.objects.get(object);
         history.begin(id, host + "/" + host.incarnation(), op);
         long begunNanos = host.nanoTime();
         op.start(connected().async(), Bytes.of("o" + object))
@@ -161,11 +158,11 @@ final class Session extends SimClient implements Stage.Client {
                     inFlight.remove(id);
                     if (error == null) {
                         history.end(id, result);
-                        board.answered(id);
+                        pool.board.answered(id);
                     } else {
                         expectTimeout(id + " of " + host, error);
                         history.giveUp(id);
-                        board.orphaned(id, history, process);
+                        pool.board.orphaned(id, history, process);
                     }
                 }));
     }
@@ -175,7 +172,7 @@ final class Session extends SimClient implements Stage.Client {
         if (host.isUp()) {
             host.crash();
             io = null;
-            inFlight.forEach((id, object) -> board.orphaned(id, board.objects().get(object), process));
+            inFlight.forEach((id, object) -> pool.board.orphaned(id, pool.objects.get(object), process));
             inFlight.clear();
         }
     }

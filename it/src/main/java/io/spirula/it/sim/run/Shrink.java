@@ -41,20 +41,20 @@ final class Shrink {
 
     /** Returns settings for the same run that state all values that the seed determines. */
     private static Settings explicit(long seed, Settings settings) {
-        Plan plan = Plan.of(seed, settings);
+        Plan plan = new Plan(seed, settings);
         SortedSet<Integer> all = new TreeSet<>();
-        plan.strikes().forEach(s -> all.add(s.number()));
-        return settings.with(Setting.OSDS, plan.osds())
-                .with(Setting.MONITORS, plan.monitors())
-                .with(Setting.CLIENTS, plan.clients())
-                .with(Setting.OBJECTS, plan.objects())
-                .with(Setting.OPERATIONS, plan.operations())
-                .with(Setting.WATCHERS, plan.watchers())
-                .with(Setting.HOSTS, plan.hosts())
-                .with(Setting.PLUGIN, plan.erasure() ? plan.code().plugin().number() : 0)
-                .with(Setting.DATA_SHARDS, plan.erasure() ? plan.code().dataShards() : 0)
-                .with(Setting.CODING_SHARDS, plan.erasure() ? plan.code().codingShards() : 0)
-                .with(Setting.EVENTS, plan.events() ? 1 : 0)
+        plan.strikes.forEach(s -> all.add(s.number()));
+        return settings.with(Setting.OSDS, plan.osds)
+                .with(Setting.MONITORS, plan.monitors)
+                .with(Setting.CLIENTS, plan.clients)
+                .with(Setting.OBJECTS, plan.objects)
+                .with(Setting.OPERATIONS, plan.operations)
+                .with(Setting.WATCHERS, plan.watchers)
+                .with(Setting.HOSTS, plan.hosts)
+                .with(Setting.PLUGIN, plan.erasure ? plan.code.plugin().number() : 0)
+                .with(Setting.DATA_SHARDS, plan.erasure ? plan.code.dataShards() : 0)
+                .with(Setting.CODING_SHARDS, plan.erasure ? plan.code.codingShards() : 0)
+                .with(Setting.EVENTS, plan.events ? 1 : 0)
                 .withOnly(all);
     }
 

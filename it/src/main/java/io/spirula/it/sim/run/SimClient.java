@@ -59,16 +59,16 @@ abstract class SimClient {
         }
     }
 
-    CompletableFuture<IoCtx> open(RadosBuilder builder, long pool) {
+    CompletableFuture<IoCtx> open(RadosBuilder builder, String pool) {
         return builder.connectAsync().thenCompose(rados -> {
             process = new ClientProcess(host, rados.instanceId());
             return rados.async().ioCtx(pool);
         });
     }
 
-    /** Opens a pool without any deadlines. */
-    void connect(long pool) {
-        expect("the connection of " + host, open(cluster.patientClient(host), pool), opened -> io = opened);
+    /** Opens the pool of a {@link Run} without any deadlines. */
+    void connectPatiently() {
+        expect("the connection of " + host, open(cluster.patientClient(host), Run.POOL), opened -> io = opened);
     }
 
     IoCtx connected() {

@@ -51,7 +51,7 @@ public final class Simulate {
                     events.addAndGet(summary.events());
                     operations.addAndGet(summary.operations());
                     summary.strikes().forEach((name, times) -> strikes.merge(name, times, Integer::sum));
-                    return quiet ? "" : summary;
+                    return quiet ? "" : summary.line();
                 },
                 seed -> shrink ? shrink(seed, all) : "replay: " + replay(seed, all));
         System.out.printf(

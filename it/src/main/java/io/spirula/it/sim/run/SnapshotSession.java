@@ -25,7 +25,6 @@ final class SnapshotSession extends SimClient {
     private static final List<Bytes> NAMES = List.of(Bytes.of("a"), Bytes.of("b"));
     private static final int MOST_SNAPSHOTS = 6;
 
-    private final long pool;
     private final RandomChange changes;
 
     private final List<Bytes> objects = new ArrayList<>();
@@ -38,9 +37,8 @@ final class SnapshotSession extends SimClient {
     private String busyWith = "the connection";
     private int begun;
 
-    SnapshotSession(int number, SimCluster cluster, RandomGenerator random, long pool, RandomChange changes) {
+    SnapshotSession(int number, SimCluster cluster, RandomGenerator random, RandomChange changes) {
         super("snapshots." + number, cluster, random);
-        this.pool = pool;
         this.changes = changes;
         for (int i = random.nextInt(1, 4); i > 0; i--) {
             objects.add(Bytes.of("kept" + number + "." + i));
@@ -50,7 +48,7 @@ final class SnapshotSession extends SimClient {
 
     @Override
     void start() {
-        begin("the connection", open(cluster.patientClient(host), pool), opened -> io = opened);
+        begin("the connection", open(cluster.patientClient(host), Run.POOL), opened -> io = opened);
         keepActing(() -> random.nextInt(random.nextInt(20) == 0 ? 1_500 : 60));
     }
 
@@ -65,11 +63,8 @@ final class SnapshotSession extends SimClient {
             return;
         }
         int object = random.nextInt(objects.size());
-        Optional<Long> snapshot = snapshots.isEmpty()
-                ? Optional.empty()
-                : snapshots.keySet().stream()
-                        .skip(random.nextInt(snapshots.size()))
-                        .findFirst();
+        List<Long> ids = List.copyOf(snapshots.keySet());
+        Optional<Long> snapshot = ids.isEmpty() ? Optional.empty() : Optional.of(ids.get(random.nextInt(ids.size())));
         switch (random.nextInt(12)) {
             case 0, 1 -> {
                 if (snapshots.size() < MOST_SNAPSHOTS) {

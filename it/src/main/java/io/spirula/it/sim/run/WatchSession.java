@@ -29,17 +29,15 @@ final class WatchSession extends SimClient {
     private static final int MOST_NOTIFICATIONS = 2;
 
     private final int number;
-    private final long pool;
     private final List<WatchHistory> objects;
     private final Map<Integer, WatchHistory.OneWatch> mine = new LinkedHashMap<>();
 
     private int notifications;
     private int underWay;
 
-    WatchSession(int number, SimCluster cluster, RandomGenerator random, long pool, List<WatchHistory> objects) {
+    WatchSession(int number, SimCluster cluster, RandomGenerator random, List<WatchHistory> objects) {
         super("watcher." + number, cluster, random);
         this.number = number;
-        this.pool = pool;
         this.objects = objects;
         cluster.simulation().afterEvent(where -> {
             if (where == host) {
@@ -56,7 +54,7 @@ final class WatchSession extends SimClient {
 
     @Override
     void start() {
-        connect(pool);
+        connectPatiently();
         keepActing(() -> random.nextInt(random.nextInt(3) == 0 ? 4_000 : 800));
     }
 

@@ -221,23 +221,19 @@ final class RealmClients {
         String etag = remember(Bytes.concat(parts));
         ObjectDraft draft = draft(-1);
         Uploads uploads = objects.uploads();
-        return uploads.start(key, draft, "anna")
-                .thenCompose(upload -> Loop.each(
-                                IntStream.range(0, parts.size()).boxed().toList(),
-                                i -> uploads.putPart(
-                                        key,
-                                        upload,
-                                        i + 1,
-                                        parts.get(i).size(),
-                                        ByteSource.of(parts.get(i)),
-                                        draft.key(),
-                                        md5 -> Map.of()))
-                        .thenCompose(x -> uploads.complete(
-                                key,
-                                upload,
-                                stored -> List.copyOf(new TreeMap<>(stored).values()),
-                                chosen -> etag,
-                                chosen -> Map.of(),
-                                version -> {})));
+        List<Integer> numbers = IntStream.rangeClosed(1, parts.size()).boxed().toList();
+        return uploads.start(key, draft, "anna").thenCompose(upload -> {
+            CompletableFuture<Void> sent = Loop.each(numbers, n -> {
+                Bytes part = parts.get(n - 1);
+                return uploads.putPart(key, upload, n, part.size(), ByteSource.of(part), draft.key(), md5 -> Map.of());
+            });
+            return sent.thenCompose(x -> uploads.complete(
+                    key,
+                    upload,
+                    stored -> List.copyOf(new TreeMap<>(stored).values()),
+                    chosen -> etag,
+                    chosen -> Map.of(),
+                    version -> {}));
+        });
     }
 }

@@ -216,7 +216,7 @@ final class RealmRun {
         if (zone.cluster != null) {
             SimOsd osd = any(zone.cluster.osds());
             osd.crash();
-            zone.cluster.restartLater(osd, Duration.ofMillis(random.nextInt(5_000)));
+            zone.cluster.later(Duration.ofMillis(random.nextInt(5_000)), osd::restart);
         }
     }
 

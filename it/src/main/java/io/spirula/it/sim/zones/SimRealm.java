@@ -30,6 +30,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
@@ -111,14 +112,8 @@ final class SimRealm {
                         (group.id().isEmpty() ? Period.Group.named(zone.group, zone.group) : group).with(member));
             }));
         }
-        until(
-                "all gateways know all zones",
-                () -> gateways()
-                        .allMatch(gateway -> requireNonNull(gateway.site)
-                                        .membership()
-                                        .peers()
-                                        .size()
-                                == zones.size() - 1));
+        Predicate<Site> knowsAll = site -> site.membership().peers().size() == zones.size() - 1;
+        until("all gateways know all zones", () -> gateways().allMatch(g -> knowsAll.test(requireNonNull(g.site))));
     }
 
     /** Changes the master zone group and commits the period. */

@@ -87,12 +87,9 @@ final class SimZone {
         void start() {
             host.restart();
             openStore()
-                    .thenCompose(store -> ObjectGateway.open(
-                            new ZoneStorage(store, SimZone.this, host, random),
-                            this,
-                            random,
-                            GARBAGE_DELAY,
-                            EncryptionSettings.DEFAULT))
+                    .thenApply(store -> new ZoneStorage(store, SimZone.this, host, random))
+                    .thenCompose(
+                            store -> ObjectGateway.open(store, this, random, GARBAGE_DELAY, EncryptionSettings.DEFAULT))
                     .thenCompose(gateway -> Site.open(gateway, host, realm.transport(this), limits))
                     .whenComplete((opened, error) -> {
                         if (error != null) {
@@ -147,12 +144,11 @@ final class SimZone {
     /** Starts the cluster and the gateways, and waits for them. */
     void start() {
         if (cluster != null) {
-            realm.await(cluster.patientClient(cluster.operator())
-                    .connectAsync()
-                    .thenCompose(rados -> Loop.each(
-                            POOLS,
-                            pool -> rados.async()
-                                    .monCommand(Commands.json("osd pool create", "pool", pool, "pg_num", 1)))));
+            List<String> creations = POOLS.stream()
+                    .map(pool -> Commands.json("osd pool create", "pool", pool, "pg_num", 1))
+                    .toList();
+            var operator = cluster.connect(cluster.operator());
+            realm.await(operator.thenCompose(rados -> Loop.each(creations, rados.async()::monCommand)));
         }
         gateways.forEach(Gateway::start);
         realm.until("the gateways of zone " + name + " run", this::isServing);
@@ -161,10 +157,9 @@ final class SimZone {
     /** Returns the number of shards that splits have added to the indexes of all buckets. Needs a cluster. */
     int addedShards() {
         SimCluster own = requireNonNull(cluster);
-        AsyncIoCtx index = realm.await(own.patientClient(own.operator())
-                        .connectAsync()
-                        .thenCompose(rados -> rados.async().ioCtx(StorePools.INDEX)))
-                .async();
+        var opened =
+                own.connect(own.operator()).thenCompose(rados -> rados.async().ioCtx(StorePools.INDEX));
+        AsyncIoCtx index = realm.await(opened).async();
         return (int) realm.await(index.list(ObjectCursor.START, 1000)).objects().stream()
                 .filter(object -> object.name().utf8().contains("/"))
                 .count();

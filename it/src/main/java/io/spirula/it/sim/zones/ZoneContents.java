@@ -9,7 +9,6 @@ import io.spirula.rgw.gateway.Listing;
 import io.spirula.rgw.gateway.ObjectGateway;
 import io.spirula.rgw.gateway.ObjectVersion;
 import io.spirula.rgw.gateway.Objects;
-import io.spirula.rgw.gateway.Part;
 import io.spirula.rgw.gateway.Usage;
 import io.spirula.rgw.store.Position;
 import io.spirula.rgw.store.Section;
@@ -71,11 +70,9 @@ record ZoneContents(List<String> lines, Set<String> ids, Set<String> blobs) {
             if (!data.equals(clients.contents.getOrDefault(version.etag(), Bytes.EMPTY))) {
                 throw new SimulationFailure(name + " has other data than its client sent");
             }
-            Stream.concat(
-                            Stream.ofNullable(version.content().blob()),
-                            realm.await(objects.parts(entry.key(), version)).stream()
-                                    .map(Part::blob))
-                    .forEach(blob -> blobs.add(blob.id()));
+            Stream.ofNullable(version.content().blob()).forEach(blob -> blobs.add(blob.id()));
+            realm.await(objects.parts(entry.key(), version))
+                    .forEach(part -> blobs.add(part.blob().id()));
         }
         Usage counted = realm.await(objects.usage());
         if (counted.objects() != usage.objects() || counted.bytes() != usage.bytes()) {
