@@ -1,6 +1,5 @@
 package io.spirula.mon.rbd;
 
-import io.netty.util.concurrent.Future;
 import io.spirula.common.command.Json;
 import io.spirula.mon.service.Answers;
 import java.time.Duration;
@@ -12,6 +11,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 
 /** A task with the state that only the active manager knows. */
 final class QueuedTask {
