@@ -38,7 +38,6 @@ import io.spirula.mon.backup.BackupCommand;
 import io.spirula.mon.cluster.Services;
 import io.spirula.mon.config.ConfigKeyService;
 import io.spirula.mon.config.ConfigService;
-import io.spirula.mon.election.Elector;
 import io.spirula.mon.health.HealthMutes;
 import io.spirula.mon.health.HealthService;
 import io.spirula.mon.log.LogService;
@@ -69,6 +68,7 @@ import io.spirula.mon.pool.PoolQuotas;
 import io.spirula.mon.pool.RemovedSnaps;
 import io.spirula.mon.quorum.Membership;
 import io.spirula.mon.quorum.MonState;
+import io.spirula.mon.quorum.Peers;
 import io.spirula.mon.quorum.SeedMap;
 import io.spirula.mon.quorum.StoreSync;
 import io.spirula.mon.quorum.TimeCheck;
@@ -200,13 +200,26 @@ public final class MonDaemon {
                 new MonAuthClient(settings, new EntityName(EntityType.MON, ""), auth.keyServer(), env.random());
         EntityId id = new EntityId(EntityType.MON, initialMap.rank(name));
         messenger = env.messengers().make(id, MessengerOptions.mon(), authClient, authServer);
-        QuorumMember quorum = QuorumMember.of(name, addrs, env, monmap, paxos, messenger, new QuorumListener());
-        membership = quorum.membership();
+        Peers reach = new Peers(messenger, monmap::map);
+        membership = new Membership(
+                name,
+                addrs,
+                env.metadata(),
+                config,
+                store,
+                env.committer(),
+                reactor,
+                env.random(),
+                monmap,
+                reach,
+                paxos,
+                new QuorumListener());
         membership.hints(stored.members().stream()
                 .map(MonInfo::addrs)
                 .filter(a -> initialMap.rank(a) < 0)
                 .toList());
-        timeCheck = quorum.timeCheck();
+        timeCheck = new TimeCheck(reactor, reach::send, () -> config.real("mon_clock_drift_allowed", 0.05));
+        paxos.sendWith(reach::send);
         paxos.tellWithLeases(sessions::ownFeatures, sessions::heardFeatures);
         paxos.listen(proposals, membership::bootstrap);
         services = new Services(
@@ -234,7 +247,7 @@ public final class MonDaemon {
         CommandTable table = new CommandTable();
         adminTable = new CommandTable();
         CommandRunner commands = new CommandRunner(table, proposals, log, this::auditManager);
-        peers = new MonPeers(membership, quorum.reach(), timeCheck, services);
+        peers = new MonPeers(membership, reach, timeCheck, services);
         MonOps ops = new MonOps(config, clock);
         ranks = new Ranks(mdsmap, proposals, log, config, reactor);
         MdsBeacons beacons = new MdsBeacons(mdsmap, proposals, ranks, log, fsid);
@@ -248,7 +261,7 @@ public final class MonDaemon {
         MonitorAdmin admin = new MonitorAdmin(
                 services, table, ops, config, List.of(paxos.counters().group(), traffic.group()));
         admin.register(adminTable);
-        new ElectionAdmin(quorum.connectivity(), membership).register(adminTable);
+        new ElectionAdmin(membership.connectivity(), membership).register(adminTable);
         elections = admin.elections();
         metrics = new MetricsModule(name, services, manager::imageSamples, managerConfig, admin.counters(), reactor);
         crashes = new CrashCommands(configKeys, managerConfig, clock);
@@ -469,21 +482,6 @@ public final class MonDaemon {
             // The map may have come from another monitor. It must be in the store, because the next start may find no
             // other monitor.
             env.committer().commit(NewStore.seen(services.monmap().map()), () -> leave(why));
-        }
-
-        @Override
-        public void learnt(MonMap seed) {
-            services.monmap().expect(seed);
-        }
-
-        @Override
-        public void joined() {
-            env.committer().commit(new StoreTransaction().put(Elector.PREFIX, "joined", 1), () -> {});
-        }
-
-        @Override
-        public void adopt(MonMap newer) {
-            services.monmap().adopt(newer);
         }
     }
 

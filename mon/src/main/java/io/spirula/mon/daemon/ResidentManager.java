@@ -23,6 +23,7 @@ import io.spirula.mon.api.ManagementServer;
 import io.spirula.mon.balancer.Balancer;
 import io.spirula.mon.balancer.BalancerCommands;
 import io.spirula.mon.cluster.Services;
+import io.spirula.mon.election.Elector;
 import io.spirula.mon.manager.ManagerRole;
 import io.spirula.mon.mgrmap.MgrmapService;
 import io.spirula.mon.pool.AutoscaleCommands;
@@ -192,7 +193,7 @@ final class ResidentManager {
             String name =
                     env.config().string("mgr_name", services.monmap().map().size() > 1 ? monitor : "x");
             services.log().info("Activating manager daemon " + name);
-            services.mgrmap().activate(name, GLOBAL_ID, messenger.addrs(), Features.PACIFIC);
+            services.mgrmap().activate(name, GLOBAL_ID, messenger.addrs(), Elector.FEATURES);
             services.proposals()
                     .whenCommitted(() -> services.log().info("Manager daemon " + name + " is now available"));
         }

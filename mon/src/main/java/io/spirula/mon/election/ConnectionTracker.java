@@ -8,6 +8,7 @@ import io.spirula.mon.election.ConnectionReport.Link;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Collections;
+import java.util.List;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -68,7 +69,12 @@ public record ConnectionTracker(
 
     /** Returns this monitor's report about its own links. */
     SortedMap<Integer, Link> ownLinks() {
-        return own().links();
+        return linksOf(rank);
+    }
+
+    private SortedMap<Integer, Link> linksOf(int reporter) {
+        ConnectionReport report = reports.get(reporter);
+        return report == null ? Collections.emptySortedMap() : report.links();
     }
 
     /**
@@ -152,19 +158,14 @@ public record ConnectionTracker(
      * that has restarted since.
      */
     private SortedSet<Integer> present() {
-        TreeSet<Integer> found = new TreeSet<>();
-        ArrayDeque<Integer> next = new ArrayDeque<>();
-        found.add(rank);
-        next.add(rank);
+        TreeSet<Integer> found = new TreeSet<>(List.of(rank));
+        ArrayDeque<Integer> next = new ArrayDeque<>(found);
         for (Integer reporter = next.poll(); reporter != null; reporter = next.poll()) {
-            ConnectionReport report = reports.get(reporter);
-            if (report != null) {
-                report.links().forEach((peer, link) -> {
-                    if (link.alive() && found.add(peer)) {
-                        next.add(peer);
-                    }
-                });
-            }
+            linksOf(reporter).forEach((peer, link) -> {
+                if (link.alive() && found.add(peer)) {
+                    next.add(peer);
+                }
+            });
         }
         return found;
     }
@@ -174,10 +175,7 @@ public record ConnectionTracker(
         int alive = 0;
         double total = 0;
         for (int reporter : present()) {
-            ConnectionReport report = reports.get(reporter);
-            Link link = report == null || reporter == candidate
-                    ? null
-                    : report.links().get(candidate);
+            Link link = reporter == candidate ? null : linksOf(reporter).get(candidate);
             if (link != null && link.alive()) {
                 alive++;
                 total += link.score();
@@ -195,8 +193,7 @@ public record ConnectionTracker(
     }
 
     private boolean isDead(int reporter, int peer) {
-        ConnectionReport report = reports.get(reporter);
-        Link link = report == null ? null : report.links().get(peer);
+        Link link = linksOf(reporter).get(peer);
         return link != null && !link.alive();
     }
 

@@ -220,20 +220,12 @@ public final class ElectionLogic {
     }
 
     private List<ElectionEffect> timedOut(Electorate us) {
-        return switch (ballot) {
-            case Ballot.Standing s -> {
-                if (!us.isMajority(s.acked().size()) || !us.mayLead(us.rank())) {
-                    yield List.of(new ElectionEffect.Bootstrap());
-                }
-                List<ElectionEffect> decision = decide(us);
-                long left = lastCameOver(s) + lease.toNanos() - clock.nanoTime();
-                yield decision.isEmpty()
-                        ? List.of(new ElectionEffect.Arm(Duration.ofNanos(Math.max(1_000_000, left))))
-                        : decision;
-            }
-            case Ballot.Deferring d -> List.of(new ElectionEffect.Bootstrap());
-            case Ballot.Open o -> List.of(new ElectionEffect.Bootstrap());
-        };
+        if (!(ballot instanceof Ballot.Standing s) || !us.isMajority(s.acked().size()) || !us.mayLead(us.rank())) {
+            return List.of(new ElectionEffect.Bootstrap());
+        }
+        List<ElectionEffect> decision = decide(us);
+        long left = Math.max(1_000_000, lastCameOver(s) + lease.toNanos() - clock.nanoTime());
+        return decision.isEmpty() ? List.of(new ElectionEffect.Arm(Duration.ofNanos(left))) : decision;
     }
 
     private static long lastCameOver(Ballot.Standing s) {

@@ -32,6 +32,9 @@ public final class Elector {
     public static final String PREFIX = "monitor";
     public static final String EPOCH = "election_epoch";
 
+    /** The feature bits of the release pacific that this monitor supports. */
+    public static final long FEATURES = 0x3f01cfbffffdffffL;
+
     /** Receives the events of elections. */
     public interface Listener {
         /** Called when an election has begun, which ends any quorum. */
@@ -63,7 +66,6 @@ public final class Elector {
     private final Supplier<Electorate> electorate;
     private final Connectivity connectivity;
     private final Map<String, String> metadata;
-    private final long features;
     private final ArrayDeque<ElectionEvent> queue = new ArrayDeque<>();
     private final SortedMap<Integer, Map<String, String>> peerMetadata = new TreeMap<>();
     private final SortedMap<Integer, MonFeatures> peerFeatures = new TreeMap<>();
@@ -80,8 +82,7 @@ public final class Elector {
             Supplier<MonMap> map,
             Supplier<Electorate> electorate,
             Connectivity connectivity,
-            Map<String, String> metadata,
-            long features) {
+            Map<String, String> metadata) {
         this.logic = logic;
         this.committer = committer;
         timer = new Alarm(reactor);
@@ -91,7 +92,6 @@ public final class Elector {
         this.electorate = electorate;
         this.connectivity = connectivity;
         this.metadata = metadata;
-        this.features = features;
     }
 
     /** Returns the epoch of the last election in a store. */
@@ -220,7 +220,7 @@ public final class Elector {
                 epoch,
                 m.encoded(),
                 quorum,
-                features,
+                FEATURES,
                 shared ? scores : Bytes.EMPTY,
                 new MonFeatures(MonMap.PACIFIC_FEATURES | MonFeatures.FILE_SYSTEMS),
                 metadata,

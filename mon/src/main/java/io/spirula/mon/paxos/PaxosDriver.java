@@ -274,9 +274,7 @@ public final class PaxosDriver {
     /** Stops permanently. The completion of a write in progress is ignored, too. */
     public void stop() {
         stopped = true;
-        for (PaxosEvent.Timeout which : PaxosEvent.Timeout.values()) {
-            disarm(which);
-        }
+        timers.values().forEach(Reactor.Timer::cancel);
         queue.clear();
         epoch = 0;
     }

@@ -1,5 +1,7 @@
 package io.spirula.mon.quorum;
 
+import io.spirula.common.config.Config;
+import io.spirula.common.config.Live;
 import io.spirula.common.env.Reactor;
 import io.spirula.common.maps.CephRelease;
 import io.spirula.common.maps.mon.MonMap;
@@ -12,11 +14,16 @@ import io.spirula.common.message.quorum.MonSync;
 import io.spirula.common.msgr.Connection;
 import io.spirula.common.types.EntityAddrs;
 import io.spirula.mon.election.Connectivity;
+import io.spirula.mon.election.ConnectivitySettings;
+import io.spirula.mon.election.ElectionLogic;
 import io.spirula.mon.election.Elector;
 import io.spirula.mon.election.Electorate;
 import io.spirula.mon.election.PeerPings;
+import io.spirula.mon.monmap.MonmapService;
 import io.spirula.mon.paxos.PaxosDriver;
+import io.spirula.mon.paxos.PaxosSettings;
 import io.spirula.mon.service.Alarm;
+import io.spirula.mon.store.Committer;
 import io.spirula.mon.store.KeyValueStore;
 import io.spirula.mon.store.StoreTransaction;
 import java.time.Duration;
@@ -24,13 +31,12 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
-import java.util.function.BiFunction;
-import java.util.function.Function;
-import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -73,26 +79,16 @@ public final class Membership {
 
         /** Called when the monitor map has other addresses for this monitor than those that it listens on. */
         void moved(EntityAddrs there);
-
-        /** Called when this monitor is in a quorum for the first time. */
-        void joined();
-
-        /** Called before the first quorum, when another monitor knew more about the expected members. */
-        void learnt(MonMap seed);
-
-        /** Called when another monitor has sent a newer monitor map. */
-        void adopt(MonMap newer);
     }
-
-    /** The timeouts of probing and the interval of pings. */
-    public record Settings(Duration probeTimeout, Duration ping) {}
 
     private final String name;
     private final EntityAddrs addrs;
     private final KeyValueStore store;
     private final Reactor reactor;
-    private final Settings settings;
-    private final Supplier<MonMap> map;
+    private final Committer committer;
+    private final Duration probeTimeout;
+    private final Duration pingInterval;
+    private final MonmapService monmap;
     private final Peers peers;
     private final Connectivity connectivity;
     private final PeerPings pings;
@@ -113,35 +109,47 @@ public final class Membership {
     private boolean participating = true;
     private final Alarm timer;
 
-    /** Creates the membership. The two functions create the parts that report back to it. */
+    /** @param metadata the properties of this monitor, which it sends with its votes */
     public Membership(
             String name,
             EntityAddrs addrs,
+            Map<String, String> metadata,
+            Config config,
             KeyValueStore store,
+            Committer committer,
             Reactor reactor,
-            Settings settings,
-            Supplier<MonMap> map,
+            RandomGenerator random,
+            MonmapService monmap,
             Peers peers,
-            Connectivity connectivity,
-            PeerPings pings,
-            Listener listener,
             PaxosDriver paxos,
-            BiFunction<Elector.Listener, Supplier<Electorate>, Elector> newElector,
-            Function<StoreSync.Listener, StoreSync> newSync) {
+            Listener listener) {
         this.name = name;
         this.addrs = addrs;
         this.store = store;
+        this.committer = committer;
         this.reactor = reactor;
-        timer = new Alarm(reactor);
-        this.settings = settings;
-        this.map = map;
+        this.monmap = monmap;
         this.peers = peers;
-        this.connectivity = connectivity;
-        this.pings = pings;
-        this.listener = listener;
         this.paxos = paxos;
-        elector = newElector.apply(electionListener(), this::electorate);
-        sync = newSync.apply(syncListener());
+        this.listener = listener;
+        timer = new Alarm(reactor);
+        probeTimeout = config.span("mon_probe_timeout", Duration.ofSeconds(2));
+        Live<ConnectivitySettings> links = Live.of(config, ConnectivitySettings::of);
+        pingInterval = links.get().timeout().dividedBy(4);
+        connectivity = new Connectivity(name, monmap::map, store, committer, links);
+        pings = new PeerPings(reactor, peers, connectivity, monmap::map, links);
+        Duration electionTimeout = config.span("mon_election_timeout", Duration.ofSeconds(5));
+        Duration lease = PaxosSettings.of(config).lease();
+        ElectionLogic logic = new ElectionLogic(Elector.storedEpoch(store), reactor.clock(), electionTimeout, lease);
+        Elections elections = new Elections();
+        elector = new Elector(
+                logic, committer, reactor, peers, elections, monmap::map, this::electorate, connectivity, metadata);
+        Duration syncTimeout = config.span("mon_sync_timeout", Duration.ofSeconds(60));
+        sync = new StoreSync(store, committer, reactor, random, paxos, new Copies(), syncTimeout);
+    }
+
+    public Connectivity connectivity() {
+        return connectivity;
     }
 
     public Elector elector() {
@@ -176,7 +184,7 @@ public final class Membership {
     }
 
     public int rank() {
-        return map.get().rank(name);
+        return monmap.map().rank(name);
     }
 
     /** Returns the rank of the leader, or -1 if there is no quorum. */
@@ -190,13 +198,13 @@ public final class Membership {
      */
     public QuorumStatus status() {
         Duration age = Duration.ofNanos(reactor.clock().nanoTime() - sinceNanos);
-        int size = map.get().size();
+        int size = monmap.map().size();
         int known = leader < size ? leader : -1;
         return new QuorumStatus(state, rank(), elector.epoch(), known, quorum.headSet(size), age, outside);
     }
 
     private Electorate electorate() {
-        MonMap m = map.get();
+        MonMap m = monmap.map();
         TreeSet<Integer> disallowed = new TreeSet<>();
         if (m.strategy() != MonMap.CLASSIC) {
             m.disallowedLeaders().forEach(n -> disallowed.add(m.rank(n)));
@@ -219,7 +227,7 @@ public final class Membership {
         elector.cancel();
         sync.cancel();
         become(MonState.PROBING, why);
-        MonMap m = map.get();
+        MonMap m = monmap.map();
         int rank = m.rank(name);
         if (rank < 0 && hasEverJoined && m.epoch() > 0) {
             state = MonState.SHUTDOWN;
@@ -240,7 +248,7 @@ public final class Membership {
             startElection("this is the only monitor");
             return;
         }
-        timer.set(settings.probeTimeout(), () -> bootstrap("not enough monitors answer"));
+        timer.set(probeTimeout, () -> bootstrap("not enough monitors answer"));
         for (int other = 0; other < m.size(); other++) {
             if (other != rank) {
                 peers.tryNow(other);
@@ -276,7 +284,7 @@ public final class Membership {
     // ---- probing
 
     private MonProbe probe(int op) {
-        MonMap m = map.get();
+        MonMap m = monmap.map();
         boolean unfinished = StoreSync.isUnfinished(store);
         return new MonProbe(
                 m.fsid(),
@@ -293,7 +301,7 @@ public final class Membership {
     }
 
     public void receive(Connection connection, MonProbe m) {
-        MonMap ours = map.get();
+        MonMap ours = monmap.map();
         if (!m.fsid().equals(ours.fsid())) {
             LOG.warn("mon.{} at {} belongs to another cluster, {}", m.name(), connection.peerAddrs(), m.fsid());
             return;
@@ -310,14 +318,14 @@ public final class Membership {
         }
         MonMap theirs = MonMap.CODEC.fromBytes(m.monMap());
         if (theirs.epoch() > ours.epoch() && m.hasEverJoined()) {
-            listener.adopt(theirs);
+            monmap.adopt(theirs);
             bootstrap("mon." + m.name() + " has map " + theirs.epoch());
             return;
         }
         if (isSeed(ours) && isSeed(theirs) && !state.isInQuorum()) {
             MonMap more = SeedMap.merged(ours, theirs, m.name(), connection.peerAddrs());
             if (more != ours) {
-                listener.learnt(more);
+                monmap.expect(more);
                 bootstrap("mon." + m.name() + " knows more of the initial monitors: " + more.ranks());
                 return;
             }
@@ -344,44 +352,42 @@ public final class Membership {
             become(MonState.SYNCHRONIZING, "behind mon." + m.name());
             timer.cancel();
             StoreTransaction kept =
-                    new StoreTransaction().put("mkfs", "monmap", map.get().encoded());
+                    new StoreTransaction().put("mkfs", "monmap", monmap.map().encoded());
             sync.start(connection, kept);
-            timer.set(settings.ping(), this::ping);
+            timer.set(pingInterval, this::ping);
             return;
         }
         if (unfinished) {
             return;
         }
         if (!m.quorum().isEmpty()) {
-            if (rank() >= 0 && map.get().monitor(rank()).isPlaced()) {
+            if (rank() >= 0 && monmap.map().monitor(rank()).isPlaced()) {
                 startElection("joining an existing quorum");
             } else {
-                connection.send(new MonJoin(map.get().fsid(), name, addrs));
+                connection.send(new MonJoin(monmap.map().fsid(), name, addrs));
             }
             return;
         }
-        if (map.get().rank(m.name()) >= 0) {
+        if (monmap.map().rank(m.name()) >= 0) {
             outside.add(m.name());
         }
-        if (rank() >= 0 && outside.size() > map.get().size() / 2) {
+        if (rank() >= 0 && outside.size() > monmap.map().size() / 2) {
             startElection("found enough monitors");
         }
     }
 
-    private StoreSync.Listener syncListener() {
-        return new StoreSync.Listener() {
-            @Override
-            public void synchronizedNow() {
-                paxos.reload();
-                listener.storeReplaced();
-                bootstrap("synchronized");
-            }
+    private final class Copies implements StoreSync.Listener {
+        @Override
+        public void synchronizedNow() {
+            paxos.reload();
+            listener.storeReplaced();
+            bootstrap("synchronized");
+        }
 
-            @Override
-            public void failed(String why) {
-                bootstrap("synchronizing failed: " + why);
-            }
-        };
+        @Override
+        public void failed(String why) {
+            bootstrap("synchronizing failed: " + why);
+        }
     }
 
     // ---- electing
@@ -392,7 +398,7 @@ public final class Membership {
         if (!participating) {
             return;
         }
-        if (map.get().size() > 1) {
+        if (monmap.map().size() > 1) {
             listener.callsElection();
         }
         elector.start();
@@ -410,43 +416,41 @@ public final class Membership {
         startElection("entering the quorum on request");
     }
 
-    private Elector.Listener electionListener() {
-        return new Elector.Listener() {
-            @Override
-            public void electing() {
-                if (state.isInQuorum()) {
-                    leave();
-                    become(MonState.ELECTING, "another monitor called an election");
-                }
+    private final class Elections implements Elector.Listener {
+        @Override
+        public void electing() {
+            if (state.isInQuorum()) {
+                leave();
+                become(MonState.ELECTING, "another monitor called an election");
             }
+        }
 
-            @Override
-            public void won(int epoch, SortedSet<Integer> members) {
-                if (state == MonState.ELECTING) {
-                    enter(MonState.LEADER, rank(), members);
-                    paxos.lead(epoch, rank(), members, map.get().size());
-                    listener.leads(epoch, members);
-                }
+        @Override
+        public void won(int epoch, SortedSet<Integer> members) {
+            if (state == MonState.ELECTING) {
+                enter(MonState.LEADER, rank(), members);
+                paxos.lead(epoch, rank(), members, monmap.map().size());
+                listener.leads(epoch, members);
             }
+        }
 
-            @Override
-            public void lost(int epoch, int newLeader, SortedSet<Integer> members) {
-                if (state == MonState.ELECTING) {
-                    enter(MonState.PEON, newLeader, members);
-                    paxos.follow(epoch, newLeader);
-                    listener.follows(epoch, newLeader, members);
-                    timer.set(settings.ping(), Membership.this::ping);
-                    List<Early> waiting = List.copyOf(early);
-                    early.clear();
-                    waiting.forEach(e -> paxos.receive(e.from, e.message));
-                }
+        @Override
+        public void lost(int epoch, int newLeader, SortedSet<Integer> members) {
+            if (state == MonState.ELECTING) {
+                enter(MonState.PEON, newLeader, members);
+                paxos.follow(epoch, newLeader);
+                listener.follows(epoch, newLeader, members);
+                timer.set(pingInterval, Membership.this::ping);
+                List<Early> waiting = List.copyOf(early);
+                early.clear();
+                waiting.forEach(e -> paxos.receive(e.from, e.message));
             }
+        }
 
-            @Override
-            public void bootstrap(String why) {
-                Membership.this.bootstrap(why);
-            }
-        };
+        @Override
+        public void bootstrap(String why) {
+            Membership.this.bootstrap(why);
+        }
     }
 
     private void enter(MonState next, int newLeader, SortedSet<Integer> members) {
@@ -456,7 +460,7 @@ public final class Membership {
         strangers.clear();
         if (!hasEverJoined) {
             hasEverJoined = true;
-            listener.joined();
+            committer.commit(new StoreTransaction().put(Elector.PREFIX, "joined", 1), () -> {});
         }
     }
 
@@ -466,26 +470,27 @@ public final class Membership {
      */
     private void ping() {
         if (state == MonState.PEON) {
-            timer.set(settings.ping(), this::ping);
+            timer.set(pingInterval, this::ping);
             peers.ping(leader);
         } else if (state == MonState.SYNCHRONIZING) {
-            timer.set(settings.ping(), this::ping);
+            timer.set(pingInterval, this::ping);
             sync.ping();
         }
     }
 
     public void receive(Connection connection, MonElection m) {
-        if (!m.fsid().equals(map.get().fsid()) || state == MonState.SHUTDOWN) {
+        if (!m.fsid().equals(monmap.map().fsid()) || state == MonState.SHUTDOWN) {
             return;
         }
         MonMap theirs = MonMap.CODEC.fromBytes(m.monMap());
-        if (theirs.epoch() > map.get().epoch()) {
-            listener.adopt(theirs);
+        if (theirs.epoch() > monmap.map().epoch()) {
+            monmap.adopt(theirs);
             bootstrap("a newer map arrived with an election");
             return;
         }
-        boolean otherSeed = isSeed(theirs) && !theirs.ranks().equals(map.get().ranks());
-        if (theirs.epoch() < map.get().epoch() || otherSeed) {
+        boolean otherSeed =
+                isSeed(theirs) && !theirs.ranks().equals(monmap.map().ranks());
+        if (theirs.epoch() < monmap.map().epoch() || otherSeed) {
             connection.send(probe(MonProbe.REPLY));
             return;
         }
@@ -506,10 +511,10 @@ public final class Membership {
      */
     private boolean isEnoughFor(int candidate) {
         return state == MonState.PROBING
-                && map.get().strategy() == MonMap.CONNECTIVITY
+                && monmap.map().strategy() == MonMap.CONNECTIVITY
                 && rank() >= 0
                 && candidate >= 0
-                && outside.contains(map.get().ranks().get(candidate));
+                && outside.contains(monmap.map().ranks().get(candidate));
     }
 
     public void receive(Connection connection, MonPing m) {

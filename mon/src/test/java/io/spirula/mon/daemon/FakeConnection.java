@@ -10,6 +10,7 @@ import io.spirula.common.types.EntityAddrs;
 import io.spirula.common.types.EntityId;
 import io.spirula.common.types.EntityName;
 import io.spirula.common.types.EntityType;
+import io.spirula.mon.election.Elector;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -20,7 +21,7 @@ final class FakeConnection implements Connection {
     private final EntityName name;
     private final Bytes caps;
     private final EntityAddrs addrs;
-    long features = Features.PACIFIC;
+    long features = Elector.FEATURES;
     long globalId = 5000;
     private boolean closed;
     private @Nullable Object attachment;

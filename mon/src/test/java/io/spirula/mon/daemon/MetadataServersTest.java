@@ -24,6 +24,7 @@ import io.spirula.common.types.EntityName;
 import io.spirula.common.types.EntityType;
 import io.spirula.common.types.Errno;
 import io.spirula.common.types.IntervalSet;
+import io.spirula.mon.election.Elector;
 import io.spirula.mon.store.StoreTransaction;
 import io.spirula.mon.volume.Subvolumes;
 import java.time.Duration;
@@ -92,7 +93,7 @@ class MetadataServersTest {
                             name.startsWith("spirula") ? MdsCompat.ALL.plus(MdsCompat.SPIRULA) : MdsCompat.ALL,
                             health,
                             Map.of("hostname", "here"),
-                            Features.PACIFIC,
+                            Elector.FEATURES,
                             prefers));
             mon.pass(Duration.ofMillis(10));
         }

@@ -20,6 +20,7 @@ import io.spirula.common.types.EntityType;
 import io.spirula.common.types.Errno;
 import io.spirula.common.types.Uuid;
 import io.spirula.mon.backup.Backup;
+import io.spirula.mon.election.Elector;
 import io.spirula.mon.osdmap.OsdmapHistory;
 import io.spirula.mon.store.MemoryKeyValueStore;
 import io.spirula.mon.store.StoreFailure;
@@ -219,7 +220,7 @@ class RestorationTest {
                         MdsCompat.ALL,
                         List.of(),
                         Map.of(),
-                        Features.PACIFIC,
+                        Elector.FEATURES,
                         ""));
         at.pass(Duration.ofSeconds(1));
         return Objects.requireNonNull(fileSystems(at).daemons().get(gid)).state();

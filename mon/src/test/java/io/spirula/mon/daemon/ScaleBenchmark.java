@@ -23,6 +23,7 @@ import io.spirula.common.types.EntityType;
 import io.spirula.common.types.PgId;
 import io.spirula.common.types.Uuid;
 import io.spirula.crush.CrushEditor;
+import io.spirula.mon.election.Elector;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadMXBean;
 import java.time.Duration;
@@ -227,7 +228,7 @@ public final class ScaleBenchmark {
                         0,
                         addrs(osd, 6803),
                         metadata(osd),
-                        Features.PACIFIC));
+                        Elector.FEATURES));
         mon.reactor.settle();
     }
 

@@ -22,6 +22,7 @@ import io.spirula.common.types.EntityName;
 import io.spirula.common.types.EntityType;
 import io.spirula.common.types.Uuid;
 import io.spirula.mon.ManualReactor;
+import io.spirula.mon.election.Elector;
 import io.spirula.mon.store.KeyValueStore;
 import io.spirula.mon.store.MemoryKeyValueStore;
 import java.time.Duration;
@@ -210,7 +211,7 @@ final class TestMonitor {
                         1,
                         cluster,
                         Map.of("hostname", "here"),
-                        Features.PACIFIC));
+                        Elector.FEATURES));
         reactor.settle();
         return c;
     }
