@@ -46,16 +46,12 @@ public final class AuthService extends PaxosService implements GlobalIds {
     private static final String GLOBAL_IDS_OF = "global_ids.";
     private static final EntityName MON = new EntityName(EntityType.MON, "");
     private static final List<String> BOOTSTRAP = List.of("mds", "mgr", "osd", "rbd", "rbd-mirror", "rgw");
-    private static final Codec<EntityAuth> ENTITY = Codec.of(
-            (auth, out) -> out.struct(
-                    1,
-                    1,
-                    body -> body.put(CryptoKey.CODEC, auth.key())
-                            .map(auth.caps(), (k, o) -> o.string(k), (v, o) -> o.string(v))),
-            in -> in.struct(
-                    1,
-                    (body, v) ->
-                            new EntityAuth(body.get(CryptoKey.CODEC), body.map(Decoder::string, Decoder::string))));
+    private static final Codec<EntityAuth> ENTITY = Codec.struct(
+            1,
+            1,
+            (auth, out) ->
+                    out.put(CryptoKey.CODEC, auth.key()).map(auth.caps(), (k, o) -> o.string(k), (v, o) -> o.string(v)),
+            in -> new EntityAuth(in.get(CryptoKey.CODEC), in.map(Decoder::string, Decoder::string)));
 
     private final Clock clock;
     private final RandomGenerator random;
@@ -164,14 +160,11 @@ public final class AuthService extends PaxosService implements GlobalIds {
             keyServer.setRotating(RotatingKeys.CODEC.fromBytes(rotating));
         }
         maxGlobalId = store().number(prefix(), MAX_GLOBAL_ID);
-        Bytes range = stored(GLOBAL_IDS_OF + self);
-        if (range != null) {
-            GlobalIdRange own = GlobalIdRange.CODEC.fromBytes(range);
-            if (own.last() > lastOwnGlobalId) {
-                lastOwnGlobalId = own.last();
-                // Ids that were reserved before a restart may have been assigned, so none of them is used again.
-                lastGlobalId = started ? own.first() - 1 : own.last();
-            }
+        GlobalIdRange own = stored(GLOBAL_IDS_OF + self, GlobalIdRange.CODEC);
+        if (own != null && own.last() > lastOwnGlobalId) {
+            lastOwnGlobalId = own.last();
+            // Ids that were reserved before a restart may have been assigned, so none of them is used again.
+            lastGlobalId = started ? own.first() - 1 : own.last();
         }
     }
 

@@ -18,7 +18,7 @@ import java.util.function.IntUnaryOperator;
  * @param links the links by the other monitor's rank
  */
 record ConnectionReport(int rank, int epoch, long version, SortedMap<Integer, Link> links) {
-    static final Codec<ConnectionReport> CODEC = Codec.of(ConnectionReport::encode, ConnectionReport::decode);
+    static final Codec<ConnectionReport> CODEC = Codec.struct(1, 1, ConnectionReport::encode, ConnectionReport::decode);
 
     /**
      * The state of a link and its score.
@@ -74,28 +74,24 @@ record ConnectionReport(int rank, int epoch, long version, SortedMap<Integer, Li
     }
 
     private void encode(Encoder out) {
-        out.struct(1, 1, o -> {
-            o.u32(rank);
-            o.map(links, (peer, e) -> e.u32((int) peer), (link, e) -> e.bool(link.alive));
-            o.map(links, (peer, e) -> e.u32((int) peer), (link, e) -> e.f64(link.score));
-            o.u32(epoch).u64(version);
-        });
+        out.u32(rank);
+        out.map(links, (peer, e) -> e.u32((int) peer), (link, e) -> e.bool(link.alive));
+        out.map(links, (peer, e) -> e.u32((int) peer), (link, e) -> e.f64(link.score));
+        out.u32(epoch).u64(version);
     }
 
     private static ConnectionReport decode(Decoder in) {
-        return in.struct(1, (d, v) -> {
-            int rank = d.i32();
-            TreeMap<Integer, Boolean> alive = new TreeMap<>(d.map(Decoder::i32, Decoder::bool));
-            TreeMap<Integer, Double> scores = new TreeMap<>(d.map(Decoder::i32, Decoder::f64));
-            if (!alive.keySet().equals(scores.keySet())) {
-                throw new MalformedInput(
-                        "a report has states for the links " + alive.keySet() + " and scores for " + scores.keySet());
-            }
-            TreeMap<Integer, Link> links = new TreeMap<>();
-            scores.forEach(
-                    (peer, score) -> links.put(peer, new Link(Boolean.TRUE.equals(alive.get(peer)), checked(score))));
-            return new ConnectionReport(rank, d.i32(), d.u64(), links);
-        });
+        int rank = in.i32();
+        TreeMap<Integer, Boolean> alive = new TreeMap<>(in.map(Decoder::i32, Decoder::bool));
+        TreeMap<Integer, Double> scores = new TreeMap<>(in.map(Decoder::i32, Decoder::f64));
+        if (!alive.keySet().equals(scores.keySet())) {
+            throw new MalformedInput(
+                    "a report has states for the links " + alive.keySet() + " and scores for " + scores.keySet());
+        }
+        TreeMap<Integer, Link> links = new TreeMap<>();
+        scores.forEach(
+                (peer, score) -> links.put(peer, new Link(Boolean.TRUE.equals(alive.get(peer)), checked(score))));
+        return new ConnectionReport(rank, in.i32(), in.u64(), links);
     }
 
     private static double checked(double score) {

@@ -30,7 +30,8 @@ import java.util.function.IntUnaryOperator;
  */
 public record ConnectionTracker(
         int rank, int epoch, long version, double halfLife, SortedMap<Integer, ConnectionReport> reports) {
-    public static final Codec<ConnectionTracker> CODEC = Codec.of(ConnectionTracker::encode, ConnectionTracker::decode);
+    public static final Codec<ConnectionTracker> CODEC =
+            Codec.struct(1, 1, ConnectionTracker::encode, ConnectionTracker::decode);
 
     /**
      * The connectivity of a monitor according to the reachable monitors.
@@ -210,23 +211,16 @@ public record ConnectionTracker(
     }
 
     private void encode(Encoder out) {
-        out.struct(1, 1, o -> {
-            o.u32(rank).u32(epoch).u64(version).f64(halfLife);
-            o.map(
-                    reports,
-                    (reporter, e) -> e.u32((int) reporter),
-                    (report, e) -> e.put(ConnectionReport.CODEC, report));
-        });
+        out.u32(rank).u32(epoch).u64(version).f64(halfLife);
+        out.map(reports, (reporter, e) -> e.u32((int) reporter), (report, e) -> e.put(ConnectionReport.CODEC, report));
     }
 
     private static ConnectionTracker decode(Decoder in) {
-        return in.struct(
-                1,
-                (d, v) -> new ConnectionTracker(
-                        d.i32(),
-                        d.i32(),
-                        d.u64(),
-                        d.f64(),
-                        new TreeMap<>(d.map(Decoder::i32, e -> e.get(ConnectionReport.CODEC)))));
+        return new ConnectionTracker(
+                in.i32(),
+                in.i32(),
+                in.u64(),
+                in.f64(),
+                new TreeMap<>(in.map(Decoder::i32, e -> e.get(ConnectionReport.CODEC))));
     }
 }

@@ -30,17 +30,14 @@ public final class HealthMutes extends PaxosService {
      * @param count the number of affected things at that time
      */
     record Mute(String code, Instant until, boolean sticky, String summary, long count) {
-        static final Codec<Mute> CODEC = Codec.of(Mute::encode, Mute::decode);
+        static final Codec<Mute> CODEC = Codec.struct(1, 1, Mute::encode, Mute::decode);
 
         private void encode(Encoder out) {
-            out.struct(
-                    1,
-                    1,
-                    o -> o.string(code).time(until).bool(sticky).string(summary).u64(count));
+            out.string(code).time(until).bool(sticky).string(summary).u64(count);
         }
 
         private static Mute decode(Decoder in) {
-            return in.struct(1, (d, v) -> new Mute(d.string(), d.time(), d.bool(), d.string(), d.u64()));
+            return new Mute(in.string(), in.time(), in.bool(), in.string(), in.u64());
         }
 
         boolean ends() {
@@ -81,12 +78,8 @@ public final class HealthMutes extends PaxosService {
 
     @Override
     protected void encodePending(StoreTransaction transaction, long version) {
-        transaction.put(
-                prefix(),
-                Long.toString(version),
-                new Encoder()
-                        .list(pending.values(), (m, o) -> o.put(Mute.CODEC, m))
-                        .toBytes());
+        Encoder all = new Encoder().list(pending.values(), (m, o) -> o.put(Mute.CODEC, m));
+        transaction.put(prefix(), Long.toString(version), all.toBytes());
     }
 
     @Override

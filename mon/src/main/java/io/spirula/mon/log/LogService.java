@@ -145,12 +145,14 @@ public final class LogService extends PaxosService implements ClusterLog {
     @Override
     protected void updateFromPaxos(long version) {
         for (long v = Math.max(loadedTo + 1, firstCommitted()); v <= version; v++) {
-            Bytes stored = stored(Long.toString(v));
-            if (stored != null) {
-                new Decoder(stored).list(d -> d.get(LogEntry.CODEC)).forEach(this::append);
-            }
+            entriesOf(v).forEach(this::append);
         }
         loadedTo = version;
+    }
+
+    private List<LogEntry> entriesOf(long version) {
+        Bytes stored = stored(Long.toString(version));
+        return stored == null ? List.of() : new Decoder(stored).list(d -> d.get(LogEntry.CODEC));
     }
 
     private void append(LogEntry entry) {
@@ -180,12 +182,8 @@ public final class LogService extends PaxosService implements ClusterLog {
 
     @Override
     protected void encodePending(StoreTransaction transaction, long version) {
-        transaction.put(
-                prefix(),
-                Long.toString(version),
-                new Encoder()
-                        .list(pending, (e, out) -> out.put(LogEntry.CODEC, e))
-                        .toBytes());
+        Encoder all = new Encoder().list(pending, (e, out) -> out.put(LogEntry.CODEC, e));
+        transaction.put(prefix(), Long.toString(version), all.toBytes());
         pending = new ArrayList<>();
     }
 
@@ -204,11 +202,7 @@ public final class LogService extends PaxosService implements ClusterLog {
 
     @Override
     protected void afterCommit() {
-        Bytes newest = stored(Long.toString(version()));
-        if (newest == null) {
-            return;
-        }
-        List<LogEntry> fresh = new Decoder(newest).list(d -> d.get(LogEntry.CODEC));
+        List<LogEntry> fresh = entriesOf(version());
         SUBSCRIPTIONS.forEach((what, level) -> sessions.subscribers(what, session -> {
             send(session, level, fresh);
             session.sent(what, version());

@@ -19,7 +19,7 @@ import java.util.TreeMap;
  */
 public record CreatingPgs(SortedMap<PgId, Creating> pgs) {
     public static final CreatingPgs NONE = new CreatingPgs(new TreeMap<>());
-    public static final Codec<CreatingPgs> CODEC = Codec.of(CreatingPgs::encode, CreatingPgs::decode);
+    public static final Codec<CreatingPgs> CODEC = Codec.struct(1, 1, CreatingPgs::encode, CreatingPgs::decode);
 
     /**
      * A placement group that is being created.
@@ -35,20 +35,15 @@ public record CreatingPgs(SortedMap<PgId, Creating> pgs) {
     }
 
     private void encode(Encoder out) {
-        out.struct(
-                1,
-                1,
-                body -> body.map(
-                        pgs,
-                        (pg, o) -> o.put(PgId.CODEC, pg),
-                        (c, o) -> o.u32(c.createdEpoch).time(c.stamp)));
+        out.map(
+                pgs,
+                (pg, o) -> o.put(PgId.CODEC, pg),
+                (c, o) -> o.u32(c.createdEpoch).time(c.stamp));
     }
 
     private static CreatingPgs decode(Decoder in) {
-        return in.struct(
-                1,
-                (body, v) -> new CreatingPgs(
-                        new TreeMap<>(body.map(d -> d.get(PgId.CODEC), d -> new Creating(d.i32(), d.time(), -1, 0)))));
+        return new CreatingPgs(
+                new TreeMap<>(in.map(d -> d.get(PgId.CODEC), d -> new Creating(d.i32(), d.time(), -1, 0))));
     }
 
     boolean isEmpty() {

@@ -16,7 +16,7 @@ import java.util.TreeMap;
  */
 public record ConnectedFeatures(SortedMap<EntityType, SortedMap<Long, Long>> counts) {
     public static final Codec<ConnectedFeatures> CODEC =
-            Codec.of(ConnectedFeatures::encode, in -> in.struct(1, (body, version) -> decode(body)));
+            Codec.struct(1, 1, ConnectedFeatures::encode, ConnectedFeatures::decode);
 
     static ConnectedFeatures of(Iterable<Session> sessions) {
         SortedMap<EntityType, SortedMap<Long, Long>> counts = new TreeMap<>();
@@ -44,13 +44,10 @@ public record ConnectedFeatures(SortedMap<EntityType, SortedMap<Long, Long>> cou
     }
 
     private void encode(Encoder out) {
-        out.struct(
-                1,
-                1,
-                body -> body.map(
-                        counts,
-                        (type, o) -> o.u32(type.code()),
-                        (byBits, o) -> o.map(byBits, (bits, k) -> k.u64(bits), (count, v) -> v.u64(count))));
+        out.map(
+                counts,
+                (type, o) -> o.u32(type.code()),
+                (byBits, o) -> o.map(byBits, (bits, k) -> k.u64(bits), (count, v) -> v.u64(count)));
     }
 
     private static ConnectedFeatures decode(Decoder in) {

@@ -12,6 +12,7 @@ import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.function.BiPredicate;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.BlockBasedTableConfig;
@@ -187,28 +188,18 @@ public final class RocksKeyValueStore implements KeyValueStore {
 
     @Override
     public void scan(String prefix, String from, BiPredicate<String, Bytes> visitor) {
-        byte[] start = key(prefix, "");
-        try (RocksIterator it = db.newIterator()) {
-            for (it.seek(key(prefix, from)); it.isValid(); it.next()) {
-                byte[] k = it.key();
-                if (k.length < start.length || !Arrays.equals(k, 0, start.length, start, 0, start.length)) {
-                    break;
-                }
-                String name = new String(k, start.length, k.length - start.length, StandardCharsets.UTF_8);
-                if (!visitor.test(name, Bytes.wrap(it.value()))) {
-                    break;
-                }
-            }
-            it.status();
-        } catch (RocksDBException e) {
-            throw failure(where, e);
-        }
+        visit(key(prefix, from), prefix::equals, (same, name, value) -> visitor.test(name, value));
     }
 
     @Override
     public void scanAll(String fromPrefix, String fromKey, Visitor visitor) {
+        visit(key(fromPrefix, fromKey), prefix -> true, visitor);
+    }
+
+    /** Visits the keys from {@code start} on, as long as their prefixes are wanted. */
+    private void visit(byte[] start, Predicate<String> wanted, Visitor visitor) {
         try (RocksIterator it = db.newIterator()) {
-            for (it.seek(key(fromPrefix, fromKey)); it.isValid(); it.next()) {
+            for (it.seek(start); it.isValid(); it.next()) {
                 byte[] k = it.key();
                 int zero = 0;
                 while (zero < k.length && k[zero] != 0) {
@@ -217,7 +208,7 @@ public final class RocksKeyValueStore implements KeyValueStore {
                 String prefix = new String(k, 0, zero, StandardCharsets.UTF_8);
                 String name =
                         zero < k.length ? new String(k, zero + 1, k.length - zero - 1, StandardCharsets.UTF_8) : "";
-                if (!visitor.visit(prefix, name, Bytes.wrap(it.value()))) {
+                if (!wanted.test(prefix) || !visitor.visit(prefix, name, Bytes.wrap(it.value()))) {
                     break;
                 }
             }

@@ -13,7 +13,8 @@ import java.util.List;
  * transactions. Ceph: MonitorDBStore::Transaction.
  */
 public final class StoreTransaction {
-    public static final Codec<StoreTransaction> CODEC = Codec.of(StoreTransaction::encode, StoreTransaction::decode);
+    public static final Codec<StoreTransaction> CODEC =
+            Codec.struct(1, 1, StoreTransaction::encode, StoreTransaction::decode);
 
     /** One change of a monitor's store. */
     public sealed interface Change {
@@ -29,8 +30,7 @@ public final class StoreTransaction {
     private final List<Change> changes = new ArrayList<>();
 
     public StoreTransaction put(String prefix, String key, Bytes value) {
-        changes.add(new Put(prefix, key, value));
-        return this;
+        return add(new Put(prefix, key, value));
     }
 
     /** Sets a key to a number in 64 bits, little-endian. */
@@ -39,8 +39,7 @@ public final class StoreTransaction {
     }
 
     public StoreTransaction erase(String prefix, String key) {
-        changes.add(new Erase(prefix, key));
-        return this;
+        return add(new Erase(prefix, key));
     }
 
     /** Erases all keys that a store has under a prefix. */
@@ -71,29 +70,24 @@ public final class StoreTransaction {
     }
 
     private void encode(Encoder out) {
-        out.struct(
-                1,
-                1,
-                body -> body.list(changes, (change, o) -> {
-                    switch (change) {
-                        case Put p -> o.u8(1).string(p.prefix).string(p.key).bytes(p.value);
-                        case Erase e -> o.u8(2).string(e.prefix).string(e.key);
-                    }
-                }));
+        out.list(changes, (change, o) -> {
+            switch (change) {
+                case Put p -> o.u8(1).string(p.prefix).string(p.key).bytes(p.value);
+                case Erase e -> o.u8(2).string(e.prefix).string(e.key);
+            }
+        });
     }
 
     private static StoreTransaction decode(Decoder in) {
-        return in.struct(1, (body, version) -> {
-            StoreTransaction t = new StoreTransaction();
-            t.changes.addAll(body.list(d -> {
-                int kind = d.u8();
-                return switch (kind) {
-                    case 1 -> new Put(d.string(), d.string(), d.name());
-                    case 2 -> new Erase(d.string(), d.string());
-                    default -> throw new MalformedInput("no change of kind " + kind);
-                };
-            }));
-            return t;
-        });
+        StoreTransaction t = new StoreTransaction();
+        t.changes.addAll(in.list(d -> {
+            int kind = d.u8();
+            return switch (kind) {
+                case 1 -> new Put(d.string(), d.string(), d.name());
+                case 2 -> new Erase(d.string(), d.string());
+                default -> throw new MalformedInput("no change of kind " + kind);
+            };
+        }));
+        return t;
     }
 }
