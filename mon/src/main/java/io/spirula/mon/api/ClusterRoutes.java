@@ -29,70 +29,53 @@ record ClusterRoutes(MonitorAccess monitor, Hosts hosts) {
     void register(Routes routes) {
         Routes ofHosts = routes.in(Scope.HOSTS);
         Routes options = routes.in(Scope.CONFIG_OPT);
+        ofHosts.get("/api/host", "Lists the hosts with their daemons", c -> monitor.read(this::list))
+                .optional("sources", STRING, "ignored; there is no orchestrator")
+                .optional("facts", BOOLEAN, "ignored; there is no orchestrator");
         ofHosts.get(
-                "/api/host",
-                "Lists the hosts with their daemons",
-                c -> monitor.read(this::list),
-                Parameter.optional("sources", STRING, "ignored; there is no orchestrator"),
-                Parameter.optional("facts", BOOLEAN, "ignored; there is no orchestrator"));
-        ofHosts.get("/api/host/{hostname}", "Returns one host", this::host, HOST);
+                "/api/host/{hostname}", "Returns one host", c -> monitor.read(() -> host(c.text("hostname"))), HOST);
         ofHosts.get(
                 "/api/host/{hostname}/devices",
                 "Lists the devices of a host",
                 c -> monitor.ask("device ls-by-host", "host", c.text("hostname")),
                 HOST);
         options.get("/api/cluster_conf", "Lists all options with their values", c -> options(OptionTable.sorted()));
-        options.get(
-                "/api/cluster_conf/filter",
-                "Lists some options with their values",
-                this::filter,
-                Parameter.required("names", STRING, "names of options, separated by commas"));
+        options.get("/api/cluster_conf/filter", "Lists some options with their values", this::filter)
+                .required("names", STRING, "names of options, separated by commas");
         options.get(
                 "/api/cluster_conf/{name}",
                 "Returns one option",
                 c -> options(List.of(option(c.text("name")))).getFirst(),
                 NAME);
         options.post(
-                "/api/cluster_conf",
-                "Sets an option in the given sections, and removes it from all others",
-                this::set,
-                NAME,
-                Parameter.required("value", ARRAY, "objects with section and value"));
-        options.delete(
-                "/api/cluster_conf/{name}",
-                "Removes an option from a section",
-                this::remove,
-                NAME,
-                Parameter.required("section", STRING, "such as global or osd.3"));
+                        "/api/cluster_conf",
+                        "Sets an option in the given sections, and removes it from all others",
+                        this::set,
+                        NAME)
+                .required("value", ARRAY, "objects with section and value");
+        options.delete("/api/cluster_conf/{name}", "Removes an option from a section", this::remove, NAME)
+                .required("section", STRING, "such as global or osd.3");
     }
 
     private List<Object> list() {
-        List<Object> all = new ArrayList<>();
-        hosts.daemons()
-                .forEach((name, daemons) -> all.add(Json.object()
-                        .put("hostname", name)
-                        .put("ceph_version", CephRelease.LONG)
-                        .put(
-                                "services",
-                                Json.list(
-                                        daemons,
-                                        d -> Json.object().put("type", d.type()).put("id", d.id())))
-                        .put("addr", "")
-                        .put("labels", List.of())
-                        .put("sources", Json.object().put("ceph", true).put("orchestrator", false))
-                        .put("status", "")));
-        return all;
+        return Json.list(hosts.daemons().keySet(), this::host);
     }
 
-    private Object host(ApiCall call) {
-        return monitor.read(() -> {
-            List<String> names = List.copyOf(hosts.daemons().keySet());
-            int index = names.indexOf(call.text("hostname"));
-            if (index < 0) {
-                throw ApiError.notFound("there is no host " + call.text("hostname"));
-            }
-            return list().get(index);
-        });
+    private Json host(String name) {
+        List<Hosts.Daemon> daemons = hosts.daemons().get(name);
+        if (daemons == null) {
+            throw ApiError.notFound("there is no host " + name);
+        }
+        List<Object> services =
+                Json.list(daemons, d -> Json.object().put("type", d.type()).put("id", d.id()));
+        return Json.object()
+                .put("hostname", name)
+                .put("ceph_version", CephRelease.LONG)
+                .put("services", services)
+                .put("addr", "")
+                .put("labels", List.of())
+                .put("sources", Json.object().put("ceph", true).put("orchestrator", false))
+                .put("status", "");
     }
 
     private static Option option(String name) {

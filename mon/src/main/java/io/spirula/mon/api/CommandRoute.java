@@ -23,13 +23,10 @@ record CommandRoute(MonitorAccess monitor) {
 
     void register(Routes routes) {
         routes.forUsers()
-                .post(
-                        "/api/command",
-                        "Runs a command, and returns what `ceph -f json` prints for it",
-                        this::run,
-                        Parameter.required("prefix", Parameter.Type.STRING, "the command's words, such as osd df"),
-                        Parameter.optional(INPUT, Parameter.Type.STRING, "the contents of the file for `ceph -i`"),
-                        Parameter.optional(Arguments.OTHERS, Parameter.Type.STRING, "the command's arguments"));
+                .post("/api/command", "Runs a command, and returns what `ceph -f json` prints for it", this::run)
+                .required("prefix", Parameter.Type.STRING, "the command's words, such as osd df")
+                .optional(INPUT, Parameter.Type.STRING, "the contents of the file for `ceph -i`")
+                .optional(Arguments.OTHERS, Parameter.Type.STRING, "the command's arguments");
     }
 
     private Object run(ApiCall call) {

@@ -47,20 +47,17 @@ record HealthRoutes(MonitorAccess monitor, Services services, Hosts hosts, Histo
                 c -> monitor.read(this::summary));
         cluster.get("/api/health/minimal", "Returns the health and the most important figures", c -> minimal());
         cluster.get("/api/health/full", "Returns the health with all maps", c -> full());
-        forUsers.get(
-                "/api/task",
-                "Lists running and finished tasks, such as recovery",
-                c -> monitor.read(this::tasks),
-                Parameter.optional("name", Parameter.Type.STRING, "ignored"));
+        forUsers.get("/api/task", "Lists running and finished tasks, such as recovery", c -> monitor.read(this::tasks))
+                .optional("name", Parameter.Type.STRING, "ignored");
         routes.in(Scope.LOG)
                 .get("/api/logs/all", "Returns the last lines of the cluster log and the audit log", c -> logs());
         cluster.get("/api/monitor", "Returns the monitors and their quorum", c -> monitors());
         cluster.get(
-                "/api/history",
-                "Returns capacity, throughput and latency over time, as one list for each value",
-                this::history,
-                Parameter.optional("seconds", INTEGER, "the length of the period; at most 14400, the default"),
-                Parameter.optional("points", INTEGER, "the highest number of points; 300 by default"));
+                        "/api/history",
+                        "Returns capacity, throughput and latency over time, as one list for each value",
+                        this::history)
+                .optional("seconds", INTEGER, "the length of the period; at most 14400, the default")
+                .optional("points", INTEGER, "the highest number of points; 300 by default");
     }
 
     private Json summary() {

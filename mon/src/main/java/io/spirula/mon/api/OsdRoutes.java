@@ -14,6 +14,7 @@ import io.spirula.common.maps.OsdMapFlag;
 import io.spirula.common.pg.ObjectStats.Counter;
 import io.spirula.common.pg.PgState;
 import io.spirula.common.pg.PgStats;
+import io.spirula.common.pg.stats.OsdStat;
 import io.spirula.common.types.PgId;
 import io.spirula.mon.api.account.Role.Scope;
 import io.spirula.mon.cluster.Services;
@@ -38,55 +39,29 @@ record OsdRoutes(MonitorAccess monitor, Services services) {
         osd.get("/api/osd/tree", "Returns the CRUSH tree with the use of each OSD", c -> tree());
         osd.get("/api/osd/settings", "Returns the limits for full OSDs", c -> limits());
         osd.get("/api/osd/flags", "Lists the flags that apply to all OSDs", c -> flags());
-        osd.put(
-                "/api/osd/flags",
-                "Sets the given flags, and clears all others",
-                this::setFlags,
-                Parameter.required("flags", ARRAY, "names such as noout"));
-        osd.get(
-                "/api/osd/safe_to_destroy",
-                "Tells whether OSDs can be destroyed without losing data",
-                this::isSafe,
-                Parameter.required("ids", STRING, "a number, or a list such as [1,2]"));
+        osd.put("/api/osd/flags", "Sets the given flags, and clears all others", this::setFlags)
+                .required("flags", ARRAY, "names such as noout");
+        osd.get("/api/osd/safe_to_destroy", "Tells whether OSDs can be destroyed without losing data", this::isSafe)
+                .required("ids", STRING, "a number, or a list such as [1,2]");
         osd.get(one, "Returns one OSD", this::one, ID);
-        osd.put(
-                one,
-                "Changes the device class of an OSD",
-                this::setClass,
-                ID,
-                Parameter.required("device_class", STRING, "such as hdd or ssd"));
-        osd.put(
-                one + "/mark",
-                "Marks an OSD out, in, down or lost",
-                this::mark,
-                ID,
-                Parameter.required("action", STRING, "out, in, down or lost"));
-        osd.post(
-                one + "/scrub",
-                "Compares the copies of an OSD's data",
-                this::scrub,
-                ID,
-                Parameter.optional("deep", BOOLEAN, "whether to read the data, too"));
-        osd.post(
-                one + "/reweight",
-                "Changes an OSD's share of the data for a time",
-                this::reweight,
-                ID,
-                Parameter.required("weight", NUMBER, "from 0 to 1"));
+        osd.put(one, "Changes the device class of an OSD", this::setClass, ID)
+                .required("device_class", STRING, "such as hdd or ssd");
+        osd.put(one + "/mark", "Marks an OSD out, in, down or lost", this::mark, ID)
+                .required("action", STRING, "out, in, down or lost");
+        osd.post(one + "/scrub", "Compares the copies of an OSD's data", this::scrub, ID)
+                .optional("deep", BOOLEAN, "whether to read the data, too");
+        osd.post(one + "/reweight", "Changes an OSD's share of the data for a time", this::reweight, ID)
+                .required("weight", NUMBER, "from 0 to 1");
         osd.get(
                 one + "/devices",
                 "Lists the devices of an OSD",
                 c -> monitor.ask("device ls-by-daemon", "who", "osd." + c.integer("svc_id", -1)),
                 ID);
         osd.get(one + "/smart", "Returns an OSD's SMART data, which Spirula does not read", c -> Json.object(), ID);
-        osd.get(
-                "/api/pg",
-                "Lists placement groups",
-                this::groups,
-                Parameter.optional(
-                        "state", STRING, "only groups whose state contains this word; !clean for those without it"),
-                Parameter.optional("offset", INTEGER, "the number of groups to skip"),
-                Parameter.optional("limit", INTEGER, "the highest number of groups; 100 by default"));
+        osd.get("/api/pg", "Lists placement groups", this::groups)
+                .optional("state", STRING, "only groups whose state contains this word; !clean for those without it")
+                .optional("offset", INTEGER, "the number of groups to skip")
+                .optional("limit", INTEGER, "the highest number of groups; 100 by default");
     }
 
     private Object list() {
@@ -129,23 +104,20 @@ record OsdRoutes(MonitorAccess monitor, Services services) {
     /** Returns {@code osd df tree} with the latency of each OSD. */
     private Object tree() {
         JsonNode tree = monitor.ask("osd df", "output_method", "tree");
-        Map<Integer, Integer> latencies = monitor.read(() -> {
-            Map<Integer, Integer> all = new HashMap<>();
-            services.pgMap().osds().forEach((osd, stat) -> all.put(osd, stat.commitLatencyMs()));
-            return all;
-        });
+        Map<Integer, OsdStat> stats =
+                monitor.read(() -> Map.copyOf(services.pgMap().osds()));
         for (JsonNode node : tree.path("nodes")) {
-            Integer latency = latencies.get(node.path("id").asInt());
-            if (latency != null) {
-                ((ObjectNode) node).put("commit_latency_ms", latency);
+            OsdStat stat = stats.get(node.path("id").asInt());
+            if (stat != null) {
+                ((ObjectNode) node).put("commit_latency_ms", stat.commitLatencyMs());
             }
         }
         return tree;
     }
 
     private Object limits() {
-        JsonNode dump = monitor.ask("osd dump");
-        ObjectNode limits = ((ObjectNode) dump).objectNode();
+        ObjectNode dump = (ObjectNode) monitor.ask("osd dump");
+        ObjectNode limits = dump.objectNode();
         limits.set("nearfull_ratio", dump.path("nearfull_ratio"));
         limits.set("full_ratio", dump.path("full_ratio"));
         return limits;
@@ -224,12 +196,9 @@ record OsdRoutes(MonitorAccess monitor, Services services) {
         if (!MARKS.contains(action)) {
             throw ApiError.badRequest("'action' must be out, in, down or lost");
         }
-        if (action.equals("lost")) {
-            monitor.change(call, "osd lost", "id", id, "yes_i_really_mean_it", true);
-        } else {
-            monitor.change(call, "osd " + action, "ids", List.of(Long.toString(id)));
-        }
-        return null;
+        return action.equals("lost")
+                ? monitor.change(call, "osd lost", "id", id, "yes_i_really_mean_it", true)
+                : monitor.change(call, "osd " + action, "ids", List.of(Long.toString(id)));
     }
 
     private @Nullable Object scrub(ApiCall call) {

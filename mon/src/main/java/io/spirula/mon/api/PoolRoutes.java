@@ -69,25 +69,18 @@ record PoolRoutes(MonitorAccess monitor, PgMap pgMap) {
     void register(Routes routes) {
         Routes pool = routes.in(Scope.POOL);
         pool.get("/api/pool", "Lists the pools", this::list, ATTRS, STATS);
-        pool.post(
-                "/api/pool",
-                "Creates a pool",
-                this::create,
-                Parameter.required("pool", STRING, "the name of the new pool"),
-                Parameter.required("pg_num", INTEGER, "the number of placement groups"),
-                Parameter.required("pool_type", STRING, "replicated or erasure"),
-                Parameter.optional("erasure_code_profile", STRING, "the profile of an erasure-coded pool"),
-                Parameter.optional("rule_name", STRING, "the CRUSH rule"),
-                Parameter.optional("application_metadata", Parameter.Type.ARRAY, "applications, such as rbd"),
-                Parameter.optional(Arguments.OTHERS, STRING, "settings as for `ceph osd pool set`"));
+        pool.post("/api/pool", "Creates a pool", this::create)
+                .required("pool", STRING, "the name of the new pool")
+                .required("pg_num", INTEGER, "the number of placement groups")
+                .required("pool_type", STRING, "replicated or erasure")
+                .optional("erasure_code_profile", STRING, "the profile of an erasure-coded pool")
+                .optional("rule_name", STRING, "the CRUSH rule")
+                .optional("application_metadata", Parameter.Type.ARRAY, "applications, such as rbd")
+                .optional(Arguments.OTHERS, STRING, "settings as for `ceph osd pool set`");
         pool.get("/api/pool/{pool_name}", "Returns one pool", c -> find(c.text("pool_name"), c), POOL, ATTRS, STATS);
-        pool.put(
-                "/api/pool/{pool_name}",
-                "Changes settings of a pool, or its name",
-                this::edit,
-                POOL,
-                Parameter.optional("pool", STRING, "the new name"),
-                Parameter.optional(Arguments.OTHERS, STRING, "settings as for `ceph osd pool set`"));
+        pool.put("/api/pool/{pool_name}", "Changes settings of a pool, or its name", this::edit, POOL)
+                .optional("pool", STRING, "the new name")
+                .optional(Arguments.OTHERS, STRING, "settings as for `ceph osd pool set`");
         pool.delete("/api/pool/{pool_name}", "Deletes a pool with its data", this::delete, POOL);
         pool.get(
                 "/api/pool/{pool_name}/configuration",
@@ -106,14 +99,10 @@ record PoolRoutes(MonitorAccess monitor, PgMap pgMap) {
                 "Returns one CRUSH rule",
                 c -> monitor.ask("osd crush rule dump", "name", c.text("name")),
                 NAME);
-        pool.post(
-                "/api/crush_rule",
-                "Creates a CRUSH rule for replicated pools",
-                this::createRule,
-                NAME,
-                Parameter.required("root", STRING, "the root of the tree, such as default"),
-                Parameter.required("failure_domain", STRING, "the type of bucket that has one copy, such as host"),
-                Parameter.optional("device_class", STRING, "the class of the devices, such as ssd"));
+        pool.post("/api/crush_rule", "Creates a CRUSH rule for replicated pools", this::createRule, NAME)
+                .required("root", STRING, "the root of the tree, such as default")
+                .required("failure_domain", STRING, "the type of bucket that has one copy, such as host")
+                .optional("device_class", STRING, "the class of the devices, such as ssd");
         pool.delete(
                 "/api/crush_rule/{name}",
                 "Deletes a CRUSH rule",
@@ -125,12 +114,8 @@ record PoolRoutes(MonitorAccess monitor, PgMap pgMap) {
         Routes pool = routes.in(Scope.POOL);
         pool.get("/api/erasure_code_profile", "Lists the erasure code profiles", c -> allProfiles());
         pool.get("/api/erasure_code_profile/{name}", "Returns one erasure code profile", this::profile, NAME);
-        pool.post(
-                "/api/erasure_code_profile",
-                "Creates an erasure code profile",
-                this::createProfile,
-                NAME,
-                Parameter.optional(Arguments.OTHERS, STRING, "the profile's settings, such as k and m"));
+        pool.post("/api/erasure_code_profile", "Creates an erasure code profile", this::createProfile, NAME)
+                .optional(Arguments.OTHERS, STRING, "the profile's settings, such as k and m");
         pool.delete(
                 "/api/erasure_code_profile/{name}",
                 "Deletes an erasure code profile",

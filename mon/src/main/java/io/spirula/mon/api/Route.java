@@ -30,8 +30,18 @@ record Route(String method, String path, String summary, Access access, List<Par
         static final Access USER = new Access(true, null);
     }
 
-    Route {
-        parameters = List.copyOf(parameters);
+    /** Adds parameters while the route is declared. */
+    Route with(Parameter... more) {
+        parameters.addAll(List.of(more));
+        return this;
+    }
+
+    Route required(String name, Parameter.Type type, String description) {
+        return with(Parameter.required(name, type, description));
+    }
+
+    Route optional(String name, Parameter.Type type, String description) {
+        return with(Parameter.optional(name, type, description));
     }
 
     /** Returns whether the route changes something. */

@@ -25,19 +25,24 @@ record Routes(List<Route> all, Route.Access access) {
         return new Routes(all, new Route.Access(true, scope));
     }
 
-    void get(String path, String summary, Route.Answer answer, Parameter... parameters) {
-        all.add(new Route("GET", path, summary, access, List.of(parameters), answer));
+    Route get(String path, String summary, Route.Answer answer, Parameter... parameters) {
+        return add("GET", path, summary, answer).with(parameters);
     }
 
-    void post(String path, String summary, Route.Answer answer, Parameter... parameters) {
-        all.add(new Route("POST", path, summary, access, List.of(parameters), answer));
+    Route post(String path, String summary, Route.Answer answer, Parameter... parameters) {
+        return add("POST", path, summary, answer).with(parameters);
     }
 
-    void put(String path, String summary, Route.Answer answer, Parameter... parameters) {
-        all.add(new Route("PUT", path, summary, access, List.of(parameters), answer));
+    Route put(String path, String summary, Route.Answer answer, Parameter... parameters) {
+        return add("PUT", path, summary, answer).with(parameters);
     }
 
-    void delete(String path, String summary, Route.Answer answer, Parameter... parameters) {
-        all.add(new Route("DELETE", path, summary, access, List.of(parameters), answer));
+    Route delete(String path, String summary, Route.Answer answer, Parameter... parameters) {
+        return add("DELETE", path, summary, answer).with(parameters);
+    }
+
+    private Route add(String method, String path, String summary, Route.Answer answer) {
+        all.add(new Route(method, path, summary, access, new ArrayList<>(), answer));
+        return all.getLast();
     }
 }

@@ -10,8 +10,10 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.spirula.mon.api.account.Role.Scope;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /** The routes for users and roles. Source: dashboard/controllers/user.py and role.py. */
 record UserRoutes(MonitorAccess monitor) {
@@ -26,35 +28,18 @@ record UserRoutes(MonitorAccess monitor) {
         Routes users = routes.in(Scope.USER);
         users.get("/api/user", "Lists the users", c -> all("user", this::user));
         users.get(one, "Returns one user", c -> user(c.text("username")), USER);
-        users.post(
-                "/api/user",
-                "Creates a user",
-                this::create,
-                USER,
-                Parameter.required("password", STRING, "the user's password"),
-                ROLES,
-                NAME,
-                EMAIL,
-                ENABLED,
-                Parameter.optional("pwdExpirationDate", INTEGER, "the password's end, in seconds since 1970"),
-                Parameter.optional("pwdUpdateRequired", BOOLEAN, "whether the password should be changed"));
-        users.put(
-                one,
-                "Changes the given properties of a user",
-                this::change,
-                USER,
-                Parameter.optional("password", STRING, "the user's new password"),
-                ROLES,
-                NAME,
-                EMAIL,
-                ENABLED);
+        users.post("/api/user", "Creates a user", this::create, USER)
+                .required("password", STRING, "the user's password")
+                .with(ROLES, NAME, EMAIL, ENABLED)
+                .optional("pwdExpirationDate", INTEGER, "the password's end, in seconds since 1970")
+                .optional("pwdUpdateRequired", BOOLEAN, "whether the password should be changed");
+        users.put(one, "Changes the given properties of a user", this::change, USER)
+                .optional("password", STRING, "the user's new password")
+                .with(ROLES, NAME, EMAIL, ENABLED);
         users.delete(one, "Deletes a user", this::delete, USER);
         users.get("/api/role", "Lists the roles", c -> all("role", this::role));
-        users.get(
-                "/api/role/{name}",
-                "Returns one role",
-                c -> role(c.text("name")),
-                Parameter.required("name", STRING, "the role's name"));
+        users.get("/api/role/{name}", "Returns one role", c -> role(c.text("name")))
+                .required("name", STRING, "the role's name");
     }
 
     private List<String> names(String kind) {
@@ -103,12 +88,8 @@ record UserRoutes(MonitorAccess monitor) {
         if (names("user").contains(name)) {
             throw new ApiError(400, "username_already_exists", "there is a user '" + name + "' already");
         }
-        List<Object> arguments = new ArrayList<>(List.of("username", name));
-        for (String text : List.of("name", "email")) {
-            if (call.has(text)) {
-                arguments.addAll(List.of(text, call.text(text)));
-            }
-        }
+        List<@Nullable Object> arguments = new ArrayList<>();
+        Collections.addAll(arguments, "username", name, "name", call.find("name"), "email", call.find("email"));
         if (call.has("pwdExpirationDate")) {
             arguments.addAll(List.of("pwd_expiration_date", call.integer("pwdExpirationDate", 0)));
         }

@@ -71,16 +71,8 @@ public record Account(
     }
 
     Account withRoles(List<String> newRoles, Instant now) {
-        return new Account(
-                username,
-                password,
-                newRoles,
-                name,
-                email,
-                now.getEpochSecond(),
-                enabled,
-                expiresAt,
-                mustChangePassword);
+        long at = now.getEpochSecond();
+        return new Account(username, password, newRoles, name, email, at, enabled, expiresAt, mustChangePassword);
     }
 
     Account withEnabled(boolean on, Instant now) {
@@ -89,16 +81,9 @@ public record Account(
     }
 
     Account withInfo(String newName, String newEmail) {
-        return new Account(
-                username,
-                password,
-                roles,
-                newName.isEmpty() ? name : newName,
-                newEmail.isEmpty() ? email : newEmail,
-                updatedAt,
-                enabled,
-                expiresAt,
-                mustChangePassword);
+        String person = newName.isEmpty() ? name : newName;
+        String mail = newEmail.isEmpty() ? email : newEmail;
+        return new Account(username, password, roles, person, mail, updatedAt, enabled, expiresAt, mustChangePassword);
     }
 
     /** Returns whether the user may log in at a time. */

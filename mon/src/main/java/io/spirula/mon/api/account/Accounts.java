@@ -31,10 +31,7 @@ public record Accounts(ConfigKeyService store, Clock clock, RandomGenerator rand
     /** Returns all users by their names. */
     Map<String, Account> all() {
         Map<String, Account> users = new TreeMap<>();
-        read(USERS).path("users").forEach(user -> {
-            Account account = Account.of(user);
-            users.put(account.username(), account);
-        });
+        read(USERS).path("users").valueStream().map(Account::of).forEach(user -> users.put(user.username(), user));
         return users;
     }
 
