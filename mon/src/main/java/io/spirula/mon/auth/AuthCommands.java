@@ -35,16 +35,12 @@ public record AuthCommands(AuthService auth) {
         commands.on("auth export", this::export);
         commands.on("auth get", this::get);
         commands.on("auth get-key", this::getKey);
-        commands.on("auth print-key", this::getKey);
-        commands.on("auth print_key", this::getKey);
-        commands.on("auth list", this::list);
         commands.on("auth ls", this::list);
         commands.on("auth import", this::importKeys);
         commands.on("auth add", this::add);
         commands.on("auth get-or-create-key", this::getOrCreateKey);
         commands.on("auth get-or-create", this::getOrCreate);
         commands.on("auth caps", this::caps);
-        commands.on("auth del", this::remove);
         commands.on("auth rm", this::remove);
     }
 

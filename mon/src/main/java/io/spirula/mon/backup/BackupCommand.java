@@ -1,5 +1,6 @@
 package io.spirula.mon.backup;
 
+import io.spirula.common.command.CommandCall;
 import io.spirula.common.command.Outcome;
 import io.spirula.common.command.Refusal;
 import io.spirula.common.encoding.Bytes;
@@ -10,7 +11,6 @@ import io.spirula.mon.osdmap.OsdmapHistory;
 import io.spirula.mon.osdmap.OsdmapService;
 import io.spirula.mon.paxos.PaxosRecord;
 import io.spirula.mon.quorum.StoreSync;
-import io.spirula.mon.service.CommandCatalog;
 import io.spirula.mon.store.KeyValueStore;
 import io.spirula.mon.store.StoreTransaction;
 import java.util.ArrayDeque;
@@ -27,11 +27,9 @@ public record BackupCommand(KeyValueStore store, OsdmapService osdmap, Clock clo
     /** The OSDs have older maps. Those of a backup matter only if the OSDs were down when it was taken. */
     private static final int EPOCHS_MAX = 500;
 
-    public void register(CommandCatalog commands) {
-        commands.on("mon backup", call -> {
-            Backup backup = take();
-            return Outcome.output(backup.encode()).withText(backup.toString());
-        });
+    public Outcome handle(CommandCall call) {
+        Backup backup = take();
+        return Outcome.output(backup.encode()).withText(backup.toString());
     }
 
     private Backup take() {

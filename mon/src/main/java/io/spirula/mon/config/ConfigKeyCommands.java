@@ -22,13 +22,10 @@ public record ConfigKeyCommands(ConfigKeyService keys, Config config) {
     public void register(CommandCatalog commands) {
         commands.on("config-key get", this::get);
         commands.on("config-key set", this::set);
-        commands.on("config-key put", this::set);
-        commands.on("config-key del", this::remove);
         commands.on("config-key rm", this::remove);
         commands.on("config-key exists", this::exists);
-        commands.on("config-key list", this::list);
-        commands.on("config-key ls", this::list);
-        commands.on("config-key dump", this::dump);
+        commands.json("config-key ls", this::list);
+        commands.json("config-key dump", this::dump);
     }
 
     private Outcome get(CommandCall call) {
@@ -61,16 +58,16 @@ public record ConfigKeyCommands(ConfigKeyService keys, Config config) {
                 : Outcome.text("key '" + key + "' exists");
     }
 
-    private Outcome list(CommandCall call) {
+    private Object list(CommandCall call) {
         List<Object> names = new ArrayList<>();
         keys.scan("", (key, value) -> names.add(key));
-        return Json.answer(call, names);
+        return names;
     }
 
-    private Outcome dump(CommandCall call) {
+    private Object dump(CommandCall call) {
         Json all = Json.object();
         keys.scan(call.string("key", ""), (key, value) -> all.put(key, shown(value)));
-        return Json.answer(call, all);
+        return all;
     }
 
     private static String shown(Bytes value) {

@@ -24,9 +24,8 @@ public record CrushBucketCommands(CrushEdits crush) {
         commands.on("osd crush rename-bucket", this::rename);
         commands.on("osd crush move", this::move);
         commands.on("osd crush swap-bucket", this::swap);
-        commands.on("osd crush link", this::link);
+        commands.on("osd crush link", c -> place(c, "linked ", CrushEditor::linkBucket));
         commands.on("osd crush rm", c -> remove(c, false));
-        commands.on("osd crush remove", c -> remove(c, false));
         commands.on("osd crush unlink", c -> remove(c, true));
     }
 
@@ -120,10 +119,6 @@ public record CrushBucketCommands(CrushEdits crush) {
                 editor -> editor.swapBuckets(from, to),
                 e -> "failed to swap bucket contents: " + e.errno().text());
         return Outcome.committed("swapped bucket of " + source + " to " + dest);
-    }
-
-    private Outcome link(CommandCall call) {
-        return place(call, "linked ", (editor, id, location) -> editor.linkBucket(id, location));
     }
 
     private Outcome remove(CommandCall call, boolean unlinkOnly) {

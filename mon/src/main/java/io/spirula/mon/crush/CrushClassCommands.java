@@ -24,7 +24,7 @@ public record CrushClassCommands(OsdmapService osdmap, CrushEdits crush) {
         commands.on("osd crush class create", this::create);
         commands.on("osd crush class rm", this::remove);
         commands.on("osd crush class rename", this::rename);
-        commands.on("osd crush class ls", this::list);
+        commands.json("osd crush class ls", c -> crush.committed().classNames().values());
         commands.on("osd crush class ls-osd", this::listDevices);
         commands.on("osd crush get-device-class", this::get);
         commands.on("osd crush set-device-class", this::set);
@@ -71,10 +71,6 @@ public record CrushClassCommands(OsdmapService osdmap, CrushEdits crush) {
                 e -> "fail to rename '" + from + "' to '" + to + "' : "
                         + e.errno().text());
         return Outcome.committed("rename class '" + from + "' to '" + to + "'");
-    }
-
-    private Outcome list(CommandCall call) {
-        return Json.answer(call, List.copyOf(crush.committed().classNames().values()));
     }
 
     private Outcome listDevices(CommandCall call) {

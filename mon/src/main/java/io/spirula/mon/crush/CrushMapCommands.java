@@ -9,15 +9,11 @@ import io.spirula.common.types.Errno;
 import io.spirula.crush.CrushMap;
 import io.spirula.crush.MalformedCrushMap;
 import io.spirula.mon.osdmap.OsdmapService;
-import io.spirula.mon.service.CommandCatalog;
 
 /** The commands that replace the whole CRUSH map. Source of their answers: mon/OSDMonitor.cc. */
 public record CrushMapCommands(OsdmapService osdmap, CrushEdits crush) {
-    public void register(CommandCatalog commands) {
-        commands.on("osd setcrushmap", this::set);
-    }
 
-    private Outcome set(CommandCall call) {
+    public Outcome handle(CommandCall call) {
         OsdMap pending = osdmap.pendingMap();
         CrushMap map;
         try {

@@ -20,15 +20,13 @@ import java.util.stream.IntStream;
 /** The commands that show the CRUSH map. Source of their answers: mon/OSDMonitor.cc, crush/CrushTreeDumper.h. */
 public record CrushQueries(CrushEdits crush) {
     public void register(CommandCatalog commands) {
-        commands.on("osd crush dump", c -> Json.answer(c, MapPrinting.crushMap(crush.committed(), CrushDump::all)));
+        commands.json("osd crush dump", c -> MapPrinting.crushMap(crush.committed(), CrushDump::all));
         commands.on("osd crush tree", this::tree);
         commands.on("osd crush ls", this::list);
         commands.on("osd crush weight-set ls", this::weightSets);
-        commands.on(
+        commands.json(
                 "osd crush weight-set dump",
-                c -> Json.answer(
-                        c,
-                        MapPrinting.written(f -> new CrushDump(crush.committed(), new FormatterSink(f)).chooseArgs())));
+                c -> MapPrinting.written(f -> new CrushDump(crush.committed(), new FormatterSink(f)).chooseArgs()));
     }
 
     private Outcome tree(CommandCall call) {

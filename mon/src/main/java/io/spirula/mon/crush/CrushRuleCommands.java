@@ -25,8 +25,9 @@ import java.util.NavigableMap;
 public record CrushRuleCommands(OsdmapService osdmap, CrushEdits crush, Config config) {
 
     public void register(CommandCatalog commands) {
-        commands.on("osd crush rule list", this::list);
-        commands.on("osd crush rule ls", this::list);
+        commands.on(
+                "osd crush rule ls",
+                c -> Answers.lines(c, crush.committed().ruleNames().values()));
         commands.on("osd crush rule ls-by-class", this::listByClass);
         commands.on("osd crush rule dump", this::dump);
         commands.on("osd crush rule create-simple", c -> create(c, c.string("mode", "firstn"), ""));
@@ -34,10 +35,6 @@ public record CrushRuleCommands(OsdmapService osdmap, CrushEdits crush, Config c
         commands.on("osd crush rule create-erasure", this::createErasure);
         commands.on("osd crush rule rm", this::remove);
         commands.on("osd crush rule rename", this::rename);
-    }
-
-    private Outcome list(CommandCall call) {
-        return Answers.lines(call, crush.committed().ruleNames().values());
     }
 
     private Outcome listByClass(CommandCall call) {

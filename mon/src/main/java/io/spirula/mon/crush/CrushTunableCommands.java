@@ -21,9 +21,7 @@ public record CrushTunableCommands(CrushEdits crush) {
         commands.on("osd crush tunables", this::choose);
         commands.on("osd crush set-tunable", this::set);
         commands.on("osd crush get-tunable", this::get);
-        commands.on(
-                "osd crush show-tunables",
-                c -> Json.answer(c, MapPrinting.crushMap(crush.committed(), CrushDump::tunables)));
+        commands.json("osd crush show-tunables", c -> MapPrinting.crushMap(crush.committed(), CrushDump::tunables));
     }
 
     private Outcome convert(CommandCall call) {

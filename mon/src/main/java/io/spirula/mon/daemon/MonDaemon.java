@@ -272,7 +272,7 @@ public final class MonDaemon {
         new Commands(name, services, config, clock, env.metadata(), manager::send).register(catalog);
         manager.register(catalog);
         metrics.register(catalog);
-        new BackupCommand(store, osdmap, clock).register(catalog);
+        catalog.on("mon backup", new BackupCommand(store, osdmap, clock)::handle);
         new StoreScrub(store, reactor, log::log, (int) config.integer("mon_scrub_max_keys", 100)).register(catalog);
         catalog.addTo(table, AbsentCommands::handler);
         osdmap.listen(map -> pgMap.follow(map, clock.now()));

@@ -8,7 +8,6 @@ import io.spirula.common.maps.fs.FsMap;
 import io.spirula.common.types.Errno;
 import io.spirula.mon.auth.AuthCommands;
 import io.spirula.mon.cluster.Services;
-import io.spirula.mon.service.CommandCatalog;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -16,11 +15,8 @@ import java.util.List;
  * The command {@code fs authorize}, which creates a key for directories of a file system. Source: mon/AuthMonitor.cc.
  */
 public record FsAuthorize(Services services) {
-    public void register(CommandCatalog commands) {
-        commands.on("fs authorize", this::authorize);
-    }
 
-    private Outcome authorize(CommandCall call) {
+    public Outcome handle(CommandCall call) {
         String name = call.string("filesystem");
         boolean all = name.equals("all") || name.equals("*");
         if (!all && services.mdsmap().map().idOf(name) == FsMap.NONE) {

@@ -46,7 +46,6 @@ public record FsCommands(Services services, MdsmapService mdsmap, FsLookup looku
         commands.on("fs reset", this::reset);
         commands.on("fs add_data_pool", this::addDataPool);
         commands.on("fs rm_data_pool", this::removeDataPool);
-        commands.on("fs set_default", this::setDefault);
         commands.on("fs set-default", this::setDefault);
     }
 

@@ -14,7 +14,6 @@ import io.spirula.mon.cluster.PoolSpace;
 import io.spirula.mon.cluster.Services;
 import io.spirula.mon.mgr.MdsCounters;
 import io.spirula.mon.service.Answers;
-import io.spirula.mon.service.CommandCatalog;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -35,11 +34,7 @@ public record FsStatusCommand(Services services) {
         private final SortedMap<String, List<String>> versions = new TreeMap<>();
     }
 
-    public void register(CommandCatalog commands) {
-        commands.on("fs status", this::status);
-    }
-
-    private Outcome status(CommandCall call) {
+    public Outcome handle(CommandCall call) {
         FsMap map = new FsLookup(services).committed(call);
         String only = call.string("fs");
         if (!only.isEmpty() && map.idOf(only) == FsMap.NONE) {

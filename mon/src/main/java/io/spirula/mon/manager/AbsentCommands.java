@@ -29,7 +29,6 @@ public final class AbsentCommands {
                 call -> call.has("task_id")
                         ? Outcome.refused(Errno.ENOENT, "No such task " + CommandCall.shown(call.text("task_id")))
                         : Outcome.output("[]\n");
-            case "telemetry" -> call -> Answers.indented(telemetry());
             case "nothing" -> call -> Outcome.text("");
             case "absent" -> call -> Outcome.text(filled(detail, call));
             case "missing" -> call -> Outcome.refused(Errno.ENOENT, filled(detail, call));
@@ -66,31 +65,5 @@ public final class AbsentCommands {
         return module.isEmpty()
                 ? Outcome.text("")
                 : Outcome.refused(Errno.EINVAL, "Module '" + CommandCall.shown(module) + "' not found");
-    }
-
-    /**
-     * Returns the status of the telemetry module before it was ever enabled. Source: the manager's module telemetry.
-     */
-    private static Json telemetry() {
-        return Json.object()
-                .put("channel_basic", true)
-                .put("channel_crash", true)
-                .put("channel_device", true)
-                .put("channel_ident", false)
-                .put("contact", null)
-                .put("description", null)
-                .put("device_url", "https://telemetry.ceph.com/device")
-                .put("enabled", false)
-                .put("interval", 24)
-                .put("last_opt_revision", 1)
-                .put("last_upload", null)
-                .put("leaderboard", false)
-                .put("log_level", "")
-                .put("log_to_cluster", false)
-                .put("log_to_cluster_level", "info")
-                .put("log_to_file", false)
-                .put("organization", null)
-                .put("proxy", null)
-                .put("url", "https://telemetry.ceph.com/report");
     }
 }

@@ -3,7 +3,6 @@ package io.spirula.mon.manager;
 import static io.spirula.mon.service.Refusals.invalidIf;
 
 import io.spirula.common.command.CommandCall;
-import io.spirula.common.command.Json;
 import io.spirula.common.command.Outcome;
 import io.spirula.common.format.Numbers;
 import io.spirula.common.format.TextTable;
@@ -21,10 +20,8 @@ import java.util.List;
  */
 public record ManagerCommands(Services services) {
     public void register(CommandCatalog commands) {
-        commands.on(
-                "service dump", c -> Json.answer(c, services.serviceDaemons().dump()));
-        commands.on(
-                "service status", c -> Json.answer(c, services.serviceDaemons().status()));
+        commands.json("service dump", c -> services.serviceDaemons().dump());
+        commands.json("service status", c -> services.serviceDaemons().status());
         commands.on("device ls", c -> noDevices(c, "DEVICE", "HOST:DEV", "DAEMONS", "WEAR", "LIFE EXPECTANCY"));
         commands.on("device info", c -> Outcome.refused(Errno.ENOENT, "device " + c.string("devid") + " not found"));
         commands.on("device ls-by-daemon", ManagerCommands::devicesOf);

@@ -14,18 +14,9 @@ import io.spirula.mon.service.MapPrinting;
  */
 public record ElectionAdmin(Connectivity connectivity, Membership membership) {
     public void register(CommandTable table) {
-        table.add(
-                "connection scores dump",
-                "show the scores used in connectivity-based elections",
-                "mon",
-                "rwx",
-                this::dump);
-        table.add(
-                "connection scores reset",
-                "reset the scores used in connectivity-based elections",
-                "mon",
-                "rwx",
-                this::reset);
+        String scores = "the scores used in connectivity-based elections";
+        table.add("connection scores dump", "show " + scores, "mon", "rwx", this::dump);
+        table.add("connection scores reset", "reset " + scores, "mon", "rwx", this::reset);
         table.add("quorum enter", "force monitor back into quorum", "mon", "rw", this::enter);
         table.add("quorum exit", "force monitor out of the quorum", "mon", "rw", this::exit);
     }

@@ -1,12 +1,14 @@
 package io.spirula.mon.monitors;
 
 import static io.spirula.mon.service.Refusals.invalidIf;
+import static io.spirula.mon.service.Refusals.orMissing;
 import static io.spirula.mon.service.Refusals.refuseIf;
 
 import io.spirula.common.command.CommandCall;
 import io.spirula.common.command.Json;
 import io.spirula.common.command.Outcome;
 import io.spirula.common.maps.mgr.MgrMap;
+import io.spirula.common.types.EntityAddr;
 import io.spirula.common.types.Errno;
 import io.spirula.mon.cluster.Services;
 import io.spirula.mon.mgrmap.MgrmapService;
@@ -16,6 +18,7 @@ import io.spirula.mon.service.DaemonMetadata;
 import io.spirula.mon.service.MapPrinting;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 
 /** The commands of {@code ceph mgr}, which show and change managers. Source of their answers: mon/MgrMonitor.cc. */
@@ -25,41 +28,33 @@ public record MonCommands(Services services, Map<String, String> metadata) {
             List.of("compression_algorithms", "device_ids", "device_paths", "devices");
 
     public void register(CommandCatalog commands) {
-        commands.on("mgr stat", this::mgrStat);
+        commands.json("mgr stat", this::mgrStat);
         commands.on("mgr dump", this::mgrDump);
         commands.on("mgr fail", this::mgrFail);
         commands.on("mgr module enable", this::enable);
         commands.on("mgr module disable", this::disable);
-        commands.on("mgr module ls", this::mgrModules);
-        commands.on(
-                "mgr services",
-                c -> Json.answer(c, Answers.object(services.mgrmap().map().services())));
-        commands.on("mgr metadata", this::mgrMetadata);
-        commands.on(
-                "mgr count-metadata",
-                c -> Json.answer(c, DaemonMetadata.count(List.of(metadata), c.string("property"))));
-        commands.on("mgr versions", c -> Json.answer(c, DaemonMetadata.count(List.of(metadata), "ceph_version")));
+        commands.json("mgr module ls", this::mgrModules);
+        commands.json(
+                "mgr services", c -> Answers.object(services.mgrmap().map().services()));
+        commands.json("mgr metadata", this::mgrMetadata);
+        commands.json("mgr count-metadata", c -> DaemonMetadata.count(List.of(metadata), c.string("property")));
+        commands.json("mgr versions", c -> DaemonMetadata.count(List.of(metadata), "ceph_version"));
     }
 
-    private Outcome mgrStat(CommandCall call) {
+    private Object mgrStat(CommandCall call) {
         MgrMap map = services.mgrmap().map();
-        return Json.answer(
-                call,
-                Json.object()
-                        .put("epoch", map.epoch())
-                        .put("available", map.available())
-                        .put("active_name", map.activeName())
-                        .put("num_standby", map.standbys().size()));
+        return Json.object()
+                .put("epoch", map.epoch())
+                .put("available", map.available())
+                .put("active_name", map.activeName())
+                .put("num_standby", map.standbys().size());
     }
 
     private Outcome mgrDump(CommandCall call) {
         long epoch = call.integer("epoch", 0);
-        MgrMap map = call.has("epoch") && epoch != 0
-                ? services.mgrmap().mapOf(epoch)
-                : services.mgrmap().map();
-        return map == null
-                ? Outcome.refused(Errno.ENOENT, "there is no map for epoch " + epoch)
-                : Json.answer(call, MapPrinting.dumped(map::dump));
+        MgrMap map =
+                epoch != 0 ? services.mgrmap().mapOf(epoch) : services.mgrmap().map();
+        return Json.answer(call, MapPrinting.dumped(orMissing(map, "there is no map for epoch " + epoch)::dump));
     }
 
     /**
@@ -110,43 +105,36 @@ public record MonCommands(Services services, Map<String, String> metadata) {
         return module;
     }
 
-    private Outcome mgrModules(CommandCall call) {
-        MgrMap map = services.mgrmap().map();
-        return Json.answer(
-                call,
-                Json.object()
-                        .put("always_on_modules", MgrmapService.ALWAYS_ON)
-                        .put("enabled_modules", List.copyOf(map.modules()))
-                        .put(
-                                "disabled_modules",
-                                MgrmapService.OPTIONAL.stream()
-                                        .filter(m -> !map.modules().contains(m))
-                                        .map(m -> Json.object()
-                                                .put("name", m)
-                                                .put("can_run", true)
-                                                .put("error_string", "")
-                                                .put("module_options", Json.object()))
-                                        .toList()));
+    private Object mgrModules(CommandCall call) {
+        Set<String> enabled = services.mgrmap().map().modules();
+        List<Json> disabled = MgrmapService.OPTIONAL.stream()
+                .filter(m -> !enabled.contains(m))
+                .map(m -> Json.object()
+                        .put("name", m)
+                        .put("can_run", true)
+                        .put("error_string", "")
+                        .put("module_options", Json.object()))
+                .toList();
+        return Json.object()
+                .put("always_on_modules", MgrmapService.ALWAYS_ON)
+                .put("enabled_modules", enabled)
+                .put("disabled_modules", disabled);
     }
 
-    private Outcome mgrMetadata(CommandCall call) {
+    private Object mgrMetadata(CommandCall call) {
         String active = services.mgrmap().map().activeName();
         String who = call.string("who");
         refuseIf(!who.isEmpty() && !who.equals(active), Errno.ENOENT, "mgr." + who + " does not exist");
-        return Json.answer(call, who.isEmpty() ? List.of(mgrMetadata()) : mgrMetadata());
+        return who.isEmpty() ? List.of(mgrMetadata()) : mgrMetadata();
     }
 
     private Json mgrMetadata() {
         MgrMap map = services.mgrmap().map();
         Map<String, String> all = new TreeMap<>(metadata);
         all.keySet().removeAll(OF_MONITORS);
-        all.put("addr", map.activeAddrs().front().host());
-        all.put(
-                "addrs",
-                map.activeAddrs().front().host() + ":0/"
-                        + Integer.toUnsignedString(map.activeAddrs().front().nonce()));
-        Json json = Json.object().put("name", map.activeName());
-        all.forEach(json::put);
-        return json;
+        EntityAddr addr = map.activeAddrs().front();
+        all.put("addr", addr.host());
+        all.put("addrs", addr.host() + ":0/" + Integer.toUnsignedString(addr.nonce()));
+        return Json.object().put("name", map.activeName()).putAll(Answers.object(all));
     }
 }

@@ -38,14 +38,12 @@ public record MonmapCommands(Services services) {
 
     public void register(CommandCatalog commands) {
         commands.on("mon metadata", this::metadata);
-        commands.on(
-                "mon count-metadata", c -> Json.answer(c, DaemonMetadata.count(allMetadata(), c.string("property"))));
-        commands.on("mon versions", c -> Json.answer(c, DaemonMetadata.count(allMetadata(), "ceph_version")));
+        commands.json("mon count-metadata", c -> DaemonMetadata.count(allMetadata(), c.string("property")));
+        commands.json("mon versions", c -> DaemonMetadata.count(allMetadata(), "ceph_version"));
         commands.on("mon dump", this::dump);
         commands.on("mon getmap", this::getMap);
         commands.on("mon add", this::add);
         commands.on("mon rm", this::remove);
-        commands.on("mon remove", this::remove);
     }
 
     private MonMap map() {

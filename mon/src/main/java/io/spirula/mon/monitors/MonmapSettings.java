@@ -42,11 +42,8 @@ public record MonmapSettings(Services services) {
         commands.on("mon set election_strategy", this::strategy);
         commands.on("mon add disallowed_leader", c -> disallow(c.string("name"), true));
         commands.on("mon rm disallowed_leader", c -> disallow(c.string("name"), false));
-        // Stretch mode is not supported, so its commands are refused.
+        // Stretch mode is not supported, so this command is refused.
         commands.on("mon enable_stretch_mode", this::beginStretching);
-        commands.on(
-                "mon set_new_tiebreaker",
-                c -> Outcome.refused(Errno.EINVAL, "Stretch mode is not enabled, so there is no tiebreaker"));
     }
 
     private Outcome beginStretching(CommandCall call) {

@@ -27,9 +27,9 @@ public record QuorumCommands(String name, Services services) {
     private static final String REQUIRED = "2449958747317026820";
 
     public void register(CommandCatalog commands) {
-        commands.on("time-sync-status", this::timeSync);
+        commands.json("time-sync-status", this::timeSync);
         commands.on("quorum_status", this::quorumStatus);
-        commands.on("mon_status", c -> Json.answer(c, monStatus()));
+        commands.json("mon_status", c -> monStatus());
         commands.on("mon stat", this::stat);
         commands.on("mon ok-to-stop", this::okToStop);
         commands.on(
@@ -81,7 +81,7 @@ public record QuorumCommands(String name, Services services) {
                 + Stamps.span(status.age()) + ")" + (out.isEmpty() ? "" : ", out of quorum: " + String.join(", ", out));
     }
 
-    private Outcome timeSync(CommandCall call) {
+    private Object timeSync(CommandCall call) {
         TimeCheck.Status status = services.clocks().get();
         Json all = Json.object();
         Json clocks = Json.object();
@@ -108,7 +108,7 @@ public record QuorumCommands(String name, Services services) {
                         .put("epoch", services.quorum().get().electionEpoch())
                         .put("round", status.round())
                         .put("round_status", status.round() % 2 == 1 ? "on-going" : "finished"));
-        return Json.answer(call, all);
+        return all;
     }
 
     private Outcome quorumStatus(CommandCall call) {

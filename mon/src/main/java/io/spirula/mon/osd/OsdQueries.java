@@ -45,11 +45,10 @@ public record OsdQueries(Services services) {
         commands.on("osd getmap", this::getMap);
         commands.on("osd getcrushmap", this::getCrushMap);
         commands.on("osd getmaxosd", this::getMaxOsd);
-        commands.on("osd find", this::find);
-        commands.on("osd metadata", this::metadata);
-        commands.on(
-                "osd count-metadata", c -> Json.answer(c, DaemonMetadata.count(allMetadata(), c.string("property"))));
-        commands.on("osd versions", c -> Json.answer(c, DaemonMetadata.count(allMetadata(), "ceph_version")));
+        commands.json("osd find", this::find);
+        commands.json("osd metadata", this::metadata);
+        commands.json("osd count-metadata", c -> DaemonMetadata.count(allMetadata(), c.string("property")));
+        commands.json("osd versions", c -> DaemonMetadata.count(allMetadata(), "ceph_version"));
         commands.on("osd numa-status", this::numa);
         commands.on("osd map", this::mapObject);
         commands.on("pg map", this::mapPg);
@@ -201,7 +200,7 @@ public record OsdQueries(Services services) {
         return osd;
     }
 
-    private Outcome find(CommandCall call) {
+    private Object find(CommandCall call) {
         call.require("id");
         int osd = existing(call);
         Osd row = map().osd(osd);
@@ -220,7 +219,7 @@ public record OsdQueries(Services services) {
             sorted.put(l.type(), l.name());
         }
 
-        return Json.answer(call, json.put("crush_location", Answers.object(sorted)));
+        return json.put("crush_location", Answers.object(sorted));
     }
 
     /** Returns the id and the metadata of an OSD. */
@@ -232,11 +231,11 @@ public record OsdQueries(Services services) {
         return OsdIds.existing(map()).stream().map(services.osdmap()::metadata).toList();
     }
 
-    private Outcome metadata(CommandCall call) {
+    private Object metadata(CommandCall call) {
         if (OsdIds.of(call) != -1) {
-            return Json.answer(call, metadataJson(services.osdmap(), existing(call)));
+            return metadataJson(services.osdmap(), existing(call));
         }
-        return Json.answer(call, Json.list(OsdIds.existing(map()), osd -> metadataJson(services.osdmap(), osd)));
+        return Json.list(OsdIds.existing(map()), osd -> metadataJson(services.osdmap(), osd));
     }
 
     private Outcome numa(CommandCall call) {

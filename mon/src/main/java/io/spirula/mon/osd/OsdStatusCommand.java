@@ -11,19 +11,15 @@ import io.spirula.common.pg.stats.StoreStatfs;
 import io.spirula.crush.CrushMap;
 import io.spirula.mon.cluster.Services;
 import io.spirula.mon.osdmap.OsdIds;
-import io.spirula.mon.service.CommandCatalog;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.TreeSet;
 
 /** The command {@code ceph osd status}, which prints a line for each OSD. Source: pybind/mgr/status/module.py. */
 public record OsdStatusCommand(Services services) {
-    public void register(CommandCatalog commands) {
-        commands.on("osd status", this::status);
-    }
 
     /** Returns the table. Like pacific's module, ignores the requested format. */
-    private Outcome status(CommandCall call) {
+    public Outcome handle(CommandCall call) {
         OsdMap map = services.osdmap().map();
         CrushMap crush = map.crushMap();
         String bucket = call.string("bucket", "");

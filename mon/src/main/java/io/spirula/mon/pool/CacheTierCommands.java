@@ -18,13 +18,11 @@ public record CacheTierCommands(OsdmapService osdmap) {
         commands.on("osd tier add", this::refuse);
         commands.on("osd tier add-cache", this::refuse);
         commands.on("osd tier rm", this::remove);
-        commands.on("osd tier remove", this::remove);
         commands.on(
                 "osd tier cache-mode",
                 c -> Outcome.refused(Errno.EINVAL, "pool '" + pool(c, "pool") + "' is not a tier"));
         commands.on("osd tier set-overlay", this::setOverlay);
         commands.on("osd tier rm-overlay", this::removeOverlay);
-        commands.on("osd tier remove-overlay", this::removeOverlay);
     }
 
     private String pool(CommandCall call, String argument) {

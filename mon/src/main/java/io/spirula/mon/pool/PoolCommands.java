@@ -21,7 +21,6 @@ public record PoolCommands(OsdmapService osdmap, MdsmapService mdsmap, Config co
     public void register(CommandCatalog commands) {
         commands.on("osd pool ls", this::list);
         commands.on("osd lspools", this::listPools);
-        commands.on("osd pool delete", this::remove);
         commands.on("osd pool rm", this::remove);
         commands.on("osd pool rename", this::rename);
     }

@@ -18,7 +18,6 @@ import io.spirula.crush.Rule;
 import io.spirula.mon.crush.CrushEdits;
 import io.spirula.mon.crush.PoolRules;
 import io.spirula.mon.osdmap.OsdmapService;
-import io.spirula.mon.service.CommandCatalog;
 import io.spirula.mon.service.StrictNumbers;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -31,11 +30,7 @@ public record PoolCreateCommand(OsdmapService osdmap, CrushEdits crush, Config c
     private static final List<String> TEXTS =
             List.of("pool_type", "pool", "rule", "erasure_code_profile", "autoscale_mode");
 
-    public void register(CommandCatalog commands) {
-        commands.on("osd pool create", this::create);
-    }
-
-    private Outcome create(CommandCall call) {
+    public Outcome handle(CommandCall call) {
         requireTypes(call);
         String name = call.string("pool");
         OsdMap map = osdmap.pendingMap();

@@ -11,7 +11,6 @@ import io.spirula.common.types.Errno;
 import io.spirula.mon.osdmap.OsdmapService;
 import io.spirula.mon.osdmap.Pools;
 import io.spirula.mon.service.Answers;
-import io.spirula.mon.service.CommandCatalog;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -39,11 +38,7 @@ public record PoolGetCommand(OsdmapService osdmap) {
             "dedup_cdc_chunk_size",
             "pg_num_max");
 
-    public void register(CommandCatalog commands) {
-        commands.on("osd pool get", this::get);
-    }
-
-    private Outcome get(CommandCall call) {
+    public Outcome handle(CommandCall call) {
         OsdMap map = osdmap.map();
         String name = call.string("pool");
         Pools.Named named = Pools.named(map, name);

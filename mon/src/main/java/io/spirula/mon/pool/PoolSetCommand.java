@@ -16,7 +16,6 @@ import io.spirula.common.types.Errno;
 import io.spirula.mon.crush.PoolRules;
 import io.spirula.mon.osdmap.OsdmapService;
 import io.spirula.mon.osdmap.Pools;
-import io.spirula.mon.service.CommandCatalog;
 import io.spirula.mon.service.StrictNumbers;
 import java.util.List;
 import java.util.stream.Stream;
@@ -45,11 +44,7 @@ public record PoolSetCommand(OsdmapService osdmap, Config config) {
 
     private static final List<String> PG_NUMS = List.of("pg_num", "pg_num_actual", "pgp_num", "pgp_num_actual");
 
-    public void register(CommandCatalog commands) {
-        commands.on("osd pool set", this::set);
-    }
-
-    private Outcome set(CommandCall call) {
+    public Outcome handle(CommandCall call) {
         OsdMap map = osdmap.pendingMap();
         Pools.Named named = Pools.named(map, call.string("pool"));
         long id = named.id();

@@ -1,8 +1,10 @@
 package io.spirula.mon.service;
 
+import io.spirula.common.command.CommandCall;
 import io.spirula.common.command.CommandSpec;
 import io.spirula.common.command.CommandTable;
 import io.spirula.common.command.Handler;
+import io.spirula.common.command.Json;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -14,6 +16,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiFunction;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
@@ -56,6 +59,11 @@ public final class CommandCatalog {
     /** Registers the handler of the command with the given words, such as {@code osd pool create}. */
     public void on(String prefix, Handler handler) {
         handlers.put(prefix, handler);
+    }
+
+    /** Registers a command that has no plain format. {@code value} returns what it prints as JSON. */
+    public void json(String prefix, Function<CommandCall, Object> value) {
+        on(prefix, call -> Json.answer(call, value.apply(call)));
     }
 
     /**

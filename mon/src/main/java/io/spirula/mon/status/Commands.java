@@ -86,9 +86,9 @@ public record Commands(
         new FsQueries(services, services.mdsmap(), lookup).register(commands);
         new FsCommands(services, services.mdsmap(), lookup).register(commands);
         new FsSettings(services.mdsmap(), lookup).register(commands);
-        new FsAuthorize(services).register(commands);
+        commands.on("fs authorize", new FsAuthorize(services)::handle);
         new MdsCommands(services, services.mdsmap(), lookup).register(commands);
-        new FsStatusCommand(services).register(commands);
+        commands.on("fs status", new FsStatusCommand(services)::handle);
     }
 
     private void manager(CommandCatalog commands) {
@@ -98,7 +98,7 @@ public record Commands(
         new OsdUsageCommands(services).register(commands);
         new ReweightCommands(services, config).register(commands);
         new OsdSafetyCommands(services, life()).register(commands);
-        new OsdStatusCommand(services).register(commands);
+        commands.on("osd status", new OsdStatusCommand(services)::handle);
         new ManagerCommands(services).register(commands);
         new ProgressCommands(services.progress(), services.config(), clock::now).register(commands);
     }
@@ -123,7 +123,7 @@ public record Commands(
         OsdmapService osdmap = services.osdmap();
         CrushEdits crush = new CrushEdits(osdmap);
         new CrushQueries(crush).register(commands);
-        new CrushMapCommands(osdmap, crush).register(commands);
+        commands.on("osd setcrushmap", new CrushMapCommands(osdmap, crush)::handle);
         new CrushBucketCommands(crush).register(commands);
         new CrushDeviceCommands(osdmap, crush, config).register(commands);
         new CrushClassCommands(osdmap, crush).register(commands);
@@ -135,9 +135,9 @@ public record Commands(
     private void pools(CommandCatalog commands) {
         OsdmapService osdmap = services.osdmap();
         new PoolCommands(osdmap, services.mdsmap(), config).register(commands);
-        new PoolCreateCommand(osdmap, new CrushEdits(osdmap), config, clock).register(commands);
-        new PoolGetCommand(osdmap).register(commands);
-        new PoolSetCommand(osdmap, config).register(commands);
+        commands.on("osd pool create", new PoolCreateCommand(osdmap, new CrushEdits(osdmap), config, clock)::handle);
+        commands.on("osd pool get", new PoolGetCommand(osdmap)::handle);
+        commands.on("osd pool set", new PoolSetCommand(osdmap, config)::handle);
         new PoolQuotaCommands(osdmap, services.pgMap()).register(commands);
         new PoolApplicationCommands(osdmap).register(commands);
         new PoolSnapCommands(osdmap, services.mdsmap(), clock).register(commands);

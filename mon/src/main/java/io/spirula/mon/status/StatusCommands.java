@@ -70,10 +70,10 @@ public final class StatusCommands {
                         () -> Json.object()
                                 .put("fsid", services.monmap().map().fsid().toString())));
         commands.on("version", StatusCommands::version);
-        commands.on("status", this::status);
+        commands.on("status", c -> Answers.of(c, this::statusText, this::statusJson));
         commands.on("df", new DfCommand(services)::handle);
-        commands.on("features", c -> Json.answer(c, FeatureMap.of(services)));
-        commands.on("versions", this::versions);
+        commands.json("features", c -> FeatureMap.of(services));
+        commands.json("versions", this::versions);
         commands.on("report", new ReportCommand(services, clock, health)::handle);
         commands.on("node ls", this::nodes);
     }
@@ -123,10 +123,6 @@ public final class StatusCommands {
     static String line(LogEntry e) {
         return Stamps.iso(e.stamp()) + " " + e.name() + " (" + e.rank() + ") " + e.sequence() + " : " + e.channel()
                 + " [" + e.level() + "] " + e.text();
-    }
-
-    private Outcome status(CommandCall call) {
-        return Answers.of(call, this::statusText, this::statusJson);
     }
 
     private Json statusJson() {
@@ -207,7 +203,7 @@ public final class StatusCommands {
         return all.toList();
     }
 
-    private Outcome versions(CommandCall call) {
+    private Object versions(CommandCall call) {
         Json all = Json.object();
         List<Map<String, String>> overall = new ArrayList<>();
         for (String kind : List.of("mon", "mgr", "osd", "mds")) {
@@ -215,7 +211,7 @@ public final class StatusCommands {
             all.put(kind, DaemonMetadata.count(daemons, "ceph_version"));
             overall.addAll(daemons);
         }
-        return Json.answer(call, all.put("overall", DaemonMetadata.count(overall, "ceph_version")));
+        return all.put("overall", DaemonMetadata.count(overall, "ceph_version"));
     }
 
     /**
