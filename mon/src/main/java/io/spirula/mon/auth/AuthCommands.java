@@ -101,10 +101,8 @@ public record AuthCommands(AuthService auth) {
             return Outcome.output(printed(call, auth.entities())).withText("exported master keyring");
         }
         EntityName name = entityToRead(call);
-        EntityAuth a = auth.entities().get(name);
-        return a == null
-                ? Outcome.refused(Errno.ENOENT, "no key for " + shown(CryptoKey.EMPTY))
-                : Outcome.output(printed(call, name, a)).withText("export " + shown(a.key()));
+        EntityAuth a = orMissing(auth.entities().get(name), "no key for " + shown(CryptoKey.EMPTY));
+        return Outcome.output(printed(call, name, a)).withText("export " + shown(a.key()));
     }
 
     private static String shown(CryptoKey key) {
@@ -113,17 +111,14 @@ public record AuthCommands(AuthService auth) {
 
     private Outcome get(CommandCall call) {
         EntityName name = entityToRead(call);
-        EntityAuth a = auth.entities().get(name);
-        return a == null
-                ? Outcome.refused(Errno.ENOENT, "failed to find " + name + " in keyring")
-                : Outcome.output(printed(call, name, a)).withText("exported keyring for " + name);
+        EntityAuth a = orMissing(auth.entities().get(name), "failed to find " + name + " in keyring");
+        return Outcome.output(printed(call, name, a)).withText("exported keyring for " + name);
     }
 
     private Outcome getKey(CommandCall call) {
         refuseIf(call.string("entity").isEmpty(), Errno.ENOENT, "don't have an entity without a name");
         EntityName name = entityToRead(call);
-        EntityAuth a = auth.entities().get(name);
-        return a == null ? Outcome.refused(Errno.ENOENT, "don't have " + name) : Outcome.output(key(call, a));
+        return Outcome.output(key(call, orMissing(auth.entities().get(name), "don't have " + name)));
     }
 
     private static Bytes key(CommandCall call, EntityAuth a) {
@@ -191,9 +186,7 @@ public record AuthCommands(AuthService auth) {
         Keyring keyring = hasKeyring ? inputKeyring(call, e -> "error decoding keyring") : Keyring.EMPTY;
         SortedMap<String, String> caps = checked(words, true);
         EntityAuth given = keyring.find(name);
-        if (hasKeyring && given == null) {
-            return Outcome.refused(Errno.EINVAL, "key for " + name + " not found in provided keyring");
-        }
+        invalidIf(hasKeyring && given == null, "key for " + name + " not found in provided keyring");
         if (given != null && !caps.isEmpty() && !given.caps().isEmpty()) {
             return Outcome.refused(Errno.EINVAL, "caps cannot be specified both in keyring and in command");
         }
@@ -249,9 +242,7 @@ public record AuthCommands(AuthService auth) {
             auth.put(name, made);
             return new Found(made, true);
         }
-        caps.forEach((service, text) -> {
-            invalidIf(!text.equals(known.caps().get(service)), mismatch.apply(service));
-        });
+        caps.forEach((service, text) -> invalidIf(!text.equals(known.caps().get(service)), mismatch.apply(service)));
         return new Found(known, false);
     }
 

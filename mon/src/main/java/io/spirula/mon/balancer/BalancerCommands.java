@@ -22,6 +22,8 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
@@ -59,9 +61,7 @@ public record BalancerCommands(
             return Outcome.output("upmap plan"); // Stock Ceph prints no more for a single plan.
         });
         commands.on("balancer dump", this::dump);
-        commands.on(
-                "balancer ls",
-                c -> Answers.indented(List.copyOf(balancer.plans().keySet())));
+        commands.on("balancer ls", c -> Answers.indented(balancer.plans().keySet()));
     }
 
     private Outcome setOption(String name, String value) {
@@ -92,14 +92,9 @@ public record BalancerCommands(
         if (poolIds().isEmpty()) {
             return Outcome.output("");
         }
-        TreeSet<String> names = new TreeSet<>();
-        OsdMap map = osdmap.map();
-        map.poolNames().forEach((id, name) -> {
-            if (poolIds().contains(Long.toString(id))) {
-                names.add(name);
-            }
-        });
-        return Answers.indented(List.copyOf(names));
+        Map<Long, String> names = new TreeMap<>(osdmap.map().poolNames());
+        names.keySet().removeIf(id -> !poolIds().contains(id.toString()));
+        return Answers.indented(new TreeSet<>(names.values()));
     }
 
     private List<Long> ids(Collection<String> names, String refusal) {
@@ -193,11 +188,8 @@ public record BalancerCommands(
     }
 
     private static Json entry(PgId pg, List<UpmapItem> items) {
-        return Json.object()
-                .put(
-                        "mappings",
-                        Json.list(
-                                items, i -> Json.object().put("from", i.from()).put("to", i.to())))
-                .put("pgid", pg.toString());
+        List<Object> mappings =
+                Json.list(items, i -> Json.object().put("from", i.from()).put("to", i.to()));
+        return Json.object().put("mappings", mappings).put("pgid", pg.toString());
     }
 }

@@ -1,6 +1,7 @@
 package io.spirula.mon.config;
 
 import static io.spirula.mon.service.Refusals.invalidIf;
+import static io.spirula.mon.service.Refusals.orInvalid;
 import static io.spirula.mon.service.Refusals.orMissing;
 
 import io.spirula.common.command.CommandCall;
@@ -42,11 +43,7 @@ public record ConfigCommands(ConfigService config, Supplier<MonMap> monMap) {
 
     private static ConfigTarget target(CommandCall call) {
         String who = call.string("who");
-        ConfigTarget target = ConfigTarget.parse(who);
-        if (target == null) {
-            throw new Refusal(Errno.EINVAL, "unrecognized config target '" + who + "'");
-        }
-        return target;
+        return orInvalid(ConfigTarget.parse(who), "unrecognized config target '" + who + "'");
     }
 
     private static String option(CommandCall call, String argument) {
@@ -57,10 +54,7 @@ public record ConfigCommands(ConfigService config, Supplier<MonMap> monMap) {
         String name = option(call, "name");
         String value = call.string("value");
         if (!call.flag("force")) {
-            Option option = OptionTable.find(name);
-            if (option == null) {
-                return Outcome.refused(Errno.EINVAL, "unrecognized config option '" + name + "'");
-            }
+            Option option = orInvalid(OptionTable.find(name), "unrecognized config option '" + name + "'");
             try {
                 value = option.normalized(value);
             } catch (InvalidValue e) {

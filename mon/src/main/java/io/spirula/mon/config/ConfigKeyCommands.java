@@ -1,5 +1,6 @@
 package io.spirula.mon.config;
 
+import static io.spirula.mon.service.Refusals.orMissing;
 import static io.spirula.mon.service.Refusals.refuseIf;
 
 import io.spirula.common.command.CommandCall;
@@ -29,8 +30,7 @@ public record ConfigKeyCommands(ConfigKeyService keys, Config config) {
     }
 
     private Outcome get(CommandCall call) {
-        Bytes value = keys.value(call.string("key"));
-        return value == null ? Outcome.refused(Errno.ENOENT, "") : Outcome.output(value);
+        return Outcome.output(orMissing(keys.value(call.string("key")), ""));
     }
 
     private Outcome set(CommandCall call) {

@@ -39,13 +39,12 @@ public record CrushBucketCommands(CrushEdits crush) {
         int type = map.typeId(call.string("type"));
         invalidIf(type < 0, "type '" + call.string("type") + "' does not exist");
         invalidIf(type == 0, "type '" + call.string("type") + "' is for devices, not buckets");
-        crush.change(editor -> {
+        crush.apply(editor -> {
             int id = editor.addBucket(0, Optional.empty(), type, new int[0], new int[0]);
             named(editor, id, name);
             if (!location.isEmpty()) {
                 editor.moveBucket(id, location);
             }
-            return id;
         });
         return Outcome.committed("added bucket " + name + " type " + call.string("type")
                 + (location.isEmpty() ? " to crush map" : " to location " + Answers.braced(location)));
@@ -63,11 +62,9 @@ public record CrushBucketCommands(CrushEdits crush) {
         String from = call.string("srcname");
         String to = call.string("dstname");
         try {
-            crush.tryChange(CrushEdits.withoutResult(editor -> editor.renameBucket(from, to)));
-        } catch (CrushEditException e) {
-            return e.errno() == CrushEditException.Errno.EALREADY
-                    ? Outcome.text(String.valueOf(e.getMessage()))
-                    : Outcome.refused(e.errno().number(), String.valueOf(e.getMessage()));
+            crush.apply(editor -> editor.renameBucket(from, to), CrushEdits::explained);
+        } catch (Refusal r) {
+            return r.errno() == Errno.EALREADY ? Outcome.text(r.text()) : Outcome.refused(r.errno(), r.text());
         }
         return Outcome.committed("renamed bucket " + from + " into " + to);
     }

@@ -71,7 +71,7 @@ public record CrushEdits(OsdmapService osdmap) {
         change(withoutResult(change), complaint);
     }
 
-    static Function<CrushEditor, Boolean> withoutResult(Consumer<CrushEditor> change) {
+    private static Function<CrushEditor, Boolean> withoutResult(Consumer<CrushEditor> change) {
         return editor -> {
             change.accept(editor);
             return true;

@@ -1,7 +1,8 @@
 package io.spirula.mon.crush;
 
+import static io.spirula.mon.service.Refusals.refuseIf;
+
 import io.spirula.common.command.Json;
-import io.spirula.common.command.Refusal;
 import io.spirula.common.format.TextTable;
 import io.spirula.common.maps.Osd;
 import io.spirula.common.maps.OsdMap;
@@ -41,9 +42,7 @@ public final class OsdTree {
         this.states = states;
         crush = map.crushMap();
         Integer root = bucket.isEmpty() ? null : crush.itemId(bucket);
-        if (!bucket.isEmpty() && root == null) {
-            throw new Refusal(Errno.ENOENT, "bucket '" + bucket + "' does not exist");
-        }
+        refuseIf(!bucket.isEmpty() && root == null, Errno.ENOENT, "bucket '" + bucket + "' does not exist");
         whole = root == null;
         nodes = root == null ? CrushTree.of(crush, false) : CrushTree.of(crush, List.of(root));
     }

@@ -1,6 +1,7 @@
 package io.spirula.mon.crush;
 
 import static io.spirula.mon.service.Refusals.invalidIf;
+import static io.spirula.mon.service.Refusals.orInvalid;
 
 import io.spirula.common.command.Refusal;
 import io.spirula.common.maps.OsdMap;
@@ -29,23 +30,14 @@ public final class PoolRules {
     static void requireForAll(CrushMap crush, OsdMap map) {
         map.pools().forEach((id, pool) -> {
             int number = pool.crushRule();
-            Rule rule = crush.rule(number);
-            if (rule == null) {
-                throw refusal(id, "references crush_rule " + number + " but it is not present");
-            }
-            if (!rule.isFor(pool.type())) {
-                throw refusal(id, "type does not match rule " + number);
-            }
-            if (pool.size() < rule.minSize() || pool.size() > rule.maxSize()) {
-                throw refusal(
-                        id,
-                        "size " + pool.size() + " does not fall within rule " + number + " min_size " + rule.minSize()
-                                + " and max_size " + rule.maxSize());
-            }
+            String it = "pool " + id;
+            Rule rule =
+                    orInvalid(crush.rule(number), it + " references crush_rule " + number + " but it is not present");
+            invalidIf(!rule.isFor(pool.type()), it + " type does not match rule " + number);
+            invalidIf(
+                    pool.size() < rule.minSize() || pool.size() > rule.maxSize(),
+                    it + " size " + pool.size() + " does not fall within rule " + number + " min_size " + rule.minSize()
+                            + " and max_size " + rule.maxSize());
         });
-    }
-
-    private static Refusal refusal(long pool, String text) {
-        return new Refusal(Errno.EINVAL, "pool " + pool + " " + text);
     }
 }

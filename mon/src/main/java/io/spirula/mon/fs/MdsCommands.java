@@ -1,5 +1,6 @@
 package io.spirula.mon.fs;
 
+import static io.spirula.mon.service.Refusals.orInvalid;
 import static io.spirula.mon.service.Refusals.refuseIf;
 import static io.spirula.mon.service.Refusals.requireSure;
 
@@ -52,10 +53,8 @@ public record MdsCommands(Services services, MdsmapService mdsmap, FsLookup look
     }
 
     private Outcome freeze(CommandCall call) {
-        MdsInfo daemon = toChange(call, call.string("role_or_gid"));
-        if (daemon == null) {
-            return Outcome.refused(Errno.EINVAL, FsLookup.noDaemon(call.string("role_or_gid")));
-        }
+        MdsInfo daemon =
+                orInvalid(toChange(call, call.string("role_or_gid")), FsLookup.noDaemon(call.string("role_or_gid")));
         boolean frozen = FsLookup.bool(call.string("val"));
         mdsmap.change(map -> Roles.put(map, daemon.with(d -> d.frozen = frozen)));
         return Outcome.committed((frozen ? "freezing" : "unfreezing") + " mds." + daemon.gid());

@@ -1,6 +1,7 @@
 package io.spirula.mon.health;
 
 import static io.spirula.mon.service.Refusals.invalidIf;
+import static io.spirula.mon.service.Refusals.refuseIf;
 
 import io.spirula.common.command.CommandCall;
 import io.spirula.common.command.Json;
@@ -118,9 +119,7 @@ public record HealthCommands(HealthService health, Clock clock) {
         }
         HealthCheck check = health.checks().get(code);
         boolean sticky = call.flag("sticky");
-        if (check == null && !sticky) {
-            return Outcome.refused(Errno.ENOENT, "health alert " + code + " is not currently raised");
-        }
+        refuseIf(check == null && !sticky, Errno.ENOENT, "health alert " + code + " is not currently raised");
         health.mutes()
                 .mute(new HealthMutes.Mute(
                         code, until, sticky, check == null ? "" : check.summary(), check == null ? 0 : check.count()));

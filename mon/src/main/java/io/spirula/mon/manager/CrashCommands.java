@@ -31,6 +31,7 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -199,23 +200,19 @@ public final class CrashCommands {
         if (crash == null) {
             return failed(Errno.EINVAL, "crash info: " + id(call) + " not found");
         }
-        if (isNew(crash)) {
-            archive(id(call), crash);
-        }
+        archive(id(call), crash);
         return Outcome.committed("");
     }
 
     private void archive(String id, ObjectNode crash) {
-        crash.put("archived", ARCHIVED.format(clock.now()));
-        keys.put(KEYS + id, Bytes.of(crash.toString()));
+        if (isNew(crash)) {
+            crash.put("archived", ARCHIVED.format(clock.now()));
+            keys.put(KEYS + id, Bytes.of(crash.toString()));
+        }
     }
 
     private Outcome archiveAll(CommandCall call) {
-        all().forEach((id, crash) -> {
-            if (isNew(crash)) {
-                archive(id, crash);
-            }
-        });
+        all().forEach(this::archive);
         return Outcome.committed("");
     }
 
@@ -230,14 +227,10 @@ public final class CrashCommands {
         return Outcome.committed("");
     }
 
-    private List<String> olderThan(Duration age) {
-        List<String> older = new ArrayList<>();
-        all().forEach((id, crash) -> {
-            if (age(crash).compareTo(age) > 0) {
-                older.add(id);
-            }
-        });
-        return older;
+    private Set<String> olderThan(Duration age) {
+        Map<String, ObjectNode> older = all();
+        older.values().removeIf(crash -> age(crash).compareTo(age) <= 0);
+        return older.keySet();
     }
 
     private Duration age(ObjectNode crash) {
@@ -251,7 +244,7 @@ public final class CrashCommands {
     private Outcome stat(CommandCall call) {
         StringBuilder out = new StringBuilder(all().size() + " crashes recorded");
         for (int days : new int[] {1, 3, 7}) {
-            List<String> older = olderThan(Duration.ofDays(days));
+            Set<String> older = olderThan(Duration.ofDays(days));
             if (!older.isEmpty()) {
                 out.append("\n" + older.size() + " older than " + days + " days old:\n" + String.join("\n", older));
             }

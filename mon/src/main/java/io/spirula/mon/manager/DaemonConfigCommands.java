@@ -2,6 +2,7 @@ package io.spirula.mon.manager;
 
 import static io.spirula.mon.service.Refusals.invalidIf;
 import static io.spirula.mon.service.Refusals.orMissing;
+import static io.spirula.mon.service.Refusals.refuseIf;
 
 import io.spirula.common.command.CommandCall;
 import io.spirula.common.command.Json;
@@ -81,9 +82,7 @@ public record DaemonConfigCommands(DaemonConfigs daemons, List<Config> here) {
         if (levels != null && !levels.isEmpty()) {
             return Outcome.output(levels.lastEntry().getValue() + "\n");
         }
-        if (levels == null && option == null) {
-            return Outcome.refused(Errno.ENOENT, "");
-        }
+        refuseIf(levels == null && option == null, Errno.ENOENT, "");
         return Outcome.output((option != null && option.name().equals(key) ? option.defaultFor(true) : "") + "\n");
     }
 

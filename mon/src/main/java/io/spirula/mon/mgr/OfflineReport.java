@@ -158,17 +158,6 @@ public record OfflineReport(
         return best;
     }
 
-    /** Returns the number of placement groups that include an OSD in their up or acting set. */
-    public static int mapped(int osd, PgMap pgMap) {
-        int count = 0;
-        for (PgStats stats : pgMap.pgs().values()) {
-            boolean here = stats.mapping().acting().contains(osd)
-                    || stats.mapping().up().contains(osd);
-            count += here ? 1 : 0;
-        }
-        return count;
-    }
-
     public Json json() {
         Json json = Json.object()
                 .put("ok_to_stop", isOk())

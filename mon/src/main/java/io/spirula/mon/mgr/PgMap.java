@@ -352,4 +352,9 @@ public final class PgMap {
     public boolean hasAllReports(long pool) {
         return pgs.entrySet().stream().noneMatch(e -> e.getKey().pool() == pool && isUnheard(e.getValue()));
     }
+
+    /** Returns whether an OSD is in the up set or the acting set of a placement group. */
+    public static boolean isMappedTo(PgStats stats, int osd) {
+        return stats.mapping().acting().contains(osd) || stats.mapping().up().contains(osd);
+    }
 }

@@ -1,12 +1,12 @@
 package io.spirula.mon.monitors;
 
 import static io.spirula.mon.service.Refusals.invalidIf;
+import static io.spirula.mon.service.Refusals.orInvalid;
 import static io.spirula.mon.service.Refusals.orMissing;
 
 import io.spirula.common.command.CommandCall;
 import io.spirula.common.command.Json;
 import io.spirula.common.command.Outcome;
-import io.spirula.common.command.Refusal;
 import io.spirula.common.config.ConfigException;
 import io.spirula.common.config.MonHosts;
 import io.spirula.common.maps.mon.MonInfo;
@@ -122,10 +122,8 @@ public record MonmapCommands(Services services) {
 
     private static EntityAddrs addrs(String text) {
         List<EntityAddrs> parsed = literals(text.contains("v2:") || text.contains("v1:") ? text : "v2:" + text);
-        EntityAddr msgr2 = parsed.isEmpty() ? null : parsed.get(0).msgr2();
-        if (msgr2 == null) {
-            throw new Refusal(Errno.EINVAL, "addr " + text + " does not parse");
-        }
+        EntityAddr msgr2 =
+                orInvalid(parsed.isEmpty() ? null : parsed.get(0).msgr2(), "addr " + text + " does not parse");
         return EntityAddrs.of(msgr2.port() == 0 ? msgr2.withPort(MSGR2_PORT) : msgr2);
     }
 

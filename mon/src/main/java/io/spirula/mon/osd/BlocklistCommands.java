@@ -77,26 +77,14 @@ public record BlocklistCommands(OsdmapService osdmap, Config config, Clock clock
             double given = call.real("expire", 0);
             double seconds = given == 0 ? config.real("mon_osd_blocklist_default_expire", 3600) : given;
             Instant until = clock.now().plus(Duration.ofNanos((long) (seconds * 1e9)));
-            osdmap.change(inc -> {
-                if (range) {
-                    inc.blockRange(addr, until);
-                } else {
-                    inc.block(addr, until);
-                }
-            });
+            osdmap.change(range ? inc -> inc.blockRange(addr, until) : inc -> inc.block(addr, until));
             return Outcome.committed(
                     "blocklisting " + shown + " until " + Stamps.iso(until) + " (" + Json.number(seconds, 6) + " sec)");
         }
         if (!(range ? map.rangeBlocklist() : map.blocklist()).containsKey(addr)) {
             return Outcome.text(shown + " isn't blocklisted");
         }
-        osdmap.change(inc -> {
-            if (range) {
-                inc.unblockRange(addr);
-            } else {
-                inc.unblock(addr);
-            }
-        });
+        osdmap.change(range ? inc -> inc.unblockRange(addr) : inc -> inc.unblock(addr));
         return Outcome.committed("un-blocklisting " + shown);
     }
 

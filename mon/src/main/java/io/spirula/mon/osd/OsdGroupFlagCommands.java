@@ -1,12 +1,11 @@
 package io.spirula.mon.osd;
 
 import static io.spirula.mon.service.Refusals.invalidIf;
+import static io.spirula.mon.service.Refusals.orInvalid;
 
 import io.spirula.common.command.Outcome;
-import io.spirula.common.command.Refusal;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.maps.OsdState;
-import io.spirula.common.types.Errno;
 import io.spirula.crush.CrushMap;
 import io.spirula.mon.osdmap.OsdIds;
 import io.spirula.mon.osdmap.OsdmapService;
@@ -32,26 +31,11 @@ public record OsdGroupFlagCommands(OsdmapService osdmap) {
         });
     }
 
-    private Outcome changeStates(List<Integer> osds, int bits, boolean set, StringBuilder text) {
-        OsdMap map = osdmap.pendingMap();
-        for (int osd : osds) {
-            int had = map.osd(osd).state() & bits;
-            int flipped = set ? bits & ~had : had;
-            if (flipped != 0) {
-                osdmap.change(inc -> inc.xorState(osd, flipped));
-            }
-        }
-        return osds.isEmpty() ? Outcome.text(text.toString()) : Outcome.committed(text.toString());
-    }
-
     private static int bits(String names) {
         int bits = 0;
         for (String name : names.split(",")) {
-            Integer bit = FLAGS.get(name);
-            if (bit == null) {
-                throw new Refusal(
-                        Errno.EINVAL, "unrecognized flag '" + name + "', must be one of {noup,nodown,noin,noout}");
-            }
+            Integer bit = orInvalid(
+                    FLAGS.get(name), "unrecognized flag '" + name + "', must be one of {noup,nodown,noin,noout}");
             bits |= bit;
         }
         return bits;
@@ -92,14 +76,22 @@ public record OsdGroupFlagCommands(OsdmapService osdmap) {
         Targets targets = targets(who, text);
         invalidIf(targets.isEmpty(), text.toString());
         OsdMap map = osdmap.pendingMap();
-        Outcome outcome = changeStates(OsdIds.existing(map, targets.osds, text), bits, set, text);
+        List<Integer> osds = OsdIds.existing(map, targets.osds, text);
         osdmap.change(inc -> {
+            for (int osd : osds) {
+                int state = map.osd(osd).state();
+                int flipped = state ^ changed(state, bits, set);
+                if (flipped != 0) {
+                    inc.xorState(osd, flipped);
+                }
+            }
             targets.nodes.forEach(node ->
                     inc.putCrushNodeFlags(node, changed(map.crushNodeFlags().getOrDefault(node, 0), bits, set)));
             targets.classes.forEach(id ->
                     inc.putDeviceClassFlags(id, changed(map.deviceClassFlags().getOrDefault(id, 0), bits, set)));
         });
-        return targets.nodes.isEmpty() && targets.classes.isEmpty() ? outcome : Outcome.committed(text.toString());
+        boolean none = osds.isEmpty() && targets.nodes.isEmpty() && targets.classes.isEmpty();
+        return none ? Outcome.text(text.toString()) : Outcome.committed(text.toString());
     }
 
     private static int changed(int flags, int bits, boolean set) {

@@ -86,9 +86,8 @@ public record OsdLifeCommands(OsdmapService osdmap, AuthService auth, CrushEdits
         }
         int known = uuid.isZero() ? -1 : identified(map, uuid);
         if (known >= 0) {
-            return wanted >= 0 && wanted != known
-                    ? Outcome.refused(Errno.EINVAL, "uuid " + uuid + " already in use for different id " + known)
-                    : Outcome.output(created(call, known));
+            invalidIf(wanted >= 0 && wanted != known, "uuid " + uuid + " already in use for different id " + known);
+            return Outcome.output(created(call, known));
         }
         invalidIf(
                 wanted >= 0 && map.exists(wanted), "id " + wanted + " already in use and does not match uuid " + uuid);
@@ -190,10 +189,9 @@ public record OsdLifeCommands(OsdmapService osdmap, AuthService auth, CrushEdits
                 removed.add("osd." + osd);
             }
         }
-        if (!removed.isEmpty()) {
-            text.append("removed ").append(String.join(", ", removed));
-        }
-        return removed.isEmpty() ? Outcome.text(text.toString()) : Outcome.committed(text.toString());
+        return removed.isEmpty()
+                ? Outcome.text(text.toString())
+                : Outcome.committed(text + "removed " + String.join(", ", removed));
     }
 
     private void forget(int osd) {

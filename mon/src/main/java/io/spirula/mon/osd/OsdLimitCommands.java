@@ -5,6 +5,7 @@ import static io.spirula.mon.service.Refusals.refuseIf;
 import io.spirula.common.command.CommandCall;
 import io.spirula.common.command.Json;
 import io.spirula.common.command.Outcome;
+import io.spirula.common.command.Refusal;
 import io.spirula.common.maps.CephRelease;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.maps.OsdMapIncremental;
@@ -69,10 +70,7 @@ public record OsdLimitCommands(OsdmapService osdmap, Sessions sessions) {
         CephRelease release = Arrays.stream(CephRelease.values())
                 .filter(r -> r.toString().equals(name) && isKnownClient(r))
                 .findFirst()
-                .orElse(null);
-        if (release == null) {
-            return Outcome.refused(Errno.EINVAL, "version " + name + " is not recognized");
-        }
+                .orElseThrow(() -> new Refusal(Errno.EINVAL, "version " + name + " is not recognized"));
         OsdMap map = osdmap.pendingMap();
         CephRelease needed = map.minCompatClient();
         refuseIf(

@@ -11,13 +11,13 @@ import io.spirula.common.maps.OsdMap;
 import io.spirula.common.types.Errno;
 import io.spirula.mon.cluster.Services;
 import io.spirula.mon.mgr.OfflineReport;
+import io.spirula.mon.mgr.PgMap;
 import io.spirula.mon.osdmap.OsdIds;
 import io.spirula.mon.service.Answers;
 import io.spirula.mon.service.CommandCatalog;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The commands that check whether OSDs can be stopped or destroyed without losing data, and those that remove them
@@ -67,22 +67,17 @@ public record OsdSafetyCommands(Services services, OsdLifeCommands life) {
             List<Integer> safe, List<Integer> active, List<Integer> missing, List<Integer> stored, int groups) {
         /** Returns the reasons why some OSDs are not safe, or an empty text if all are. */
         String trouble() {
-            StringBuilder text = new StringBuilder();
-            if (!active.isEmpty()) {
-                text.append("OSD(s) " + Answers.joined(active) + " have " + groups);
-                text.append(" pgs currently mapped to them. ");
-            }
-            if (!missing.isEmpty()) {
-                text.append("OSD(s) ").append(Answers.joined(missing));
-                text.append(
-                        " have no reported stats, and not all PGs are active+clean; we cannot draw any conclusions. ");
-            }
-            if (!stored.isEmpty()) {
-                text.append("OSD(s) ").append(Answers.joined(stored));
-                text.append(" last reported they still store some PG data, and not all PGs are active+clean; we cannot"
-                        + " be sure they aren't still needed.");
-            }
-            return text.toString();
+            String unclean = ", and not all PGs are active+clean; we cannot ";
+            return about(active, "have " + groups + " pgs currently mapped to them. ")
+                    + about(missing, "have no reported stats" + unclean + "draw any conclusions. ")
+                    + about(
+                            stored,
+                            "last reported they still store some PG data" + unclean
+                                    + "be sure they aren't still needed.");
+        }
+
+        private static String about(List<Integer> osds, String reason) {
+            return osds.isEmpty() ? "" : "OSD(s) " + Answers.joined(osds) + " " + reason;
         }
 
         int errno() {
@@ -96,7 +91,9 @@ public record OsdSafetyCommands(Services services, OsdLifeCommands life) {
         int groups = 0;
         boolean allClean = services.pgMap().states().keySet().stream().allMatch("active+clean"::equals);
         for (int osd : osds) {
-            int mapped = OfflineReport.mapped(osd, services.pgMap());
+            int mapped = (int) services.pgMap().pgs().values().stream()
+                    .filter(stats -> PgMap.isMappedTo(stats, osd))
+                    .count();
             var stat = services.pgMap().osds().get(osd);
             if (!map.exists(osd)) {
                 sorted.safe.add(osd);
@@ -114,20 +111,15 @@ public record OsdSafetyCommands(Services services, OsdLifeCommands life) {
         return new Sorted(sorted.safe, sorted.active, sorted.missing, sorted.stored, groups);
     }
 
-    /** Returns the error if OSDs are not safe to destroy, or null if they are. */
-    private @Nullable Outcome unsafe(TreeSet<Integer> osds) {
+    /** Refuses a command unless the OSDs are safe to destroy. {@code advice} follows the reason. */
+    private void requireSafe(Sorted sorted, String advice) {
         long unknown = services.pgMap().count(state -> state == 0);
-        if (unknown > 0) {
-            return Outcome.refused(Errno.EAGAIN, unknown + " pgs have unknown state; cannot draw any conclusions");
-        }
-        Sorted sorted = sorted(osds);
-        String trouble = sorted.trouble();
-        return trouble.isEmpty() ? null : Outcome.refused(sorted.errno(), trouble);
+        refuseIf(unknown > 0, Errno.EAGAIN, unknown + " pgs have unknown state; cannot draw any conclusions" + advice);
+        refuseIf(!sorted.trouble().isEmpty(), sorted.errno(), sorted.trouble() + advice);
     }
 
     private Outcome safeToDestroy(CommandCall call) {
-        TreeSet<Integer> osds = osds(call);
-        Sorted sorted = sorted(osds);
+        Sorted sorted = sorted(osds(call));
         if (!call.format().equals("plain")) {
             return Json.answer(
                     call,
@@ -137,11 +129,9 @@ public record OsdSafetyCommands(Services services, OsdLifeCommands life) {
                             .put("missing_stats", sorted.missing)
                             .put("stored_pgs", sorted.stored));
         }
-        Outcome refusal = unsafe(osds);
-        return refusal == null
-                ? Outcome.text("OSD(s) " + Answers.joined(sorted.safe)
-                        + " are safe to destroy without reducing data durability.")
-                : refusal;
+        requireSafe(sorted, "");
+        return Outcome.text(
+                "OSD(s) " + Answers.joined(sorted.safe) + " are safe to destroy without reducing data durability.");
     }
 
     private Outcome takeAway(CommandCall call, boolean purge) {
@@ -152,12 +142,10 @@ public record OsdSafetyCommands(Services services, OsdLifeCommands life) {
             return Outcome.text("osd." + osd + " does not exist");
         }
         if (!call.flag("force") && !call.flag("yes_i_really_mean_it")) {
-            Outcome refusal = unsafe(new TreeSet<>(List.of(osd)));
-            if (refusal != null) {
-                return refusal.withText(
-                        refusal.text() + "\nYou can proceed by passing --force, but be warned that this will likely"
-                                + " mean real, permanent data loss.");
-            }
+            requireSafe(
+                    sorted(new TreeSet<>(List.of(osd))),
+                    "\nYou can proceed by passing --force, but be warned that this will likely"
+                            + " mean real, permanent data loss.");
         }
         refuseIf(map.isUp(osd), Errno.EBUSY, "osd." + osd + " is not `down`.");
         return purge ? life.purged(osd) : life.destroyed(osd);

@@ -1,6 +1,7 @@
 package io.spirula.mon.osdmap;
 
 import static io.spirula.mon.service.Refusals.invalidIf;
+import static io.spirula.mon.service.Refusals.orInvalid;
 
 import io.spirula.common.command.Refusal;
 import io.spirula.common.config.Config;
@@ -62,13 +63,10 @@ public record ErasureCodeProfile(NavigableMap<String, String> values, ErasureCod
 
     /** Completes a profile with its plugin's defaults. Throws {@link Refusal} if the plugin does not accept it. */
     public static ErasureCodeProfile of(Map<String, String> given) {
-        String plugin = given.get("plugin");
-        if (plugin == null) {
-            throw new Refusal(
-                    Errno.EINVAL,
-                    "cannot determine the erasure code plugin because there is no 'plugin' entry in the"
-                            + " erasure_code_profile " + Answers.braced(given));
-        }
+        String plugin = orInvalid(
+                given.get("plugin"),
+                "cannot determine the erasure code plugin because there is no 'plugin' entry in the"
+                        + " erasure_code_profile " + Answers.braced(given));
         Map<String, String> settings = new TreeMap<>(given);
         String mapping = plugin.equals("jerasure") ? settings.remove("mapping") : null;
         CheckedProfile checked;

@@ -62,13 +62,10 @@ final class OsdBoots {
         refused.remove(osd);
         boolean sameInstance =
                 row.client().equals(session.addrs()) && row.cluster().equals(m.clusterAddrs());
-        if (map.isUp(osd) && sameInstance) {
-            osdmap.sendNewerMaps(session, m.superblock().currentEpoch());
-            return;
-        }
-        if (Integer.compareUnsigned(row.info().upFrom(), (int) m.version()) > 0) {
-            // The OSD has been marked up since the sender read the map, so it has to ask again. Each address is
-            // therefore up only once.
+        // If the OSD has been marked up since the sender read the map, it has to ask again. Each address is therefore
+        // up only once.
+        boolean isOutdated = Integer.compareUnsigned(row.info().upFrom(), (int) m.version()) > 0;
+        if (map.isUp(osd) && sameInstance || isOutdated) {
             osdmap.sendNewerMaps(session, m.superblock().currentEpoch());
             return;
         }

@@ -22,6 +22,7 @@ import io.spirula.mon.osdmap.OsdIds;
 import io.spirula.mon.service.Answers;
 import io.spirula.mon.service.CommandCatalog;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -46,12 +47,7 @@ public final class PgListCommands {
     public void register(CommandCatalog commands) {
         commands.on("pg ls-by-pool", this::listByPool);
         commands.on("pg ls-by-primary", c -> listedOf(c, (s, osd) -> s.mapping().actingPrimary() == osd));
-        commands.on(
-                "pg ls-by-osd",
-                c -> listedOf(
-                        c,
-                        (s, osd) -> s.mapping().acting().contains(osd)
-                                || s.mapping().up().contains(osd)));
+        commands.on("pg ls-by-osd", c -> listedOf(c, PgMap::isMappedTo));
         commands.on("pg ls", c -> listed(c, e -> true));
         commands.on("pg dump_stuck", this::dumpStuck);
         commands.on("pg debug", this::debug);
@@ -95,10 +91,12 @@ public final class PgListCommands {
 
     /** Returns an error. In JSON, its output contains the member pg_ready, as in Ceph. */
     private static Outcome notListed(CommandCall call, int errno, String text) {
-        Bytes output = call.format().equals("plain")
-                ? Bytes.EMPTY
-                : Json.render(Json.object().put("pg_ready", true), call.format());
-        return new Outcome(-errno, text, output, false);
+        return new Outcome(-errno, text, ready(call), false);
+    }
+
+    private static Bytes ready(CommandCall call) {
+        Json ready = Json.object().put("pg_ready", true);
+        return call.format().equals("plain") ? Bytes.EMPTY : Json.render(ready, call.format());
     }
 
     private Outcome listByPool(CommandCall call) {
@@ -115,7 +113,9 @@ public final class PgListCommands {
                 .flatMap(s -> List.of(s.split("\\+")).stream())
                 .filter(s -> !s.equals("all"))
                 .toList();
+        long bits = 0;
         for (String s : states) {
+            bits |= PgState.of(s);
             if (PgState.of(s) == 0 && !s.equals("unknown")) {
                 return notListed(
                         call,
@@ -129,21 +129,15 @@ public final class PgListCommands {
         TreeMap<PgId, PgStats> found = new TreeMap<>();
         for (Map.Entry<PgId, PgStats> e : map().pgs().entrySet()) {
             boolean inPool = pool < 0 || e.getKey().pool() == pool;
-            boolean inState = states.isEmpty()
-                    || states.stream()
-                            .anyMatch(s -> s.equals("unknown")
-                                    ? e.getValue().state() == 0
-                                    : (e.getValue().state() & PgState.of(s)) != 0);
+            long state = e.getValue().state();
+            boolean inState = states.isEmpty() || (state == 0 ? states.contains("unknown") : (state & bits) != 0);
             if (inPool && inState && wanted.test(e)) {
                 found.put(e.getKey(), e.getValue());
             }
         }
         if (!call.format().equals("plain")) {
             Json json = Json.object().put("pg_ready", true);
-            if (!found.isEmpty()) {
-                json.put("pg_stats", PgJson.groups(found));
-            }
-            return Json.answer(call, json);
+            return Json.answer(call, found.isEmpty() ? json : json.put("pg_stats", PgJson.groups(found)));
         }
 
         return Outcome.output(found.isEmpty() ? "" : PgRow.list(found, clock.now()) + PgDumpCommands.NOTE);
@@ -155,21 +149,16 @@ public final class PgListCommands {
                 : call.strings("stuckops");
         long threshold = call.integer("threshold", stuck.toSeconds());
         long now = clock.now().getEpochSecond();
+        Predicate<Instant> isOld = stamp -> now - stamp.getEpochSecond() > threshold;
         TreeMap<PgId, PgStats> found = new TreeMap<>();
         map().pgs().forEach((pg, s) -> {
             var st = s.stamps();
             boolean isStuck = kinds.stream().anyMatch(k -> switch (k) {
-                case "inactive" ->
-                    (s.state() & PgState.ACTIVE) == 0 && now - st.active().getEpochSecond() > threshold;
-                case "unclean" ->
-                    (s.state() & PgState.CLEAN) == 0 && now - st.clean().getEpochSecond() > threshold;
-                case "stale" ->
-                    (s.state() & PgState.STALE) != 0 && now - st.unstale().getEpochSecond() > threshold;
-                case "undersized" ->
-                    (s.state() & PgState.UNDERSIZED) != 0
-                            && now - st.fullsized().getEpochSecond() > threshold;
-                default ->
-                    (s.state() & PgState.DEGRADED) != 0 && now - st.undegraded().getEpochSecond() > threshold;
+                case "inactive" -> (s.state() & PgState.ACTIVE) == 0 && isOld.test(st.active());
+                case "unclean" -> (s.state() & PgState.CLEAN) == 0 && isOld.test(st.clean());
+                case "stale" -> (s.state() & PgState.STALE) != 0 && isOld.test(st.unstale());
+                case "undersized" -> (s.state() & PgState.UNDERSIZED) != 0 && isOld.test(st.fullsized());
+                default -> (s.state() & PgState.DEGRADED) != 0 && isOld.test(st.undegraded());
             });
             if (isStuck) {
                 found.put(pg, s);
@@ -194,9 +183,6 @@ public final class PgListCommands {
         boolean found = map().pgs().values().stream().anyMatch(s -> s.stats().get(counted) > 0);
         String text = found ? "TRUE\n" : "FALSE\n";
         // In JSON, the member pg_ready follows the plain text, as in Ceph.
-        return call.format().equals("plain")
-                ? Outcome.output(text)
-                : Outcome.output(Bytes.concat(
-                        List.of(Bytes.of(text), Json.render(Json.object().put("pg_ready", true), call.format()))));
+        return Outcome.output(Bytes.concat(List.of(Bytes.of(text), ready(call))));
     }
 }

@@ -55,8 +55,7 @@ public record PgPlacementCommands(OsdmapService osdmap) {
         invalidIf(call.has("id") && call.strings("id").isEmpty(), "bad or missing field 'id'");
         for (String text : call.strings("id")) {
             int osd = text.equals("-1") ? -1 : OsdIds.parse(text);
-            refuseIf(osd >= 0 && !osdmap.pendingMap().exists(osd), Errno.ENOENT, "osd." + osd + " does not exist");
-            osds.add(osd);
+            osds.add(osd < 0 ? osd : existing(osd));
         }
         return osds;
     }
@@ -107,8 +106,7 @@ public record PgPlacementCommands(OsdmapService osdmap) {
         List<Integer> target = new ArrayList<>();
         StringBuilder text = new StringBuilder();
         for (int osd : wanted) {
-            refuseIf(!osdmap.pendingMap().exists(osd), Errno.ENOENT, "osd." + osd + " does not exist");
-            if (target.contains(osd)) {
+            if (target.contains(existing(osd))) {
                 text.append("osd.").append(osd).append(" already exists, ");
             } else {
                 target.add(osd);
@@ -132,13 +130,12 @@ public record PgPlacementCommands(OsdmapService osdmap) {
         StringBuilder text = new StringBuilder();
         for (int i = 0; i < ids.size(); i += 2) {
             UpmapItem item = new UpmapItem(ids.get(i), ids.get(i + 1));
-            String problem = problem(items, item);
-            if (problem.isEmpty()) {
-                items.add(item);
-            } else if (problem.endsWith("does not exist")) {
-                return Outcome.refused(Errno.ENOENT, problem);
+            if (item.from() == item.to()) {
+                text.append("from osd." + item.from() + " == to osd." + item.to() + ", ");
+            } else if (items.contains(item)) {
+                text.append("osd." + item.from() + " -> osd." + item.to() + " already exists, ");
             } else {
-                text.append(problem).append(", ");
+                items.add(new UpmapItem(existing(item.from()), existing(item.to())));
             }
         }
         invalidIf(items.isEmpty(), text + "no valid upmap items(pairs) is specified");
@@ -147,17 +144,9 @@ public record PgPlacementCommands(OsdmapService osdmap) {
         return Outcome.committed(text + "set " + pg + " pg_upmap_items mapping to [" + shown + "]");
     }
 
-    private String problem(List<UpmapItem> before, UpmapItem item) {
-        OsdMap map = osdmap.pendingMap();
-        if (item.from() == item.to()) {
-            return "from osd." + item.from() + " == to osd." + item.to();
-        }
-        for (int osd : new int[] {item.from(), item.to()}) {
-            if (!map.exists(osd)) {
-                return "osd." + osd + " does not exist";
-            }
-        }
-        return before.contains(item) ? "osd." + item.from() + " -> osd." + item.to() + " already exists" : "";
+    private int existing(int osd) {
+        refuseIf(!osdmap.pendingMap().exists(osd), Errno.ENOENT, "osd." + osd + " does not exist");
+        return osd;
     }
 
     private Outcome forceCreate(CommandCall call) {

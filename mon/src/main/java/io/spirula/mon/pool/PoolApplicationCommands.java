@@ -84,11 +84,7 @@ public record PoolApplicationCommands(OsdmapService osdmap) {
         if (set && app.equals("spirula") && NUMERIC_KEYS.contains(key) && !value.matches("[0-9]{1,18}")) {
             return Outcome.refused(Errno.EINVAL, "key '" + key + "' needs a number, not '" + value + "'");
         }
-        if (set) {
-            keys.put(key, value);
-        } else {
-            keys.remove(key);
-        }
+        keys.compute(key, (_, _) -> set ? value : null);
         put(name, app, Collections.unmodifiableNavigableMap(keys));
         return Outcome.committed(
                 set
@@ -115,12 +111,8 @@ public record PoolApplicationCommands(OsdmapService osdmap) {
         if (!call.has("key")) {
             return Json.answer(call, Answers.object(keys));
         }
-        String value = keys.get(key);
-        return value == null
-                ? Outcome.refused(
-                        Errno.ENOENT,
-                        "application '" + app + "' on pool '" + name + "' does not have key '" + key + "'")
-                : Outcome.output(value + "\n");
+        String missing = "application '" + app + "' on pool '" + name + "' does not have key '" + key + "'";
+        return Outcome.output(orMissing(keys.get(key), missing) + "\n");
     }
 
     private static Json applications(PgPool pool) {

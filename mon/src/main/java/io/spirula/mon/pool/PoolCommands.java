@@ -39,11 +39,7 @@ public record PoolCommands(OsdmapService osdmap, MdsmapService mdsmap, Config co
     private Outcome listPools(CommandCall call) {
         OsdMap map = osdmap.map();
         if (call.format().equals("plain")) {
-            StringBuilder out = new StringBuilder();
-            map.poolNames()
-                    .forEach((id, name) ->
-                            out.append(id).append(' ').append(name).append('\n'));
-            return Outcome.output(out.toString());
+            return Answers.lines(call, Json.list(map.poolNames().keySet(), id -> id + " " + map.poolName(id)));
         }
         return Json.answer(call, Answers.pairs(map.poolNames(), "poolnum", "poolname"));
     }

@@ -101,12 +101,7 @@ public record PoolGetCommand(OsdmapService osdmap) {
             }
         }
         all.put("pg_autoscale_mode", PgPool.AUTOSCALE_MODES.get(pool.autoscaleMode()));
-        for (String key : LAST) {
-            Object value = pool.options().value(key);
-            if (value != null) {
-                all.put(key, value);
-            }
-        }
+        LAST.forEach(key -> all.computeIfAbsent(key, pool.options()::value));
         all.put("bulk", pool.has(PoolFlag.BULK));
         return all;
     }

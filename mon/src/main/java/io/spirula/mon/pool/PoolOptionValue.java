@@ -26,21 +26,9 @@ record PoolOptionValue(OsdMap map, PgPool pool) {
         return switch (key) {
             case "scrub_min_interval", "scrub_max_interval", "deep_scrub_interval", "read_lease_interval" ->
                 unlessZero(StrictNumbers.real(text));
-            case "compression_required_ratio" -> {
-                double ratio = StrictNumbers.real(text);
-                invalidIf(ratio < 0 || ratio > 1, "compression_required_ratio is out of range (0-1): '" + text + "'");
-                yield unlessZero(ratio);
-            }
-            case "target_size_ratio" -> {
-                double ratio = StrictNumbers.real(text);
-                invalidIf(ratio < 0, "target_size_ratio cannot be negative");
-                yield unlessZero(ratio);
-            }
-            case "pg_autoscale_bias" -> {
-                double bias = StrictNumbers.real(text);
-                invalidIf(bias < 0 || bias > 1000, "pg_autoscale_bias must be between 0 and 1000");
-                yield unlessZero(bias);
-            }
+            case "compression_required_ratio" -> upTo(1, text, key + " is out of range (0-1): '" + text + "'");
+            case "target_size_ratio" -> upTo(Double.POSITIVE_INFINITY, text, key + " cannot be negative");
+            case "pg_autoscale_bias" -> upTo(1000, text, key + " must be between 0 and 1000");
             case "compression_mode" -> oneOf(COMPRESSION_MODES, text, "unrecognized compression mode '" + text + "'");
             case "compression_algorithm" ->
                 oneOf(COMPRESSORS, text, "unrecognized compression_algorithm '" + text + "'");
@@ -77,12 +65,15 @@ record PoolOptionValue(OsdMap map, PgPool pool) {
         return n;
     }
 
-    private static @Nullable Object unlessZero(double value) {
-        return value == 0 ? null : (Object) value;
+    /** Parses a floating-point number from 0 to {@code most}. */
+    private static @Nullable Object upTo(double most, String text, String complaint) {
+        double value = StrictNumbers.real(text);
+        invalidIf(value < 0 || value > most, complaint);
+        return unlessZero(value);
     }
 
-    private static @Nullable Object unlessZero(long value) {
-        return value == 0 ? null : (Object) value;
+    private static @Nullable Object unlessZero(Number value) {
+        return value.doubleValue() == 0 ? null : value;
     }
 
     private static String oneOf(List<String> known, String text, String complaint) {

@@ -24,16 +24,9 @@ public record PoolQuotaCommands(OsdmapService osdmap, PgMap usage) {
         String field = call.string("field");
         String text = call.string("val");
         PgPool.Builder changed = named.pool().toBuilder();
-        long value;
-        if (field.equals("max_objects")) {
-            value = StrictNumbers.count(text, "");
-            changed.quotaMaxObjects(value);
-        } else {
-            value = StrictNumbers.bytes(text, "");
-            changed.quotaMaxBytes(value);
-        }
-
-        osdmap.changePool(named.id(), changed);
+        boolean objects = field.equals("max_objects");
+        long value = objects ? StrictNumbers.count(text, "") : StrictNumbers.bytes(text, "");
+        osdmap.changePool(named.id(), objects ? changed.quotaMaxObjects(value) : changed.quotaMaxBytes(value));
         return Outcome.committed("set-quota " + field + " = " + value + " for pool " + name);
     }
 

@@ -35,4 +35,12 @@ public final class Refusals {
         }
         return found;
     }
+
+    /** Returns the result of a lookup or of parsing, or refuses with EINVAL if it is null. */
+    public static <T> T orInvalid(@Nullable T found, String text) {
+        if (found == null) {
+            throw new Refusal(Errno.EINVAL, text);
+        }
+        return found;
+    }
 }
