@@ -102,7 +102,7 @@ public final class Balancer {
             if (pool == null || pool.pgNum() > pool.pgNumTarget()) {
                 return;
             }
-            long clean = pgMap.pgs().subMap(new PgId(id, 0), new PgId(id + 1, 0)).values().stream()
+            long clean = pgMap.groups(id).stream()
                     .filter(stats -> stats.state() == (PgState.ACTIVE | PgState.CLEAN))
                     .count();
             int deviation = (int) config.integer(OPTION + "upmap_max_deviation", 5);

@@ -12,6 +12,7 @@ import io.spirula.mon.service.Answers;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.LongPredicate;
 
 /**
  * Summarizes the cluster's data and activity for {@code ceph -s} and {@code pg stat}. Ceph: PGMapDigest::print_summary,
@@ -43,16 +44,8 @@ public record ClusterUsage(Services services) {
                 .put("bytes_used", space.used())
                 .put("bytes_avail", space.available())
                 .put("bytes_total", space.total());
-        ratio(
-                json,
-                "unknown_pgs_ratio",
-                pgMap().count(s -> s == 0),
-                pgMap().pgs().size());
-        ratio(
-                json,
-                "inactive_pgs_ratio",
-                pgMap().count(s -> s != 0 && (s & PgState.ACTIVE) == 0),
-                pgMap().pgs().size());
+        ratio(json, "unknown_pgs_ratio", s -> s == 0);
+        ratio(json, "inactive_pgs_ratio", s -> s != 0 && (s & PgState.ACTIVE) == 0);
         problem(json, total, Counter.OBJECTS_DEGRADED, "degraded");
         problem(json, total, Counter.OBJECTS_MISPLACED, "misplaced");
         problem(json, total, Counter.OBJECTS_UNFOUND, "unfound");
@@ -60,9 +53,11 @@ public record ClusterUsage(Services services) {
         return json;
     }
 
-    private static void ratio(Json json, String name, long part, long whole) {
-        if (part > 0 && whole > 0) {
-            json.put(name, (double) part / whole);
+    /** Adds the share of the placement groups in some states, if there are any. */
+    private void ratio(Json json, String name, LongPredicate ofState) {
+        int count = pgMap().count(ofState);
+        if (count > 0) {
+            json.put(name, (double) count / pgMap().pgs().size());
         }
     }
 

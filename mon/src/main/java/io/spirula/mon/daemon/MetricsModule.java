@@ -192,7 +192,7 @@ final class MetricsModule implements AutoCloseable {
     MetricsText write(Reading now) {
         MetricsText page = new MetricsText().counters(now.counters, Labels.of("ceph_daemon", "mon." + monitor));
         if (now.cluster != null) {
-            ClusterMetrics.write(now.cluster, page);
+            new ClusterMetrics(now.cluster, page).write();
             ImageMetrics.write(now.images, page);
         }
         return page;

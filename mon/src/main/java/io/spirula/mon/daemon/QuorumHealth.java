@@ -6,6 +6,7 @@ import io.spirula.common.maps.mon.MonMap;
 import io.spirula.mon.cluster.Services;
 import io.spirula.mon.health.Warnings;
 import io.spirula.mon.mgr.DaemonConfigs;
+import io.spirula.mon.monitors.QuorumCommands;
 import io.spirula.mon.quorum.QuorumStatus;
 import io.spirula.mon.quorum.TimeCheck;
 import java.util.ArrayList;
@@ -66,18 +67,16 @@ record QuorumHealth(String name, Services services, Config config) {
         MonMap map = services.monmap().map();
         QuorumStatus status = services.quorum().get();
         List<String> detail = new ArrayList<>();
-        List<String> in = new ArrayList<>();
+        List<String> in = QuorumCommands.names(map, status.quorum());
         for (int rank = 0; rank < map.size(); rank++) {
-            if (status.quorum().contains(rank)) {
-                in.add(map.ranks().get(rank));
-            } else {
+            if (!status.quorum().contains(rank)) {
                 detail.add("mon." + map.ranks().get(rank) + " (rank " + rank + ") addr "
                         + map.monitor(rank).addrs() + " is down (out of quorum)");
             }
         }
-        if (!detail.isEmpty() && !in.isEmpty()) {
+        if (!in.isEmpty()) {
             String summary = detail.size() + "/" + map.size() + " mons down, quorum " + String.join(",", in);
-            checks.accept(new HealthCheck("MON_DOWN", HealthCheck.WARN, summary, detail.size(), detail));
+            Warnings.ifAny(checks, "MON_DOWN", summary, detail);
         }
     }
 

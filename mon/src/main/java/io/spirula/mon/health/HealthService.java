@@ -127,7 +127,6 @@ public final class HealthService {
         ScrubHealth.check(input, add);
         SnapTrimHealth.check(input, add);
         PingHealth.check(input, add);
-        AutoscaleHealth.check(input, add);
         daemons.check(add);
         sources.forEach(source -> source.accept(add));
         if (!mgrmap.map().available()) {

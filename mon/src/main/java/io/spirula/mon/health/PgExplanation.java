@@ -15,9 +15,9 @@ import io.spirula.mon.osdmap.OsdIds;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
-import java.util.Optional;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -258,12 +258,12 @@ public final class PgExplanation {
         if (is(PgState.RECOVERY_TOOFULL)) {
             say("Objects are missing on OSDs that are full (%s): add OSDs, or delete data.", full(OsdState.FULL));
         }
-        heldUp().ifPresentOrElse(
-                        flag -> say(
-                                "No objects are copied while the flag %1$s is set. Clear it with 'ceph osd unset"
-                                        + " %1$s'.",
-                                flag),
-                        this::copying);
+        String flag = heldUp();
+        if (flag.isEmpty()) {
+            copying();
+        } else {
+            say("No objects are copied while the flag %1$s is set. Clear it with 'ceph osd unset %1$s'.", flag);
+        }
         if (is(PgState.UNDERSIZED) && !is(PgState.PEERED)) {
             say(
                     "It has %d of %d members, because CRUSH finds no more OSDs. Start OSDs that are down, or add"
@@ -280,18 +280,18 @@ public final class PgExplanation {
         }
     }
 
-    /** Returns the OSD map flag that currently prevents recovery or backfill, if any. */
-    private Optional<String> heldUp() {
+    /** Returns the OSD map flag that currently prevents recovery or backfill, or an empty text. */
+    private String heldUp() {
         if (is(PgState.RECOVERING | PgState.RECOVERY_WAIT) && map.has(OsdMapFlag.NORECOVER)) {
-            return Optional.of("norecover");
+            return "norecover";
         }
         if (!is(PgState.BACKFILLING | PgState.BACKFILL_WAIT)) {
-            return Optional.empty();
+            return "";
         }
         if (map.has(OsdMapFlag.NOBACKFILL)) {
-            return Optional.of("nobackfill");
+            return "nobackfill";
         }
-        return map.has(OsdMapFlag.NOREBALANCE) && !is(PgState.DEGRADED) ? Optional.of("norebalance") : Optional.empty();
+        return map.has(OsdMapFlag.NOREBALANCE) && !is(PgState.DEGRADED) ? "norebalance" : "";
     }
 
     private void copying() {
@@ -314,13 +314,12 @@ public final class PgExplanation {
                 .count();
     }
 
-    private static String osds(Iterable<Integer> ids) {
-        TreeSet<Integer> sorted = new TreeSet<>();
-        ids.forEach(sorted::add);
-        return sorted.stream()
-                .filter(osd -> osd >= 0 && osd != UpActing.NONE)
-                .map(osd -> "osd." + osd)
-                .collect(Collectors.joining(", "));
+    private static String osds(Collection<Integer> ids) {
+        return new TreeSet<>(ids)
+                .stream()
+                        .filter(osd -> osd >= 0 && osd != UpActing.NONE)
+                        .map(osd -> "osd." + osd)
+                        .collect(Collectors.joining(", "));
     }
 
     private String full(int bits) {

@@ -4,8 +4,10 @@ import io.spirula.common.format.Numbers;
 import io.spirula.common.maps.HealthCheck;
 import io.spirula.common.maps.pool.PgPool;
 import io.spirula.common.pg.ObjectStats;
+import io.spirula.mon.balancer.Autoscaler;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 
 /**
@@ -25,6 +27,7 @@ public record PoolHealth(HealthInput input, Consumer<HealthCheck> checks) {
         health.quotas();
         health.objects();
         health.applications();
+        health.autoscaling();
     }
 
     private void warn(String code, String summary, long count, List<String> details) {
@@ -79,21 +82,17 @@ public record PoolHealth(HealthInput input, Consumer<HealthCheck> checks) {
         List<String> near = new ArrayList<>();
         int fullPools = 0;
         int nearPools = 0;
-        for (long id : input.map().pools().keySet()) {
+        for (Map.Entry<Long, PgPool> e : input.map().pools().entrySet()) {
             int fullBefore = full.size();
             int nearBefore = near.size();
-            PgPool pool = input.map().pools().get(id);
-            ObjectStats stats = input.pgs().pool(id);
-            long objects = stats.get(ObjectStats.Counter.OBJECTS);
-            if (pool != null) {
-                String text = "pool '" + input.poolName(id) + "' has " + objects + " objects (max "
-                        + pool.quotaMaxObjects() + ")";
-                grade(objects, pool.quotaMaxObjects(), warnAt, critAt, text, near, full);
-                long bytes = stats.get(ObjectStats.Counter.BYTES);
-                text = "pool '" + input.poolName(id) + "' has " + Numbers.bytes(bytes) + " (max "
-                        + Numbers.bytes(pool.quotaMaxBytes()) + ")";
-                grade(bytes, pool.quotaMaxBytes(), warnAt, critAt, text, near, full);
-            }
+            PgPool pool = e.getValue();
+            String has = "pool '" + input.poolName(e.getKey()) + "' has ";
+            long objects = input.pgs().objects(e.getKey());
+            String text = has + objects + " objects (max " + pool.quotaMaxObjects() + ")";
+            grade(objects, pool.quotaMaxObjects(), warnAt, critAt, text, near, full);
+            long bytes = input.pgs().bytes(e.getKey());
+            text = has + Numbers.bytes(bytes) + " (max " + Numbers.bytes(pool.quotaMaxBytes()) + ")";
+            grade(bytes, pool.quotaMaxBytes(), warnAt, critAt, text, near, full);
             fullPools += full.size() > fullBefore ? 1 : 0;
             nearPools += near.size() > nearBefore ? 1 : 0;
         }
@@ -173,5 +172,22 @@ public record PoolHealth(HealthInput input, Consumer<HealthCheck> checks) {
             details.add(NAME_IT);
             warn("POOL_APP_NOT_ENABLED", count + " pool(s) do not have an application enabled", count, details);
         }
+    }
+
+    /** Checks for pools with far too few or far too many placement groups that the autoscaler does not correct. */
+    private void autoscaling() {
+        List<String> few = new ArrayList<>();
+        List<String> many = new ArrayList<>();
+        long target = input.config().integer("mon_target_pg_per_osd", 100);
+        for (Autoscaler.Advice a : Autoscaler.advise(input.map(), input.pgs(), input.pgs()::bytes, target)) {
+            if (!a.mode().equals("warn") || !a.isFarOff()) {
+                continue;
+            }
+            String line =
+                    "Pool " + a.name() + " has " + a.pgNumTarget() + " placement groups, should have " + a.finalPgNum();
+            (a.finalPgNum() > a.pgNumTarget() ? few : many).add(line);
+        }
+        Warnings.ifAny(checks, "POOL_TOO_FEW_PGS", few.size() + " pools have too few placement groups", few);
+        Warnings.ifAny(checks, "POOL_TOO_MANY_PGS", many.size() + " pools have too many placement groups", many);
     }
 }

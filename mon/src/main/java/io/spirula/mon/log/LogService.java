@@ -222,6 +222,11 @@ public final class LogService extends PaxosService implements ClusterLog {
         session.subscribe(what, version() + 1, false);
     }
 
+    /** Returns the level that commands call {@code name}, such as {@code warn}, or null. */
+    public static LogEntry.@Nullable Level level(String name) {
+        return SUBSCRIPTIONS.get("log-" + name);
+    }
+
     public static boolean isLogSubscription(String what) {
         return SUBSCRIPTIONS.containsKey(what);
     }

@@ -8,19 +8,18 @@ import io.spirula.common.maps.mon.MonInfo;
 import io.spirula.common.metrics.text.Labels;
 import io.spirula.common.metrics.text.MetricType;
 import io.spirula.common.metrics.text.MetricsText;
-import io.spirula.common.pg.ObjectStats;
 import io.spirula.common.pg.ObjectStats.Counter;
 import io.spirula.common.pg.stats.StoreStatfs;
 import io.spirula.common.types.EntityAddrs;
 import io.spirula.mon.mgrmap.MgrmapService;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.function.ToIntFunction;
-import java.util.function.ToLongFunction;
+import java.util.function.Predicate;
 
 /** Writes the cluster's metrics. Source of names, labels and units: pybind/mgr/prometheus/module.py. */
-public final class ClusterMetrics {
+public record ClusterMetrics(ClusterState state, MetricsText page) {
     private static final List<OsdMapFlag> FLAGS = List.of(
             OsdMapFlag.NOUP,
             OsdMapFlag.NODOWN,
@@ -32,40 +31,38 @@ public final class ClusterMetrics {
             OsdMapFlag.NOSCRUB,
             OsdMapFlag.NODEEP_SCRUB);
 
-    private ClusterMetrics() {}
-
-    /** Adds all metrics of the cluster to a page. */
-    public static void write(ClusterState state, MetricsText page) {
-        health(state, page);
-        monitors(state, page);
-        managers(state, page);
-        osds(state, page);
-        osdMetadata(state, page);
-        PoolMetrics.write(state, page);
-        space(state, page);
+    /** Adds all metrics of the cluster to the page. */
+    public void write() {
+        health();
+        monitors();
+        managers();
+        osds();
+        osdMetadata();
+        PoolMetrics.of(state, page).write();
+        space();
         state.fileSystems().write(page);
     }
 
-    private static void gauge(MetricsText page, String name, String help, long value) {
+    private void gauge(String name, String help, long value) {
         page.family(name, MetricType.GAUGE, help).sample(Labels.NONE, value);
     }
 
-    private static void health(ClusterState state, MetricsText page) {
+    private void health() {
         int status = List.of(HealthCheck.OK, HealthCheck.WARN, HealthCheck.ERR).indexOf(state.health());
-        gauge(page, "ceph_health_status", "Cluster health status: 0 for OK, 1 for a warning, 2 for an error", status);
+        gauge("ceph_health_status", "Cluster health status: 0 for OK, 1 for a warning, 2 for an error", status);
         page.family("ceph_health_detail", MetricType.GAUGE, "Health checks: 1 for failed, 0 for ended");
         state.checks()
                 .forEach((code, event) ->
                         page.sample(Labels.of("name", code, "severity", event.severity()), event.active() ? 1 : 0));
         long slow = state.slowOps().values().stream().mapToLong(Long::longValue).sum();
-        gauge(page, "ceph_healthcheck_slow_ops", "OSD or monitor requests taking a long time to process", slow);
+        gauge("ceph_healthcheck_slow_ops", "OSD or monitor requests taking a long time to process", slow);
         page.family("ceph_daemon_health_metrics", MetricType.GAUGE, "Health metrics for Ceph daemons");
         TreeMap<String, Long> all = new TreeMap<>(state.slowOps());
         state.osdStats().keySet().forEach(osd -> all.putIfAbsent("osd." + osd, 0L));
         all.forEach((daemon, count) -> page.sample(Labels.of("type", "SLOW_OPS", "ceph_daemon", daemon), count));
     }
 
-    private static void monitors(ClusterState state, MetricsText page) {
+    private void monitors() {
         List<MonInfo> members = state.monmap().members();
         page.family("ceph_mon_quorum_status", MetricType.GAUGE, "Monitors in quorum");
         for (int rank = 0; rank < members.size(); rank++) {
@@ -94,7 +91,7 @@ public final class ClusterMetrics {
         return addrs.isEmpty() ? "" : addrs.front().host();
     }
 
-    private static void managers(ClusterState state, MetricsText page) {
+    private void managers() {
         String active = "mgr." + state.mgrmap().activeName();
         // The manager runs in the process of the leading monitor.
         int leader = state.quorum().leader();
@@ -123,43 +120,38 @@ public final class ClusterMetrics {
                 .forEach(module -> page.sample(Labels.of("name", module.name()), module.canRun() ? 1 : 0));
     }
 
-    private static void osds(ClusterState state, MetricsText page) {
+    private void osds() {
         for (OsdMapFlag flag : FLAGS) {
             String name = flag.toString().replace('-', '_');
-            gauge(
-                    page,
-                    "ceph_osd_flag_" + name,
-                    "OSD flag " + flag,
-                    state.osdmap().has(flag) ? 1 : 0);
+            gauge("ceph_osd_flag_" + name, "OSD flag " + flag, state.osdmap().has(flag) ? 1 : 0);
         }
-        status(state, page, "up", osd -> osd.isUp() ? 1 : 0);
-        status(state, page, "in", osd -> osd.isIn() ? 1 : 0);
+        status("up", Osd::isUp);
+        status("in", Osd::isIn);
         page.family("ceph_osd_weight", MetricType.GAUGE, "OSD status weight, from 0 to 1");
-        state.osds()
-                .keySet()
-                .forEach(id -> page.sample(osd(id), state.osdmap().osd(id).weight() / (double) Osd.IN));
+        state.osds().keySet().forEach(id -> page.sample(osd(id), row(id).weight() / (double) Osd.IN));
         page.family("ceph_osd_apply_latency_ms", MetricType.GAUGE, "Average time until a write was readable");
         state.osdStats().forEach((id, stat) -> page.sample(osd(id), stat.applyLatencyMs()));
         page.family("ceph_osd_commit_latency_ms", MetricType.GAUGE, "Average time until a write was durable");
         state.osdStats().forEach((id, stat) -> page.sample(osd(id), stat.commitLatencyMs()));
     }
 
-    private static void status(ClusterState state, MetricsText page, String name, ToIntFunction<Osd> value) {
+    private void status(String name, Predicate<Osd> holds) {
         page.family("ceph_osd_" + name, MetricType.GAUGE, "OSD status " + name);
-        state.osds()
-                .keySet()
-                .forEach(id ->
-                        page.sample(osd(id), value.applyAsInt(state.osdmap().osd(id))));
+        state.osds().keySet().forEach(id -> page.sample(osd(id), holds.test(row(id)) ? 1 : 0));
+    }
+
+    private Osd row(int id) {
+        return state.osdmap().osd(id);
     }
 
     private static Labels osd(int id) {
         return Labels.of("ceph_daemon", "osd." + id);
     }
 
-    private static void osdMetadata(ClusterState state, MetricsText page) {
+    private void osdMetadata() {
         page.family("ceph_osd_metadata", MetricType.GAUGE, "OSDs' metadata");
         state.osds().forEach((id, metadata) -> {
-            Osd osd = state.osdmap().osd(id);
+            Osd osd = row(id);
             String deviceClass = state.osdmap().crushMap().itemClass(id);
             page.sample(
                     Labels.of(
@@ -175,7 +167,8 @@ public final class ClusterMetrics {
                     1);
         });
         page.family("ceph_disk_occupation", MetricType.GAUGE, "The disks of each OSD");
-        TreeMap<Disk, String> users = new TreeMap<>();
+        TreeMap<Disk, String> users =
+                new TreeMap<>(Comparator.comparing(Disk::instance).thenComparing(Disk::device));
         state.osds()
                 .forEach((id, metadata) -> metadata.disks().forEach(name -> {
                     Disk disk = new Disk(metadata.hostname(), "/dev/" + name);
@@ -187,30 +180,25 @@ public final class ClusterMetrics {
     }
 
     /** A disk, with the label names of Prometheus's node exporter. */
-    private record Disk(String instance, String device) implements Comparable<Disk> {
+    private record Disk(String instance, String device) {
         Labels labels(String daemons) {
             return Labels.of("ceph_daemon", daemons, "device", device, "instance", instance);
         }
-
-        @Override
-        public int compareTo(Disk other) {
-            int byHost = instance.compareTo(other.instance);
-            return byHost != 0 ? byHost : device.compareTo(other.device);
-        }
     }
 
-    private static void space(ClusterState state, MetricsText page) {
+    private void space() {
         StoreStatfs space = state.space();
-        gauge(page, "ceph_cluster_total_bytes", "Size of the cluster", space.total());
-        gauge(page, "ceph_cluster_total_used_bytes", "Space used by data", space.used());
-        gauge(page, "ceph_cluster_total_used_raw_bytes", "Space used", space.usedRaw());
-        objects(state, page, "degraded", stats -> stats.get(Counter.OBJECTS_DEGRADED));
-        objects(state, page, "misplaced", stats -> stats.get(Counter.OBJECTS_MISPLACED));
-        objects(state, page, "unfound", stats -> stats.get(Counter.OBJECTS_UNFOUND));
+        gauge("ceph_cluster_total_bytes", "Size of the cluster", space.total());
+        gauge("ceph_cluster_total_used_bytes", "Space used by data", space.used());
+        gauge("ceph_cluster_total_used_raw_bytes", "Space used", space.usedRaw());
+        objects("degraded", Counter.OBJECTS_DEGRADED);
+        objects("misplaced", Counter.OBJECTS_MISPLACED);
+        objects("unfound", Counter.OBJECTS_UNFOUND);
     }
 
-    private static void objects(ClusterState state, MetricsText page, String name, ToLongFunction<ObjectStats> value) {
-        long sum = state.pools().values().stream().mapToLong(value).sum();
-        gauge(page, "ceph_num_objects_" + name, "Number of " + name + " objects", sum);
+    private void objects(String name, Counter counter) {
+        long sum =
+                state.pools().values().stream().mapToLong(s -> s.get(counter)).sum();
+        gauge("ceph_num_objects_" + name, "Number of " + name + " objects", sum);
     }
 }

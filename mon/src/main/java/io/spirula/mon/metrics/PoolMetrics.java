@@ -15,12 +15,10 @@ import java.util.function.LongPredicate;
 import java.util.function.ToLongFunction;
 
 /** Writes the metrics of pools and their placement groups. */
-final class PoolMetrics {
-    private record Pool(Labels labels, PgPool pool, ObjectStats stats, PoolSpace space) {}
+record PoolMetrics(ClusterState state, List<Pool> pools, MetricsText page) {
+    record Pool(Labels labels, PgPool pool, ObjectStats stats, PoolSpace space) {}
 
-    private PoolMetrics() {}
-
-    static void write(ClusterState state, MetricsText page) {
+    static PoolMetrics of(ClusterState state, MetricsText page) {
         List<Pool> pools = new ArrayList<>();
         state.osdmap().pools().forEach((id, pool) -> {
             ObjectStats stats = state.pools().getOrDefault(id, ObjectStats.ZERO);
@@ -28,16 +26,14 @@ final class PoolMetrics {
                     PoolSpace.of(state.osdmap(), pool, stats, state.poolSpaces().get(id), state.osdStats());
             pools.add(new Pool(pool(id), pool, stats, space));
         });
-        metadata(state, page);
-        write(pools, page);
-        groups(state, page);
+        return new PoolMetrics(state, pools, page);
     }
 
     private static Labels pool(long id) {
         return Labels.of("pool_id", Long.toString(id));
     }
 
-    private static void metadata(ClusterState state, MetricsText page) {
+    private void metadata() {
         page.family("ceph_pool_metadata", MetricType.GAUGE, "Pools' metadata");
         state.osdmap().pools().forEach((id, pool) -> {
             Object compression = pool.options().value("compression_mode");
@@ -46,13 +42,13 @@ final class PoolMetrics {
                             "pool_id", Long.toString(id),
                             "name", String.valueOf(state.osdmap().poolName(id)),
                             "type", pool.isErasure() ? "erasure" : "replicated",
-                            "description", description(state, pool),
+                            "description", description(pool),
                             "compression_mode", compression == null ? "none" : compression.toString()),
                     1);
         });
     }
 
-    private static String description(ClusterState state, PgPool pool) {
+    private String description(PgPool pool) {
         if (!pool.isErasure()) {
             return "replica:" + pool.size();
         }
@@ -60,42 +56,38 @@ final class PoolMetrics {
         return profile == null ? "ec:unknown" : "ec:" + profile.get("k") + "+" + profile.get("m");
     }
 
-    private static void write(List<Pool> pools, MetricsText page) {
-        gauge(pools, page, "max_avail", "Bytes that the pool can still store", p -> p.space.available());
-        gauge(pools, page, "avail_raw", "Raw space that the pool can still use", p ->
-                (long) (p.space.available() * p.space.rate()));
-        gauge(pools, page, "stored", "Bytes of data", p -> p.space.stored());
-        gauge(pools, page, "stored_raw", "Bytes of data with all copies", p ->
-                (long) (p.space.stored() * p.space.rate()));
-        gauge(pools, page, "bytes_used", "Space used in all stores", p -> p.space.used());
+    void write() {
+        metadata();
+        gauge("max_avail", "Bytes that the pool can still store", p -> p.space.available());
+        gauge("avail_raw", "Raw space that the pool can still use", p -> (long) (p.space.available() * p.space.rate()));
+        gauge("stored", "Bytes of data", p -> p.space.stored());
+        gauge("stored_raw", "Bytes of data with all copies", p -> (long) (p.space.stored() * p.space.rate()));
+        gauge("bytes_used", "Space used in all stores", p -> p.space.used());
         page.family("ceph_pool_percent_used", MetricType.GAUGE, "Used share of the pool's space, from 0 to 1");
         pools.forEach(p -> page.sample(p.labels, p.space.percent()));
-        gauge(pools, page, "objects", "Number of objects", p -> p.stats.get(Counter.OBJECTS));
+        gauge("objects", "Number of objects", p -> p.stats.get(Counter.OBJECTS));
         gauge(
-                pools,
-                page,
                 "dirty",
                 "Changed objects of a cache tier",
                 p -> p.pool.isTier() ? p.stats.get(Counter.OBJECTS_DIRTY) : 0);
-        gauge(pools, page, "quota_bytes", "Greatest permitted number of bytes", p -> p.pool.quotaMaxBytes());
-        gauge(pools, page, "quota_objects", "Greatest permitted number of objects", p -> p.pool.quotaMaxObjects());
-        gauge(pools, page, "compress_bytes_used", "Space used by compressed data", p -> 0);
-        gauge(pools, page, "compress_under_bytes", "Bytes of data that are compressed", p -> 0);
-        counter(pools, page, "rd", "Clients' reads", Counter.READS, 0);
-        counter(pools, page, "rd_bytes", "Bytes read by clients", Counter.READ_KIB, 10);
-        counter(pools, page, "wr", "Clients' writes", Counter.WRITES, 0);
-        counter(pools, page, "wr_bytes", "Bytes written by clients", Counter.WRITE_KIB, 10);
-        counter(pools, page, "objects_repaired", "Repaired objects", Counter.OBJECTS_REPAIRED, 0);
+        gauge("quota_bytes", "Greatest permitted number of bytes", p -> p.pool.quotaMaxBytes());
+        gauge("quota_objects", "Greatest permitted number of objects", p -> p.pool.quotaMaxObjects());
+        gauge("compress_bytes_used", "Space used by compressed data", p -> 0);
+        gauge("compress_under_bytes", "Bytes of data that are compressed", p -> 0);
+        counter("rd", "Clients' reads", Counter.READS, 0);
+        counter("rd_bytes", "Bytes read by clients", Counter.READ_KIB, 10);
+        counter("wr", "Clients' writes", Counter.WRITES, 0);
+        counter("wr_bytes", "Bytes written by clients", Counter.WRITE_KIB, 10);
+        counter("objects_repaired", "Repaired objects", Counter.OBJECTS_REPAIRED, 0);
+        groups();
     }
 
-    private static void gauge(
-            List<Pool> pools, MetricsText page, String name, String help, ToLongFunction<Pool> value) {
+    private void gauge(String name, String help, ToLongFunction<Pool> value) {
         page.family("ceph_pool_" + name, MetricType.GAUGE, help);
         pools.forEach(p -> page.sample(p.labels, value.applyAsLong(p)));
     }
 
-    private static void counter(
-            List<Pool> pools, MetricsText page, String name, String help, Counter counter, int shift) {
+    private void counter(String name, String help, Counter counter, int shift) {
         page.family("ceph_pool_" + name, MetricType.COUNTER, help);
         pools.forEach(p -> page.sample(p.labels, p.stats.get(counter) << shift));
     }
@@ -111,16 +103,16 @@ final class PoolMetrics {
         }
     }
 
-    private static void groups(ClusterState state, MetricsText page) {
-        List<Groups> pools = new ArrayList<>();
-        state.groups().forEach((id, byState) -> pools.add(new Groups(pool(id), byState)));
-        states(pools, page, "total", s -> true);
-        states(pools, page, "unknown", s -> s == 0);
-        PgState.each((name, bit) -> states(pools, page, name, s -> (s & bit) != 0));
+    private void groups() {
+        List<Groups> all = new ArrayList<>();
+        state.groups().forEach((id, byState) -> all.add(new Groups(pool(id), byState)));
+        states(all, "total", s -> true);
+        states(all, "unknown", s -> s == 0);
+        PgState.each((name, bit) -> states(all, name, s -> (s & bit) != 0));
     }
 
-    private static void states(List<Groups> pools, MetricsText page, String name, LongPredicate counted) {
+    private void states(List<Groups> all, String name, LongPredicate counted) {
         page.family("ceph_pg_" + name, MetricType.GAUGE, "Placement groups by pool: " + name);
-        pools.forEach(pool -> page.sample(pool.labels, pool.count(counted)));
+        all.forEach(pool -> page.sample(pool.labels, pool.count(counted)));
     }
 }

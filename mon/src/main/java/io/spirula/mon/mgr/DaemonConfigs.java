@@ -3,7 +3,7 @@ package io.spirula.mon.mgr;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Decoder;
 import io.spirula.common.encoding.MalformedInput;
-import java.util.Collections;
+import io.spirula.common.encoding.Sorted;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -38,11 +38,7 @@ public final class DaemonConfigs {
             TreeMap<String, NavigableMap<Integer, String>> values =
                     new TreeMap<>(in.map(Decoder::string, d -> new TreeMap<>(d.map(Decoder::i32, Decoder::string))));
             TreeMap<String, String> ignored = new TreeMap<>(in.map(Decoder::string, Decoder::string));
-            daemons.put(
-                    daemon,
-                    new State(
-                            Collections.unmodifiableNavigableMap(values),
-                            Collections.unmodifiableNavigableMap(ignored)));
+            daemons.put(daemon, new State(Sorted.copy(values), Sorted.copy(ignored)));
         } catch (MalformedInput e) {
             LOG.warn("cannot decode the configuration that {} reports: {}", daemon, e.getMessage());
         }

@@ -4,6 +4,7 @@ import io.spirula.common.maps.HealthCheck;
 import io.spirula.common.message.mgr.DaemonHealthMetric;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -13,13 +14,9 @@ import java.util.function.Consumer;
 public final class DaemonHealth {
     private static final int MOST_NAMES = 10;
 
-    private final TreeMap<String, List<DaemonHealthMetric>> metrics = new TreeMap<>(DaemonHealth::byTypeAndNumber);
-
-    /** Compares the names of daemons such that {@code osd.2} precedes {@code osd.10}. */
-    private static int byTypeAndNumber(String a, String b) {
-        int byLength = Integer.compare(a.length(), b.length());
-        return byLength != 0 ? byLength : a.compareTo(b);
-    }
+    /** The metrics by daemon, in an order in which {@code osd.2} precedes {@code osd.10}. */
+    private final TreeMap<String, List<DaemonHealthMetric>> metrics =
+            new TreeMap<>(Comparator.comparingInt(String::length).thenComparing(Comparator.naturalOrder()));
 
     /** Replaces the metrics of a daemon, such as {@code osd.3}. */
     public void apply(String daemon, List<DaemonHealthMetric> now) {

@@ -13,8 +13,10 @@ import io.spirula.crush.Bucket;
 import io.spirula.crush.CrushMap;
 import io.spirula.erasure.ErasureCode;
 import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Set;
@@ -28,31 +30,25 @@ import org.jspecify.annotations.Nullable;
  * Determines how stopping some OSDs would affect the placement groups. Ceph: DaemonServer::_check_offlines_pgs,
  * offline_pg_report. Ceph ignores members that still recover, and does not ask whether the shards can be decoded.
  *
- * @param notOk the placement groups that would become inactive, or are inactive now
- * @param unknown the placement groups without a report
+ * @param groups the affected placement groups by what is found about them
  */
-public record OfflineReport(
-        NavigableSet<Integer> osds,
-        List<PgId> ok,
-        List<PgId> notOk,
-        List<PgId> unknown,
-        List<PgId> noPool,
-        List<PgId> alreadyInactive,
-        List<PgId> becomeInactive,
-        List<PgId> becomeDegraded,
-        List<PgId> becomeMoreDegraded) {
+public record OfflineReport(NavigableSet<Integer> osds, Map<Finding, List<PgId>> groups) {
+    /** What is found about a placement group. From {@link #UNKNOWN_PGS} on, the names are members of the JSON. */
+    public enum Finding {
+        OK,
+        /** The group would become inactive, or is inactive now. */
+        NOT_OK,
+        /** The group has not been reported. */
+        UNKNOWN_PGS,
+        BAD_NO_POOL_PGS,
+        BAD_ALREADY_INACTIVE,
+        BAD_BECOME_INACTIVE,
+        OK_BECOME_DEGRADED,
+        OK_BECOME_MORE_DEGRADED
+    }
 
     public static OfflineReport without(NavigableSet<Integer> osds, OsdMap map, PgMap pgMap) {
-        OfflineReport report = new OfflineReport(
-                osds,
-                new ArrayList<>(),
-                new ArrayList<>(),
-                new ArrayList<>(),
-                new ArrayList<>(),
-                new ArrayList<>(),
-                new ArrayList<>(),
-                new ArrayList<>(),
-                new ArrayList<>());
+        OfflineReport report = new OfflineReport(osds, new EnumMap<>(Finding.class));
         Map<Long, ErasureCode> codes = new HashMap<>();
         map.pools().forEach((id, pool) -> {
             if (pool.isErasure()) {
@@ -66,7 +62,7 @@ public record OfflineReport(
     /** @param code the pool's erasure code, or null if it has none */
     private void take(PgId pg, PgStats stats, @Nullable PgPool pool, @Nullable ErasureCode code) {
         if (stats.state() == 0) {
-            unknown.add(pg);
+            note(pg, Finding.UNKNOWN_PGS, true);
             return;
         }
         boolean degraded = (stats.state() & PgState.DEGRADED) != 0;
@@ -82,21 +78,23 @@ public record OfflineReport(
                 && (isBelowMinSize(acting, pool)
                         || isBelowMinSize(complete, pool)
                         || code != null && !isDecodable(complete, code));
-        if (pool == null) {
-            noPool.add(pg);
+        boolean ok = pool != null && !inactive && !tooFew;
+        note(pg, Finding.OK, ok);
+        note(pg, Finding.NOT_OK, !ok);
+        note(pg, Finding.BAD_NO_POOL_PGS, pool == null);
+        note(pg, Finding.BAD_ALREADY_INACTIVE, inactive);
+        note(pg, Finding.BAD_BECOME_INACTIVE, tooFew);
+        note(pg, degraded ? Finding.OK_BECOME_MORE_DEGRADED : Finding.OK_BECOME_DEGRADED, ok);
+    }
+
+    private void note(PgId pg, Finding finding, boolean applies) {
+        if (applies) {
+            groups.computeIfAbsent(finding, f -> new ArrayList<>()).add(pg);
         }
-        if (inactive) {
-            alreadyInactive.add(pg);
-        }
-        if (tooFew) {
-            becomeInactive.add(pg);
-        }
-        if (pool == null || inactive || tooFew) {
-            notOk.add(pg);
-        } else {
-            ok.add(pg);
-            (degraded ? becomeMoreDegraded : becomeDegraded).add(pg);
-        }
+    }
+
+    public int count(Finding finding) {
+        return groups.getOrDefault(finding, List.of()).size();
     }
 
     /** Returns the acting set with the shards as the OSDs name them. */
@@ -133,7 +131,7 @@ public record OfflineReport(
     }
 
     public boolean isOk() {
-        return notOk.isEmpty() && unknown.isEmpty();
+        return count(Finding.NOT_OK) == 0 && count(Finding.UNKNOWN_PGS) == 0;
     }
 
     /**
@@ -162,20 +160,13 @@ public record OfflineReport(
         Json json = Json.object()
                 .put("ok_to_stop", isOk())
                 .put("osds", List.copyOf(osds))
-                .put("num_ok_pgs", ok.size())
-                .put("num_not_ok_pgs", notOk.size());
-        List<Map.Entry<String, List<PgId>>> details = List.of(
-                Map.entry("unknown_pgs", unknown),
-                Map.entry("bad_no_pool_pgs", noPool),
-                Map.entry("bad_already_inactive", alreadyInactive),
-                Map.entry("bad_become_inactive", becomeInactive),
-                Map.entry("ok_become_degraded", becomeDegraded),
-                Map.entry("ok_become_more_degraded", becomeMoreDegraded));
-        for (Map.Entry<String, List<PgId>> e : details) {
-            if (!e.getValue().isEmpty()) {
-                json.put(e.getKey(), Json.list(e.getValue(), PgId::toString));
+                .put("num_ok_pgs", count(Finding.OK))
+                .put("num_not_ok_pgs", count(Finding.NOT_OK));
+        groups.forEach((finding, pgs) -> {
+            if (finding != Finding.OK && finding != Finding.NOT_OK) {
+                json.put(finding.name().toLowerCase(Locale.ROOT), pgs);
             }
-        }
+        });
         return json;
     }
 }

@@ -17,12 +17,10 @@ import io.spirula.mon.osdmap.Pools;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
-import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
-import java.util.Objects;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -170,17 +168,13 @@ public final class PgMap {
         if (wentDown.isEmpty()) {
             return;
         }
-        List<PgId> stale = new ArrayList<>();
         pgs.forEach((pg, stats) -> {
             boolean silent = wentDown.contains(stats.mapping().actingPrimary());
             if (silent && !isUnheard(stats) && (stats.state() & PgState.STALE) == 0) {
-                stale.add(pg);
+                // This replaces a value, which the iteration permits.
+                put(pg, stats.with(b -> b.state |= PgState.STALE));
             }
         });
-        for (PgId pg : stale) {
-            PgStats stats = Objects.requireNonNull(pgs.get(pg));
-            put(pg, stats.with(b -> b.state |= PgState.STALE));
-        }
     }
 
     /** Records the current sums for the computation of rates. */
@@ -218,6 +212,11 @@ public final class PgMap {
         return Collections.unmodifiableNavigableMap(pgs);
     }
 
+    /** Returns the statistics of a pool's placement groups. */
+    public Collection<PgStats> groups(long pool) {
+        return pgs().subMap(new PgId(pool, 0), new PgId(pool + 1, 0)).values();
+    }
+
     public SortedMap<Integer, OsdStat> osds() {
         return Collections.unmodifiableSortedMap(osds);
     }
@@ -241,8 +240,7 @@ public final class PgMap {
      */
     public IntervalSet purgedSnaps(long pool) {
         IntervalSet common = null;
-        for (PgStats stats :
-                pgs.subMap(new PgId(pool, 0), new PgId(pool + 1, 0)).values()) {
+        for (PgStats stats : groups(pool)) {
             boolean isActive = (stats.state() & (PgState.ACTIVE | PgState.STALE)) == PgState.ACTIVE;
             if (!isActive || stats.purgedSnaps().isEmpty()) {
                 return IntervalSet.EMPTY;
@@ -350,7 +348,7 @@ public final class PgMap {
 
     /** Returns whether all placement groups of a pool have been reported, so that its sums are complete. */
     public boolean hasAllReports(long pool) {
-        return pgs.entrySet().stream().noneMatch(e -> e.getKey().pool() == pool && isUnheard(e.getValue()));
+        return groups(pool).stream().noneMatch(PgMap::isUnheard);
     }
 
     /** Returns whether an OSD is in the up set or the acting set of a placement group. */

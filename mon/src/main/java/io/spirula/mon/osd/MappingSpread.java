@@ -6,6 +6,8 @@ import io.spirula.common.maps.UpActing;
 import io.spirula.mon.osdmap.OsdIds;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -66,12 +68,8 @@ final class MappingSpread {
     }
 
     private int extreme(boolean most) {
-        int found = in.isEmpty() ? -1 : in.get(0);
-        for (int osd : in) {
-            int more = Integer.compare(now.getOrDefault(osd, 0), now.getOrDefault(found, 0));
-            found = most ? (more > 0 ? osd : found) : more < 0 ? osd : found;
-        }
-        return found;
+        Comparator<Integer> byGroups = Comparator.comparing(osd -> now.getOrDefault(osd, 0));
+        return in.isEmpty() ? -1 : Collections.min(in, most ? byGroups.reversed() : byGroups);
     }
 
     boolean isEmpty() {

@@ -56,13 +56,7 @@ final class OsdDf {
                 .filter(n -> node == null || n.id() == node || crush.subtreeContains(node, n.id()))
                 .toList();
         pgs = pgMap.pgsByOsd();
-        StoreStatfs all = StoreStatfs.ZERO;
-        for (Map.Entry<Integer, OsdStat> e : pgMap.osds().entrySet()) {
-            if (map.isIn(e.getKey()) && shown.test(e.getKey())) {
-                all = all.plus(e.getValue().statfs());
-            }
-        }
-        average = utilization(all);
+        average = utilization(total());
     }
 
     private IntPredicate shown(String filter, boolean byClass) {

@@ -55,10 +55,12 @@ public record OsdSafetyCommands(Services services, OsdLifeCommands life) {
         if (offline.isOk()) {
             return Outcome.output(output);
         }
-        String text = offline.unknown().isEmpty()
-                ? "unsafe to stop osd(s) at this time (" + offline.notOk().size() + " PGs are or would become offline)"
-                : offline.unknown().size() + " pgs have unknown state; cannot draw any conclusions";
-        int errno = offline.unknown().isEmpty() ? Errno.EBUSY : Errno.EAGAIN;
+        int unknown = offline.count(OfflineReport.Finding.UNKNOWN_PGS);
+        int notOk = offline.count(OfflineReport.Finding.NOT_OK);
+        String text = unknown == 0
+                ? "unsafe to stop osd(s) at this time (" + notOk + " PGs are or would become offline)"
+                : unknown + " pgs have unknown state; cannot draw any conclusions";
+        int errno = unknown == 0 ? Errno.EBUSY : Errno.EAGAIN;
         return new Outcome(-errno, text, output, false);
     }
 

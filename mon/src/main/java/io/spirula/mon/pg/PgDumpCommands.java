@@ -10,19 +10,20 @@ import io.spirula.common.pg.ObjectStats;
 import io.spirula.common.pg.ObjectStats.Counter;
 import io.spirula.common.pg.PgStats;
 import io.spirula.common.pg.stats.StoreStatfs;
-import io.spirula.common.types.PgId;
 import io.spirula.mon.cluster.ClusterUsage;
 import io.spirula.mon.cluster.Services;
 import io.spirula.mon.mgr.PgMap;
 import io.spirula.mon.osdmap.OsdIds;
 import io.spirula.mon.service.Answers;
+import io.spirula.mon.service.Columns;
 import io.spirula.mon.service.CommandCatalog;
 import io.spirula.mon.service.Stamps;
 import java.util.ArrayList;
-import java.util.Arrays;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
+import java.util.function.UnaryOperator;
 import java.util.stream.LongStream;
 
 /**
@@ -35,15 +36,8 @@ public record PgDumpCommands(Services services, ClusterUsage usage) {
             + " depending on utilization. See http://docs.ceph.com/en/latest/dev/placement-group/#omap-statistics"
             + " for further details.\n";
 
-    private static final List<Counter> SUMMED = List.of(
-            Counter.OBJECTS,
-            Counter.OBJECTS_MISSING_ON_PRIMARY,
-            Counter.OBJECTS_DEGRADED,
-            Counter.OBJECTS_MISPLACED,
-            Counter.OBJECTS_UNFOUND,
-            Counter.BYTES,
-            Counter.OMAP_BYTES,
-            Counter.OMAP_KEYS);
+    /** A row with the sums of one pool or of all. */
+    private record Sum(String name, ObjectStats stats, Collection<PgStats> groups) {}
 
     public void register(CommandCatalog commands) {
         commands.on("pg stat", this::stat);
@@ -108,12 +102,14 @@ public record PgDumpCommands(Services services, ClusterUsage usage) {
             out.append(PgRow.brief(map().pgs()));
         }
         if (all || what.contains("pools")) {
-            out.append(poolTable(!all));
+            List<Sum> pools = osdmap.pools().descendingKeySet().stream()
+                    .map(id -> new Sum(id.toString(), map().pool(id), map().groups(id)))
+                    .toList();
+            out.append(sums("POOLID", !all, pools));
         }
         if (all || sum) {
-            TextTable table = sumTable(all ? "" : "PG_STAT", !all);
-            sums(table, "sum", map().total());
-            out.append(table);
+            Sum total = new Sum("sum", map().total(), map().pgs().values());
+            out.append(sums("PG_STAT", !all, List.of(total)));
         }
         if (all || what.contains("osds")) {
             out.append(osdTable());
@@ -128,51 +124,22 @@ public record PgDumpCommands(Services services, ClusterUsage usage) {
         return out.toString();
     }
 
-    /** Returns an empty table for sums. Within the whole dump it has no headings. */
-    private static TextTable sumTable(String first, boolean headings) {
-        String[] names = {
-            first,
-            "OBJECTS",
-            "MISSING_ON_PRIMARY",
-            "DEGRADED",
-            "MISPLACED",
-            "UNFOUND",
-            "BYTES",
-            "OMAP_BYTES*",
-            "OMAP_KEYS*",
-            "LOG",
-            "DISK_LOG"
-        };
-        if (!headings) {
-            Arrays.fill(names, "");
-        }
-        return new TextTable(names).rightUnderLeft(1, 2, 3, 4, 5, 6, 7, 8, 9, 10);
-    }
-
-    private void sums(TextTable table, String name, ObjectStats s) {
-        long log = 0;
-        long diskLog = 0;
-        for (Map.Entry<PgId, PgStats> e : map().pgs().entrySet()) {
-            if (name.equals("sum") || name.equals(Long.toString(e.getKey().pool()))) {
-                log += e.getValue().logSize();
-                diskLog += e.getValue().ondiskLogSize();
-            }
-        }
-        List<String> cells = new ArrayList<>(List.of(name));
-        for (Counter c : SUMMED) {
-            cells.add(Long.toString(s.get(c)));
-        }
-        cells.add(Long.toString(log));
-        cells.add(Long.toString(diskLog));
-        table.row(cells);
-    }
-
-    private String poolTable(boolean headings) {
-        TextTable table = sumTable("POOLID", headings);
-        for (long id : services.osdmap().map().pools().descendingKeySet()) {
-            sums(table, Long.toString(id), map().pool(id));
-        }
-        return table.toString();
+    /** Returns a table of sums. Within the whole dump it has no headings. */
+    private static TextTable sums(String first, boolean headings, List<Sum> rows) {
+        UnaryOperator<String> shown = heading -> headings ? heading : "";
+        return new Columns<Sum>(TextTable.Align.LEFT)
+                .left(shown.apply(first), Sum::name)
+                .right(shown.apply("OBJECTS"), r -> r.stats.get(Counter.OBJECTS))
+                .right(shown.apply("MISSING_ON_PRIMARY"), r -> r.stats.get(Counter.OBJECTS_MISSING_ON_PRIMARY))
+                .right(shown.apply("DEGRADED"), r -> r.stats.get(Counter.OBJECTS_DEGRADED))
+                .right(shown.apply("MISPLACED"), r -> r.stats.get(Counter.OBJECTS_MISPLACED))
+                .right(shown.apply("UNFOUND"), r -> r.stats.get(Counter.OBJECTS_UNFOUND))
+                .right(shown.apply("BYTES"), r -> r.stats.get(Counter.BYTES))
+                .right(shown.apply("OMAP_BYTES*"), r -> r.stats.get(Counter.OMAP_BYTES))
+                .right(shown.apply("OMAP_KEYS*"), r -> r.stats.get(Counter.OMAP_KEYS))
+                .right(shown.apply("LOG"), r -> PgJson.sum(r.groups, PgStats::logSize))
+                .right(shown.apply("DISK_LOG"), r -> PgJson.sum(r.groups, PgStats::ondiskLogSize))
+                .fill(rows);
     }
 
     private String osdTable() {

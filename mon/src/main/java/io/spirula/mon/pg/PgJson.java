@@ -20,7 +20,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import org.jspecify.annotations.Nullable;
+import java.util.function.ToLongFunction;
 
 /**
  * Formats the statistics of placement groups and OSDs as the JSON of {@code pg dump}. Source: osd_types.cc,
@@ -97,38 +97,31 @@ public final class PgJson {
                 .put("apply_latency_ns", s.applyLatencyMs() * 1_000_000L);
     }
 
-    private static Json totals(PgMap map, @Nullable Long pool) {
-        ObjectStats sum = pool == null ? map.total() : map.pool(pool);
-        long log = 0;
-        long diskLog = 0;
-        int up = 0;
-        int acting = 0;
-        for (Map.Entry<PgId, PgStats> e : map.pgs().entrySet()) {
-            if (pool == null || e.getKey().pool() == pool) {
-                log += e.getValue().logSize();
-                diskLog += e.getValue().ondiskLogSize();
-                up += e.getValue().mapping().up().size();
-                acting += e.getValue().mapping().acting().size();
-            }
-        }
-        StoreStatfs space = pool == null ? null : map.poolSpace(pool);
+    /** Returns the sums of some placement groups. {@code stores} is the number of OSDs that {@code space} covers. */
+    private static Json totals(ObjectStats sum, Collection<PgStats> pgs, StoreStatfs space, int stores) {
         return Json.object()
                 .put("stat_sum", PgDump.sum(sum))
-                .put("store_stats", statfs(space == null ? StoreStatfs.ZERO : space))
-                .put("log_size", log)
-                .put("ondisk_log_size", diskLog)
-                .put("up", up)
-                .put("acting", acting)
-                .put("num_store_stats", space == null ? 0 : map.osds().size());
+                .put("store_stats", statfs(space))
+                .put("log_size", sum(pgs, PgStats::logSize))
+                .put("ondisk_log_size", sum(pgs, PgStats::ondiskLogSize))
+                .put("up", sum(pgs, s -> s.mapping().up().size()))
+                .put("acting", sum(pgs, s -> s.mapping().acting().size()))
+                .put("num_store_stats", stores);
     }
 
-    static List<Object> pools(PgMap map, OsdMap osdmap) {
-        List<Object> pools = new ArrayList<>();
-        for (long id : osdmap.pools().keySet()) {
-            long pgs = map.pgs().keySet().stream().filter(p -> p.pool() == id).count();
-            pools.add(Json.object().put("poolid", id).put("num_pg", pgs).putAll(totals(map, id)));
-        }
-        return pools;
+    static long sum(Collection<PgStats> pgs, ToLongFunction<PgStats> value) {
+        return pgs.stream().mapToLong(value).sum();
+    }
+
+    private static List<Object> pools(PgMap map, OsdMap osdmap) {
+        return Json.list(osdmap.pools().keySet(), id -> {
+            Collection<PgStats> pgs = map.groups(id);
+            StoreStatfs space = map.poolSpace(id);
+            Json totals = space == null
+                    ? totals(map.pool(id), pgs, StoreStatfs.ZERO, 0)
+                    : totals(map.pool(id), pgs, space, map.osds().size());
+            return Json.object().put("poolid", id).put("num_pg", pgs.size()).putAll(totals);
+        });
     }
 
     private static List<Object> osds(PgMap map) {
@@ -171,7 +164,7 @@ public final class PgJson {
                 .put("num_pg_active", map.count(state -> (state & PgState.ACTIVE) != 0))
                 .put("num_pg_unknown", map.count(state -> state == 0))
                 .put("num_osd", map.osds().size())
-                .put("pool_sum", totals(map, null))
+                .put("pool_sum", totals(map.total(), map.pgs().values(), StoreStatfs.ZERO, 0))
                 .put("osd_sum", osdSum(map, osdmap))
                 .put("osd_sum_by_class", osdSumByClass(map, crush))
                 .put("pool_stats", pools(map, osdmap))
@@ -219,34 +212,25 @@ public final class PgJson {
                 .put("stamp", Stamps.iso(map.stamp()))
                 .put("last_osdmap_epoch", 0)
                 .put("last_pg_scan", 0)
-                .put("pg_stats_sum", totals(map, null))
+                .put("pg_stats_sum", totals(map.total(), map.pgs().values(), StoreStatfs.ZERO, 0))
                 .put("osd_stats_sum", osdSum(map, osdmap))
                 .put("pg_stats_delta", delta(map));
     }
 
     private static Json delta(PgMap map) {
         PgMap.Delta d = map.delta(null);
-        return Json.object()
-                .put("stat_sum", PgDump.sum(d.stats()))
-                .put("store_stats", statfs(StoreStatfs.ZERO))
-                .put("log_size", 0)
-                .put("ondisk_log_size", 0)
-                .put("up", 0)
-                .put("acting", 0)
-                .put("num_store_stats", 0)
+        return totals(d.stats(), List.of(), StoreStatfs.ZERO, 0)
                 .put("stamp_delta", String.format(java.util.Locale.ROOT, "%.6f", d.seconds()));
     }
 
     static Json dump(PgMap map, OsdMap osdmap, List<String> what) {
         if (what.contains("all")) {
-            return Json.object()
-                    .put(
-                            "pg_map",
-                            head(map, osdmap)
-                                    .put("pg_stats", groups(map.pgs()))
-                                    .put("pool_stats", pools(map, osdmap))
-                                    .put("osd_stats", osds(map))
-                                    .put("pool_statfs", List.of()));
+            Json all = head(map, osdmap)
+                    .put("pg_stats", groups(map.pgs()))
+                    .put("pool_stats", pools(map, osdmap))
+                    .put("osd_stats", osds(map))
+                    .put("pool_statfs", List.of());
+            return Json.object().put("pg_map", all);
         }
         Json json = Json.object();
         if (what.contains("summary") || what.contains("sum")) {

@@ -1,20 +1,21 @@
 package io.spirula.mon.status;
 
+import static io.spirula.mon.service.Refusals.orInvalid;
+
 import io.spirula.common.admin.CephRelease;
 import io.spirula.common.command.CommandCall;
 import io.spirula.common.command.Json;
 import io.spirula.common.command.Outcome;
-import io.spirula.common.command.Refusal;
 import io.spirula.common.env.Clock;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.maps.fs.MdsInfo;
 import io.spirula.common.maps.mon.MonMap;
 import io.spirula.common.message.mon.LogEntry;
-import io.spirula.common.types.Errno;
 import io.spirula.mon.cluster.ClusterUsage;
 import io.spirula.mon.cluster.FeatureMap;
 import io.spirula.mon.cluster.Services;
 import io.spirula.mon.health.HealthCommands;
+import io.spirula.mon.log.LogService;
 import io.spirula.mon.manager.ProgressCommands;
 import io.spirula.mon.mdsmap.FsMapJson;
 import io.spirula.mon.mdsmap.FsMapText;
@@ -62,13 +63,10 @@ public final class StatusCommands {
         health.register(commands);
         commands.on("log", this::log);
         commands.on("log last", this::logLast);
+        String fsid = services.monmap().map().fsid().toString();
         commands.on(
                 "fsid",
-                c -> Answers.of(
-                        c,
-                        () -> services.monmap().map().fsid() + "\n",
-                        () -> Json.object()
-                                .put("fsid", services.monmap().map().fsid().toString())));
+                c -> Answers.of(c, () -> fsid + "\n", () -> Json.object().put("fsid", fsid)));
         commands.on("version", StatusCommands::version);
         commands.on("status", c -> Answers.of(c, this::statusText, this::statusJson));
         commands.on("df", new DfCommand(services)::handle);
@@ -91,32 +89,24 @@ public final class StatusCommands {
 
     private Outcome logLast(CommandCall call) {
         int count = Math.clamp(call.integer("num", 20), 1, 10_000);
-        int level = switch (call.string("level", "info")) {
-            case "debug" -> LogEntry.Level.DEBUG.code();
-            case "sec" -> LogEntry.Level.SECURITY.code();
-            case "warn" -> LogEntry.Level.WARN.code();
-            case "error" -> LogEntry.Level.ERROR.code();
-            case "info" -> LogEntry.Level.INFO.code();
-            default ->
-                throw new Refusal(Errno.EINVAL, "Invalid severity '" + CommandCall.shown(call.string("level")) + "'");
-        };
-        List<LogEntry> entries = services.log().last(count, level, call.string("channel", "cluster"));
-        if (!call.format().equals("plain")) {
-            return Json.answer(
-                    call,
-                    Json.list(
-                            entries,
-                            e -> Json.object()
-                                    .put("name", e.name().toString())
-                                    .put("rank", e.rank().toString())
-                                    .put("addrs", MapPrinting.addrs(e.addrs()))
-                                    .put("stamp", Stamps.iso(e.stamp()))
-                                    .put("seq", e.sequence())
-                                    .put("channel", e.channel())
-                                    .put("priority", "[" + e.level() + "]")
-                                    .put("message", e.text())));
-        }
-        return Answers.lines(call, Json.list(entries, StatusCommands::line));
+        String severity = call.string("level", "info");
+        LogEntry.Level level =
+                orInvalid(LogService.level(severity), "Invalid severity '" + CommandCall.shown(severity) + "'");
+        List<LogEntry> entries = services.log().last(count, level.code(), call.string("channel", "cluster"));
+        return Answers.lines(
+                call, Json.list(entries, call.format().equals("plain") ? StatusCommands::line : StatusCommands::json));
+    }
+
+    private static Json json(LogEntry e) {
+        return Json.object()
+                .put("name", e.name().toString())
+                .put("rank", e.rank().toString())
+                .put("addrs", MapPrinting.addrs(e.addrs()))
+                .put("stamp", Stamps.iso(e.stamp()))
+                .put("seq", e.sequence())
+                .put("channel", e.channel())
+                .put("priority", "[" + e.level() + "]")
+                .put("message", e.text());
     }
 
     /** Formats an entry of the cluster log as Ceph does. */
@@ -140,9 +130,7 @@ public final class StatusCommands {
                         "monmap",
                         Json.object()
                                 .put("epoch", mons.epoch())
-                                .put(
-                                        "min_mon_release_name",
-                                        mons.minMonRelease().toString())
+                                .put("min_mon_release_name", mons.minMonRelease())
                                 .put("num_mons", mons.size()))
                 .put("osdmap", OsdQueries.statJson(services.osdmap().map(), usage.remapped()))
                 .put("pgmap", usage.json())

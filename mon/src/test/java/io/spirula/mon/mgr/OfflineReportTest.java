@@ -88,6 +88,7 @@ class OfflineReportTest {
 
         OfflineReport report = OfflineReport.without(osds, map, groups);
 
-        assertThat(ok ? report.ok() : report.becomeInactive()).containsExactly(PG);
+        assertThat(report.groups().get(ok ? OfflineReport.Finding.OK : OfflineReport.Finding.BAD_BECOME_INACTIVE))
+                .containsExactly(PG);
     }
 }
