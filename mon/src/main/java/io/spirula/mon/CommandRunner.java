@@ -11,6 +11,7 @@ import io.spirula.common.message.mon.LogEntry;
 import io.spirula.common.types.Errno;
 import io.spirula.mon.log.LogService;
 import io.spirula.mon.service.Proposals;
+import io.spirula.mon.session.MonOps;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -31,19 +32,17 @@ public final class CommandRunner {
 
     private final CommandTable table;
     private final Proposals proposals;
-    private final Audit audit;
+    private final LogService log;
+    private final BiConsumer<LogEntry.Level, String> manager;
     private final Map<String, ModuleHandler> delegated = new HashMap<>();
 
-    /**
-     * Creates the runner for the commands of a monitor and its manager.
-     *
-     * @param manager writes the manager's lines of the audit log
-     */
+    /** @param manager writes the manager's lines of the audit log */
     public CommandRunner(
             CommandTable table, Proposals proposals, LogService log, BiConsumer<LogEntry.Level, String> manager) {
         this.table = table;
         this.proposals = proposals;
-        audit = new Audit(log::audit, manager);
+        this.log = log;
+        this.manager = manager;
     }
 
     /** Registers a module's handler in place of the table's handler. The table still describes the command. */
@@ -88,11 +87,13 @@ public final class CommandRunner {
         CommandSpec spec = command.spec();
         Outcome refusal = permit.refusal(spec, call);
         if (refusal != null) {
-            audit.denied(spec, call);
+            audit(spec, call, ":  access denied");
             reply.accept(refusal);
             return;
         }
-        audit.dispatched(spec, call);
+        if (!MonOps.SECRET.contains(call.prefix())) {
+            audit(spec, call, ": dispatch");
+        }
         ModuleHandler module = delegated.get(spec.prefix());
         Runnable work = module != null && call.mismatch(spec) == null
                 ? () -> module.handle(call, arguments -> permit.allows(spec, arguments), reply)
@@ -154,8 +155,24 @@ public final class CommandRunner {
         Outcome answer = outcome;
         proposals.hurry();
         proposals.whenCommitted(() -> {
-            audit.finished(call);
+            String text = MonOps.SECRET.contains(call.prefix()) ? " " : " cmd='" + words(call) + "': finished";
+            log.audit(LogEntry.Level.INFO, call.sender() + text);
             reply.accept(answer);
         });
+    }
+
+    /**
+     * Writes a command and its sender to the audit log. Source: Monitor::handle_command,
+     * DaemonServer::log_access_denied.
+     */
+    private void audit(CommandSpec spec, CommandCall call, String what) {
+        LogEntry.Level level =
+                spec.isWrite() || spec.permission().indexOf('x') >= 0 ? LogEntry.Level.INFO : LogEntry.Level.DEBUG;
+        BiConsumer<LogEntry.Level, String> daemon = spec.isForManager() ? manager : log::audit;
+        daemon.accept(level, call.sender() + " cmd=" + words(call) + what);
+    }
+
+    private static String words(CommandCall call) {
+        return "[" + String.join(",", call.words()) + "]";
     }
 }

@@ -84,8 +84,6 @@ public final class AuthService extends PaxosService implements GlobalIds {
     }
 
     /**
-     * Creates the service of one monitor.
-     *
      * @param self the name of this monitor
      * @param initialKeyring the keyring that a new cluster starts with; the key {@code mon.} comes from it until one
      *     has been committed

@@ -4,6 +4,7 @@ import io.spirula.common.maps.OsdMap;
 import io.spirula.common.maps.pool.PgPool;
 import io.spirula.common.maps.pool.PoolFlag;
 import io.spirula.mon.mgr.PgMap;
+import io.spirula.mon.osdmap.Pools;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -104,10 +105,7 @@ public final class Autoscaler {
     }
 
     private int root(PgPool pool) {
-        var takes = map.crushMap().rule(pool.crushRule()) == null
-                ? List.<Integer>of()
-                : List.copyOf(map.crushMap().takes(pool.crushRule()));
-        return takes.isEmpty() ? 0 : takes.getFirst();
+        return Pools.roots(map, pool).stream().findFirst().orElse(0);
     }
 
     private void findSubtrees() {

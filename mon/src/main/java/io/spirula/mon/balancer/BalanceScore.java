@@ -6,6 +6,7 @@ import io.spirula.common.pg.ObjectStats;
 import io.spirula.common.pg.PgStats;
 import io.spirula.common.types.PgId;
 import io.spirula.mon.mgr.PgMap;
+import io.spirula.mon.osdmap.Pools;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -54,9 +55,7 @@ public final class BalanceScore {
 
     private static boolean takes(OsdMap map, long id, int root) {
         PgPool pool = map.pool(id);
-        return pool != null
-                && map.crushMap().rule(pool.crushRule()) != null
-                && map.crushMap().takes(pool.crushRule()).contains(root);
+        return pool != null && Pools.roots(map, pool).contains(root);
     }
 
     private static boolean hasGroups(PgMap pgMap, long pool) {

@@ -7,7 +7,7 @@ import io.spirula.common.pg.stats.OsdStat;
 import io.spirula.common.pg.stats.StoreStatfs;
 import io.spirula.crush.CrushMap;
 import io.spirula.mon.mgr.PgMap;
-import java.util.List;
+import io.spirula.mon.osdmap.Pools;
 import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -53,7 +53,7 @@ public record PoolSpace(long stored, long used, double percent, long available, 
         CrushMap crush = map.crushMap();
         Map<Integer, Double> weights = new TreeMap<>();
         double total = 0;
-        for (int root : takes(crush, pool.crushRule())) {
+        for (int root : Pools.roots(map, pool)) {
             for (int osd : crush.leaves(root)) {
                 Integer weight = crush.itemWeight(osd);
                 if (map.isIn(osd) && weight != null && weight > 0) {
@@ -75,9 +75,5 @@ public record PoolSpace(long stored, long used, double percent, long available, 
             min = min < 0 ? projected : Math.min(min, projected);
         }
         return min < 0 ? 0 : (long) (min / map.rawUsedRate(pool));
-    }
-
-    private static Iterable<Integer> takes(CrushMap crush, int rule) {
-        return crush.rule(rule) == null ? List.of() : crush.takes(rule);
     }
 }

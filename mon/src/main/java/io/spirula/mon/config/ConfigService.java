@@ -62,11 +62,7 @@ public final class ConfigService extends PaxosService {
     private String pendingDescription = "";
     private Bytes crushBytes = Bytes.EMPTY;
 
-    /**
-     * Creates the service.
-     *
-     * @param own the configurations of the daemons in this process, which the service updates
-     */
+    /** @param own the configurations of the daemons in this process, which the service updates */
     public ConfigService(
             KeyValueStore store,
             ConfigKeyService keys,

@@ -32,8 +32,6 @@ public final class OsdTree {
     private final boolean whole;
 
     /**
-     * Creates the tree of a map.
-     *
      * @param states the states that listed OSDs must have: up, down, in, out, destroyed
      * @param bucket the bucket whose contents are listed; empty for the whole hierarchy
      */

@@ -71,11 +71,7 @@ final class ResidentManager {
     private record RbdSupport(
             ImageClient client, TaskCommands tasks, SnapshotScheduler snapshots, ImageMetrics metrics) {}
 
-    /**
-     * Creates the manager of one monitor.
-     *
-     * @param config the monitor's configuration under the manager's name
-     */
+    /** @param config the monitor's configuration under the manager's name */
     ResidentManager(
             String monitor,
             MonDaemon.Env env,

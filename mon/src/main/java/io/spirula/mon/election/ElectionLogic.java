@@ -55,8 +55,6 @@ public final class ElectionLogic {
     private ElectionEvent.@Nullable Propose passedOver;
 
     /**
-     * Creates the election logic of one monitor.
-     *
      * @param epoch the persisted epoch, or 0 for a new monitor
      * @param timeout the time for which a candidate waits for all votes. Ceph: mon_election_timeout
      * @param lease the duration of a leader's leases

@@ -62,11 +62,7 @@ public final class ManagerRole implements Dispatcher {
     private Consumer<List<ImageLoad>> imageLoads = loads -> {};
     private boolean active;
 
-    /**
-     * Creates the manager of one monitor.
-     *
-     * @param own the commands for this particular process
-     */
+    /** @param own the commands for this particular process */
     public ManagerRole(Services services, CommandRunner commands, CommandTable own, Clock clock, Config config) {
         this.services = services;
         this.commands = commands;
@@ -241,21 +237,7 @@ public final class ManagerRole implements Dispatcher {
 
     private void run(
             Connection connection, AuthenticatedPeer peer, List<String> command, Bytes input, Consumer<Outcome> reply) {
-        MgrCaps caps = caps(connection, peer);
-        boolean mayAll = mayAll(peer, caps);
-        Permit permit = new Permit() {
-            @Override
-            public @Nullable Outcome refusal(CommandSpec spec, CommandCall call) {
-                return ManagerRole.refusal(spec, call, caps, mayAll);
-            }
-
-            @Override
-            public boolean allows(CommandSpec spec, Map<String, String> arguments) {
-                String module = ManagerModules.moduleOf(spec.prefix());
-                return mayAll || caps.allows("", module, "", arguments, spec.permission());
-            }
-        };
-        commands.run(command, input, permit, caller(connection, peer), reply);
+        commands.run(command, input, Access.of(connection, peer), caller(connection, peer), reply);
     }
 
     /**
@@ -263,7 +245,7 @@ public final class ManagerRole implements Dispatcher {
      * DaemonServer::handle_command, asok_command.
      */
     private void tell(Connection connection, AuthenticatedPeer peer, Command m, Consumer<Outcome> reply) {
-        if (!mayAll(peer, caps(connection, peer))) {
+        if (!Access.of(connection, peer).mayAll) {
             reply.accept(Outcome.refused(Errno.EACCES, ACCESS_DENIED));
             return;
         }
@@ -273,32 +255,40 @@ public final class ManagerRole implements Dispatcher {
         }
     }
 
-    private static MgrCaps caps(Connection connection, AuthenticatedPeer peer) {
-        return MgrCaps.of(AuthCaps.decode(peer.caps()), connection.socketAddr().ip());
-    }
-
-    private static boolean mayAll(AuthenticatedPeer peer, MgrCaps caps) {
-        return peer.name().type() == EntityType.MON || caps.allowsAll();
-    }
-
     private static CommandCall.Caller caller(Connection connection, AuthenticatedPeer peer) {
         return new CommandCall.Caller(peer.name(), connection.peerId(), connection.peerAddrs());
     }
 
-    /**
-     * Returns the error for a command that is not the manager's, or that the capabilities do not permit. Capabilities
-     * for the manager must not give access to the monitors. Ceph: DaemonServer::_allowed_command.
-     */
-    private static @Nullable Outcome refusal(CommandSpec spec, CommandCall call, MgrCaps caps, boolean mayAll) {
-        String module = ManagerModules.moduleOf(spec.prefix());
-        String service = module.isEmpty() ? spec.module() : "py";
-        // Commands of the monitors require no capabilities here, so that the error says that they are the monitors'.
-        String permission = spec.isForManager() ? spec.permission() : "";
-        if (!mayAll && !caps.allows(service, module, spec.prefix(), call.texts(), permission)) {
-            return Outcome.refused(Errno.EACCES, ACCESS_DENIED);
+    /** What the capabilities of a peer permit at the manager. */
+    private record Access(MgrCaps caps, boolean mayAll) implements Permit {
+        static Access of(Connection connection, AuthenticatedPeer peer) {
+            MgrCaps caps = MgrCaps.of(
+                    AuthCaps.decode(peer.caps()), connection.socketAddr().ip());
+            return new Access(caps, peer.name().type() == EntityType.MON || caps.allowsAll());
         }
-        return spec.isForManager()
-                ? null
-                : Outcome.refused(Errno.EINVAL, "No handler found for '" + spec.prefix() + "'");
+
+        @Override
+        public boolean allows(CommandSpec spec, Map<String, String> arguments) {
+            return mayAll || caps.allows("", ManagerModules.moduleOf(spec.prefix()), "", arguments, spec.permission());
+        }
+
+        /**
+         * Returns the error for a command that is not the manager's, or that the capabilities do not permit.
+         * Capabilities for the manager must not give access to the monitors. Ceph: DaemonServer::_allowed_command.
+         */
+        @Override
+        public @Nullable Outcome refusal(CommandSpec spec, CommandCall call) {
+            String module = ManagerModules.moduleOf(spec.prefix());
+            String service = module.isEmpty() ? spec.module() : "py";
+            // Commands of the monitors require no capabilities here, so that the error says that they are the
+            // monitors'.
+            String permission = spec.isForManager() ? spec.permission() : "";
+            if (!mayAll && !caps.allows(service, module, spec.prefix(), call.texts(), permission)) {
+                return Outcome.refused(Errno.EACCES, ACCESS_DENIED);
+            }
+            return spec.isForManager()
+                    ? null
+                    : Outcome.refused(Errno.EINVAL, "No handler found for '" + spec.prefix() + "'");
+        }
     }
 }

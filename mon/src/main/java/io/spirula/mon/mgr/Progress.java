@@ -115,11 +115,7 @@ public final class Progress {
 
     private Instant updated = Instant.EPOCH;
 
-    /**
-     * Creates the progress module.
-     *
-     * @param enabled whether the module's option {@code enabled} is set
-     */
+    /** @param enabled whether the module's option {@code enabled} is set */
     public Progress(Clock clock, RandomGenerator random, BooleanSupplier enabled) {
         this.clock = clock;
         this.random = random;

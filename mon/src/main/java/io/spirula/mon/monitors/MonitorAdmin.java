@@ -37,8 +37,6 @@ public final class MonitorAdmin {
     private final MonOps ops;
 
     /**
-     * Creates the commands.
-     *
      * @param cluster the monitors' commands, of which some are also available here
      * @param more performance counters of other packages
      */

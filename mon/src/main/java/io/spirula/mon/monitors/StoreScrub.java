@@ -25,11 +25,7 @@ public final class StoreScrub {
     private String nextKey = "";
     private boolean running;
 
-    /**
-     * Creates the command.
-     *
-     * @param keysAtOnce the number of keys to read in a turn of the reactor. Ceph: mon_scrub_max_keys
-     */
+    /** @param keysAtOnce the number of keys to read in a turn of the reactor. Ceph: mon_scrub_max_keys */
     public StoreScrub(KeyValueStore store, Executor reactor, BiConsumer<LogEntry.Level, String> log, int keysAtOnce) {
         this.store = store;
         this.reactor = reactor;

@@ -27,11 +27,7 @@ public final class MonmapService extends PaxosService {
     private @Nullable MonMap pending;
     private Runnable whenChanged = () -> {};
 
-    /**
-     * Creates the service.
-     *
-     * @param initial the map of a new cluster; ignored if the store has a map
-     */
+    /** @param initial the map of a new cluster; ignored if the store has a map */
     public MonmapService(KeyValueStore store, Clock clock, Sessions sessions, MonMap initial) {
         super(PREFIX, store);
         this.clock = clock;

@@ -34,11 +34,7 @@ final class OsdBoots {
      */
     private final Map<Integer, String> refused = new HashMap<>();
 
-    /**
-     * Creates the handler of one monitor.
-     *
-     * @param booted is called for each OSD that is about to be marked up
-     */
+    /** @param booted is called for each OSD that is about to be marked up */
     OsdBoots(
             OsdmapService osdmap, Proposals proposals, LogService log, Clock clock, Config config, IntConsumer booted) {
         this.osdmap = osdmap;

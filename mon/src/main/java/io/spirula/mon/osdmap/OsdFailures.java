@@ -5,6 +5,7 @@ import io.spirula.common.config.Config;
 import io.spirula.common.env.Clock;
 import io.spirula.common.maps.Osd;
 import io.spirula.common.maps.OsdMap;
+import io.spirula.common.maps.OsdMapIncremental;
 import io.spirula.common.maps.OsdState;
 import io.spirula.common.maps.OsdXInfo;
 import io.spirula.common.message.osd.OsdBeacon;
@@ -24,9 +25,9 @@ import io.spirula.mon.service.Proposals;
 import io.spirula.mon.session.Session;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.function.BiConsumer;
 
 /**
  * Marks OSDs down and out, as the classes of {@code mon.failure} decide. Ceph: OSDMonitor's prepare_failure,
@@ -101,10 +102,8 @@ final class OsdFailures {
             return;
         }
         CurrentTime now = CurrentTime.of(clock);
-        reports.add(
-                target,
-                reporter,
-                now.nanos() - Duration.ofSeconds(m.failedForSeconds()).toNanos());
+        Duration failedFor = Duration.ofSeconds(m.failedForSeconds());
+        reports.add(target, reporter, now.nanos() - failedFor.toNanos());
         FailureReports.Verdict verdict = reports.judge(map, target, now, settings);
         if (verdict != null) {
             failed(verdict, settings, map);
@@ -206,7 +205,9 @@ final class OsdFailures {
         for (DownOsds.Verdict v : down.due(osdmap.pendingMap(), now, settings)) {
             markOut(v);
         }
-        expireBlocklist(osdmap.pendingMap());
+        OsdMap map = osdmap.pendingMap();
+        expire(map.blocklist(), OsdMapIncremental.Builder::unblock);
+        expire(map.rangeBlocklist(), OsdMapIncremental.Builder::unblockRange);
     }
 
     private void markOut(DownOsds.Verdict v) {
@@ -222,21 +223,11 @@ final class OsdFailures {
         });
     }
 
-    private void expireBlocklist(OsdMap map) {
-        List<EntityAddr> expired = expired(map.blocklist());
-        List<EntityAddr> networks = expired(map.rangeBlocklist());
-        if (!expired.isEmpty() || !networks.isEmpty()) {
-            osdmap.change(inc -> {
-                expired.forEach(inc::unblock);
-                networks.forEach(inc::unblockRange);
-            });
-        }
-    }
-
-    private List<EntityAddr> expired(Map<EntityAddr, Instant> blocked) {
-        return blocked.entrySet().stream()
-                .filter(e -> e.getValue().isBefore(clock.now()))
-                .map(Map.Entry::getKey)
-                .toList();
+    private void expire(Map<EntityAddr, Instant> blocked, BiConsumer<OsdMapIncremental.Builder, EntityAddr> unblock) {
+        blocked.forEach((addr, until) -> {
+            if (until.isBefore(clock.now())) {
+                osdmap.change(inc -> unblock.accept(inc, addr));
+            }
+        });
     }
 }

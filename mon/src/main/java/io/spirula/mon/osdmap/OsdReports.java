@@ -5,6 +5,8 @@ import io.spirula.common.env.Clock;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.maps.OsdState;
 import io.spirula.common.maps.UpActing;
+import io.spirula.common.maps.pool.PgMergeMeta;
+import io.spirula.common.maps.pool.PgPool;
 import io.spirula.common.message.Message;
 import io.spirula.common.message.osd.OsdAlive;
 import io.spirula.common.message.osd.OsdBeacon;
@@ -33,12 +35,10 @@ public final class OsdReports {
     private final Proposals proposals;
     private final OsdBoots boots;
     private final OsdFailures failures;
-    private final PgMerges merges;
 
     public OsdReports(OsdmapService osdmap, Proposals proposals, LogService log, Clock clock, Config config) {
         this.osdmap = osdmap;
         this.proposals = proposals;
-        merges = new PgMerges(osdmap);
         failures = new OsdFailures(osdmap, proposals, log, clock, config);
         boots = new OsdBoots(osdmap, proposals, log, clock, config, failures::booted);
     }
@@ -87,7 +87,7 @@ public final class OsdReports {
                     osdmap.created(m.pg());
                     osdmap.tick();
                 };
-            case OsdPgReadyToMerge m -> () -> merges.ready(m);
+            case OsdPgReadyToMerge m -> () -> merge(m);
             default -> null;
         };
     }
@@ -156,5 +156,33 @@ public final class OsdReports {
             osdmap.change(inc -> inc.xorState(osd, flipped));
         }
         osdmap.sendNewerMaps(session, m.epoch());
+    }
+
+    /**
+     * Decreases a pool's pg_num by one if the primary reports that both placement groups are ready to merge. Cancels
+     * the merge if they cannot get ready. Ceph: OSDMonitor::prepare_pg_ready_to_merge.
+     */
+    private void merge(OsdPgReadyToMerge m) {
+        long id = m.pg().pool();
+        PgPool pool = osdmap.pendingMap().pool(id);
+        if (pool == null || pool.pgNum() != m.pg().seed() + 1 || pool.pgNumPending() > m.pg().seed()) {
+            return;
+        }
+        int epoch = osdmap.map().epoch() + 1;
+        PgPool.Builder b = pool.toBuilder().lastForceOpResendPrenautilus(epoch);
+        if (m.ready()) {
+            b.pgNum(pool.pgNum() - 1)
+                    .lastPgMergeMeta(new PgMergeMeta(
+                            m.pg(),
+                            epoch,
+                            m.lastEpochStarted(),
+                            m.lastEpochClean(),
+                            m.sourceVersion(),
+                            m.targetVersion()))
+                    .lastChange(epoch);
+        } else {
+            b.pgNumPending(pool.pgNum());
+        }
+        osdmap.change(inc -> inc.putPool(id, b.build()));
     }
 }

@@ -85,11 +85,7 @@ public final class OsdmapService extends PaxosService {
     private LongSupplier epochsKept = () -> 500;
     private final List<Consumer<OsdMap>> listeners = new ArrayList<>();
 
-    /**
-     * Creates the service.
-     *
-     * @param firstIncrement returns the incremental that creates a new cluster's first map
-     */
+    /** @param firstIncrement returns the incremental that creates a new cluster's first map */
     public OsdmapService(
             KeyValueStore store,
             Clock clock,

@@ -5,6 +5,8 @@ import static io.spirula.mon.service.Refusals.orMissing;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.maps.pool.PgPool;
 import io.spirula.common.types.PgId;
+import io.spirula.crush.CrushMap;
+import java.util.List;
 
 /** Finds pools and their placement groups in an OSD map. */
 public final class Pools {
@@ -24,5 +26,11 @@ public final class Pools {
     public static boolean contain(OsdMap map, PgId pg) {
         PgPool pool = map.pool(pg.pool());
         return pool != null && Integer.compareUnsigned(pg.seed(), pool.pgNum()) < 0;
+    }
+
+    /** Returns the CRUSH items at which a pool's rule begins. There are none if the rule does not exist. */
+    public static List<Integer> roots(OsdMap map, PgPool pool) {
+        CrushMap crush = map.crushMap();
+        return crush.rule(pool.crushRule()) == null ? List.of() : List.copyOf(crush.takes(pool.crushRule()));
     }
 }

@@ -53,11 +53,7 @@ public final class PoolRequests {
     private final AuthService auth;
     private final BiConsumer<CommandCall, Consumer<Outcome>> commands;
 
-    /**
-     * Creates the handler.
-     *
-     * @param commands runs a command for a client whose capabilities have been checked
-     */
+    /** @param commands runs a command for a client whose capabilities have been checked */
     public PoolRequests(Services services, Clock clock, BiConsumer<CommandCall, Consumer<Outcome>> commands) {
         osdmap = services.osdmap();
         mdsmap = services.mdsmap();
@@ -141,13 +137,10 @@ public final class PoolRequests {
             case PoolOp.CREATE -> runCommand(session, m, "osd pool create", Map.of("pool", m.name()));
             case PoolOp.DELETE -> {
                 String name = osdmap.map().poolName(m.pool());
-                runCommand(
-                        session,
-                        m,
-                        "osd pool rm",
-                        name == null
-                                ? Map.of("pool", "")
-                                : Map.of("pool", name, "pool2", name, "yes_i_really_really_mean_it", true));
+                Map<String, Object> arguments = name == null
+                        ? Map.of("pool", "")
+                        : Map.of("pool", name, "pool2", name, "yes_i_really_really_mean_it", true);
+                runCommand(session, m, "osd pool rm", arguments);
             }
             default -> {
                 if (!proposals.whenWriteable(() -> snapshot(session, m))) {

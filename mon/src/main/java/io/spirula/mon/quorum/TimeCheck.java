@@ -41,11 +41,7 @@ public final class TimeCheck {
     private long round;
     private final Alarm timer;
 
-    /**
-     * Creates the time check of one monitor.
-     *
-     * @param allowedSeconds returns the tolerated skew. Ceph: mon_clock_drift_allowed
-     */
+    /** @param allowedSeconds returns the tolerated skew. Ceph: mon_clock_drift_allowed */
     public TimeCheck(Reactor reactor, BiConsumer<Integer, TimeCheck2> send, DoubleSupplier allowedSeconds) {
         this.reactor = reactor;
         timer = new Alarm(reactor);

@@ -33,7 +33,6 @@ public final class TaskCommands {
     private final RandomGenerator random;
     private @Nullable TaskQueue queue;
 
-    /** Creates the commands for a manager with a configuration. */
     public TaskCommands(ImageClient client, Services services, Config config, Reactor reactor, RandomGenerator random) {
         this.client = client;
         this.services = services;

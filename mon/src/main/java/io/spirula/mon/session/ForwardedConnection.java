@@ -23,11 +23,7 @@ public final class ForwardedConnection implements Connection {
     private final Consumer<@Nullable Message> answer;
     private boolean answered;
 
-    /**
-     * Creates the connection for one request.
-     *
-     * @param answer receives each reply, or null if there will be none
-     */
+    /** @param answer receives each reply, or null if there will be none */
     public ForwardedConnection(
             AuthenticatedPeer peer,
             EntityId peerId,
