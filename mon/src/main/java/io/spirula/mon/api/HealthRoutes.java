@@ -12,7 +12,6 @@ import io.spirula.common.maps.OsdMap;
 import io.spirula.common.maps.OsdMapFlag;
 import io.spirula.common.maps.fs.FsMap;
 import io.spirula.common.maps.mgr.MgrMap;
-import io.spirula.common.pg.ObjectStats;
 import io.spirula.common.pg.ObjectStats.Counter;
 import io.spirula.common.pg.PgState;
 import io.spirula.common.pg.stats.StoreStatfs;
@@ -225,13 +224,12 @@ record HealthRoutes(MonitorAccess monitor, Services services, Hosts hosts, Histo
 
     private Json rates() {
         PgMap.Delta delta = services.pgMap().delta(null);
-        ObjectStats s = delta.stats();
         return Json.object()
-                .put("read_bytes_sec", delta.rate(s.get(Counter.READ_KIB) << 10))
-                .put("read_op_per_sec", delta.rate(s.get(Counter.READS)))
-                .put("write_bytes_sec", delta.rate(s.get(Counter.WRITE_KIB) << 10))
-                .put("write_op_per_sec", delta.rate(s.get(Counter.WRITES)))
-                .put("recovering_bytes_per_sec", delta.rate(s.get(Counter.BYTES_RECOVERED)));
+                .put("read_bytes_sec", delta.rate(Counter.READ_KIB))
+                .put("read_op_per_sec", delta.rate(Counter.READS))
+                .put("write_bytes_sec", delta.rate(Counter.WRITE_KIB))
+                .put("write_op_per_sec", delta.rate(Counter.WRITES))
+                .put("recovering_bytes_per_sec", delta.rate(Counter.BYTES_RECOVERED));
     }
 
     private Object logs() {

@@ -2,7 +2,6 @@ package io.spirula.mon.api;
 
 import io.spirula.common.command.Json;
 import io.spirula.common.maps.OsdMap;
-import io.spirula.common.pg.ObjectStats;
 import io.spirula.common.pg.ObjectStats.Counter;
 import io.spirula.common.pg.stats.StoreStatfs;
 import io.spirula.mon.mgr.PgMap;
@@ -48,7 +47,6 @@ final class History {
             return;
         }
         PgMap.Delta delta = pgMap.delta(null);
-        ObjectStats s = delta.stats();
         StoreStatfs space = pgMap.space(map);
         IntSummaryStatistics latencies = pgMap.osds().entrySet().stream()
                 .filter(e -> map.isUp(e.getKey()))
@@ -58,11 +56,11 @@ final class History {
                 now,
                 space.usedRaw(),
                 space.total(),
-                delta.rate(s.get(Counter.READ_KIB) << 10),
-                delta.rate(s.get(Counter.WRITE_KIB) << 10),
-                delta.rate(s.get(Counter.READS)),
-                delta.rate(s.get(Counter.WRITES)),
-                delta.rate(s.get(Counter.BYTES_RECOVERED)),
+                delta.rate(Counter.READ_KIB),
+                delta.rate(Counter.WRITE_KIB),
+                delta.rate(Counter.READS),
+                delta.rate(Counter.WRITES),
+                delta.rate(Counter.BYTES_RECOVERED),
                 latencies.getAverage(),
                 Math.max(0, latencies.getMax())));
         while (samples.size() > MAX_SAMPLES || samples.getFirst().at.plus(KEPT).isBefore(now)) {

@@ -82,9 +82,9 @@ public record ClusterUsage(Services services) {
 
     public static void recoveryRates(Json json, PgMap.Delta d) {
         ObjectStats s = d.stats();
-        json.put("recovering_objects_per_sec", d.rate(s.get(Counter.OBJECTS_RECOVERED)))
-                .put("recovering_bytes_per_sec", d.rate(s.get(Counter.BYTES_RECOVERED)))
-                .put("recovering_keys_per_sec", d.rate(s.get(Counter.KEYS_RECOVERED)))
+        json.put("recovering_objects_per_sec", d.rate(Counter.OBJECTS_RECOVERED))
+                .put("recovering_bytes_per_sec", d.rate(Counter.BYTES_RECOVERED))
+                .put("recovering_keys_per_sec", d.rate(Counter.KEYS_RECOVERED))
                 .put("num_objects_recovered", s.get(Counter.OBJECTS_RECOVERED))
                 .put("num_bytes_recovered", s.get(Counter.BYTES_RECOVERED))
                 .put("num_keys_recovered", s.get(Counter.KEYS_RECOVERED));
@@ -93,10 +93,10 @@ public record ClusterUsage(Services services) {
     public static void clientRates(Json json, PgMap.Delta d) {
         ObjectStats s = d.stats();
         if (s.get(Counter.READS) > 0 || s.get(Counter.WRITES) > 0) {
-            json.put("read_bytes_sec", d.rate(s.get(Counter.READ_KIB) << 10))
-                    .put("write_bytes_sec", d.rate(s.get(Counter.WRITE_KIB) << 10))
-                    .put("read_op_per_sec", d.rate(s.get(Counter.READS)))
-                    .put("write_op_per_sec", d.rate(s.get(Counter.WRITES)));
+            json.put("read_bytes_sec", d.rate(Counter.READ_KIB))
+                    .put("write_bytes_sec", d.rate(Counter.WRITE_KIB))
+                    .put("read_op_per_sec", d.rate(Counter.READS))
+                    .put("write_op_per_sec", d.rate(Counter.WRITES));
         }
     }
 
@@ -132,13 +132,13 @@ public record ClusterUsage(Services services) {
             return "";
         }
         if (reads > 0) {
-            parts.add(Numbers.bytes(d.rate(s.get(Counter.READ_KIB) << 10)) + "/s rd");
+            parts.add(Numbers.bytes(d.rate(Counter.READ_KIB)) + "/s rd");
         }
         if (writes > 0) {
-            parts.add(Numbers.bytes(d.rate(s.get(Counter.WRITE_KIB) << 10)) + "/s wr");
+            parts.add(Numbers.bytes(d.rate(Counter.WRITE_KIB)) + "/s wr");
         }
-        parts.add(Numbers.count(d.rate(reads)) + " op/s rd");
-        parts.add(Numbers.count(d.rate(writes)) + " op/s wr");
+        parts.add(Numbers.count(d.rate(Counter.READS)) + " op/s rd");
+        parts.add(Numbers.count(d.rate(Counter.WRITES)) + " op/s wr");
         return String.join(", ", parts);
     }
 
@@ -147,11 +147,11 @@ public record ClusterUsage(Services services) {
         if (s.get(Counter.OBJECTS_RECOVERED) <= 0 && s.get(Counter.BYTES_RECOVERED) <= 0) {
             return "";
         }
-        String text = Numbers.bytes(d.rate(s.get(Counter.BYTES_RECOVERED))) + "/s";
+        String text = Numbers.bytes(d.rate(Counter.BYTES_RECOVERED)) + "/s";
         if (s.get(Counter.KEYS_RECOVERED) > 0) {
-            text += ", " + Numbers.count(d.rate(s.get(Counter.KEYS_RECOVERED))) + " keys/s";
+            text += ", " + Numbers.count(d.rate(Counter.KEYS_RECOVERED)) + " keys/s";
         }
-        return text + ", " + Numbers.count(d.rate(s.get(Counter.OBJECTS_RECOVERED))) + " objects/s";
+        return text + ", " + Numbers.count(d.rate(Counter.OBJECTS_RECOVERED)) + " objects/s";
     }
 
     /** Returns the sections data and io of {@code ceph -s}. The section io is omitted if there is no activity. */

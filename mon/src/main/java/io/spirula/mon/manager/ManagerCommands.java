@@ -55,11 +55,10 @@ public record ManagerCommands(Services services) {
         long width = call.integer("width", 80);
         invalidIf(width < 0 || width > 10_000, "no terminal is " + width + " columns wide");
         PgMap.Delta now = services.pgMap().delta(null);
-        ObjectStats s = now.stats();
-        long read = now.rate(s.get(ObjectStats.Counter.READ_KIB) << 10);
-        long written = now.rate(s.get(ObjectStats.Counter.WRITE_KIB) << 10);
-        long reads = now.rate(s.get(ObjectStats.Counter.READS));
-        long writes = now.rate(s.get(ObjectStats.Counter.WRITES));
+        long read = now.rate(ObjectStats.Counter.READ_KIB);
+        long written = now.rate(ObjectStats.Counter.WRITE_KIB);
+        long reads = now.rate(ObjectStats.Counter.READS);
+        long writes = now.rate(ObjectStats.Counter.WRITES);
         List<String> headings = List.of("Read", "Write", "Total", "Read IOPS", "Write IOPS", "Total IOPS");
         List<String> values = List.of(
                 Numbers.bytes(read) + "/s",

@@ -25,11 +25,10 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /** The latest statistics of all placement groups and OSDs, with sums by pool. Ceph: PGMap. */
-public final class PgMap {
+public final class PgMap extends PgSums {
     /** The period for the computation of rates. Ceph: mon_delta_reset_interval, 10 s. */
     private static final Duration RATE_WINDOW = Duration.ofSeconds(10);
 
@@ -41,7 +40,6 @@ public final class PgMap {
     private final TreeMap<Integer, Integer> epochs = new TreeMap<>();
     private long version;
     private Instant stamp = Instant.EPOCH;
-    private final PgSums sums = new PgSums();
     private OsdMap followed = OsdMap.empty(Uuid.ZERO);
 
     /** The sums of all statistics at one point in time, from which rates are computed. */
@@ -51,7 +49,7 @@ public final class PgMap {
 
     /** Removes the statistics of all placement groups and OSDs. */
     public void clear() {
-        pgs.forEach(sums::remove);
+        pgs.forEach(this::remove);
         pgs.clear();
         followed = OsdMap.empty(Uuid.ZERO);
         osds.clear();
@@ -90,9 +88,9 @@ public final class PgMap {
     private void put(PgId pg, PgStats stats) {
         PgStats before = pgs.put(pg, stats);
         if (before != null) {
-            sums.remove(pg, before);
+            remove(pg, before);
         }
-        sums.add(pg, stats);
+        add(pg, stats);
     }
 
     private static boolean isNewer(PgStats stats, PgStats known) {
@@ -125,7 +123,7 @@ public final class PgMap {
         pgs.entrySet().removeIf(e -> {
             boolean isGone = !Pools.contain(map, e.getKey());
             if (isGone) {
-                sums.remove(e.getKey(), e.getValue());
+                remove(e.getKey(), e.getValue());
             }
             return isGone;
         });
@@ -196,7 +194,7 @@ public final class PgMap {
      * OSDMonitor::get_min_last_epoch_clean.
      */
     public long minLastEpochClean() {
-        int oldest = sums.minLastEpochClean(followed.epoch());
+        int oldest = minLastEpochClean(followed.epoch());
         for (int epoch : epochs.values()) {
             oldest = Integer.compareUnsigned(epoch, oldest) < 0 ? epoch : oldest;
         }
@@ -229,11 +227,6 @@ public final class PgMap {
         return stamp;
     }
 
-    /** Returns the statistics of the placement groups, summed by pool. Pools without placement groups are missing. */
-    public Map<Long, ObjectStats> byPool() {
-        return sums.byPool();
-    }
-
     /**
      * Returns the removed snapshots of a pool whose data all its placement groups have deleted. None if the state of a
      * group is unknown or it is not active. Ceph: PGMap::calc_purged_snaps.
@@ -248,19 +241,6 @@ public final class PgMap {
             common = common == null ? stats.purgedSnaps() : common.intersect(stats.purgedSnaps());
         }
         return common == null ? IntervalSet.EMPTY : common;
-    }
-
-    public ObjectStats pool(long id) {
-        return sums.pool(id);
-    }
-
-    public ObjectStats total() {
-        return sums.total();
-    }
-
-    /** Returns the number of replicas of placement groups that the up sets contain. */
-    public long upCopies() {
-        return sums.upCopies();
     }
 
     /** Returns the total space of the OSDs that are in. */
@@ -286,37 +266,12 @@ public final class PgMap {
         return sum;
     }
 
-    /** Returns for each OSD the number of placement groups with it in their acting set. */
-    public Map<Integer, Integer> pgsByOsd() {
-        return sums.byOsd();
-    }
-
-    /** Returns the number of placement groups whose state satisfies a condition. */
-    public int count(LongPredicate ofState) {
-        int count = 0;
-        for (Map.Entry<Long, Integer> e : sums.byState().entrySet()) {
-            count += ofState.test(e.getKey()) ? e.getValue() : 0;
-        }
-        return count;
-    }
-
-    /** Returns a copy of the number of placement groups by pool and state. */
-    public SortedMap<Long, SortedMap<Long, Integer>> statesByPool() {
-        return sums.statesByPool();
-    }
-
-    /** Returns the number of placement groups in each state, in descending order. */
-    public Map<String, Integer> states() {
-        Map<String, Integer> named = new java.util.LinkedHashMap<>();
-        sums.byState().entrySet().stream()
-                .sorted((a, b) -> Integer.compare(b.getValue(), a.getValue()))
-                .forEach(e -> named.put(PgState.names(e.getKey()), e.getValue()));
-        return named;
-    }
-
     /** The clients' operations in the last seconds, and the length of that period. Both are zero if unknown. */
     public record Delta(ObjectStats stats, double seconds) {
-        public long rate(long count) {
+        /** Returns a counter's increase per second. The counters of KiB give bytes. */
+        public long rate(ObjectStats.Counter counter) {
+            boolean inKib = counter == ObjectStats.Counter.READ_KIB || counter == ObjectStats.Counter.WRITE_KIB;
+            long count = stats.get(counter) << (inKib ? 10 : 0);
             return seconds <= 0 || count <= 0 ? 0 : Math.round(count / seconds);
         }
     }

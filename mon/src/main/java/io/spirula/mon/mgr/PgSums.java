@@ -1,18 +1,21 @@
 package io.spirula.mon.mgr;
 
 import io.spirula.common.pg.ObjectStats;
+import io.spirula.common.pg.PgState;
 import io.spirula.common.pg.PgStats;
 import io.spirula.common.types.PgId;
 import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.LongPredicate;
 
 /**
  * Sums over all placement groups, which are updated whenever the statistics of one change. Adding up a hundred thousand
- * placement groups for each request would take too long.
+ * placement groups for each request would take too long. Ceph: PGMapDigest.
  */
-final class PgSums {
+public abstract sealed class PgSums permits PgMap {
     private final TreeMap<Long, ObjectStats> byPool = new TreeMap<>();
     private final TreeMap<Long, TreeMap<Long, Integer>> statesByPool = new TreeMap<>();
     private final TreeMap<Long, Integer> byState = new TreeMap<>();
@@ -24,63 +27,61 @@ final class PgSums {
     void add(PgId pg, PgStats stats) {
         total = total.plus(stats.stats());
         byPool.merge(pg.pool(), stats.stats(), ObjectStats::plus);
-        count(pg, stats, 1);
+        adjust(pg, stats, 1);
     }
 
     void remove(PgId pg, PgStats stats) {
         total = total.minus(stats.stats());
         byPool.computeIfPresent(pg.pool(), (pool, sum) -> sum.minus(stats.stats()));
-        count(pg, stats, -1);
+        adjust(pg, stats, -1);
         if (!statesByPool.containsKey(pg.pool())) {
             byPool.remove(pg.pool());
         }
     }
 
-    private void count(PgId pg, PgStats stats, int by) {
+    private void adjust(PgId pg, PgStats stats, int by) {
         TreeMap<Long, Integer> states = statesByPool.computeIfAbsent(pg.pool(), pool -> new TreeMap<>());
-        count(states, stats.state(), by);
+        adjust(states, stats.state(), by);
         if (states.isEmpty()) {
             statesByPool.remove(pg.pool());
         }
-        count(byState, stats.state(), by);
-        count(byLastEpochClean, stats.knownCleanIn(), by);
-        stats.mapping().acting().forEach(osd -> count(byOsd, osd, by));
+        adjust(byState, stats.state(), by);
+        adjust(byLastEpochClean, stats.knownCleanIn(), by);
+        stats.mapping().acting().forEach(osd -> adjust(byOsd, osd, by));
         upCopies += (long) by * stats.mapping().up().size();
     }
 
-    private static <K> void count(Map<K, Integer> counts, K key, int by) {
+    private static <K> void adjust(Map<K, Integer> counts, K key, int by) {
         counts.merge(key, by, (was, more) -> was + more == 0 ? null : was + more);
     }
 
-    SortedMap<Long, ObjectStats> byPool() {
+    /** Returns the statistics of the placement groups, summed by pool. Pools without placement groups are missing. */
+    public SortedMap<Long, ObjectStats> byPool() {
         return Collections.unmodifiableSortedMap(new TreeMap<>(byPool));
     }
 
-    ObjectStats pool(long id) {
+    public ObjectStats pool(long id) {
         return byPool.getOrDefault(id, ObjectStats.ZERO);
     }
 
-    ObjectStats total() {
+    public ObjectStats total() {
         return total;
     }
 
-    SortedMap<Long, Integer> byState() {
-        return Collections.unmodifiableSortedMap(byState);
-    }
-
     /** Returns a copy of the number of placement groups by pool and state. */
-    SortedMap<Long, SortedMap<Long, Integer>> statesByPool() {
+    public SortedMap<Long, SortedMap<Long, Integer>> statesByPool() {
         TreeMap<Long, SortedMap<Long, Integer>> copy = new TreeMap<>();
         statesByPool.forEach((pool, states) -> copy.put(pool, new TreeMap<>(states)));
         return copy;
     }
 
     /** Returns for each OSD the number of placement groups with it in their acting set. */
-    SortedMap<Integer, Integer> byOsd() {
+    public SortedMap<Integer, Integer> pgsByOsd() {
         return Collections.unmodifiableSortedMap(byOsd);
     }
 
-    long upCopies() {
+    /** Returns the number of replicas of placement groups that the up sets contain. */
+    public long upCopies() {
         return upCopies;
     }
 
@@ -90,5 +91,23 @@ final class PgSums {
      */
     int minLastEpochClean(int none) {
         return byLastEpochClean.isEmpty() ? none : byLastEpochClean.firstKey();
+    }
+
+    /** Returns the number of placement groups whose state satisfies a condition. */
+    public int count(LongPredicate ofState) {
+        int count = 0;
+        for (Map.Entry<Long, Integer> e : byState.entrySet()) {
+            count += ofState.test(e.getKey()) ? e.getValue() : 0;
+        }
+        return count;
+    }
+
+    /** Returns the number of placement groups in each state, in descending order. */
+    public Map<String, Integer> states() {
+        Map<String, Integer> named = new LinkedHashMap<>();
+        byState.entrySet().stream()
+                .sorted((a, b) -> Integer.compare(b.getValue(), a.getValue()))
+                .forEach(e -> named.put(PgState.names(e.getKey()), e.getValue()));
+        return named;
     }
 }

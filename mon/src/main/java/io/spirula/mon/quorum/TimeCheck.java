@@ -51,7 +51,6 @@ public final class TimeCheck {
 
     /** The results of the measurement. The number of a round is odd while it is running. */
     public record Status(
-            long epoch,
             long round,
             double allowedSeconds,
             SortedMap<Integer, Double> skews,
@@ -59,7 +58,6 @@ public final class TimeCheck {
 
     public Status status() {
         return new Status(
-                epoch,
                 round,
                 allowedSeconds.getAsDouble(),
                 Collections.unmodifiableSortedMap(new TreeMap<>(skews)),
