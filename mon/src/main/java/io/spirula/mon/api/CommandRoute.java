@@ -26,7 +26,7 @@ record CommandRoute(MonitorAccess monitor) {
                 .post("/api/command", "Runs a command, and returns what `ceph -f json` prints for it", this::run)
                 .required("prefix", Parameter.Type.STRING, "the command's words, such as osd df")
                 .optional(INPUT, Parameter.Type.STRING, "the contents of the file for `ceph -i`")
-                .optional(Arguments.OTHERS, Parameter.Type.STRING, "the command's arguments");
+                .optional(Parameter.OTHERS, Parameter.Type.STRING, "the command's arguments");
     }
 
     private Object run(ApiCall call) {

@@ -48,7 +48,7 @@ record FrontEndRoutes(MonitorAccess monitor, PoolRoutes pools) {
         options.get(
                 "/api/mgr/module/{name}", "Returns the options of a module of the manager", this::moduleOptions, name);
         routes.post("/ui-api/logging/js-error", "Takes an error of the front end, which is not kept", c -> null)
-                .optional(Arguments.OTHERS, Parameter.Type.STRING, "the error");
+                .optional(Parameter.OTHERS, Parameter.Type.STRING, "the error");
         forUsers.get("/api/feature_toggles", "Lists the optional parts of Ceph's dashboard", c -> features);
         forUsers.get("/ui-api/standard_settings", "Returns the rules for passwords", c -> passwords);
         forUsers.get("/ui-api/orchestrator/status", "Returns the state of the orchestrator", c -> noOrchestrator);

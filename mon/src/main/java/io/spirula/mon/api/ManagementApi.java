@@ -97,7 +97,7 @@ record ManagementApi(List<Route> routes, Accounts accounts, MonitorAccess monito
             String action = route.isChange() ? "change " : "read ";
             throw new ApiError(403, "forbidden", account.username() + " may not " + action + scope);
         }
-        Map<String, JsonNode> arguments = Arguments.of(route, path, query(request.query()), body(request, route));
+        Map<String, JsonNode> arguments = route.arguments(path, query(request.query()), body(request, route));
         Object value = route.answer().to(new ApiCall(arguments, account, token, request.client()));
         if (value instanceof PageResponse response) {
             return response.with("Cache-Control", "no-store");

@@ -43,7 +43,7 @@ final class OpenApi {
         boolean inBody = false;
         boolean open = false;
         for (Parameter p : route.parameters()) {
-            if (p.name().equals(Arguments.OTHERS)) {
+            if (p.name().equals(Parameter.OTHERS)) {
                 open = true;
             } else if (route.isInPath(p) || !route.hasBody()) {
                 outside.add(Json.object()

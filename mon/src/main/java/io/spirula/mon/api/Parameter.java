@@ -8,6 +8,9 @@ import java.util.Locale;
 
 /** A parameter of a route, in the path, the query or the body. */
 record Parameter(String name, Type type, boolean required, String description) {
+    /** The name of a parameter that stands for any further members of the body. */
+    static final String OTHERS = "*";
+
     /** The type of a parameter, with its name in JSON Schema. */
     enum Type {
         STRING,

@@ -76,11 +76,11 @@ record PoolRoutes(MonitorAccess monitor, PgMap pgMap) {
                 .optional("erasure_code_profile", STRING, "the profile of an erasure-coded pool")
                 .optional("rule_name", STRING, "the CRUSH rule")
                 .optional("application_metadata", Parameter.Type.ARRAY, "applications, such as rbd")
-                .optional(Arguments.OTHERS, STRING, "settings as for `ceph osd pool set`");
+                .optional(Parameter.OTHERS, STRING, "settings as for `ceph osd pool set`");
         pool.get("/api/pool/{pool_name}", "Returns one pool", c -> find(c.text("pool_name"), c), POOL, ATTRS, STATS);
         pool.put("/api/pool/{pool_name}", "Changes settings of a pool, or its name", this::edit, POOL)
                 .optional("pool", STRING, "the new name")
-                .optional(Arguments.OTHERS, STRING, "settings as for `ceph osd pool set`");
+                .optional(Parameter.OTHERS, STRING, "settings as for `ceph osd pool set`");
         pool.delete("/api/pool/{pool_name}", "Deletes a pool with its data", this::delete, POOL);
         pool.get(
                 "/api/pool/{pool_name}/configuration",
@@ -115,7 +115,7 @@ record PoolRoutes(MonitorAccess monitor, PgMap pgMap) {
         pool.get("/api/erasure_code_profile", "Lists the erasure code profiles", c -> allProfiles());
         pool.get("/api/erasure_code_profile/{name}", "Returns one erasure code profile", this::profile, NAME);
         pool.post("/api/erasure_code_profile", "Creates an erasure code profile", this::createProfile, NAME)
-                .optional(Arguments.OTHERS, STRING, "the profile's settings, such as k and m");
+                .optional(Parameter.OTHERS, STRING, "the profile's settings, such as k and m");
         pool.delete(
                 "/api/erasure_code_profile/{name}",
                 "Deletes an erasure code profile",

@@ -1,9 +1,14 @@
 package io.spirula.mon.api;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.spirula.mon.api.account.Role;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -85,5 +90,35 @@ record Route(String method, String path, String summary, Access access, List<Par
             }
         }
         return values;
+    }
+
+    /** Returns a request's arguments by name. Throws ApiError if one is missing, unknown or of another type. */
+    Map<String, JsonNode> arguments(Map<String, String> segments, Map<String, String> query, ObjectNode body) {
+        Map<String, JsonNode> arguments = new HashMap<>();
+        Set<String> unknown = new TreeSet<>();
+        body.fieldNames().forEachRemaining(unknown::add);
+        unknown.addAll(query.keySet());
+        for (Parameter parameter : parameters) {
+            String name = parameter.name();
+            String text = segments.containsKey(name) ? segments.get(name) : query.get(name);
+            JsonNode value = body.get(name);
+            if (name.equals(Parameter.OTHERS)) {
+                body.properties().forEach(e -> arguments.putIfAbsent(e.getKey(), e.getValue()));
+                unknown.removeAll(arguments.keySet());
+            } else if (text != null) {
+                arguments.put(name, parameter.parsed(text));
+            } else if (value != null && !value.isNull()) {
+                arguments.put(name, parameter.checked(value));
+            } else if (parameter.required()) {
+                throw ApiError.badRequest("'" + name + "' is missing: " + parameter.description());
+            }
+            unknown.remove(name);
+        }
+        if (!unknown.isEmpty()) {
+            String known = parameters.stream().map(Parameter::name).collect(Collectors.joining(", "));
+            throw ApiError.badRequest("unknown: " + String.join(", ", unknown)
+                    + (known.isEmpty() ? "; there are no parameters" : "; there are " + known));
+        }
+        return arguments;
     }
 }

@@ -280,7 +280,7 @@ public final class MonDaemon {
         osdmap.listen(map -> configService.placesChanged());
         osdmap.listen(map -> services.progress().follow(map, proposals.isLeading()));
         osdmap.trimUpTo(pgMap::minLastEpochClean, () -> config.integer("mon_min_osdmap_epochs", 500));
-        log.joins(new LogForwarder());
+        log.joins(() -> membership.state().isInQuorum(), this::submitLog);
         mapLogger = new MapLogger(services);
         configReport = new ConfigReport(config);
         auth.wantsGlobalIds(this::askForGlobalIds);
@@ -486,19 +486,11 @@ public final class MonDaemon {
     }
 
     /** Passes this monitor's entries for the cluster log to the leader. */
-    private final class LogForwarder implements LogService.Quorum {
-        @Override
-        public boolean exists() {
-            return membership.state().isInQuorum();
-        }
-
-        @Override
-        public void submit(LogMessage lines, Consumer<LogAck> acknowledge) {
-            if (services.proposals().isLeading()) {
-                monitor.log(lines, acknowledge);
-            } else {
-                peers.tellLeader(lines);
-            }
+    private void submitLog(LogMessage lines, Consumer<LogAck> acknowledge) {
+        if (services.proposals().isLeading()) {
+            monitor.log(lines, acknowledge);
+        } else {
+            peers.tellLeader(lines);
         }
     }
 

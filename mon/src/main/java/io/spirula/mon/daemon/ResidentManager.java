@@ -26,9 +26,8 @@ import io.spirula.mon.cluster.Services;
 import io.spirula.mon.election.Elector;
 import io.spirula.mon.manager.ManagerRole;
 import io.spirula.mon.mgrmap.MgrmapService;
-import io.spirula.mon.pool.AutoscaleCommands;
+import io.spirula.mon.pool.AutoscaleModule;
 import io.spirula.mon.pool.PgNumSteps;
-import io.spirula.mon.pool.PoolAutoscale;
 import io.spirula.mon.rbd.ImageClient;
 import io.spirula.mon.rbd.ImageMetrics;
 import io.spirula.mon.rbd.Images;
@@ -36,6 +35,7 @@ import io.spirula.mon.rbd.ScheduleCommands;
 import io.spirula.mon.rbd.SnapshotScheduler;
 import io.spirula.mon.rbd.TaskCommands;
 import io.spirula.mon.service.CommandCatalog;
+import io.spirula.mon.service.Periodic;
 import io.spirula.mon.volume.Subvolumes;
 import io.spirula.mon.volume.VolumesModule;
 import java.time.Duration;
@@ -60,7 +60,7 @@ final class ResidentManager {
     private final Messenger messenger;
     private final ClusterLogClient log;
     private final Balancer balancer;
-    private final PoolAutoscale autoscale;
+    private final AutoscaleModule autoscale;
     private final PgNumSteps pgNumSteps;
     private final ManagementServer server;
     private final CommandRunner commands;
@@ -103,7 +103,8 @@ final class ResidentManager {
                 config,
                 env.reactor(),
                 ZoneId.systemDefault());
-        autoscale = new PoolAutoscale(services.osdmap(), services.pgMap(), config, env.clock());
+        autoscale = new AutoscaleModule(
+                services.osdmap(), services.pgMap(), services.config(), config, new Periodic(env.clock()));
         pgNumSteps = new PgNumSteps(services.osdmap(), services.pgMap(), config, env.clock());
         server = new ManagementServer(services, config, commands, env.reactor(), env.random());
         log = services.log().client(config.name(), () -> self, messenger::addrs, env.reactor());
@@ -124,7 +125,7 @@ final class ResidentManager {
     void register(CommandCatalog catalog) {
         new BalancerCommands(balancer, services.osdmap(), services.pgMap(), services.config(), config)
                 .register(catalog);
-        new AutoscaleCommands(services.osdmap(), services.pgMap(), services.config(), config).register(catalog);
+        autoscale.register(catalog);
         server.register(catalog);
         volumes.register();
     }

@@ -27,22 +27,7 @@ import org.jspecify.annotations.Nullable;
  * this. Uses the group's last report and the OSD map, so it also works if the group's primary does not answer. Ceph has
  * no such command.
  */
-public final class PgExplanation {
-
-    private final PgId pg;
-    private final PgPool pool;
-    private final PgStats stats;
-    private final OsdMap map;
-    private final Instant now;
-    private final List<String> lines = new ArrayList<>();
-
-    private PgExplanation(PgId pg, PgPool pool, PgStats stats, OsdMap map, Instant now) {
-        this.pg = pg;
-        this.pool = pool;
-        this.stats = stats;
-        this.map = map;
-        this.now = now;
-    }
+public record PgExplanation(PgId pg, PgPool pool, PgStats stats, OsdMap map, Instant now, List<String> lines) {
 
     /**
      * Returns the explanation, one sentence per element.
@@ -50,9 +35,9 @@ public final class PgExplanation {
      * @param stats the group's last report, or null if there was none
      */
     public static List<String> of(PgId pg, PgPool pool, @Nullable PgStats stats, OsdMap map, Instant now) {
-        PgExplanation explanation = new PgExplanation(pg, pool, stats == null ? PgStats.EMPTY : stats, map, now);
-        explanation.explain();
-        return List.copyOf(explanation.lines);
+        List<String> lines = new ArrayList<>();
+        new PgExplanation(pg, pool, stats == null ? PgStats.EMPTY : stats, map, now, lines).explain();
+        return lines;
     }
 
     private boolean is(long bit) {

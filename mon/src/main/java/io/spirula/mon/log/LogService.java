@@ -34,6 +34,8 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
@@ -71,18 +73,8 @@ public final class LogService extends PaxosService implements ClusterLog {
 
     private List<LogEntry> pending = new ArrayList<>();
     private long loadedTo;
-    private @Nullable Quorum quorum;
-
-    /** Passes this monitor's own entries to the leader. */
-    public interface Quorum {
-        boolean exists();
-
-        /**
-         * Sends entries to the leader. If this monitor leads, {@code acknowledge} is called after the commit. Otherwise
-         * the leader replies with a message.
-         */
-        void submit(LogMessage lines, Consumer<LogAck> acknowledge);
-    }
+    private BooleanSupplier inQuorum = () -> false;
+    private BiConsumer<LogMessage, Consumer<LogAck>> toLeader = (lines, acknowledge) -> {};
 
     /** The identity of a log entry. Ceph: LogEntryKey. */
     private record Key(EntityId rank, Instant stamp, long sequence) {
@@ -116,7 +108,7 @@ public final class LogService extends PaxosService implements ClusterLog {
                 new ClusterLogClient(name, rank, addrs, reactor, Duration.ZERO, new ClusterLogClient.Monitors() {
                     @Override
                     public boolean hasSession() {
-                        return quorum != null && quorum.exists();
+                        return inQuorum.getAsBoolean();
                     }
 
                     @Override
@@ -126,20 +118,22 @@ public final class LogService extends PaxosService implements ClusterLog {
 
                     @Override
                     public void send(Message lines) {
-                        if (quorum != null) {
-                            quorum.submit(
-                                    (LogMessage) lines,
-                                    ack -> Objects.requireNonNull(self.get()).acknowledged(ack));
-                        }
+                        toLeader.accept((LogMessage) lines, Objects.requireNonNull(self.get())::acknowledged);
                     }
                 });
         self.set(client);
         return client;
     }
 
-    /** Sets the connection to the leader. Must be called once, before anything is logged. */
-    public void joins(Quorum to) {
-        quorum = to;
+    /**
+     * Sets the connection to the leader. Must be called once, before anything is logged.
+     *
+     * @param submit sends entries to the leader. If this monitor leads, it calls its second argument after the commit.
+     *     Otherwise the leader replies with a message
+     */
+    public void joins(BooleanSupplier isInQuorum, BiConsumer<LogMessage, Consumer<LogAck>> submit) {
+        inQuorum = isInQuorum;
+        toLeader = submit;
     }
 
     @Override

@@ -4,7 +4,6 @@ import static io.spirula.mon.service.Refusals.invalidIf;
 
 import io.spirula.common.command.CommandCall;
 import io.spirula.common.command.Outcome;
-import io.spirula.common.env.Clock;
 import io.spirula.common.maps.pool.PgPool;
 import io.spirula.common.maps.pool.PoolFlag;
 import io.spirula.common.types.Errno;
@@ -14,7 +13,7 @@ import io.spirula.mon.osdmap.Pools;
 import io.spirula.mon.service.CommandCatalog;
 
 /** The commands that create and remove snapshots of pools. Source of their answers: mon/OSDMonitor.cc. */
-public record PoolSnapCommands(OsdmapService osdmap, MdsmapService mdsmap, Clock clock) {
+public record PoolSnapCommands(OsdmapService osdmap, MdsmapService mdsmap, PoolSnaps snaps) {
 
     public void register(CommandCatalog commands) {
         commands.on("osd pool mksnap", this::make);
@@ -37,7 +36,6 @@ public record PoolSnapCommands(OsdmapService osdmap, MdsmapService mdsmap, Clock
         String name = call.string("pool");
         invalidIf(pool.isTier(), "pool " + name + " is a cache tier");
         String snap = call.string("snap");
-        PoolSnaps snaps = new PoolSnaps(osdmap, clock);
         return snaps.create(osdmap.pendingMap().poolId(name), pool, snap)
                 ? Outcome.committed("created pool " + name + " snap " + snap)
                 : Outcome.text("pool " + name + " snap " + snap + " already exists");
@@ -47,7 +45,6 @@ public record PoolSnapCommands(OsdmapService osdmap, MdsmapService mdsmap, Clock
         PgPool pool = pool(call);
         String name = call.string("pool");
         String snap = call.string("snap");
-        PoolSnaps snaps = new PoolSnaps(osdmap, clock);
         return snaps.remove(osdmap.pendingMap().poolId(name), pool, snap)
                 ? Outcome.committed("removed pool " + name + " snap " + snap)
                 : Outcome.text("pool " + name + " snap " + snap + " does not exist");

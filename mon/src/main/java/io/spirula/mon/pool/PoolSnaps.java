@@ -12,7 +12,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /** Creates and removes snapshots of pools, for commands and for clients' requests. */
-record PoolSnaps(OsdmapService osdmap, Clock clock) {
+public record PoolSnaps(OsdmapService osdmap, Clock clock) {
     private static Optional<PoolSnap> find(PgPool pool, String name) {
         return pool.snaps().values().stream().filter(s -> s.name().equals(name)).findFirst();
     }

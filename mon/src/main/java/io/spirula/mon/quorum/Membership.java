@@ -36,6 +36,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -145,7 +146,8 @@ public final class Membership {
         elector = new Elector(
                 logic, committer, reactor, peers, elections, monmap::map, this::electorate, connectivity, metadata);
         Duration syncTimeout = config.span("mon_sync_timeout", Duration.ofSeconds(60));
-        sync = new StoreSync(store, committer, reactor, random, paxos, new Copies(), syncTimeout);
+        Consumer<String> failed = why -> bootstrap("synchronizing failed: " + why);
+        sync = new StoreSync(store, committer, reactor, random, paxos, this::copied, failed, syncTimeout);
     }
 
     public Connectivity connectivity() {
@@ -376,18 +378,10 @@ public final class Membership {
         }
     }
 
-    private final class Copies implements StoreSync.Listener {
-        @Override
-        public void synchronizedNow() {
-            paxos.reload();
-            listener.storeReplaced();
-            bootstrap("synchronized");
-        }
-
-        @Override
-        public void failed(String why) {
-            bootstrap("synchronizing failed: " + why);
-        }
+    private void copied() {
+        paxos.reload();
+        listener.storeReplaced();
+        bootstrap("synchronized");
     }
 
     // ---- electing

@@ -17,6 +17,7 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -47,14 +48,6 @@ public final class StoreSync {
      */
     private static final Duration SOURCE_SILENCE = Duration.ofSeconds(10);
 
-    /** Is notified when a store has been copied completely. */
-    public interface Listener {
-        /** Called when this monitor's store is a complete copy. */
-        void synchronizedNow();
-
-        void failed(String why);
-    }
-
     /** A monitor that copies this monitor's store. */
     private static final class Reader {
         private final Connection to;
@@ -76,7 +69,8 @@ public final class StoreSync {
     private final Reactor reactor;
     private final RandomGenerator random;
     private final PaxosDriver paxos;
-    private final Listener listener;
+    private final Runnable whenCopied;
+    private final Consumer<String> whenFailed;
     private final Duration timeout;
     private final Map<Long, Reader> readers = new TreeMap<>();
     private @Nullable Copying copying;
@@ -88,7 +82,8 @@ public final class StoreSync {
             Reactor reactor,
             RandomGenerator random,
             PaxosDriver paxos,
-            Listener listener,
+            Runnable whenCopied,
+            Consumer<String> whenFailed,
             Duration timeout) {
         this.store = store;
         this.committer = committer;
@@ -96,7 +91,8 @@ public final class StoreSync {
         timer = new Alarm(reactor);
         this.random = random;
         this.paxos = paxos;
-        this.listener = listener;
+        this.whenCopied = whenCopied;
+        this.whenFailed = whenFailed;
         this.timeout = timeout;
     }
 
@@ -183,7 +179,7 @@ public final class StoreSync {
 
     private void fail(String why) {
         cancel();
-        listener.failed(why);
+        whenFailed.accept(why);
     }
 
     private static MonSync message(int op, long cookie, long lastCommitted, Bytes chunk) {
@@ -222,7 +218,7 @@ public final class StoreSync {
             if (copying == c) {
                 cancel();
                 LOG.info("the store is synchronized up to version {}", lastCommitted);
-                listener.synchronizedNow();
+                whenCopied.run();
             }
         });
     }

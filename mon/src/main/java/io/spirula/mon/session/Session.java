@@ -23,6 +23,7 @@ public final class Session {
     private final AuthenticatedPeer peer;
     private final MonCaps caps;
     private final Map<String, Subscription> subscriptions = new TreeMap<>();
+    private boolean answered;
     private int osdEpoch;
     private String hostname = "";
     private @Nullable Map<String, String> config;
@@ -58,13 +59,15 @@ public final class Session {
     }
 
     public void send(Message message) {
+        answered = true;
         connection.send(message);
     }
 
     /** Ends a request of this session. Called even if there was no reply. */
     public void finished() {
-        if (connection instanceof ForwardedConnection forwarded) {
-            forwarded.finished();
+        if (connection instanceof ForwardedConnection forwarded && !answered) {
+            answered = true;
+            forwarded.answer().accept(null);
         }
     }
 

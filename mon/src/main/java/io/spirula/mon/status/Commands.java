@@ -56,6 +56,7 @@ import io.spirula.mon.pool.PoolGetCommand;
 import io.spirula.mon.pool.PoolQuotaCommands;
 import io.spirula.mon.pool.PoolSetCommand;
 import io.spirula.mon.pool.PoolSnapCommands;
+import io.spirula.mon.pool.PoolSnaps;
 import io.spirula.mon.service.CommandCatalog;
 import java.util.Map;
 
@@ -140,7 +141,7 @@ public record Commands(
         commands.on("osd pool set", new PoolSetCommand(osdmap, config)::handle);
         new PoolQuotaCommands(osdmap, services.pgMap()).register(commands);
         new PoolApplicationCommands(osdmap).register(commands);
-        new PoolSnapCommands(osdmap, services.mdsmap(), clock).register(commands);
+        new PoolSnapCommands(osdmap, services.mdsmap(), new PoolSnaps(osdmap, clock)).register(commands);
         new ErasureCodeCommands(osdmap, config).register(commands);
     }
 }

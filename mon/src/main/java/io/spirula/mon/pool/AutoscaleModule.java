@@ -6,6 +6,7 @@ import io.spirula.common.command.Outcome;
 import io.spirula.common.config.Config;
 import io.spirula.common.format.Numbers;
 import io.spirula.common.format.TextTable;
+import io.spirula.common.maps.OsdMap;
 import io.spirula.common.maps.pool.PgPool;
 import io.spirula.mon.balancer.Autoscaler;
 import io.spirula.mon.config.ConfigService;
@@ -14,16 +15,23 @@ import io.spirula.mon.osdmap.OsdmapService;
 import io.spirula.mon.service.Answers;
 import io.spirula.mon.service.Columns;
 import io.spirula.mon.service.CommandCatalog;
+import io.spirula.mon.service.Periodic;
+import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * The command {@code ceph osd pool autoscale-status}, and those that enable and disable the autoscaler for all pools.
- * Source of the answer: the manager's module pg_autoscaler.
+ * The manager's module pg_autoscaler with its commands. Sets the target number of placement groups of pools with the
+ * autoscaler mode {@code on}, if it differs much from the recommended one. {@link PgNumSteps} then performs the change.
  *
  * @param config the manager's configuration
  */
-public record AutoscaleCommands(OsdmapService osdmap, PgMap pgMap, ConfigService options, Config config) {
+public record AutoscaleModule(OsdmapService osdmap, PgMap pgMap, ConfigService options, Config config, Periodic beat) {
+    private static final Logger LOG = LoggerFactory.getLogger(AutoscaleModule.class);
+    private static final String NO_AUTOSCALE = "mgr/pg_autoscaler/noautoscale";
+
     public void register(CommandCatalog commands) {
         commands.on("osd pool autoscale-status", this::status);
         commands.on("osd pool get noautoscale", c -> Outcome.text("noautoscale is " + (isOff() ? "on" : "off")));
@@ -35,13 +43,30 @@ public record AutoscaleCommands(OsdmapService osdmap, PgMap pgMap, ConfigService
                 c -> isOff() ? Outcome.text("noautoscale is already set!") : all("off", "set"));
     }
 
+    /** Runs the autoscaler if it is due. Must be called when a proposal is possible. Ceph: _maybe_adjust. */
+    public void tick() {
+        if (!beat.isDue(config.span("mgr/pg_autoscaler/sleep_interval", Duration.ofMinutes(1))) || isOff()) {
+            return;
+        }
+        PoolPgNums numbers = new PoolPgNums(config);
+        for (Autoscaler.Advice advice : advise(osdmap.pendingMap())) {
+            if (advice.wouldAdjust() && numbers.change(osdmap, advice.pool(), "pg_num", advice.finalPgNum())) {
+                LOG.info("pool {}: pg_num {} -> {}", advice.name(), advice.pgNumTarget(), advice.finalPgNum());
+            }
+        }
+    }
+
+    private List<Autoscaler.Advice> advise(OsdMap map) {
+        return Autoscaler.advise(map, pgMap, pgMap::bytes, config.integer("mon_target_pg_per_osd", 100));
+    }
+
     private boolean isOff() {
-        return config.bool(PoolAutoscale.NO_AUTOSCALE, false);
+        return config.bool(NO_AUTOSCALE, false);
     }
 
     /** Sets the autoscaler mode of all existing and future pools. */
     private Outcome all(String mode, String done) {
-        options.put("mgr/" + PoolAutoscale.NO_AUTOSCALE, Boolean.toString(mode.equals("off")));
+        options.put("mgr/" + NO_AUTOSCALE, Boolean.toString(mode.equals("off")));
         options.put("global/osd_pool_default_pg_autoscale_mode", mode);
         int number = PgPool.AUTOSCALE_MODES.indexOf(mode);
         osdmap.pendingMap()
@@ -51,10 +76,9 @@ public record AutoscaleCommands(OsdmapService osdmap, PgMap pgMap, ConfigService
     }
 
     private Outcome status(CommandCall call) {
-        List<Autoscaler.Advice> advices =
-                Autoscaler.advise(osdmap.map(), pgMap, pgMap::bytes, config.integer("mon_target_pg_per_osd", 100));
+        List<Autoscaler.Advice> advices = advise(osdmap.map());
         if (!call.format().equals("plain")) {
-            return Answers.indented(Json.list(advices, AutoscaleCommands::json));
+            return Answers.indented(Json.list(advices, AutoscaleModule::json));
         }
         TextTable table = new Columns<Autoscaler.Advice>(TextTable.Align.RIGHT)
                 .left("POOL", a -> a.name())
