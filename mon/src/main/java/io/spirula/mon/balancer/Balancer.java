@@ -65,12 +65,11 @@ public final class Balancer {
     private boolean noOptimizationNeeded;
 
     /** A set of upmap changes that can be executed. */
-    record Plan(String name, String mode, OsdMap map, List<Long> pools, NavigableMap<PgId, List<UpmapItem>> changes) {}
+    record Plan(String name, OsdMap map, List<Long> pools, NavigableMap<PgId, List<UpmapItem>> changes) {}
 
     /** A running optimization, which handles one pool at each step. */
     private final class Work {
         private final String name;
-        private final String mode;
         private final OsdMap map = osdmap.map();
         private final List<Long> pools;
         private final ArrayDeque<Long> remaining;
@@ -80,7 +79,6 @@ public final class Balancer {
 
         Work(String name, Collection<Long> pools) {
             this.name = name;
-            this.mode = mode();
             this.pools = List.copyOf(pools);
             List<Long> order = new ArrayList<>(pools.isEmpty() ? map.pools().keySet() : pools);
             if (!order.isEmpty()) {
@@ -122,7 +120,7 @@ public final class Balancer {
                     micros % 1_000_000);
             noOptimizationNeeded = changes.isEmpty();
             result = changes.isEmpty() ? NOTHING : DONE;
-            return new Plan(name, mode, map, pools, changes);
+            return new Plan(name, map, pools, changes);
         }
     }
 

@@ -153,10 +153,6 @@ public final class PaxosDriver {
         return unsettled == 0 && paxos.isReadable();
     }
 
-    public Phase phase() {
-        return paxos.phase();
-    }
-
     public long firstCommitted() {
         return paxos.record().firstCommitted();
     }

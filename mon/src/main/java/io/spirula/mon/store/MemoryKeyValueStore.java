@@ -63,13 +63,6 @@ public final class MemoryKeyValueStore implements KeyValueStore {
         }
     }
 
-    /** Returns the contents as one transaction, which creates an equal store. */
-    public synchronized StoreTransaction all() {
-        StoreTransaction t = new StoreTransaction();
-        values.forEach((key, value) -> t.put(key.prefix, key.key, value));
-        return t;
-    }
-
     @Override
     public void close() {}
 }
