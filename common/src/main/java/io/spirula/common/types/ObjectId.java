@@ -93,8 +93,8 @@ public record ObjectId(long pool, Bytes namespace, Bytes key, Bytes name, long s
     }
 
     /**
-     * Returns a hash of the namespace and the name. Objects with the same locator key have the same placement hash, but
-     * differ in these.
+     * Returns a hash that reuses the placement hash. Objects with one locator key collide, and a hash map then finds
+     * them by their order.
      */
     @Override
     public int hashCode() {
