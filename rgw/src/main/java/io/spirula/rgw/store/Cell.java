@@ -7,4 +7,10 @@ public record Cell(Section section, Bytes column) {
     public Cell(Section section) {
         this(section, Bytes.EMPTY);
     }
+
+    /** Returns a hash that is the same in each JVM, unlike an enum's, so that simulations can be repeated. */
+    @Override
+    public int hashCode() {
+        return 31 * column.hashCode() + section.name().hashCode();
+    }
 }
