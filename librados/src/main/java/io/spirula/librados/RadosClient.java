@@ -109,7 +109,8 @@ final class RadosClient implements Dispatcher, MonClientListener, MapSource, Aut
         var random = environment.random();
         ClientAuth auth = new ClientAuth(
                 authSettings, config.name(), keyring, ClientAuth.CLIENT_SERVICES, random, reactor.clock());
-        messenger = environment.messengers.make(new EntityId(EntityType.CLIENT, -1), MessengerOptions.client(), auth, null);
+        messenger =
+                environment.messengers.make(new EntityId(EntityType.CLIENT, -1), MessengerOptions.client(), auth, null);
         monClient = new MonClient(MonClientSettings.of(config), monitors, reactor, random, messenger, auth, this);
         objecter = new Objecter(reactor, messenger, this, Features.PACIFIC);
         daemonCommands = new DaemonCommands(reactor, messenger, objecter, monClient::fsid);
