@@ -7,7 +7,6 @@ import io.spirula.common.pg.PgHistory;
 import io.spirula.common.pg.PgShard;
 import io.spirula.common.types.ShardPgId;
 import io.spirula.osd.peering.ActingCosts;
-import io.spirula.osd.peering.OsdMapView;
 import io.spirula.osd.peering.PeeringEvent;
 import io.spirula.osd.peering.PeeringMap;
 import io.spirula.osd.peering.PgCompleteness;
@@ -38,7 +37,7 @@ record GroupOrigins(PgHost host) {
      * outdated. Ceph: handle_pg_create_info.
      */
     PlacementGroup create(ShardPgId id, PgHistory history, PastIntervals past, OsdMap from) {
-        PlacementGroup pg = createAt(id, history, past, OsdMapView.of(from, id.pg()));
+        PlacementGroup pg = createAt(id, history, past, PeeringMap.of(from, id.pg()));
         for (int e = from.epoch() + 1; e <= host.map().epoch(); e++) {
             OsdMap next = host.map(e);
             if (next != null && next.pool(id.pg().pool()) != null) {
@@ -54,10 +53,11 @@ record GroupOrigins(PgHost host) {
      * starts at the source's map.
      */
     PlacementGroup placeholder(ShardPgId id, PlacementGroup source) {
-        if (!(source.map() instanceof OsdMapView view)) {
-            throw new IllegalStateException(source + " follows no OSD map");
-        }
-        return createAt(id, PgHistory.EMPTY, PastIntervals.EMPTY, OsdMapView.of(view.map(), id.pg()));
+        return createAt(
+                id,
+                PgHistory.EMPTY,
+                PastIntervals.EMPTY,
+                PeeringMap.of(source.map().map(), id.pg()));
     }
 
     private PlacementGroup createAt(ShardPgId id, PgHistory history, PastIntervals past, PeeringMap map) {
@@ -83,7 +83,7 @@ record GroupOrigins(PgHost host) {
             then = host.map(++epoch); // older maps are trimmed only when their intervals are not needed any more
         }
         OsdMap from = then == null ? host.map() : then;
-        PeeringMap map = OsdMapView.of(from, id.pg());
+        PeeringMap map = PeeringMap.of(from, id.pg());
         PgPeering peering = PgPeering.load(shard(id), host.store(), stored, map, env(id));
         Transaction leftovers = new Transaction();
         if (then != null) { // stores of earlier versions do not have the collection's number of bits

@@ -11,7 +11,6 @@ import io.spirula.common.types.ObjectId;
 import io.spirula.common.types.ShardPgId;
 import io.spirula.osd.backend.SkippedWrites;
 import io.spirula.osd.peering.Effects;
-import io.spirula.osd.peering.OsdMapView;
 import io.spirula.osd.peering.PeerMessage;
 import io.spirula.osd.peering.PeerMessages;
 import io.spirula.osd.peering.PeeringEvent;
@@ -55,7 +54,7 @@ final class PeeringDriver {
     }
 
     private PeeringEvent next(OsdMap map) {
-        return new PeeringEvent.AdvMap(OsdMapView.of(map, pg.id().pg()));
+        return new PeeringEvent.AdvMap(PeeringMap.of(map, pg.id().pg()));
     }
 
     /** Handles the next map. */
@@ -70,7 +69,7 @@ final class PeeringDriver {
     List<PgPeering> split(OsdMap map, Iterable<ShardPgId> children) {
         PeeringMap before = peering.map();
         TreeMap<Integer, PeeringMap> maps = new TreeMap<>();
-        children.forEach(child -> maps.put(child.pg().seed(), OsdMapView.of(map, child.pg())));
+        children.forEach(child -> maps.put(child.pg().seed(), PeeringMap.of(map, child.pg())));
         List<PgPeering> born = new ArrayList<>();
         handle(next(map), transaction -> born.addAll(peering.split(before, maps, transaction)));
         return born;
@@ -79,7 +78,7 @@ final class PeeringDriver {
     /** Handles the next map, in which other groups are merged into this one. The other groups have ended. */
     void merge(OsdMap map, List<PgPeering> sources, boolean allThere, PgMergeMeta meta) {
         Transaction merged = new Transaction();
-        peering.merge(sources, allThere, meta, OsdMapView.of(map, pg.id().pg()).pgNum(), merged);
+        peering.merge(sources, allThere, meta, PeeringMap.of(map, pg.id().pg()).pgNum(), merged);
         handle(next(map), transaction -> transaction.addAll(merged.ops()));
     }
 

@@ -38,9 +38,9 @@ import io.spirula.osd.client.ClientOp;
 import io.spirula.osd.client.ClientOps;
 import io.spirula.osd.client.SlowOps;
 import io.spirula.osd.peering.Intervals;
-import io.spirula.osd.peering.OsdMapView;
 import io.spirula.osd.peering.PeerMessage;
 import io.spirula.osd.peering.PeerMessages;
+import io.spirula.osd.peering.PeeringMap;
 import io.spirula.osd.peering.PgPeering;
 import io.spirula.osd.peering.RecoveryEvent;
 import io.spirula.osd.queue.Work;
@@ -497,7 +497,7 @@ public final class PlacementGroups {
                 || then == null
                 || then.pool(id.pg().pool()) == null
                 || !exists(id.pg())
-                || Intervals.isNew(id.pg().seed(), OsdMapView.of(then, id.pg()), OsdMapView.of(now, id.pg()))) {
+                || Intervals.isNew(id.pg().seed(), PeeringMap.of(then, id.pg()), PeeringMap.of(now, id.pg()))) {
             return null;
         }
         return switch (arrived.message()) {

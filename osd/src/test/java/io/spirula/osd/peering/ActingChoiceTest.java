@@ -34,7 +34,8 @@ class ActingChoiceTest {
         for (int osd = 0; osd < copies.length; osd++) {
             infos.put(PgShard.replica(osd), copies[osd]);
         }
-        ActingChoice choice = ActingChoice.of(SELF, SimulatedMap.first(copies.length, copies.length, 2), infos, COSTS);
+        ActingChoice choice = ActingChoice.of(
+                SELF, SimulatedMap.first(copies.length, copies.length, 2).view(), infos, COSTS);
         assertThat(choice).isNotNull();
         return java.util.Objects.requireNonNull(choice);
     }
@@ -61,7 +62,7 @@ class ActingChoiceTest {
         ActingChoice choice = choose(copy(2, 50), copy(2, 50), copy(2, 29));
         assertThat(choice.want()).isEqualTo(List.of(0, 1));
         assertThat(choice.asyncRecovery()).containsExactly(PgShard.replica(2));
-        assertThat(choice.participants(SimulatedMap.first(3, 3, 2))).hasSize(3);
+        assertThat(choice.participants(SimulatedMap.first(3, 3, 2).view())).hasSize(3);
         assertThat(choose(copy(2, 50), copy(2, 50), copy(2, 30)).want()).isEqualTo(List.of(0, 1, 2));
     }
 

@@ -7,8 +7,6 @@ import io.spirula.common.pg.PgShard;
 import io.spirula.erasure.ErasureCode;
 import io.spirula.osd.layout.Redundancy;
 import io.spirula.osd.layout.StripeLayout;
-import java.lang.reflect.InvocationHandler;
-import java.lang.reflect.Proxy;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -27,15 +25,7 @@ class PriorSetTest {
         for (int osd : down) {
             plain = plain.withUp(osd, false);
         }
-        PeeringMap base = plain;
-        PeeringMap map = (PeeringMap) Proxy.newProxyInstance(
-                PeeringMap.class.getClassLoader(),
-                new Class<?>[] {PeeringMap.class},
-                (self, method, args) -> method.getName().equals("redundancy")
-                        ? redundancy
-                        : method.isDefault()
-                                ? InvocationHandler.invokeDefault(self, method, args)
-                                : method.invoke(base, args));
+        PeeringMap map = plain.view(redundancy);
         TreeSet<PgShard> acting = map.shards(List.of(0, 1, 2, 3));
         return PriorSet.of(map, new PastIntervals(1, 1, acting, List.of(new PastIntervals.Interval(1, 1, acting))), 1);
     }

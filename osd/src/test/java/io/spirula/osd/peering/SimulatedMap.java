@@ -1,5 +1,13 @@
 package io.spirula.osd.peering;
 
+import io.spirula.common.maps.Osd;
+import io.spirula.common.maps.OsdInfo;
+import io.spirula.common.maps.OsdMap;
+import io.spirula.common.maps.OsdState;
+import io.spirula.common.maps.OsdXInfo;
+import io.spirula.common.maps.UpActing;
+import io.spirula.common.maps.pool.PgPool;
+import io.spirula.osd.layout.Redundancy;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -18,8 +26,7 @@ record SimulatedMap(
         List<Integer> lost,
         int size,
         int minSize,
-        int cutOff)
-        implements PeeringMap {
+        int cutOff) {
 
     static SimulatedMap first(int osds, int size, int minSize) {
         List<Integer> order = new ArrayList<>();
@@ -84,59 +91,49 @@ record SimulatedMap(
         return List.copyOf(copy);
     }
 
-    @Override
-    public List<Integer> up() {
+    List<Integer> up() {
         return order.stream().limit(size).filter(this::isUp).toList();
     }
 
-    @Override
-    public int upPrimary() {
-        return up().isEmpty() ? -1 : up().getFirst();
-    }
-
-    @Override
-    public List<Integer> acting() {
+    List<Integer> acting() {
         List<Integer> alive = temp.stream().filter(this::isUp).toList();
         return alive.isEmpty() ? up() : alive;
     }
 
-    @Override
-    public int actingPrimary() {
+    int actingPrimary() {
         return acting().isEmpty() ? -1 : acting().getFirst();
     }
 
-    @Override
-    public int pgNum() {
-        return 1;
-    }
-
-    @Override
-    public boolean exists(int osd) {
+    boolean exists(int osd) {
         return osd >= 0 && osd < ups.size();
     }
 
-    @Override
-    public boolean isUp(int osd) {
+    boolean isUp(int osd) {
         return exists(osd) && ups.get(osd);
     }
 
-    @Override
-    public int upFrom(int osd) {
-        return upFroms.get(osd);
+    PeeringMap view() {
+        return view(Redundancy.REPLICATED);
     }
 
-    @Override
-    public int upThru(int osd) {
-        return upThrus.get(osd);
-    }
-
-    @Override
-    public boolean isDead(int osd) {
-        return !isUp(osd) && osd != cutOff;
-    }
-
-    @Override
-    public int lostAt(int osd) {
-        return lost.get(osd);
+    /** Returns this map as peering gets it. */
+    PeeringMap view(Redundancy redundancy) {
+        List<Osd> rows = new ArrayList<>();
+        for (int osd = 0; osd < ups.size(); osd++) {
+            boolean isDead = !isUp(osd) && osd != cutOff;
+            rows.add(Osd.NONE
+                    .withState(OsdState.EXISTS | (isUp(osd) ? OsdState.UP : 0))
+                    .withInfo(new OsdInfo(0, 0, upFroms.get(osd), upThrus.get(osd), 0, lost.get(osd)))
+                    .withXInfo(OsdXInfo.NONE.withDeadEpoch(isDead ? epoch : 0)));
+        }
+        PgPool pool = PgPool.builder()
+                .size(size)
+                .minSize(minSize)
+                .pgNum(1)
+                .pgNumPending(1)
+                .build();
+        UpActing members = new UpActing(up(), up().isEmpty() ? -1 : up().getFirst(), acting(), actingPrimary());
+        OsdMap map = OsdMap.builder().epoch(epoch).osds(rows).build();
+        return new PeeringMap(map, SimulatedOsd.PG.pg(), pool, members, redundancy);
     }
 }

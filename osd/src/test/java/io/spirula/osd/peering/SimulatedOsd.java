@@ -135,7 +135,7 @@ final class SimulatedOsd {
             RecoveringObjects.removeLeftovers(opened, collection(), leftovers);
             opened.submit(leftovers, () -> {});
             PgPeering.Stored stored = PgPeering.stored(opened, PG);
-            SimulatedMap from = world.map(stored.epoch());
+            PeeringMap from = world.map(stored.epoch()).view();
             PgPeering loaded = PgPeering.load(PeeringSimulation.shard(number), opened, stored, from, env());
             pg = loaded;
             epoch = stored.epoch();
@@ -165,9 +165,16 @@ final class SimulatedOsd {
 
     private void create(PgHistory history, PastIntervals past) {
         Transaction transaction = new Transaction();
-        pg = PgPeering.create(PeeringSimulation.shard(number), PG, history, past, world.map(epoch), env(), transaction);
+        pg = PgPeering.create(
+                PeeringSimulation.shard(number),
+                PG,
+                history,
+                past,
+                world.map(epoch).view(),
+                env(),
+                transaction);
         store().submit(transaction, () -> {});
-        handle(new PeeringEvent.Initialize(world.map(epoch)));
+        handle(new PeeringEvent.Initialize(world.map(epoch).view()));
     }
 
     private PgPeering.Env env() {
@@ -182,7 +189,7 @@ final class SimulatedOsd {
         while (epoch < to) {
             epoch++;
             if (pg != null) {
-                handle(new PeeringEvent.AdvMap(world.map(epoch)));
+                handle(new PeeringEvent.AdvMap(world.map(epoch).view()));
                 if (plan != null) {
                     plan.sourcesGone(world.map(epoch)::isUp);
                 }
@@ -341,7 +348,7 @@ final class SimulatedOsd {
 
     private boolean makeGroupFor(PgShard from, PeerMessage message) {
         for (int e = message.epochSent() + 1; e <= epoch; e++) {
-            if (Intervals.isNew(0, world.map(e - 1), world.map(e))) {
+            if (Intervals.isNew(0, world.map(e - 1).view(), world.map(e).view())) {
                 return false;
             }
         }

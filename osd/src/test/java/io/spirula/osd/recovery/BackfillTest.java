@@ -25,7 +25,7 @@ import io.spirula.common.types.PgId;
 import io.spirula.common.types.ShardPgId;
 import io.spirula.common.types.Uuid;
 import io.spirula.osd.peering.ActingCosts;
-import io.spirula.osd.peering.OsdMapView;
+import io.spirula.osd.peering.PeeringMap;
 import io.spirula.osd.peering.PgMembers;
 import io.spirula.osd.peering.PgPeering;
 import io.spirula.osd.pglog.LogRecord;
@@ -80,7 +80,7 @@ class BackfillTest {
                         pg,
                         PgHistory.EMPTY,
                         PastIntervals.EMPTY,
-                        OsdMapView.of(map, pg.pg()),
+                        PeeringMap.of(map, pg.pg()),
                         new PgPeering.Env(
                                 () -> PgLog.Limits.DEFAULT,
                                 STANDING,

@@ -12,7 +12,6 @@ import io.spirula.common.types.ShardPgId;
 import io.spirula.it.sim.SimCluster;
 import io.spirula.it.sim.SimOsd;
 import io.spirula.it.sim.SimulationFailure;
-import io.spirula.osd.peering.OsdMapView;
 import io.spirula.osd.peering.PeeringMap;
 import io.spirula.osd.store.CollectionId;
 import io.spirula.osd.store.ObjectStore;
@@ -38,7 +37,7 @@ public final class FinalState {
 
     private static boolean belongs(OsdMap map, ShardPgId id, int osd) {
         PgPool pool = map.pool(id.pg().pool());
-        PeeringMap members = OsdMapView.of(map, id.pg());
+        PeeringMap members = PeeringMap.of(map, id.pg());
         return pool != null
                 && Integer.compareUnsigned(id.pg().seed(), pool.pgNum()) < 0
                 && members.shards(members.acting()).contains(new PgShard(osd, id.shard()));

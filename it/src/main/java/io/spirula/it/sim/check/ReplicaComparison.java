@@ -8,7 +8,6 @@ import io.spirula.common.types.ShardPgId;
 import io.spirula.it.sim.SimCluster;
 import io.spirula.it.sim.SimulationFailure;
 import io.spirula.osd.layout.StripeLayout;
-import io.spirula.osd.peering.OsdMapView;
 import io.spirula.osd.peering.PeeringMap;
 import io.spirula.osd.pglog.PgMeta;
 import io.spirula.osd.store.CollectionId;
@@ -28,7 +27,7 @@ public final class ReplicaComparison {
     /** Compares all groups. Throws SimulationFailure with the first difference. */
     public static void compare(SimCluster cluster) {
         for (Map.Entry<PgId, PgStats> group : cluster.pgMap().pgs().entrySet()) {
-            PeeringMap members = OsdMapView.of(cluster.osdMap(), group.getKey());
+            PeeringMap members = PeeringMap.of(cluster.osdMap(), group.getKey());
             if (members.redundancy() instanceof StripeLayout layout) {
                 new ShardComparison(cluster, group.getKey(), layout, members.acting()).compare();
                 continue;
