@@ -1,5 +1,7 @@
 package io.spirula.osd.peering;
 
+import io.spirula.common.message.pg.OsdPgInfo2;
+import io.spirula.common.message.pg.OsdPgLog;
 import io.spirula.common.pg.ObjectStats.Counter;
 import io.spirula.common.pg.PastIntervals;
 import io.spirula.common.pg.PgHistory;
@@ -99,7 +101,7 @@ final class Activation {
     }
 
     /** Handles the primary's message that activates this replica with a log. */
-    PeeringState withLog(PeerMessage.Log message) {
+    PeeringState withLog(OsdPgLog message) {
         PgInfo theirs = message.info();
         promise(message.lease());
         core.updateHistory(theirs.history());
@@ -120,7 +122,7 @@ final class Activation {
     }
 
     /** Handles the primary's message that activates this replica with the log that it has, or with a shorter one. */
-    PeeringState withInfo(PeerMessage.InfoShare message) {
+    PeeringState withInfo(OsdPgInfo2 message) {
         promise(message.lease());
         core.updateHistory(message.info().history());
         if (core.info.lastUpdate().compareTo(message.info().lastUpdate()) > 0) {
@@ -153,9 +155,7 @@ final class Activation {
         PgHistory history = core.info.history().with(b -> b.started(started, core.interval()));
         PgInfo activated = PgInfos.withHistory(core.info, history);
         PgLeaseAck ack = promised == null ? null : new PgLeaseAck(promised.readableUntilUpperBound());
-        core.out.send(
-                core.primary(),
-                new PeerMessage.InfoShare(core.map.epoch(), core.map.epoch(), core.told(activated), null, ack));
+        core.out.send(core.primary(), core.infoMessage(core.primary(), core.told(activated), null, ack));
     }
 
     /** Handles a participant's completed activation. */

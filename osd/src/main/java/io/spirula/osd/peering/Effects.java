@@ -1,5 +1,6 @@
 package io.spirula.osd.peering;
 
+import io.spirula.common.message.Message;
 import io.spirula.common.pg.PgLogEntry;
 import io.spirula.common.pg.PgShard;
 import io.spirula.osd.store.Transaction;
@@ -26,7 +27,7 @@ public record Effects(
         List<Reservation> reservations,
         Set<Notice> notices) {
     /** A message to another shard of the same group. */
-    public record Send(PgShard to, PeerMessage message) {}
+    public record Send(PgShard to, Message message) {}
 
     /** A change that only the monitors can make. */
     public sealed interface MonitorRequest {
@@ -97,7 +98,7 @@ public record Effects(
                 EnumSet.noneOf(Notice.class));
     }
 
-    void send(PgShard to, PeerMessage message) {
+    void send(PgShard to, Message message) {
         now.add(new Send(to, message));
     }
 

@@ -1,7 +1,5 @@
 package io.spirula.osd.peering;
 
-import io.spirula.common.pg.PgShard;
-
 /** An event of a placement group's peering. Ceph's names (osd/PGPeeringEvent.h, PeeringState.h). */
 public sealed interface PeeringEvent {
     /** The group was created or loaded. {@code map} is the map that its state belongs to. Ceph: Initialize, Load. */
@@ -18,7 +16,7 @@ public sealed interface PeeringEvent {
      *
      * @param tooFull whether this OSD lacks the space for which the message may request a reservation
      */
-    record Received(PgShard from, PeerMessage message, boolean tooFull) implements PeeringEvent {}
+    record Received(PeerMessage message, boolean tooFull) implements PeeringEvent {}
 
     /** A primary of an earlier interval cannot be serving any more. */
     record CheckReadable() implements PeeringEvent {}

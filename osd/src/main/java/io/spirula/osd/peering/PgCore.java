@@ -3,11 +3,19 @@ package io.spirula.osd.peering;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Decoder;
 import io.spirula.common.encoding.Encoder;
+import io.spirula.common.message.Message;
+import io.spirula.common.message.pg.OsdPgInfo2;
+import io.spirula.common.message.pg.OsdPgLog;
+import io.spirula.common.message.pg.OsdPgNotify2;
+import io.spirula.common.message.pg.OsdPgQuery2;
+import io.spirula.common.message.pg.OsdPgRemove;
 import io.spirula.common.pg.LastReport;
 import io.spirula.common.pg.ObjectStats;
 import io.spirula.common.pg.PastIntervals;
 import io.spirula.common.pg.PgHistory;
 import io.spirula.common.pg.PgInfo;
+import io.spirula.common.pg.PgLease;
+import io.spirula.common.pg.PgLeaseAck;
 import io.spirula.common.pg.PgLogEntry;
 import io.spirula.common.pg.PgLogRecord;
 import io.spirula.common.pg.PgNotify;
@@ -156,20 +164,29 @@ final class PgCore {
 
     // Messages
 
+    /** Returns the group's id at a peer. */
+    ShardPgId at(PgShard peer) {
+        return pg.at(peer.shard());
+    }
+
     void query(PgShard to, PgQuery.Kind kind, EVersion since) {
         PgQuery query = new PgQuery(kind, since, told(info).history(), map.epoch(), to.shard(), self.shard());
-        out.send(to, new PeerMessage.Query(query));
+        out.send(to, new OsdPgQuery2(at(to), query));
     }
 
     void sendNotify(PgShard to, int queryEpoch) {
         PgInfo mine = PgInfos.withMissing(info, missing.size());
         PgNotify notify = new PgNotify(queryEpoch, map.epoch(), told(mine), to.shard(), self.shard(), past);
-        out.send(to, new PeerMessage.Notify(notify));
+        out.send(to, new OsdPgNotify2(at(to), notify));
     }
 
     /** On the primary: sends the info together with the renewal of the lease. */
     void shareInfo(PgShard to) {
-        out.send(to, new PeerMessage.InfoShare(map.epoch(), map.epoch(), told(info), lease.renew(), null));
+        out.send(to, infoMessage(to, told(info), lease.renew(), null));
+    }
+
+    OsdPgInfo2 infoMessage(PgShard to, PgInfo sent, @Nullable PgLease renewal, @Nullable PgLeaseAck ack) {
+        return new OsdPgInfo2(at(to), map.epoch(), map.epoch(), sent, renewal, ack);
     }
 
     /**
@@ -181,17 +198,20 @@ final class PgCore {
         return i.toBuilder().history(history).settled(log.rollbacks().settled()).build();
     }
 
-    void sendLog(PgShard to, int queryEpoch, PgInfo logInfo, PgLogRecord record, PastIntervals pastIntervals) {
-        out.send(
-                to,
-                new PeerMessage.Log(
-                        map.epoch(),
-                        queryEpoch,
-                        told(logInfo),
-                        record,
-                        missing.toRecord(),
-                        pastIntervals,
-                        isPrimary() ? lease.renew() : null));
+    void sendLog(PgShard to, int queryEpoch, PgInfo logInfo, PgLogRecord record, PastIntervals intervals) {
+        PgInfo sent = told(logInfo);
+        PgLease renewal = isPrimary() ? lease.renew() : null;
+        Message message = new OsdPgLog(
+                map.epoch(),
+                sent,
+                record,
+                missing.toRecord(),
+                queryEpoch,
+                intervals,
+                to.shard(),
+                self.shard(),
+                renewal);
+        out.send(to, message);
     }
 
     // Info
@@ -405,7 +425,7 @@ final class PgCore {
             PgInfo theirs = peerInfo.remove(stray);
             peerMissing.remove(stray);
             if (theirs != null && !theirs.doesNotExist() && map.isUp(stray.osd())) {
-                out.send(stray, new PeerMessage.Remove(map.epoch()));
+                out.send(stray, new OsdPgRemove(map.epoch(), List.of(at(stray))));
                 purged.add(stray);
             }
         }

@@ -1,5 +1,6 @@
 package io.spirula.osd.peering;
 
+import io.spirula.common.message.Message;
 import io.spirula.common.pg.ObjectStats;
 import io.spirula.common.pg.ObjectStats.Counter;
 import io.spirula.common.pg.PgInfo;
@@ -501,13 +502,9 @@ public final class PgMembers {
         core.persist(transaction);
     }
 
-    /** Returns messages with the group's current info for the other members. */
-    public List<Effects.Send> infoForOthers() {
-        PeerMessage info =
-                new PeerMessage.InfoShare(core.map.epoch(), core.map.epoch(), core.told(core.info), null, null);
-        return core.otherParticipants().stream()
-                .map(peer -> new Effects.Send(peer, info))
-                .toList();
+    /** Returns a message with the group's current info for another member. */
+    public Message infoFor(PgShard member) {
+        return core.infoMessage(member, core.told(core.info), null, null);
     }
 
     /**

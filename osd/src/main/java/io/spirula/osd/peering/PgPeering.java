@@ -6,6 +6,14 @@ import io.spirula.common.encoding.Decoder;
 import io.spirula.common.env.Clock;
 import io.spirula.common.maps.PgLineage;
 import io.spirula.common.maps.pool.PgMergeMeta;
+import io.spirula.common.message.Message;
+import io.spirula.common.message.pg.OsdPgInfo2;
+import io.spirula.common.message.pg.OsdPgLease;
+import io.spirula.common.message.pg.OsdPgLeaseAck;
+import io.spirula.common.message.pg.OsdPgLog;
+import io.spirula.common.message.pg.OsdPgNotify2;
+import io.spirula.common.message.pg.OsdPgQuery2;
+import io.spirula.common.message.pg.OsdPgRemove;
 import io.spirula.common.pg.PastIntervals;
 import io.spirula.common.pg.PgHistory;
 import io.spirula.common.pg.PgInfo;
@@ -31,6 +39,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.function.Supplier;
 
@@ -195,16 +204,14 @@ public final class PgPeering {
     }
 
     /** Returns the reply to a query about a group that this OSD does not have. */
-    public static PeerMessage answerWithoutGroup(ShardPgId pg, PgShard self, PgQuery query, int epoch) {
+    public static Message answerWithoutGroup(ShardPgId pg, PgQuery query, int epoch) {
         PgInfo none = PgInfo.empty(pg);
-        return switch (query.kind()) {
-            case INFO ->
-                new PeerMessage.Notify(
-                        new PgNotify(query.epochSent(), epoch, none, query.from(), self.shard(), PastIntervals.EMPTY));
-            case LOG, FULL_LOG, MISSING ->
-                new PeerMessage.Log(
-                        epoch, query.epochSent(), none, PgLogRecord.EMPTY, PgMissing.EMPTY, PastIntervals.EMPTY, null);
-        };
+        PastIntervals past = PastIntervals.EMPTY;
+        int asked = query.epochSent();
+        int to = query.from();
+        return query.kind() == PgQuery.Kind.INFO
+                ? new OsdPgNotify2(pg.at(to), new PgNotify(asked, epoch, none, to, pg.shard(), past))
+                : new OsdPgLog(epoch, none, PgLogRecord.EMPTY, PgMissing.EMPTY, asked, past, to, pg.shard(), null);
     }
 
     public PeeringState state() {
@@ -278,14 +285,14 @@ public final class PgPeering {
     }
 
     private PeeringState received(PeeringEvent.Received e) {
-        PgShard from = e.from();
-        return switch (e.message()) {
-            case PeerMessage.Notify m -> core.isPrimary() ? primary.notified(state, from, m) : state;
-            case PeerMessage.InfoShare m -> info(from, m);
-            case PeerMessage.Log m -> log(from, m);
-            case PeerMessage.Query m -> answer(from, m.query());
-            case PeerMessage.Lease m -> leased(m.lease());
-            case PeerMessage.Remove m -> {
+        PgShard from = e.message().from();
+        return switch (e.message().content()) {
+            case OsdPgNotify2 m -> core.isPrimary() ? primary.notified(state, from, m.peerInfo()) : state;
+            case OsdPgInfo2 m -> info(from, m);
+            case OsdPgLog m -> log(from, m);
+            case OsdPgQuery2 m -> answer(from, m.query());
+            case OsdPgLease m -> leased(m.lease());
+            case OsdPgRemove m -> {
                 if (from.osd() == core.map.actingPrimary()
                         && state instanceof PeeringState.Stray
                         && core.isStray(core.self)) {
@@ -293,14 +300,16 @@ public final class PgPeering {
                 }
                 yield state;
             }
-            case PeerMessage.LeaseAck m -> {
+            case OsdPgLeaseAck m -> {
                 if (state instanceof PeeringState.Active) {
-                    agreed(from, m.ack());
+                    agreed(from, m.leaseAck());
                 }
                 yield state;
             }
-            case PeerMessage.Reserve m ->
-                activation.recovery().on(state, new RecoveryEvent.Reserve(from, m, e.tooFull()));
+            case Message other -> {
+                ReserveMessage m = Objects.requireNonNull(ReserveMessage.of(other));
+                yield activation.recovery().on(state, new RecoveryEvent.Reserve(from, m, e.tooFull()));
+            }
         };
     }
 
@@ -385,7 +394,7 @@ public final class PgPeering {
         }
     }
 
-    private PeeringState info(PgShard from, PeerMessage.InfoShare message) {
+    private PeeringState info(PgShard from, OsdPgInfo2 message) {
         return switch (state) {
             case PeeringState.Stray s
             when core.isStray(core.self) -> {
@@ -417,7 +426,7 @@ public final class PgPeering {
         if (state instanceof PeeringState.ReplicaActive) {
             activation.promise(lease);
             PgLeaseAck ack = new PgLeaseAck(lease.readableUntilUpperBound());
-            core.out.send(core.primary(), new PeerMessage.LeaseAck(core.map.epoch(), ack));
+            core.out.send(core.primary(), new OsdPgLeaseAck(core.map.epoch(), core.at(core.primary()), ack));
         }
         return state;
     }
@@ -466,7 +475,7 @@ public final class PgPeering {
         return core.lease.prior();
     }
 
-    private PeeringState log(PgShard from, PeerMessage.Log message) {
+    private PeeringState log(PgShard from, OsdPgLog message) {
         return switch (state) {
             case PeeringState.Stray s
             when core.isStray(core.self) -> {

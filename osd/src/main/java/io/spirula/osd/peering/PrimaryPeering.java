@@ -1,11 +1,14 @@
 package io.spirula.osd.peering;
 
+import io.spirula.common.message.pg.OsdPgLease;
+import io.spirula.common.message.pg.OsdPgLog;
 import io.spirula.common.pg.PastIntervals;
 import io.spirula.common.pg.PgInfo;
 import io.spirula.common.pg.PgLease;
 import io.spirula.common.pg.PgLogEntry;
 import io.spirula.common.pg.PgLogRecord;
 import io.spirula.common.pg.PgMissing;
+import io.spirula.common.pg.PgNotify;
 import io.spirula.common.pg.PgQuery;
 import io.spirula.common.pg.PgShard;
 import io.spirula.common.types.EVersion;
@@ -36,7 +39,7 @@ record PrimaryPeering(PgCore core, Activation activation) {
     void renewLease() {
         PgLease lease = core.lease.renew();
         for (PgShard peer : core.otherParticipants()) {
-            core.out.send(peer, new PeerMessage.Lease(core.map.epoch(), lease));
+            core.out.send(peer, new OsdPgLease(core.map.epoch(), core.at(peer), lease));
         }
     }
 
@@ -58,12 +61,12 @@ record PrimaryPeering(PgCore core, Activation activation) {
     }
 
     /** Handles a peer's info. */
-    PeeringState notified(PeeringState state, PgShard from, PeerMessage.Notify message) {
+    PeeringState notified(PeeringState state, PgShard from, PgNotify message) {
         if (!core.map.hasBeenUpSince(from.osd(), message.epochSent())) {
             return state;
         }
         int startedBefore = core.info.history().lastEpochStarted();
-        boolean news = learn(from, message.content().info());
+        boolean news = learn(from, message.info());
         boolean startedLater = core.info.history().lastEpochStarted() > startedBefore;
         return switch (state) {
             case PeeringState.GetInfo s -> {
@@ -181,7 +184,7 @@ record PrimaryPeering(PgCore core, Activation activation) {
     }
 
     /** Returns whether infos that have arrived since the query call for another log, or for more of this one. */
-    private boolean isOutdated(PgShard authority, PeerMessage.Log reply) {
+    private boolean isOutdated(PgShard authority, OsdPgLog reply) {
         ActingChoice choice = core.choose();
         return choice == null
                 || !choice.authority().equals(authority)
@@ -198,7 +201,7 @@ record PrimaryPeering(PgCore core, Activation activation) {
     }
 
     /** Handles a log that was requested. */
-    PeeringState logReceived(PeeringState state, PgShard from, PeerMessage.Log message) {
+    PeeringState logReceived(PeeringState state, PgShard from, OsdPgLog message) {
         return switch (state) {
             case PeeringState.GetLog s -> {
                 if (!from.equals(s.authority())) {
@@ -273,7 +276,7 @@ record PrimaryPeering(PgCore core, Activation activation) {
     }
 
     /** Computes the objects that a peer will miss, and the part of the log that it needs. Ceph: proc_replica_log. */
-    private void compareWith(PgShard from, PeerMessage.Log message) {
+    private void compareWith(PgShard from, OsdPgLog message) {
         MissingSet theirMissing = MissingSet.of(message.missing());
         PgInfo theirs = message.info();
         if (message.log().head().compareTo(core.log.tail()) >= 0
@@ -291,8 +294,7 @@ record PrimaryPeering(PgCore core, Activation activation) {
                 if (!core.map.redundancy().areCopies() && !core.participants.contains(from)) {
                     // Members undo their divergent writes when they are activated. Others are told here, because their
                     // shards may be needed.
-                    core.out.send(
-                            from, new PeerMessage.InfoShare(core.map.epoch(), core.map.epoch(), theirs, null, null));
+                    core.out.send(from, core.infoMessage(from, theirs, null, null));
                 }
             }
             if (!core.map.redundancy().areCopies() && !core.participants.contains(from)) {
@@ -324,7 +326,9 @@ record PrimaryPeering(PgCore core, Activation activation) {
         PgLogRecord sent = CommonHead.upTo(later, skipped.getLast().version());
         PgInfo after = PgInfos.withUpdate(theirs, sent.head(), theirs.lastComplete(), theirs.lastUserVersion());
         int epoch = core.map.epoch();
-        core.out.send(to, new PeerMessage.Log(epoch, epoch, after, sent, PgMissing.EMPTY, PastIntervals.EMPTY, null));
+        OsdPgLog message = new OsdPgLog(
+                epoch, after, sent, PgMissing.EMPTY, epoch, PastIntervals.EMPTY, to.shard(), core.self.shard(), null);
+        core.out.send(to, message);
         return after;
     }
 

@@ -26,7 +26,7 @@ public sealed interface RecoveryEvent extends PeeringEvent.OfRecovery {
     record LocalPreempted() implements RecoveryEvent {}
 
     /** A peer's message about reservations: a reply to the primary, or a primary's request. */
-    record Reserve(PgShard from, PeerMessage.Reserve message, boolean tooFull) implements RecoveryEvent {}
+    record Reserve(PgShard from, ReserveMessage message, boolean tooFull) implements RecoveryEvent {}
 
     /**
      * On a replica: its reservation for the primary is granted, or its store is too full. Ceph: RemoteRecoveryReserved,

@@ -2,8 +2,8 @@ package io.spirula.osd.peering;
 
 import io.spirula.common.pg.ObjectStats.Counter;
 import io.spirula.common.pg.PgShard;
-import io.spirula.osd.peering.PeerMessage.Reserve.Kind;
 import io.spirula.osd.peering.RecoveryState.Pause;
+import io.spirula.osd.peering.ReserveMessage.Kind;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -118,15 +118,9 @@ record RecoveryReservations(PgCore core, Supplier<PeeringState> recovered) {
             return backfill ? new RecoveryState.Backfilling() : new RecoveryState.Recovering();
         }
         PgShard next = all.get(asked.size());
-        core.out.send(
-                next,
-                new PeerMessage.Reserve(
-                        core.map.epoch(),
-                        backfill,
-                        Kind.REQUEST,
-                        backfill ? backfillPriority() : recoveryPriority(),
-                        backfill ? core.count(Counter.BYTES) : 0,
-                        backfill ? bytesAt(next) : 0));
+        int priority = backfill ? backfillPriority() : recoveryPriority();
+        ReserveMessage request = new ReserveMessage(backfill, Kind.REQUEST, priority);
+        core.out.send(next, request.toWire(core.at(next), core.map.epoch(), core.count(Counter.BYTES), bytesAt(next)));
         List<PgShard> more = new ArrayList<>(asked);
         more.add(next);
         return backfill
@@ -144,7 +138,7 @@ record RecoveryReservations(PgCore core, Supplier<PeeringState> recovered) {
                 .stream().filter(peer -> osds.add(peer.osd())).toList();
     }
 
-    private PeeringState answered(RecoveryState state, PgShard from, PeerMessage.Reserve message) {
+    private PeeringState answered(RecoveryState state, PgShard from, ReserveMessage message) {
         return switch (message.kind()) {
             case GRANT ->
                 switch (state) {
@@ -192,10 +186,11 @@ record RecoveryReservations(PgCore core, Supplier<PeeringState> recovered) {
     }
 
     private void release(RecoveryState state) {
-        boolean backfill = isBackfill(state);
-        for (PgShard peer : asked(state)) {
-            core.out.send(peer, PeerMessage.Reserve.of(core.map.epoch(), backfill, Kind.RELEASE));
-        }
+        asked(state).forEach(peer -> send(peer, isBackfill(state), Kind.RELEASE));
+    }
+
+    private void send(PgShard to, boolean backfill, Kind kind) {
+        core.out.send(to, new ReserveMessage(backfill, kind, 0).toWire(core.at(to), core.map.epoch(), 0, 0));
     }
 
     private static boolean isBackfill(RecoveryState state) {
@@ -274,7 +269,7 @@ record RecoveryReservations(PgCore core, Supplier<PeeringState> recovered) {
         };
     }
 
-    private PeeringState asked(ReplicaState state, PeerMessage.Reserve message, boolean tooFull) {
+    private PeeringState asked(ReplicaState state, ReserveMessage message, boolean tooFull) {
         return switch (message.kind()) {
             case REQUEST -> {
                 if (message.backfill() && tooFull) {
@@ -295,7 +290,7 @@ record RecoveryReservations(PgCore core, Supplier<PeeringState> recovered) {
     }
 
     private void tell(boolean backfill, Kind kind) {
-        core.out.send(core.primary(), PeerMessage.Reserve.of(core.map.epoch(), backfill, kind));
+        send(core.primary(), backfill, kind);
     }
 
     // The remaining work

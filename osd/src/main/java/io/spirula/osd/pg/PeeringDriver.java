@@ -5,14 +5,12 @@ import io.spirula.common.maps.OsdMap;
 import io.spirula.common.maps.pool.PgMergeMeta;
 import io.spirula.common.message.osd.OsdPgCreated;
 import io.spirula.common.pg.PgLogEntry;
-import io.spirula.common.pg.PgShard;
 import io.spirula.common.types.EVersion;
 import io.spirula.common.types.ObjectId;
 import io.spirula.common.types.ShardPgId;
 import io.spirula.osd.backend.SkippedWrites;
 import io.spirula.osd.peering.Effects;
 import io.spirula.osd.peering.PeerMessage;
-import io.spirula.osd.peering.PeerMessages;
 import io.spirula.osd.peering.PeeringEvent;
 import io.spirula.osd.peering.PeeringMap;
 import io.spirula.osd.peering.PgPeering;
@@ -83,8 +81,8 @@ final class PeeringDriver {
     }
 
     /** Handles a peer's message, whose epoch is not newer than this OSD's map. */
-    void received(PgShard from, PeerMessage message) {
-        handle(new PeeringEvent.Received(from, message, reservations.isTooFullFor(message)));
+    void received(PeerMessage message) {
+        handle(new PeeringEvent.Received(message, reservations.isTooFullFor(message.content())));
     }
 
     void handle(PeeringEvent event) {
@@ -116,7 +114,7 @@ final class PeeringDriver {
                 }
             });
         }
-        effects.now().forEach(this::send);
+        effects.now().forEach(send -> pg.send(send.to(), send.message()));
         effects.monitor().forEach(this::ask);
         pg.noticed(effects.notices());
         effects.reservations().forEach(reservations::carryOut);
@@ -188,10 +186,6 @@ final class PeeringDriver {
         return applicable(other);
     }
 
-    private void send(Effects.Send send) {
-        host.sendToOsd(send.to().osd(), PeerMessages.toWire(pg.id(), pg.self(), send.to(), send.message()));
-    }
-
     private void ask(Effects.MonitorRequest request) {
         switch (request) {
             case Effects.MonitorRequest.UpThru r -> host.wantUpThru(r.epoch());
@@ -199,11 +193,6 @@ final class PeeringDriver {
             case Effects.MonitorRequest.PgCreated r ->
                 host.sendToMonitor(new OsdPgCreated(host.map().epoch(), pg.id().pg()));
         }
-    }
-
-    /** Sends the group's info to the other members. */
-    void shareInfo() {
-        peering.members().infoForOthers().forEach(this::send);
     }
 
     /** Starts the primary's lease when the former primary's lease has expired, and renews it in time. */

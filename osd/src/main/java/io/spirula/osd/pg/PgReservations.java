@@ -1,10 +1,12 @@
 package io.spirula.osd.pg;
 
 import io.spirula.common.maps.pool.PgPool;
+import io.spirula.common.message.Message;
+import io.spirula.common.message.pg.BackfillReserve;
 import io.spirula.common.types.ShardPgId;
 import io.spirula.osd.peering.Effects;
-import io.spirula.osd.peering.PeerMessage;
 import io.spirula.osd.peering.RecoveryEvent;
+import io.spirula.osd.peering.ReserveMessage;
 import io.spirula.osd.pgcore.Fullness;
 import io.spirula.osd.pgcore.PgContext;
 import io.spirula.osd.recovery.Reserver;
@@ -59,10 +61,8 @@ record PgReservations(PgContext pg, PgHost host) {
      * Returns whether a requested backfill, together with the other backfills under way, would fill the disk above the
      * backfillfull ratio. Ceph: OSDService::tentative_backfill_full.
      */
-    boolean isTooFullFor(PeerMessage message) {
-        if (!(message instanceof PeerMessage.Reserve r)
-                || !r.backfill()
-                || r.kind() != PeerMessage.Reserve.Kind.REQUEST) {
+    boolean isTooFullFor(Message message) {
+        if (!(message instanceof BackfillReserve r) || ReserveMessage.kindOf(r) != ReserveMessage.Kind.REQUEST) {
             return false;
         }
         // The request counts the bytes of whole objects, of which a shard gets only its part.

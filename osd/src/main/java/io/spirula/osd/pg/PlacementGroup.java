@@ -242,11 +242,6 @@ public final class PlacementGroup extends PgContext {
         host.stateChanged(this);
     }
 
-    @Override
-    public void shareInfo() {
-        driver.shareInfo();
-    }
-
     /** Handles peering's notices when its transaction is submitted and its messages are sent. */
     void noticed(Set<Effects.Notice> notices) {
         if (notices.contains(Effects.Notice.ACTIVE)) {

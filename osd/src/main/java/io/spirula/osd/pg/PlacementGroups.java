@@ -12,9 +12,13 @@ import io.spirula.common.message.pg.OsdForceRecovery;
 import io.spirula.common.message.pg.OsdPgBackfill;
 import io.spirula.common.message.pg.OsdPgBackfillRemove;
 import io.spirula.common.message.pg.OsdPgCreate2;
+import io.spirula.common.message.pg.OsdPgInfo2;
+import io.spirula.common.message.pg.OsdPgLog;
+import io.spirula.common.message.pg.OsdPgNotify2;
 import io.spirula.common.message.pg.OsdPgPull;
 import io.spirula.common.message.pg.OsdPgPush;
 import io.spirula.common.message.pg.OsdPgPushReply;
+import io.spirula.common.message.pg.OsdPgQuery2;
 import io.spirula.common.message.pg.OsdPgScan;
 import io.spirula.common.message.pg.OsdPgTrim;
 import io.spirula.common.message.pg.OsdRepOp;
@@ -25,7 +29,6 @@ import io.spirula.common.message.pg.OsdScrubReserve;
 import io.spirula.common.msgr.Connection;
 import io.spirula.common.pg.PastIntervals;
 import io.spirula.common.pg.PgHistory;
-import io.spirula.common.pg.PgShard;
 import io.spirula.common.pg.ScrubHistory;
 import io.spirula.common.types.EVersion;
 import io.spirula.common.types.Errno;
@@ -39,7 +42,6 @@ import io.spirula.osd.client.ClientOps;
 import io.spirula.osd.client.SlowOps;
 import io.spirula.osd.peering.Intervals;
 import io.spirula.osd.peering.PeerMessage;
-import io.spirula.osd.peering.PeerMessages;
 import io.spirula.osd.peering.PeeringMap;
 import io.spirula.osd.peering.PgPeering;
 import io.spirula.osd.peering.RecoveryEvent;
@@ -402,11 +404,11 @@ public final class PlacementGroups {
             case OsdRepScrub m -> whenMapIs(m.epoch(), () -> scrub(m.pg(), m.epoch(), m));
             case OsdRepScrubMap m -> scrub(m.pg(), m.epoch(), m);
             default -> {
-                PeerMessages.Arrived arrived = PeerMessages.fromWire(from, message);
+                PeerMessage arrived = PeerMessage.of(from, message);
                 if (arrived == null) {
                     return false;
                 }
-                whenMapIs(arrived.message().epochSent(), () -> peer(arrived));
+                whenMapIs(arrived.epochSent(), () -> peer(arrived));
             }
         }
         return true;
@@ -472,12 +474,12 @@ public final class PlacementGroups {
         }
     }
 
-    private void peer(PeerMessages.Arrived arrived) {
+    private void peer(PeerMessage arrived) {
         PlacementGroup known = groups.get(arrived.pg());
         PlacementGroup pg = known == null ? makeFor(arrived) : known;
         if (pg != null) {
             pg.writes().inOrder(() -> {
-                pg.driver().received(arrived.from(), arrived.message());
+                pg.driver().received(arrived);
                 if (pg.driver().isDismissed()) {
                     remove(pg);
                 }
@@ -489,10 +491,10 @@ public final class PlacementGroups {
      * Creates the group that a peer's message is for, unless the message is from an earlier interval or needs no group.
      * Ceph: handle_pg_create_info.
      */
-    private @Nullable PlacementGroup makeFor(PeerMessages.Arrived arrived) {
+    private @Nullable PlacementGroup makeFor(PeerMessage arrived) {
         ShardPgId id = arrived.pg();
         OsdMap now = host.map();
-        OsdMap then = host.map(arrived.message().epochSent());
+        OsdMap then = host.map(arrived.epochSent());
         if (now.pool(id.pg().pool()) == null
                 || then == null
                 || then.pool(id.pg().pool()) == null
@@ -500,20 +502,18 @@ public final class PlacementGroups {
                 || Intervals.isNew(id.pg().seed(), PeeringMap.of(then, id.pg()), PeeringMap.of(now, id.pg()))) {
             return null;
         }
-        return switch (arrived.message()) {
-            case PeerMessage.Query q -> {
-                PgShard self = new PgShard(host.whoami(), id.shard());
-                PeerMessage answer = PgPeering.answerWithoutGroup(id, self, q.query(), now.epoch());
-                host.sendToOsd(arrived.from().osd(), PeerMessages.toWire(id, self, arrived.from(), answer));
+        return switch (arrived.content()) {
+            case OsdPgQuery2 q -> {
+                host.sendToOsd(arrived.from().osd(), PgPeering.answerWithoutGroup(id, q.query(), now.epoch()));
                 yield null;
             }
-            case PeerMessage.Notify n ->
+            case OsdPgNotify2 n ->
                 isPrimary(id.pg()) && now.primaryShard(id.pg()).equals(id)
-                        ? create(id, n.content().info().history(), n.content().pastIntervals(), then)
+                        ? create(id, n.peerInfo().info().history(), n.peerInfo().pastIntervals(), then)
                         : null;
-            case PeerMessage.Log l -> create(id, l.info().history(), l.pastIntervals(), then);
-            case PeerMessage.InfoShare i -> create(id, i.info().history(), PastIntervals.EMPTY, then);
-            case PeerMessage.Lease _, PeerMessage.LeaseAck _, PeerMessage.Remove _, PeerMessage.Reserve _ -> null;
+            case OsdPgLog l -> create(id, l.info().history(), l.pastIntervals(), then);
+            case OsdPgInfo2 i -> create(id, i.info().history(), PastIntervals.EMPTY, then);
+            default -> null;
         };
     }
 }

@@ -272,7 +272,9 @@ public abstract class PgContext {
     public abstract void stateChanged();
 
     /** Sends the group's info to the other members. */
-    public abstract void shareInfo();
+    public void shareInfo() {
+        members.others().forEach(other -> send(other, members.infoFor(other)));
+    }
 
     /** On the primary: has recovery replace a member's damaged copy of an object. */
     public abstract void isDamagedAt(PgShard member, ObjectId object);

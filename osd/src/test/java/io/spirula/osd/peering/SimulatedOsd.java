@@ -3,6 +3,11 @@ package io.spirula.osd.peering;
 import io.spirula.common.config.CephConf;
 import io.spirula.common.config.Config;
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.message.Message;
+import io.spirula.common.message.pg.OsdPgInfo2;
+import io.spirula.common.message.pg.OsdPgLog;
+import io.spirula.common.message.pg.OsdPgNotify2;
+import io.spirula.common.message.pg.OsdPgQuery2;
 import io.spirula.common.pg.CleanRegions;
 import io.spirula.common.pg.LastReport;
 import io.spirula.common.pg.ObjectInfo;
@@ -210,10 +215,10 @@ final class SimulatedOsd {
             world.trace.add("osd." + number + " asks for " + effects.monitor());
         }
         if (event instanceof PeeringEvent.Received e
-                && (e.message() instanceof PeerMessage.Notify || e.message() instanceof PeerMessage.Log)) {
+                && (e.message().content() instanceof OsdPgNotify2 || e.message().content() instanceof OsdPgLog)) {
             PgMembers m = pg().members();
             world.trace.add("osd." + number + " has " + m.log().tail() + ".."
-                    + m.info().lastUpdate() + " missing " + m.missing().size() + "; " + describe(event));
+                    + m.info().lastUpdate() + " missing " + m.missing().size() + "; " + describe(e.message()));
         }
         if (!before.equals(pg().state())) {
             world.trace.add("osd." + number + " e" + epoch + " " + before.cephName() + " -> "
@@ -282,14 +287,15 @@ final class SimulatedOsd {
         });
     }
 
-    private static String describe(PeeringEvent event) {
-        return switch (event) {
-            case PeeringEvent.Received(PgShard from, PeerMessage.Notify m, boolean tooFull) ->
-                "notify from " + from + " " + describe(m.content().info());
-            case PeeringEvent.Received(PgShard from, PeerMessage.Log m, boolean tooFull) ->
+    private static String describe(PeerMessage message) {
+        PgShard from = message.from();
+        return switch (message.content()) {
+            case OsdPgNotify2 m ->
+                "notify from " + from + " " + describe(m.peerInfo().info());
+            case OsdPgLog m ->
                 "log from " + from + " " + describe(m.info()) + " entries "
                         + m.log().tail() + ".." + m.log().head();
-            default -> event.toString();
+            default -> message.toString();
         };
     }
 
@@ -335,15 +341,16 @@ final class SimulatedOsd {
         });
     }
 
-    private void received(PgShard from, PeerMessage message) {
+    private void received(PgShard from, Message content) {
+        PeerMessage message = Objects.requireNonNull(PeerMessage.of(from.osd(), content));
         if (message.epochSent() > epoch) {
-            waitingForMap.add(() -> received(from, message));
+            waitingForMap.add(() -> received(from, content));
             return;
         }
         if (pg == null && !makeGroupFor(from, message)) {
             return;
         }
-        handle(new PeeringEvent.Received(from, message, tooFull));
+        handle(new PeeringEvent.Received(message, tooFull));
     }
 
     private boolean makeGroupFor(PgShard from, PeerMessage message) {
@@ -352,27 +359,17 @@ final class SimulatedOsd {
                 return false;
             }
         }
-        switch (message) {
-            case PeerMessage.Query q -> {
-                PeerMessage answer =
-                        PgPeering.answerWithoutGroup(PG, PeeringSimulation.shard(number), q.query(), epoch);
+        switch (message.content()) {
+            case OsdPgQuery2 q -> {
+                Message answer = PgPeering.answerWithoutGroup(PG, q.query(), epoch);
                 post(from, osd -> osd.received(PeeringSimulation.shard(number), answer));
                 return false;
             }
-            case PeerMessage.Notify n ->
-                create(n.content().info().history(), n.content().pastIntervals());
-            case PeerMessage.Log l -> create(l.info().history(), l.pastIntervals());
-            case PeerMessage.InfoShare i -> create(i.info().history(), PastIntervals.EMPTY);
-            case PeerMessage.Lease l -> {
-                return false;
-            }
-            case PeerMessage.LeaseAck a -> {
-                return false;
-            }
-            case PeerMessage.Remove r -> {
-                return false;
-            }
-            case PeerMessage.Reserve r -> {
+            case OsdPgNotify2 n ->
+                create(n.peerInfo().info().history(), n.peerInfo().pastIntervals());
+            case OsdPgLog l -> create(l.info().history(), l.pastIntervals());
+            case OsdPgInfo2 i -> create(i.info().history(), PastIntervals.EMPTY);
+            default -> {
                 return false;
             }
         }
