@@ -77,7 +77,7 @@ final class DamagedCopies {
      */
     void note(Transaction transaction) {
         for (ObjectId object : damaged) {
-            PgMissing.Item item = pg.members().missingItem(object);
+            PgMissing.Item item = pg.members().missing().find(object);
             if (item != null && !item.have().equals(EVersion.ZERO)) {
                 pg.members().lostHere(object, item.need(), transaction);
             }

@@ -1,7 +1,7 @@
 package io.spirula.osd.op;
 
 /** The changes that client operations make to a placement group's statistics. Ceph: object_stat_sum_t. */
-public final class StatDelta {
+public class StatDelta {
     public long objects;
     public long bytes;
     /** The number of clones, which {@link #objects} includes. */

@@ -4,6 +4,8 @@ import io.spirula.common.pg.PgInfo;
 import io.spirula.common.pg.PgShard;
 import io.spirula.common.types.EVersion;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -48,7 +50,8 @@ record ActingChoice(
         if (candidates.isEmpty()) {
             return null;
         }
-        PgShard authority = best(self, candidates);
+        PgShard authority =
+                Collections.max(candidates.entrySet(), byAuthority(self)).getKey();
         return map.redundancy().areCopies()
                 ? choose(authority, map, infos, costs)
                 : chooseShards(authority, map, infos);
@@ -97,22 +100,11 @@ record ActingChoice(
         return candidates;
     }
 
-    private static PgShard best(PgShard self, SortedMap<PgShard, PgInfo> candidates) {
-        Map.Entry<PgShard, PgInfo> best = null;
-        for (Map.Entry<PgShard, PgInfo> e : candidates.entrySet()) {
-            best = best == null || isBetter(e, best, self) ? e : best;
-        }
-        return Objects.requireNonNull(best).getKey();
-    }
-
-    private static boolean isBetter(
-            Map.Entry<PgShard, PgInfo> candidate, Map.Entry<PgShard, PgInfo> best, PgShard self) {
-        PgInfo a = candidate.getValue();
-        PgInfo b = best.getValue();
-        int c = a.lastUpdate().compareTo(b.lastUpdate());
-        c = c != 0 ? c : b.logTail().compareTo(a.logTail()); // prefer the longer log
-        c = c != 0 ? c : Boolean.compare(b.hasMissing(), a.hasMissing());
-        return c != 0 ? c > 0 : candidate.getKey().equals(self);
+    private static Comparator<Map.Entry<PgShard, PgInfo>> byAuthority(PgShard self) {
+        Comparator<PgInfo> byLog = Comparator.comparing(PgInfo::lastUpdate)
+                .thenComparing(PgInfo::logTail, Comparator.reverseOrder()) // prefer the longer log
+                .thenComparing(info -> !info.hasMissing());
+        return Map.Entry.<PgShard, PgInfo>comparingByValue(byLog).thenComparing(e -> self.equals(e.getKey()));
     }
 
     private static ActingChoice choose(
@@ -122,8 +114,7 @@ record ActingChoice(
         PgShard upPrimary = PgShard.replica(map.upPrimary());
         PgInfo ofUpPrimary = infos.get(upPrimary);
         boolean upPrimaryWorks = ofUpPrimary != null
-                && !ofUpPrimary.isIncomplete()
-                && ofUpPrimary.lastUpdate().compareTo(oldest) >= 0
+                && continues(ofUpPrimary, oldest)
                 && ActingCosts.of(ofUpPrimary, best) <= costs.primary();
         PgShard primary = upPrimaryWorks ? upPrimary : authority;
         if (upPrimaryWorks && ofUpPrimary != null && ofUpPrimary.logTail().compareTo(oldest) < 0) {

@@ -1,8 +1,6 @@
 package io.spirula.osd.peering;
 
-import io.spirula.common.encoding.Encoder;
 import io.spirula.common.pg.ObjectInfo;
-import io.spirula.common.pg.PastIntervals;
 import io.spirula.common.pg.PgInfo;
 import io.spirula.common.types.EVersion;
 import io.spirula.common.types.ObjectId;
@@ -103,12 +101,8 @@ public final class PgCompleteness {
 
     private static Transaction withEmptyLog(PgPeering.Stored stored, PgInfo.Builder info, EVersion head) {
         PgMeta meta = new PgMeta(stored.info().pg());
-        meta.put(
-                PgCore.INFO_KEY,
-                PgInfo.CODEC.toBytes(
-                        info.lastUpdate(head).lastComplete(head).logTail(head).build()));
-        meta.put(PgCore.PAST_KEY, PastIntervals.CODEC.toBytes(stored.past()));
-        meta.put(PgCore.EPOCH_KEY, new Encoder(4).u32(stored.epoch()).toBytes());
+        PgInfo emptied = info.lastUpdate(head).lastComplete(head).logTail(head).build();
+        PgCore.putInfo(meta, emptied, stored.past(), stored.epoch());
         meta.put(PgLog.TAIL_KEY, EVersion.CODEC.toBytes(head));
         Transaction transaction = new Transaction().add(meta.collection(), new ObjectChange.OmapClear(meta.object()));
         meta.writeTo(transaction);

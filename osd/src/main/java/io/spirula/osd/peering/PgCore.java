@@ -117,20 +117,14 @@ final class PgCore {
     private boolean infoDirty;
     private int notedEpoch;
 
-    PgCore(
-            PgShard self,
-            PgMeta meta,
-            PgLog log,
-            MissingSet missing,
-            PgInfo info,
-            PastIntervals past,
-            PeeringMap map,
-            PgPeering.Env env) {
+    /** Creates the data with an empty log and no missing objects. */
+    PgCore(PgShard self, PgInfo info, PastIntervals past, PeeringMap map, PgPeering.Env env) {
+
         this.self = self;
         this.pg = info.pg();
-        this.meta = meta;
-        this.log = log;
-        this.missing = missing;
+        this.meta = new PgMeta(pg);
+        this.log = new PgLog(meta, env.limits());
+        this.missing = new MissingSet(meta);
         this.info = info;
         this.past = past;
         this.map = map;
@@ -377,13 +371,17 @@ final class PgCore {
 
     void persist(Transaction transaction) {
         if (infoDirty) {
-            meta.put(INFO_KEY, PgInfo.CODEC.toBytes(info));
-            meta.put(PAST_KEY, PastIntervals.CODEC.toBytes(past));
-            meta.put(EPOCH_KEY, new Encoder(4).u32(map.epoch()).toBytes());
+            putInfo(meta, info, past, map.epoch());
             notedEpoch = map.epoch();
             infoDirty = false;
         }
         meta.writeTo(transaction);
+    }
+
+    static void putInfo(PgMeta meta, PgInfo info, PastIntervals past, int epoch) {
+        meta.put(INFO_KEY, PgInfo.CODEC.toBytes(info));
+        meta.put(PAST_KEY, PastIntervals.CODEC.toBytes(past));
+        meta.put(EPOCH_KEY, new Encoder(4).u32(epoch).toBytes());
     }
 
     /** @param fast the value of {@link #FAST_INFO_KEY}; empty unless an earlier version of Spirula wrote it */

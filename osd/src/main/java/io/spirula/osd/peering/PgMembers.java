@@ -294,15 +294,6 @@ public final class PgMembers {
         return core.log.trimTarget(least);
     }
 
-    /**
-     * Returns the OSDs from which a missing object can be copied: those that are up and have it. For an object that an
-     * operator has reverted to an older version, these are the OSDs that have that version, possibly including this
-     * one.
-     */
-    public List<PgShard> sourcesOf(ObjectId object, EVersion need) {
-        return core.unfound.sources(object, need);
-    }
-
     /** Returns whether every member has whole objects, and not shards of them. */
     public boolean areCopies() {
         return core.map.redundancy().areCopies();
@@ -348,17 +339,6 @@ public final class PgMembers {
             all.add(core.self);
         }
         return all;
-    }
-
-    /** Returns whether the OSDs that have a missing object suffice to restore it. */
-    public boolean isRecoverable(ObjectId object, EVersion need) {
-        return core.unfound.isRecoverable(object, need);
-    }
-
-    /** Returns the version of an object to request from a source. */
-    public EVersion versionFrom(PgShard source, ObjectId object, EVersion need) {
-        EVersion older = core.unfound.toGet(object, need);
-        return older.equals(need) || core.unfound.having(object, need).contains(source) ? need : older;
     }
 
     /** Notes that a peer has no readable version of an object. */
@@ -447,11 +427,6 @@ public final class PgMembers {
                         peer, info.toBuilder().lastComplete(info.lastUpdate()).build());
             }
         }
-    }
-
-    /** Returns the needed version of an object that is missing here, or null if it is not missing. */
-    public PgMissing.@Nullable Item missingItem(ObjectId object) {
-        return core.missing.find(object);
     }
 
     /** On the primary: sets the position up to which a backfill target has, or is being sent, all objects. */

@@ -42,6 +42,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One placement group's peering on one OSD. {@link #handle} takes an event and returns its effects. Between events,
@@ -102,15 +103,14 @@ public final class PgPeering {
             PeeringMap map,
             Env env,
             Transaction transaction) {
-        PgMeta meta = new PgMeta(pg);
-        int bits = PgLineage.bits(pg.pg().seed(), map.pgNum());
-        transaction.add(new Transaction.CreateCollection(meta.collection(), bits));
-        transaction.add(meta.collection(), new ObjectChange.Touch(meta.object()));
         PgHistory started = history.sameIntervalSince() == 0
                 ? PgInfos.withIntervals(history, map.epoch(), map.epoch(), map.epoch())
                 : history;
         PgInfo info = PgInfos.withHistory(PgInfos.created(pg, history.scrub().lastScrubStamp()), started);
-        PgCore core = new PgCore(self, meta, new PgLog(meta, env.limits), new MissingSet(meta), info, past, map, env);
+        PgCore core = new PgCore(self, info, past, map, env);
+        int bits = PgLineage.bits(pg.pg().seed(), map.pgNum());
+        transaction.add(new Transaction.CreateCollection(core.meta.collection(), bits));
+        transaction.add(core.meta.collection(), new ObjectChange.Touch(core.meta.object()));
         core.info(info);
         core.persist(transaction);
         return new PgPeering(core);
@@ -171,14 +171,11 @@ public final class PgPeering {
 
     /** Loads a group from the store. Peering continues with the map of {@code stored.epoch()}. */
     public static PgPeering load(PgShard self, ObjectStore store, Stored stored, PeeringMap map, Env env) {
-        PgMeta meta = new PgMeta(stored.info().pg());
-        PgLog log = new PgLog(meta, env.limits);
-        MissingSet missing = new MissingSet(meta);
-        PgInfo info = current(stored.info(), log, missing, store);
-        PgCore core = new PgCore(self, meta, log, missing, info, stored.past(), map, env);
+        PgCore core = new PgCore(self, stored.info(), stored.past(), map, env);
+        core.info = current(stored.info(), core.log, core.missing, store);
         if (stored.isOfEarlierVersion()) {
-            meta.remove(PgCore.FAST_INFO_KEY);
-            core.info(info);
+            core.meta.remove(PgCore.FAST_INFO_KEY);
+            core.info(core.info);
         }
         core.lease.restarted();
         return new PgPeering(core);
@@ -273,12 +270,7 @@ public final class PgPeering {
             case PeeringEvent.ActMap e -> actMap();
             case PeeringEvent.Received e -> core.isFromThePast(e.message()) ? state : received(e);
             case PeeringEvent.CheckReadable e -> readable();
-            case PeeringEvent.RenewLease e -> {
-                if (state instanceof PeeringState.Active) {
-                    lease(primary::renewLease);
-                }
-                yield state;
-            }
+            case PeeringEvent.RenewLease e -> lease(primary::renewLease);
             case PeeringEvent.ActivateCommitted e -> activateCommitted(e.epoch());
             case PeeringEvent.OfRecovery e -> activation.recovery().on(state, (RecoveryEvent) e);
         };
@@ -300,12 +292,7 @@ public final class PgPeering {
                 }
                 yield state;
             }
-            case OsdPgLeaseAck m -> {
-                if (state instanceof PeeringState.Active) {
-                    agreed(from, m.leaseAck());
-                }
-                yield state;
-            }
+            case OsdPgLeaseAck m -> agreed(from, m.leaseAck());
             case Message other -> {
                 ReserveMessage m = Objects.requireNonNull(ReserveMessage.of(other));
                 yield activation.recovery().on(state, new RecoveryEvent.Reserve(from, m, e.tooFull()));
@@ -366,18 +353,9 @@ public final class PgPeering {
     private PeeringState actMap() {
         core.noteEpoch();
         return switch (state) {
-            case PeeringState.Reset s -> {
-                if (core.isPrimary()) {
-                    yield primary.start();
-                }
-                notifyPrimary();
-                yield new PeeringState.Stray();
-            }
-            case PeeringState.WaitUpThru s -> primary.activateIfKnownAlive(s);
-            case PeeringState.Stray s -> {
-                notifyPrimary();
-                yield s;
-            }
+            case PeeringState.Reset s -> core.isPrimary() ? primary.start() : stray();
+            case PeeringState.WaitUpThru s -> core.needUpThru ? s : activation.asPrimary();
+            case PeeringState.Stray s -> stray();
             case PeeringState.Active s -> {
                 if (core.unfound.isAny()) {
                     core.unfound.ask();
@@ -388,10 +366,12 @@ public final class PgPeering {
         };
     }
 
-    private void notifyPrimary() {
+    /** Notifies the primary of this copy, which waits to be activated or removed. */
+    private PeeringState stray() {
         if (core.sendNotify && core.primary().osd() >= 0 && !core.info.doesNotExist()) {
             core.sendNotify(core.primary(), core.map.epoch());
         }
+        return new PeeringState.Stray();
     }
 
     private PeeringState info(PgShard from, OsdPgInfo2 message) {
@@ -410,10 +390,7 @@ public final class PgPeering {
                 yield s;
             }
             case PeeringState.Active s -> {
-                PgLeaseAck ack = message.leaseAck();
-                if (ack != null) {
-                    agreed(from, ack);
-                }
+                agreed(from, message.leaseAck());
                 yield s instanceof PeeringState.Activating a && core.participants.contains(from)
                         ? activation.activated(a, from)
                         : s;
@@ -431,20 +408,24 @@ public final class PgPeering {
         return state;
     }
 
-    private void agreed(PgShard from, PgLeaseAck ack) {
-        lease(() -> core.lease.agreed(from.osd(), ack.readableUntilUpperBound()));
+    /** On an active primary: notes a replica's grant of the lease, if its message has one. */
+    private PeeringState agreed(PgShard from, @Nullable PgLeaseAck ack) {
+        return ack == null ? state : lease(() -> core.lease.agreed(from.osd(), ack.readableUntilUpperBound()));
     }
 
     /**
-     * Changes the primary's lease, and gives notice if the primary may serve from now on. A primary without replicas
-     * can serve as soon as it renews its lease.
+     * Changes an active primary's lease, and gives notice if the primary may serve from now on. A primary without
+     * replicas can serve as soon as it renews its lease.
      */
-    private void lease(Runnable change) {
-        boolean before = isReadable();
-        change.run();
-        if (!before && isReadable()) {
-            core.out.notice(Effects.Notice.READABLE);
+    private PeeringState lease(Runnable change) {
+        if (state instanceof PeeringState.Active) {
+            boolean before = isReadable();
+            change.run();
+            if (!before && isReadable()) {
+                core.out.notice(Effects.Notice.READABLE);
+            }
         }
+        return state;
     }
 
     /**
@@ -482,8 +463,7 @@ public final class PgPeering {
                 core.catchUp(message.log());
                 yield s;
             }
-            case PeeringState.Stray s -> activation.withLog(message);
-            case PeeringState.ReplicaActive s -> activation.withLog(message);
+            case PeeringState.Stray _, PeeringState.ReplicaActive _ -> activation.withLog(message);
             default -> primary.logReceived(state, from, message);
         };
     }

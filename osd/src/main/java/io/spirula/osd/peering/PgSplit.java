@@ -8,9 +8,6 @@ import io.spirula.common.pg.PgStats;
 import io.spirula.common.types.ObjectId;
 import io.spirula.common.types.PgId;
 import io.spirula.common.types.ShardPgId;
-import io.spirula.osd.pglog.MissingSet;
-import io.spirula.osd.pglog.PgLog;
-import io.spirula.osd.pglog.PgMeta;
 import io.spirula.osd.store.CollectionId;
 import io.spirula.osd.store.ObjectChange;
 import io.spirula.osd.store.Transaction;
@@ -48,29 +45,26 @@ final class PgSplit {
      * because some children are split from other children.
      */
     PgCore child(int seed, PeeringMap map) {
-        ShardPgId id = id(seed);
-        int bits = PgLineage.bits(seed, map.pgNum());
-        PgMeta meta = new PgMeta(id);
-        transaction.add(
-                new Transaction.SplitCollection(CollectionId.of(id(PgLineage.origin(seed))), meta.collection()));
-        transaction.add(meta.collection(), new ObjectChange.Touch(meta.object()));
-
-        PgLog log = new PgLog(meta, parent.env.limits());
-        MissingSet missing = new MissingSet(meta);
-        int mask = (int) ((1L << bits) - 1);
-        Predicate<ObjectId> moves = object -> (object.hash() & mask) == seed;
-        parent.log.splitInto(log, moves);
-        log.storeAsLists();
-        parent.missing.splitInto(missing, moves);
         PgStats stats = parent.info.stats();
         parent.info(PgInfos.withStats(parent.info, estimate(stats, stats.stats().minus(share))));
         if (parent.info.isIncomplete()) {
             // Backfill copies an incomplete group from the first object on, whatever is stored here.
             parent.info(PgInfos.withBackfill(parent.info, ObjectId.MIN));
-            parent.missing.clear();
-            missing.clear();
         }
-        PgCore child = new PgCore(parent.self, meta, log, missing, info(id, map), parent.past, map, parent.env);
+        PgCore child = new PgCore(parent.self, info(id(seed), map), parent.past, map, parent.env);
+        CollectionId collection = child.meta.collection();
+        transaction.add(new Transaction.SplitCollection(CollectionId.of(id(PgLineage.origin(seed))), collection));
+        transaction.add(collection, new ObjectChange.Touch(child.meta.object()));
+
+        int mask = (int) ((1L << PgLineage.bits(seed, map.pgNum())) - 1);
+        Predicate<ObjectId> moves = object -> (object.hash() & mask) == seed;
+        parent.log.splitInto(child.log, moves);
+        child.log.storeAsLists();
+        parent.missing.splitInto(child.missing, moves);
+        if (parent.info.isIncomplete()) {
+            parent.missing.clear();
+            child.missing.clear();
+        }
         child.lease.inherit(parent.lease);
         child.followLog(parent.info.lastUserVersion());
         child.persist(transaction);

@@ -80,10 +80,9 @@ record PrimaryPeering(PgCore core, Activation activation) {
             }
             case PeeringState.Down s -> startedLater ? start() : s;
             case PeeringState.Incomplete s -> news ? getLog(s.prior()) : s;
-            case PeeringState.Active s -> {
-                if (news) {
-                    turnedUp(from, s);
-                }
+            case PeeringState.Active s
+            when news -> {
+                turnedUp(from, s);
                 yield s;
             }
             default -> state;
@@ -105,8 +104,8 @@ record PrimaryPeering(PgCore core, Activation activation) {
     /** Stores a peer's info. Returns false if it contains nothing new. Ceph: proc_replica_info. */
     private boolean learn(PgShard from, PgInfo theirs) {
         if (core.peerInfo.containsKey(from) || core.purged.contains(from)) {
-            return false; // every map makes the peer repeat its info, and this OSD may have updated its own copy of it
-            // since
+            // Every map makes the peer repeat its info, and this OSD may have updated its own copy of it since.
+            return false;
         }
         core.peerInfo.put(from, theirs);
         core.updateHistory(theirs.history(), PgCore.lastActivated(theirs));
@@ -203,47 +202,40 @@ record PrimaryPeering(PgCore core, Activation activation) {
     /** Handles a log that was requested. */
     PeeringState logReceived(PeeringState state, PgShard from, OsdPgLog message) {
         return switch (state) {
-            case PeeringState.GetLog s -> {
-                if (!from.equals(s.authority())) {
-                    yield s;
-                }
-                core.peerInfo.put(from, message.info());
-                if (!core.map.redundancy().areCopies() && isOutdated(from, message)) {
-                    yield getLog(s.prior());
-                }
-                if (!adopt(s.prior(), message.info(), message.log())) {
-                    yield new PeeringState.Down(waitingForAll(s.prior()));
-                }
-                PgInfo mine = core.info;
-                if (message.info().lastEpochStarted() > mine.lastEpochStarted()) {
-                    core.info(PgInfos.withStarted(
-                            mine,
-                            message.info().lastEpochStarted(),
-                            message.info().lastIntervalStarted()));
-                }
-                core.updateHistory(message.info().history());
-                if (message.log().head().equals(core.log.head())) { // otherwise it has writes to undo
-                    core.peerMissing.put(from, MissingSet.of(message.missing()));
-                }
-                yield getMissing(s.prior());
-            }
-            case PeeringState.GetMissing s -> {
+            case PeeringState.GetLog s when from.equals(s.authority()) -> authorityAnswered(s.prior(), from, message);
+            case PeeringState.GetMissing s
+            when s.awaited().contains(from) -> {
                 TreeSet<PgShard> awaited = new TreeSet<>(s.awaited());
-                if (!awaited.remove(from)) {
-                    yield s;
-                }
+                awaited.remove(from);
                 compareWith(from, message);
                 yield awaited.isEmpty() ? agree(s.prior()) : new PeeringState.GetMissing(s.prior(), awaited);
             }
-            case PeeringState.Active s -> {
-                if (!core.unfound.isAsked(from) || core.participants.contains(from)) {
-                    yield s;
-                }
+            case PeeringState.Active s
+            when core.unfound.isAsked(from) && !core.participants.contains(from) -> {
                 compareWith(from, message);
                 yield activation.searched(s);
             }
             default -> state;
         };
+    }
+
+    private PeeringState authorityAnswered(PriorSet prior, PgShard from, OsdPgLog message) {
+        PgInfo theirs = message.info();
+        core.peerInfo.put(from, theirs);
+        if (!core.map.redundancy().areCopies() && isOutdated(from, message)) {
+            return getLog(prior);
+        }
+        if (!adopt(prior, theirs, message.log())) {
+            return new PeeringState.Down(waitingForAll(prior));
+        }
+        if (theirs.lastEpochStarted() > core.info.lastEpochStarted()) {
+            core.info(PgInfos.withStarted(core.info, theirs.lastEpochStarted(), theirs.lastIntervalStarted()));
+        }
+        core.updateHistory(theirs.history());
+        if (message.log().head().equals(core.log.head())) { // otherwise it has writes to undo
+            core.peerMissing.put(from, MissingSet.of(message.missing()));
+        }
+        return getMissing(prior);
     }
 
     private PeeringState getMissing(PriorSet prior) {
@@ -390,9 +382,5 @@ record PrimaryPeering(PgCore core, Activation activation) {
             case PeeringState.GetMissing s -> s.awaited().stream().anyMatch(peer -> !core.map.isUp(peer.osd()));
             default -> false;
         };
-    }
-
-    PeeringState activateIfKnownAlive(PeeringState.WaitUpThru state) {
-        return core.needUpThru ? state : activation.asPrimary();
     }
 }

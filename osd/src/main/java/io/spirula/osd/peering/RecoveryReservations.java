@@ -27,7 +27,8 @@ record RecoveryReservations(PgCore core, Supplier<PeeringState> recovered) {
         }
         core.forcedRecovery = false;
         if (needsBackfill()) {
-            return beginBackfill();
+            core.out.reserve(new Effects.Reservation.RequestLocal(backfillPriority()));
+            return new RecoveryState.WaitLocalBackfillReserved();
         }
         core.forcedBackfill = false;
         return recovered.get();
@@ -97,11 +98,6 @@ record RecoveryReservations(PgCore core, Supplier<PeeringState> recovered) {
         }
         core.out.reserve(new Effects.Reservation.RequestLocal(recoveryPriority()));
         return new RecoveryState.WaitLocalRecoveryReserved();
-    }
-
-    private PeeringState beginBackfill() {
-        core.out.reserve(new Effects.Reservation.RequestLocal(backfillPriority()));
-        return new RecoveryState.WaitLocalBackfillReserved();
     }
 
     /** Returns an estimate of the bytes of the objects that a backfill target has already. */
@@ -232,40 +228,18 @@ record RecoveryReservations(PgCore core, Supplier<PeeringState> recovered) {
     // On a replica
 
     private PeeringState onReplica(ReplicaState state, RecoveryEvent event) {
+        boolean holds = state instanceof ReplicaState.RepRecovering;
+        boolean waits = holdsRemote(state) && !holds;
+        boolean backfill = state instanceof ReplicaState.RepWaitBackfillReserved
+                || state instanceof ReplicaState.RepRecovering s && s.backfill();
         return switch (event) {
             case RecoveryEvent.Reserve e -> asked(state, e.message(), e.tooFull());
-            case RecoveryEvent.RemoteReserved e ->
-                switch (state) {
-                    case ReplicaState.RepWaitRecoveryReserved s -> {
-                        tell(false, Kind.GRANT);
-                        yield new ReplicaState.RepRecovering(false);
-                    }
-                    case ReplicaState.RepWaitBackfillReserved s -> {
-                        tell(true, e.tooFull() ? Kind.REJECT_TOOFULL : Kind.GRANT);
-                        yield e.tooFull() ? new ReplicaState.RepNotRecovering() : new ReplicaState.RepRecovering(true);
-                    }
-                    case ReplicaState.RepNotRecovering s -> s;
-                    case ReplicaState.RepRecovering s -> s;
-                };
-            case RecoveryEvent.RemotePreempted e -> {
-                // A waiting replica sends it, too: its reservation may be granted and preempted before it handles the
-                // grant.
-                switch (state) {
-                    case ReplicaState.RepRecovering s -> tell(s.backfill(), Kind.REVOKE);
-                    case ReplicaState.RepWaitRecoveryReserved s -> tell(false, Kind.REVOKE);
-                    case ReplicaState.RepWaitBackfillReserved s -> tell(true, Kind.REVOKE);
-                    case ReplicaState.RepNotRecovering s -> {}
-                }
-                yield new ReplicaState.RepNotRecovering();
-            }
-            case RecoveryEvent.BackfillTooFull e -> {
-                if (!(state instanceof ReplicaState.RepRecovering s) || !s.backfill()) {
-                    yield state;
-                }
-                tell(true, Kind.REVOKE_TOOFULL);
-                yield new ReplicaState.RepNotRecovering();
-            }
-            default -> state; // a primary's event
+            case RecoveryEvent.RemoteReserved e
+            when waits -> tell(backfill, backfill && e.tooFull() ? Kind.REJECT_TOOFULL : Kind.GRANT);
+            // A waiting replica's reservation may be granted and preempted before the replica handles the grant.
+            case RecoveryEvent.RemotePreempted e when waits || holds -> tell(backfill, Kind.REVOKE);
+            case RecoveryEvent.BackfillTooFull e when holds && backfill -> tell(true, Kind.REVOKE_TOOFULL);
+            default -> state; // a primary's event, or one for an earlier reservation
         };
     }
 
@@ -273,8 +247,7 @@ record RecoveryReservations(PgCore core, Supplier<PeeringState> recovered) {
         return switch (message.kind()) {
             case REQUEST -> {
                 if (message.backfill() && tooFull) {
-                    tell(true, Kind.REJECT_TOOFULL);
-                    yield new ReplicaState.RepNotRecovering();
+                    yield tell(true, Kind.REJECT_TOOFULL);
                 }
                 if (holdsRemote(state)) {
                     core.out.reserve(new Effects.Reservation.CancelRemote());
@@ -289,8 +262,10 @@ record RecoveryReservations(PgCore core, Supplier<PeeringState> recovered) {
         };
     }
 
-    private void tell(boolean backfill, Kind kind) {
+    /** Grants or ends the primary's reservation, and returns the replica's next state. */
+    private ReplicaState tell(boolean backfill, Kind kind) {
         send(core.primary(), backfill, kind);
+        return kind == Kind.GRANT ? new ReplicaState.RepRecovering(backfill) : new ReplicaState.RepNotRecovering();
     }
 
     // The remaining work

@@ -114,7 +114,7 @@ public final class UnfoundSearch {
     }
 
     /** Returns whether the OSDs that have a missing object suffice to restore it. */
-    boolean isRecoverable(ObjectId object, EVersion need) {
+    public boolean isRecoverable(ObjectId object, EVersion need) {
         List<PgShard> having = new ArrayList<>(sources(object, need));
         if (!core.missing.contains(object)) {
             having.add(core.self);
@@ -138,9 +138,9 @@ public final class UnfoundSearch {
 
     /**
      * Returns the OSDs from which a missing object can be copied: in the needed version, or in the older one to which
-     * an operator has reverted it.
+     * an operator has reverted it. This OSD may have the older one itself.
      */
-    List<PgShard> sources(ObjectId object, EVersion need) {
+    public List<PgShard> sources(ObjectId object, EVersion need) {
         List<PgShard> having = having(object, need);
         EVersion wanted = toGet(object, need);
         if (!having.isEmpty() || wanted.equals(need)) {
@@ -166,11 +166,17 @@ public final class UnfoundSearch {
                 .toList();
     }
 
+    /** Returns the version of an object to request from a source. */
+    public EVersion versionFrom(PgShard source, ObjectId object, EVersion need) {
+        EVersion older = toGet(object, need);
+        return older.equals(need) || having(object, need).contains(source) ? need : older;
+    }
+
     /**
      * Returns the version to copy of a missing object: the needed one, or the older one to which an operator has
      * reverted the object. Recovery then stores the older one as the needed one.
      */
-    EVersion toGet(ObjectId object, EVersion need) {
+    private EVersion toGet(ObjectId object, EVersion need) {
         PgLogEntry latest = core.log.latest(object);
         return latest != null
                         && latest.op() == PgLogEntry.Op.LOST_REVERT

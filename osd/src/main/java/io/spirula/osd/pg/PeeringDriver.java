@@ -2,12 +2,10 @@ package io.spirula.osd.pg;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.maps.OsdMap;
-import io.spirula.common.maps.pool.PgMergeMeta;
 import io.spirula.common.message.osd.OsdPgCreated;
 import io.spirula.common.pg.PgLogEntry;
 import io.spirula.common.types.EVersion;
 import io.spirula.common.types.ObjectId;
-import io.spirula.common.types.ShardPgId;
 import io.spirula.osd.backend.SkippedWrites;
 import io.spirula.osd.peering.Effects;
 import io.spirula.osd.peering.PeerMessage;
@@ -25,7 +23,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
@@ -51,33 +48,9 @@ final class PeeringDriver {
         reservations = new PgReservations(pg, host);
     }
 
-    private PeeringEvent next(OsdMap map) {
-        return new PeeringEvent.AdvMap(PeeringMap.of(map, pg.id().pg()));
-    }
-
-    /** Handles the next map. */
-    void advance(OsdMap map) {
-        handle(next(map));
-    }
-
-    /**
-     * Handles the next map, in which a part of this group's objects belongs to new groups. Returns the new groups'
-     * peering.
-     */
-    List<PgPeering> split(OsdMap map, Iterable<ShardPgId> children) {
-        PeeringMap before = peering.map();
-        TreeMap<Integer, PeeringMap> maps = new TreeMap<>();
-        children.forEach(child -> maps.put(child.pg().seed(), PeeringMap.of(map, child.pg())));
-        List<PgPeering> born = new ArrayList<>();
-        handle(next(map), transaction -> born.addAll(peering.split(before, maps, transaction)));
-        return born;
-    }
-
-    /** Handles the next map, in which other groups are merged into this one. The other groups have ended. */
-    void merge(OsdMap map, List<PgPeering> sources, boolean allThere, PgMergeMeta meta) {
-        Transaction merged = new Transaction();
-        peering.merge(sources, allThere, meta, PeeringMap.of(map, pg.id().pg()).pgNum(), merged);
-        handle(next(map), transaction -> transaction.addAll(merged.ops()));
+    /** Handles the next map. {@code more} adds changes to the transaction of that step. */
+    void advance(OsdMap map, Consumer<Transaction> more) {
+        handle(new PeeringEvent.AdvMap(PeeringMap.of(map, pg.id().pg())), more);
     }
 
     /** Handles a peer's message, whose epoch is not newer than this OSD's map. */

@@ -29,12 +29,15 @@ import io.spirula.osd.recovery.Repairs;
 import io.spirula.osd.recovery.UnfoundListing;
 import io.spirula.osd.scrub.ScrubDriver;
 import io.spirula.osd.snaptrim.SnapTrimmer;
+import io.spirula.osd.store.Transaction;
 import io.spirula.osd.watch.WatchExpiry;
 import io.spirula.osd.watch.Watches;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -201,7 +204,7 @@ public final class PlacementGroup extends PgContext {
 
     /** Handles the next map. The last map of a series is followed by a call of {@link #mapsAreIn}. */
     void advance(OsdMap map) {
-        driver.advance(map);
+        driver.advance(map, _ -> {});
         recovery.mapAdvanced();
         ShardReads shards = writes.backend().shards();
         if (shards != null) {
@@ -211,7 +214,12 @@ public final class PlacementGroup extends PgContext {
 
     /** Handles the next map, in which a part of this group's objects belongs to new groups. Returns the new groups. */
     List<PlacementGroup> split(OsdMap map, Iterable<ShardPgId> children) {
-        return driver.split(map, children).stream()
+        PeeringMap before = map();
+        TreeMap<Integer, PeeringMap> maps = new TreeMap<>();
+        children.forEach(child -> maps.put(child.pg().seed(), PeeringMap.of(map, child.pg())));
+        List<PgPeering> born = new ArrayList<>();
+        driver.advance(map, transaction -> born.addAll(peering.split(before, maps, transaction)));
+        return born.stream()
                 .map(child -> begin(child.members().info().pg(), host, child, child.map()))
                 .toList();
     }
@@ -219,7 +227,10 @@ public final class PlacementGroup extends PgContext {
     /** Handles the next map, in which other groups are merged into this one. The other groups end here. */
     void merge(OsdMap map, List<PlacementGroup> sources, boolean allThere, PgMergeMeta meta) {
         sources.forEach(PlacementGroup::remove);
-        driver.merge(map, sources.stream().map(s -> s.peering).toList(), allThere, meta);
+        Transaction merged = new Transaction();
+        int pgNum = PeeringMap.of(map, id().pg()).pgNum();
+        peering.merge(sources.stream().map(s -> s.peering).toList(), allThere, meta, pgNum, merged);
+        driver.advance(map, transaction -> transaction.addAll(merged.ops()));
     }
 
     void mapsAreIn() {

@@ -208,8 +208,8 @@ public abstract class PgContext {
 
     /** Returns whether the object is missing and no OSD that is up has it. */
     public boolean isUnfound(ObjectId object) {
-        PgMissing.Item item = members.missingItem(object);
-        return item != null && !members.isRecoverable(object, item.need());
+        PgMissing.Item item = members.missing().find(object);
+        return item != null && !members.unfound().isRecoverable(object, item.need());
     }
 
     /** Throws MalformedInput if the object belongs to another group, which only a faulty peer would name. */

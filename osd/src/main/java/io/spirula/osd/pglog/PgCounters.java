@@ -10,7 +10,7 @@ import io.spirula.osd.op.StatDelta;
  * The statistics of a placement group that clients' operations change. Every operation adds to them, and every write
  * stores and replicates them.
  */
-public final class PgCounters {
+public final class PgCounters extends StatDelta {
     private static final int ESTIMATED = 1;
     private static final int HAS_CLONES = 2;
 
@@ -60,32 +60,11 @@ public final class PgCounters {
         Counter.WHITEOUTS
     };
 
-    private long objects;
-    private long bytes;
-    private long omaps;
-    private long clones;
-    private long whiteouts;
-    private long reads;
-    private long readKb;
-    private long writes;
-    private long writeKb;
     /**
      * Set if the numbers of objects, omaps and bytes are estimates, as after a split. The flag is stored and sent with
      * the numbers.
      */
     private boolean estimated;
-
-    public void add(StatDelta delta) {
-        objects += delta.objects;
-        bytes += delta.bytes;
-        omaps += delta.omaps;
-        clones += delta.clones;
-        whiteouts += delta.whiteouts;
-        reads += delta.reads;
-        readKb += delta.readKb;
-        writes += delta.writes;
-        writeKb += delta.writeKb;
-    }
 
     /** Sets the numbers to counted ones. */
     public void set(StatDelta counted) {

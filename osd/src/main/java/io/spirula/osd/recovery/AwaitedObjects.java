@@ -64,7 +64,7 @@ final class AwaitedObjects {
      */
     void sourceIsBad(ObjectId object, EVersion need) {
         if (pg.members().isWhole()
-                && !pg.members().isRecoverable(object, need)
+                && !pg.members().unfound().isRecoverable(object, need)
                 && pg.members().unfound().newestAvailable(object).equals(EVersion.ZERO)
                 && badEverywhere.add(object)) {
             pg.logError("missing primary copy of " + object + ", unfound");

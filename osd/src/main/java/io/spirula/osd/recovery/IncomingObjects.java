@@ -166,11 +166,11 @@ final class IncomingObjects {
     private @Nullable Runnable takePulled(
             RecoveryPlan plan, PgShard from, PushOp push, Transaction transaction, List<ObjectId> whole) {
         ObjectId object = push.object();
-        PgMissing.Item missing = members().missingItem(object);
+        PgMissing.Item missing = members().missing().find(object);
         if (missing == null || !plan.isPulledFrom(from, object)) {
             return null; // belongs to an earlier pull
         }
-        EVersion wanted = members().versionFrom(from, object, missing.need());
+        EVersion wanted = members().unfound().versionFrom(from, object, missing.need());
         boolean goesBack = !wanted.equals(missing.need());
         if (push.version().compareTo(wanted) < 0 || goesBack && !push.version().equals(wanted)) {
             LOG.warn("{}: {} at {} can't be pulled from osd.{}", pg, object, wanted, from.osd());

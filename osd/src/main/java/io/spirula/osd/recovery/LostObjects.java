@@ -93,7 +93,7 @@ public final class LostObjects {
     private void give(ObjectId object) {
         PgMembers members = pg.members();
         PgMissing.Item item = members.missingAnywhere(object);
-        if (item == null || members.isRecoverable(object, item.need())) {
+        if (item == null || members.unfound().isRecoverable(object, item.need())) {
             return; // an OSD that has the object has returned
         }
         EVersion to = revert ? members.unfound().newestAvailable(object) : EVersion.ZERO;

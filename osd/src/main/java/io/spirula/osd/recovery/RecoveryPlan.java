@@ -173,14 +173,15 @@ public final class RecoveryPlan {
         }
         PgMissing.Item mine = members.missing().find(object);
         if (mine != null && members.areCopies()) {
-            List<PgShard> sources = members.sourcesOf(object, mine.need());
+            List<PgShard> sources = members.unfound().sources(object, mine.need());
             if (!sources.isEmpty()) {
                 // The source depends on the object, so that pulls are spread over the peers.
                 PgShard from = sources.contains(members.self())
                         ? members.self()
                         : sources.get(Math.floorMod(object.hash(), sources.size()));
                 pulling.put(object, from);
-                steps.add(new RecoveryStep.Pull(from, object, members.versionFrom(from, object, mine.need())));
+                steps.add(
+                        new RecoveryStep.Pull(from, object, members.unfound().versionFrom(from, object, mine.need())));
             }
             return;
         }
@@ -202,7 +203,7 @@ public final class RecoveryPlan {
                 targets.putIfAbsent(target, EVersion.ZERO);
             }
         }
-        if (!targets.isEmpty() && !members.areCopies() && !members.isRecoverable(object, newest)) {
+        if (!targets.isEmpty() && !members.areCopies() && !members.unfound().isRecoverable(object, newest)) {
             return;
         }
         if (!targets.isEmpty() && !members.isDegraded(object) && !mayCopy.test(object)) {

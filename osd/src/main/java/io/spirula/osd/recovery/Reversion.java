@@ -32,7 +32,7 @@ record Reversion(PgContext pg, GroupWrites writes, AwaitedObjects awaited, Runna
      * earlier and this OSD failed, the other members could undo the entry, and the older version would be lost.
      */
     void begin(RecoveryPlan plan, ObjectId object, EVersion to) {
-        PgMissing.Item item = pg.members().missingItem(object);
+        PgMissing.Item item = pg.members().missing().find(object);
         if (item == null) {
             return;
         }

@@ -37,7 +37,7 @@ public final class UnfoundListing {
         List<Object> objects = new ArrayList<>();
         boolean more = false;
         for (ObjectId object : unfound.tailSet(after, false)) {
-            PgMissing.Item item = members.missingItem(object);
+            PgMissing.Item item = members.missing().find(object);
             more = objects.size() == MOST;
             if (more) {
                 break;

@@ -93,7 +93,7 @@ public final class ScrubRepair {
         if (hasJustMended(object, version)) {
             return false; // the copies on the other OSDs are bad, too
         }
-        List<PgShard> others = pg.members().sourcesOf(object, version).stream()
+        List<PgShard> others = pg.members().unfound().sources(object, version).stream()
                 .filter(other -> !other.equals(pg.self()))
                 .toList();
         String copies = others.stream().map(PgShard::toString).collect(Collectors.joining(","));
