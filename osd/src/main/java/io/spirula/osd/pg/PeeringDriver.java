@@ -4,7 +4,6 @@ import io.spirula.common.encoding.Bytes;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.message.osd.OsdPgCreated;
 import io.spirula.common.pg.PgLogEntry;
-import io.spirula.common.types.EVersion;
 import io.spirula.common.types.ObjectId;
 import io.spirula.osd.backend.SkippedWrites;
 import io.spirula.osd.peering.Effects;
@@ -101,8 +100,7 @@ final class PeeringDriver {
                 SkippedWrites.readInfos(host.store(), pg.collection(), entries, ofObjects(transaction));
         for (ObjectId object : SkippedWrites.apply(entries, infos, log.rollbacks(), pg.collection(), transaction)
                 .keySet()) {
-            EVersion need = StoredVersions.needed(log.latest(object), host.store(), pg.collection(), object);
-            pg.members().lostHere(object, need, transaction);
+            pg.members().lostHere(object, StoredVersions.needed(pg, object), transaction);
             pg.members().addUnreported(object);
         }
         pg.members().persist(transaction);
@@ -152,8 +150,7 @@ final class PeeringDriver {
         for (ObjectId object : lost) {
             PgLogEntry latest = pg.log().latest(object);
             if (!object.name().isEmpty() && (latest == null || !latest.isDelete())) {
-                EVersion need = StoredVersions.needed(latest, host.store(), pg.collection(), object);
-                pg.members().lostHere(object, need, other);
+                pg.members().lostHere(object, StoredVersions.needed(pg, object), other);
             }
         }
         return applicable(other);

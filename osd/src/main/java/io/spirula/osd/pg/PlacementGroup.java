@@ -25,7 +25,6 @@ import io.spirula.osd.pgcore.GroupStatistics;
 import io.spirula.osd.pgcore.PgContext;
 import io.spirula.osd.recovery.LostObjects;
 import io.spirula.osd.recovery.RecoveryDriver;
-import io.spirula.osd.recovery.Repairs;
 import io.spirula.osd.recovery.UnfoundListing;
 import io.spirula.osd.scrub.ScrubDriver;
 import io.spirula.osd.snaptrim.SnapTrimmer;
@@ -69,8 +68,8 @@ public final class PlacementGroup extends PgContext {
         statistics = new GroupStatistics(this, this::changing);
         recount = new StatsRecount(this, host.recovery().counts());
         writes = new GroupWrites(this, () -> recovery().proceed());
-        Repairs repairs = new Repairs(this, host.scrubs()::repaired);
-        recovery = new RecoveryDriver(this, host.recovery(), writes, repairs, object -> ops().recovered(object));
+        recovery = new RecoveryDriver(
+                this, host.recovery(), writes, host.scrubs()::repaired, object -> ops().recovered(object));
         scrubs = new ScrubDriver(this, host.scrubs(), writes, recovery);
         trimmer = new SnapTrimmer(this, host.snapTrims(), writes, scrubs);
         WatchExpiry expiry = new WatchExpiry(this, writes, scrubs::holds);
@@ -183,7 +182,7 @@ public final class PlacementGroup extends PgContext {
 
     /** Gives up the unfound objects, and answers once that is durable. Throws Refusal. */
     public void markUnfoundLost(boolean revert, Consumer<Outcome> done) {
-        LostObjects.mark(this, writes, recovery, revert, done);
+        LostObjects.mark(this, recovery, revert, done);
     }
 
     /** Returns the latest state transitions, oldest first. */

@@ -1,5 +1,6 @@
 package io.spirula.osd.pgcore;
 
+import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.MalformedInput;
 import io.spirula.common.maps.PgLineage;
 import io.spirula.common.maps.pool.PgPool;
@@ -21,9 +22,12 @@ import io.spirula.osd.peering.PeeringState;
 import io.spirula.osd.peering.PgMembers;
 import io.spirula.osd.peering.PgPeering;
 import io.spirula.osd.pglog.PgLog;
+import io.spirula.osd.queue.Work;
+import io.spirula.osd.queue.WorkClass;
 import io.spirula.osd.store.CollectionId;
 import io.spirula.osd.store.ObjectChange;
 import io.spirula.osd.store.ObjectStore;
+import io.spirula.osd.store.StoreException;
 import io.spirula.osd.store.Transaction;
 import java.time.Duration;
 import java.util.List;
@@ -167,6 +171,11 @@ public abstract class PgContext {
         osd.reactor().schedule(delay, inThisInterval(task));
     }
 
+    /** Runs a task of this OSD's own when the queue gives its class a turn, which may be at once. */
+    public void enqueue(WorkClass kind, long bytes, Runnable task) {
+        osd.queue().add(new Work.Task(kind, osd.whoami(), bytes, task));
+    }
+
     /** Runs a task once it has an object's exclusive lock, unless the interval has ended by then. */
     public void whenLocked(ObjectContext object, Runnable task) {
         Runnable locked = inThisInterval(task);
@@ -248,6 +257,12 @@ public abstract class PgContext {
     /** Returns whether the store can change an object. It cannot if the object's record is damaged. */
     public boolean isChangeable(ObjectId object) {
         return store().unchangeable(collection, List.of(new ObjectChange.Touch(object))) == null;
+    }
+
+    /** Returns an attribute of an object, or null if there is none or it cannot be read. */
+    public @Nullable Bytes readableAttribute(ObjectId object, Bytes name) {
+        return StoreException.unlessFailed(() -> store().attribute(collection, object, name))
+                .orElse(null);
     }
 
     /** Returns the epoch of the OSD's newest map. */

@@ -5,12 +5,10 @@ import io.spirula.common.pg.PgShard;
 import io.spirula.common.types.EVersion;
 import io.spirula.common.types.ObjectId;
 import io.spirula.osd.peering.PgMembers;
-import io.spirula.osd.store.ObjectStore;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -28,15 +26,7 @@ final class Backfill {
 
     private final PgShard target;
     private final PgMembers members;
-    private final ObjectStore store;
-    private final Supplier<RecoverySettings> settings;
-    /**
-     * Whether an object may be copied now: no write to it is in progress, and none will begin before it has been
-     * copied.
-     */
-    private final Predicate<ObjectId> mayCopy;
-    /** Triggers another call of {@link #next} when a disk read that it waited for has completed. */
-    private final Runnable again;
+    private final RecoveryPlan.Env env;
 
     private ObjectId position;
     private ObjectId toldOf;
@@ -53,20 +43,10 @@ final class Backfill {
     /** The objects being pushed, each with the position before it. */
     private final TreeMap<ObjectId, ObjectId> inFlight = new TreeMap<>();
 
-    Backfill(
-            PgShard target,
-            PgInfo theirs,
-            PgMembers members,
-            ObjectStore store,
-            Supplier<RecoverySettings> settings,
-            Predicate<ObjectId> mayCopy,
-            Runnable again) {
-        this.mayCopy = mayCopy;
-        this.again = again;
+    Backfill(PgShard target, PgInfo theirs, PgMembers members, RecoveryPlan.Env env) {
         this.target = target;
         this.members = members;
-        this.store = store;
-        this.settings = settings;
+        this.env = env;
         position = theirs.lastBackfill();
         toldOf = position;
         scannedTo = position;
@@ -122,12 +102,12 @@ final class Backfill {
                 EVersion had = ours.equals(other) ? theirs.firstEntry().getValue() : null;
                 EVersion have = had == null
                         ? EVersion.ZERO
-                        : lookUp(() -> StoredVersions.of(store, members.collection(), ours));
+                        : lookUp(() -> StoredVersions.of(env.store(), members.collection(), ours));
                 if (have == null) {
                     break;
                 }
                 boolean same = !have.equals(EVersion.ZERO) && have.equals(had);
-                if (!same && !mayCopy.test(ours)) {
+                if (!same && !env.mayCopy().test(ours)) {
                     break; // the target gets no writes to it before it gets the object
                 }
                 nextMine++;
@@ -157,9 +137,9 @@ final class Backfill {
     private <T> @Nullable T lookUp(Supplier<T> reads) {
         List<T> found = new ArrayList<>(1);
         boolean[] isLate = {false};
-        store.lookUp(reads, value -> {
+        env.store().lookUp(reads, value -> {
             if (isLate[0]) {
-                again.run();
+                env.proceed().run();
             } else {
                 found.add(value);
             }
@@ -181,18 +161,15 @@ final class Backfill {
         if (listedAt.equals(now) && (nextMine < mine.size() || !mineGoOn)) {
             return true;
         }
+        int least = env.settings().get().scanMin();
         List<ObjectId> some = position.compareTo(scannedTo) < 0
-                ? lookUp(() -> store.list(
-                        members.collection(),
-                        position,
-                        scannedTo,
-                        settings.get().scanMin() + 1))
+                ? lookUp(() -> env.store().list(members.collection(), position, scannedTo, least + 1))
                 : List.of();
         if (some == null) {
             return false;
         }
         listedAt = now;
-        mineGoOn = some.size() > settings.get().scanMin();
+        mineGoOn = some.size() > least;
         mine = some.stream()
                 .filter(o -> o.compareTo(position) > 0 && !o.name().isEmpty())
                 .toList();

@@ -8,20 +8,19 @@ import io.spirula.common.types.ObjectId;
 import io.spirula.osd.pgcore.PgContext;
 import io.spirula.osd.store.ObjectChange;
 import io.spirula.osd.store.Transaction;
-import java.util.function.Supplier;
 
 /**
  * The target's side of a backfill: lists the objects of this OSD for the primary, removes objects that the primary does
  * not have, and persists the progress. Source: PrimaryLogPG::do_scan, do_backfill and do_backfill_remove.
  */
-record BackfillTarget(PgContext pg, Supplier<RecoverySettings> settings, RecoveryMessages messages) {
+record BackfillTarget(PgContext pg, RecoveryDriver driver) {
     /** Replies to the primary's scan with the objects that this OSD has in the requested range. */
     void scan(OsdPgScan message) {
-        int most = settings.get().scanMax() + 1;
+        int most = driver.resources.settings().scanMax() + 1;
         ObjectId begin = message.begin();
         pg.lookUp(
                 () -> StoredVersions.scan(pg.store(), pg.collection(), begin, most),
-                found -> messages.scan(message.from(), OsdPgScan.DIGEST, begin, found));
+                found -> driver.messages.scan(message.from(), OsdPgScan.DIGEST, begin, found));
     }
 
     /** Removes objects that the primary does not have. */
@@ -40,7 +39,7 @@ record BackfillTarget(PgContext pg, Supplier<RecoverySettings> settings, Recover
         pg.members().backfilledHere(message.lastBackfill(), message.stats(), transaction);
         pg.store().submit(transaction, pg.inThisInterval(() -> {
             if (message.op() == OsdPgBackfill.FINISH) {
-                messages.position(primary, OsdPgBackfill.FINISH_ACK, message.lastBackfill());
+                driver.messages.position(primary, OsdPgBackfill.FINISH_ACK, message.lastBackfill());
             }
         }));
     }

@@ -1,30 +1,21 @@
 package io.spirula.osd.recovery;
 
-import io.spirula.common.encoding.Bytes;
 import io.spirula.common.pg.SnapSet;
 import io.spirula.common.types.ObjectId;
-import io.spirula.osd.store.CollectionId;
-import io.spirula.osd.store.ObjectStore;
-import io.spirula.osd.store.StoreException;
+import io.spirula.osd.pgcore.PgContext;
 import java.util.List;
-import java.util.Optional;
+import java.util.function.Supplier;
 
 /**
  * Restores the sharing of equal data among an object's clones after recovery, which copies each clone as a whole. Ceph
  * sends only the data that the target cannot take from other clones: calc_clone_subsets.
  */
-record CloneSharing(ObjectStore store, CollectionId collection) {
+record CloneSharing(PgContext pg) {
     /** Handles the arrival of a head or of a clone. A clone that comes before its head is shared when that comes. */
     void arrived(ObjectId object) {
         ObjectId head = object.withSnap(ObjectId.HEAD);
-        store.lookUp(() -> snapSet(head), clones -> share(object, head, clones));
-    }
-
-    /** Returns a head's snap set, which is empty if its record is damaged. */
-    private SnapSet snapSet(ObjectId head) {
-        Optional<Bytes> stored =
-                StoreException.unlessFailed(() -> store.attribute(collection, head, SnapSet.ATTRIBUTE));
-        return SnapSet.read(stored.orElse(null));
+        Supplier<SnapSet> read = () -> SnapSet.read(pg.readableAttribute(head, SnapSet.ATTRIBUTE));
+        pg.store().lookUp(read, clones -> share(object, head, clones));
     }
 
     private void share(ObjectId arrived, ObjectId head, SnapSet snapSet) {
@@ -33,7 +24,7 @@ record CloneSharing(ObjectStore store, CollectionId collection) {
             ObjectId clone = head.withSnap(clones.get(i));
             ObjectId newer = i + 1 < clones.size() ? head.withSnap(clones.get(i + 1)) : head;
             if (arrived.equals(head) || arrived.equals(clone) || arrived.equals(newer)) {
-                store.share(collection, newer, clone, snapSet.overlapOf(clones.get(i)));
+                pg.store().share(pg.collection(), newer, clone, snapSet.overlapOf(clones.get(i)));
             }
         }
     }

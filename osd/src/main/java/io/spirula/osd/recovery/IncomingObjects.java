@@ -6,6 +6,7 @@ import io.spirula.common.message.pg.PushReplyOp;
 import io.spirula.common.pg.PgMissing;
 import io.spirula.common.pg.PgShard;
 import io.spirula.common.pg.PushOp;
+import io.spirula.common.pg.RecoveryInfo;
 import io.spirula.common.types.EVersion;
 import io.spirula.common.types.ObjectId;
 import io.spirula.common.types.ShardPgId;
@@ -19,6 +20,7 @@ import io.spirula.osd.store.ObjectStore;
 import io.spirula.osd.store.Transaction;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -32,18 +34,16 @@ final class IncomingObjects {
 
     private final PgContext pg;
     private final RecoveryDriver driver;
-    private final AwaitedObjects awaited;
-    private final Repairs repairs;
+    private final Runnable repaired;
     private final RecoveringObjects recovering;
     private final CloneSharing sharing;
 
-    IncomingObjects(PgContext pg, RecoveryDriver driver, AwaitedObjects awaited, Repairs repairs) {
+    IncomingObjects(PgContext pg, RecoveryDriver driver, Runnable repaired) {
         this.pg = pg;
-        this.repairs = repairs;
+        this.repaired = repaired;
         this.driver = driver;
-        this.awaited = awaited;
         recovering = new RecoveringObjects(pg.collection());
-        sharing = new CloneSharing(pg.store(), pg.collection());
+        sharing = new CloneSharing(pg);
     }
 
     /** Removes incomplete objects, because the interval has ended. */
@@ -63,12 +63,19 @@ final class IncomingObjects {
         List<ObjectChange.Write> writes = new ArrayList<>();
         message.pushes().forEach(push -> pg.requireOwn(push.object()));
         message.pushes().forEach(push -> writes.addAll(RecoveringObjects.writes(push, push.object())));
+        stage(writes, staged -> {
+            take(message, staged);
+            driver.proceed();
+        });
+    }
+
+    /** Runs {@link ObjectStore#stage}. {@code ready} does not run if the interval ends before. */
+    private void stage(List<ObjectChange.Write> writes, Consumer<ObjectStore.Staged> ready) {
         int interval = pg.interval();
         pg.store().stage(writes, staged -> {
             try (staged) {
                 if (pg.isStillIn(interval)) {
-                    take(message, staged);
-                    driver.proceed();
+                    ready.accept(staged);
                 }
             }
         });
@@ -84,7 +91,7 @@ final class IncomingObjects {
         }
         takePushed(message, staged);
         if (message.repair()) {
-            message.pushes().forEach(push -> repairs.replaced());
+            message.pushes().forEach(push -> repaired.run());
         }
         if (pg.state() instanceof ReplicaState.RepRecovering s
                 && s.backfill()
@@ -99,21 +106,15 @@ final class IncomingObjects {
      * @param stored runs once the piece is durable
      */
     void restored(PushOp push, Runnable stored) {
-        int interval = pg.interval();
-        pg.store().stage(RecoveringObjects.writes(push, push.object()), staged -> {
-            try (staged) {
-                if (!pg.isStillIn(interval)) {
-                    return;
-                }
-                Transaction transaction = new Transaction();
-                RecoveringObjects.Result result = recovering.take(push, transaction);
-                if (result == RecoveringObjects.Result.WHOLE) {
-                    members().recoveredHere(push.object(), push.version(), transaction);
-                }
-                pg.store().submit(transaction.use(staged), pg.inThisInterval(stored));
-                if (result == RecoveringObjects.Result.WHOLE) {
-                    nowReadable(push.object());
-                }
+        stage(RecoveringObjects.writes(push, push.object()), staged -> {
+            Transaction transaction = new Transaction();
+            boolean isWhole = recovering.take(push, transaction) == RecoveringObjects.Result.WHOLE;
+            if (isWhole) {
+                members().recoveredHere(push.object(), push.version(), transaction);
+            }
+            pg.store().submit(transaction.use(staged), pg.inThisInterval(stored));
+            if (isWhole) {
+                nowReadable(push.object());
             }
         });
     }
@@ -175,27 +176,25 @@ final class IncomingObjects {
         if (push.version().compareTo(wanted) < 0 || goesBack && !push.version().equals(wanted)) {
             LOG.warn("{}: {} at {} can't be pulled from osd.{}", pg, object, wanted, from.osd());
             plan.pullFailed(from, object);
-            awaited.sourceIsBad(object, missing.need());
+            driver.awaited.sourceIsBad(object, missing.need());
             return null;
         }
         return switch (recovering.take(push, transaction)) {
             case WHOLE -> {
+                RecoveryInfo copied = push.recoveryInfo();
                 if (goesBack) {
-                    transaction.add(
-                            pg.collection(),
-                            Reversion.restamp(push.recoveryInfo().info(), missing.need()));
+                    transaction.add(pg.collection(), Reversion.restamp(copied.info(), missing.need()));
                 }
-                if (repairs.isUnderWay()) {
-                    repairs.replaced();
+                if (driver.isRepairing()) {
+                    repaired.run();
+                    members().countRepaired();
                 }
                 plan.pulled(object, goesBack ? missing.need() : push.version(), transaction);
-                members()
-                        .countRecovered(
-                                push.recoveryInfo().size(), push.omapEntries().size());
+                members().countRecovered(copied.size(), push.omapEntries().size());
                 whole.add(object);
                 yield () -> {
                     sharing.arrived(object);
-                    awaited.wake(object);
+                    driver.awaited.wake(object);
                 };
             }
             case PIECE ->
@@ -212,8 +211,8 @@ final class IncomingObjects {
     }
 
     /** Handles a complete object once reads see it. */
-    private void nowReadable(ObjectId object) {
-        awaited.foundGood(object);
+    void nowReadable(ObjectId object) {
+        driver.awaited.foundGood(object);
         pg.contexts().changed(object);
     }
 }

@@ -10,7 +10,6 @@ import io.spirula.common.pg.ReqId;
 import io.spirula.common.types.EVersion;
 import io.spirula.common.types.Errno;
 import io.spirula.common.types.ObjectId;
-import io.spirula.osd.backend.GroupWrites;
 import io.spirula.osd.op.LoggedChange;
 import io.spirula.osd.op.StatDelta;
 import io.spirula.osd.peering.PgMembers;
@@ -31,7 +30,6 @@ public final class LostObjects {
     private static final int AT_ONCE = 64;
 
     private final PgContext pg;
-    private final GroupWrites writes;
     private final RecoveryDriver recovery;
     private final boolean revert;
     private final ArrayDeque<ObjectId> left;
@@ -40,14 +38,9 @@ public final class LostObjects {
     private int underWay;
 
     private LostObjects(
-            PgContext pg,
-            GroupWrites writes,
-            RecoveryDriver recovery,
-            boolean revert,
-            List<ObjectId> unfound,
-            Consumer<Outcome> done) {
+            PgContext pg, RecoveryDriver recovery, boolean revert, List<ObjectId> unfound, Consumer<Outcome> done) {
+
         this.pg = pg;
-        this.writes = writes;
         this.recovery = recovery;
         this.revert = revert;
         this.done = done;
@@ -61,8 +54,7 @@ public final class LostObjects {
      *
      * @param revert whether objects are reverted to an older version if there is one; otherwise all are deleted
      */
-    public static void mark(
-            PgContext pg, GroupWrites writes, RecoveryDriver recovery, boolean revert, Consumer<Outcome> done) {
+    public static void mark(PgContext pg, RecoveryDriver recovery, boolean revert, Consumer<Outcome> done) {
         List<ObjectId> unfound = pg.isServing() ? pg.members().unfound().objects() : List.of();
         if (unfound.isEmpty()) {
             done.accept(Outcome.text("pg has no unfound objects")); // succeeds, so that the command may be repeated
@@ -77,7 +69,7 @@ public final class LostObjects {
                     "pg has " + unfound.size()
                             + " unfound objects but we haven't probed all sources, not marking lost");
         }
-        new LostObjects(pg, writes, recovery, revert, unfound, done).goOn();
+        new LostObjects(pg, recovery, revert, unfound, done).goOn();
     }
 
     private void goOn() {
@@ -101,7 +93,7 @@ public final class LostObjects {
         underWay++;
         pg.statistics().miscount();
         PgLogEntry entry = entry(object, item, pg.nextVersion(), to);
-        writes.write(List.of(new LoggedChange(entry, goesBack ? List.of() : deleted(object))), () -> {
+        recovery.writes.write(List.of(new LoggedChange(entry, goesBack ? List.of() : deleted(object))), () -> {
             underWay--;
             goOn();
         });

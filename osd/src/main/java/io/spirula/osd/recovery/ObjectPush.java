@@ -206,23 +206,17 @@ public final class ObjectPush {
         }
     }
 
-    private static RecoveryInfo noInfo(ObjectId object) {
-        return new RecoveryInfo(
-                object, EVersion.ZERO, 0, ObjectInfo.of(object), SnapSet.EMPTY, IntervalSet.EMPTY, Map.of(), false);
-    }
-
     /** Returns the push of an object that does not exist or cannot be read. */
     public static PushOp nothing(ObjectId object) {
+        RecoveryInfo none = new RecoveryInfo(
+                object, EVersion.ZERO, 0, ObjectInfo.of(object), SnapSet.EMPTY, IntervalSet.EMPTY, Map.of(), false);
+        return withoutOmap(none, Bytes.EMPTY, Map.of(), RecoveryProgress.START, RecoveryProgress.START);
+    }
+
+    /** Returns the push of a piece that has only data and attributes. */
+    static PushOp withoutOmap(
+            RecoveryInfo of, Bytes data, Map<Bytes, Bytes> attributes, RecoveryProgress from, RecoveryProgress after) {
         return new PushOp(
-                object,
-                EVersion.ZERO,
-                Bytes.EMPTY,
-                IntervalSet.EMPTY,
-                Bytes.EMPTY,
-                Map.of(),
-                Map.of(),
-                noInfo(object),
-                RecoveryProgress.START,
-                RecoveryProgress.START);
+                of.object(), of.version(), data, of.copySubset(), Bytes.EMPTY, Map.of(), attributes, of, after, from);
     }
 }

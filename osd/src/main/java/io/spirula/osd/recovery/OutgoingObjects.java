@@ -10,7 +10,6 @@ import io.spirula.common.types.EVersion;
 import io.spirula.common.types.ObjectId;
 import io.spirula.osd.backend.ShardReads;
 import io.spirula.osd.pgcore.PgContext;
-import io.spirula.osd.queue.Work;
 import io.spirula.osd.queue.WorkClass;
 import io.spirula.osd.store.StoreException;
 import java.util.ArrayList;
@@ -20,7 +19,6 @@ import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -54,34 +52,13 @@ final class OutgoingObjects {
 
     private final PgContext pg;
     private final RecoveryDriver driver;
-    private final AwaitedObjects awaited;
-    private final RecoveryMessages messages;
-    private final RecoveryResources resources;
-    private final @Nullable ShardReads shards;
-    private final BiConsumer<PushOp, Runnable> restored;
     private final TreeMap<ObjectId, TreeMap<PgShard, Outgoing>> underWay = new TreeMap<>();
     /** The pushes that wait for their turn in the OSD's queue. An object may have one for each peer. */
     private final TreeMap<ObjectId, List<Runnable>> queued = new TreeMap<>();
 
-    /**
-     * @param shards the access to the members' shards, or null if every member has whole objects
-     * @param restored stores a piece of this OSD's own shard, and then runs a task
-     */
-    OutgoingObjects(
-            PgContext pg,
-            RecoveryDriver driver,
-            AwaitedObjects awaited,
-            RecoveryMessages messages,
-            RecoveryResources resources,
-            @Nullable ShardReads shards,
-            BiConsumer<PushOp, Runnable> restored) {
-        this.resources = resources;
-        this.shards = shards;
-        this.restored = restored;
+    OutgoingObjects(PgContext pg, RecoveryDriver driver) {
         this.pg = pg;
         this.driver = driver;
-        this.awaited = awaited;
-        this.messages = messages;
     }
 
     /** Drops all pushes, because the interval has ended. */
@@ -125,18 +102,18 @@ final class OutgoingObjects {
     }
 
     private void enqueue(ObjectId object, Runnable push, long size) {
-        long bytes = Math.min(size, resources.settings().maxChunk());
-        WorkClass kind = awaited.contains(object) ? WorkClass.CLIENT : WorkClass.BACKGROUND_RECOVERY;
-        pg.osd().queue().add(new Work.Task(kind, pg.osd().whoami(), bytes, pg.inThisInterval(() -> {
+        long bytes = Math.min(size, driver.resources.settings().maxChunk());
+        WorkClass kind = driver.awaited.contains(object) ? WorkClass.CLIENT : WorkClass.BACKGROUND_RECOVERY;
+        pg.enqueue(kind, bytes, pg.inThisInterval(() -> {
             if (removeQueued(object, push)) {
                 push.run();
             }
-        })));
+        }));
     }
 
     private ObjectPush.Limits limits() {
         return new ObjectPush.Limits(
-                resources.throttle().chunk(), resources.settings().maxOmapEntries());
+                driver.resources.throttle().chunk(), driver.resources.settings().maxOmapEntries());
     }
 
     /**
@@ -145,6 +122,7 @@ final class OutgoingObjects {
      */
     private void push(List<PgShard> to, ObjectId object, EVersion version, Outgoing reached) {
         int interval = pg.interval();
+        ShardReads shards = driver.writes.backend().shards();
         BiConsumer<PgShard, PushOp> read = (member, piece) -> {
             if (interval == pg.interval()) {
                 send(member, object, piece, reached);
@@ -173,12 +151,12 @@ final class OutgoingObjects {
         underWay.computeIfAbsent(object, o -> new TreeMap<>())
                 .put(member, reached.plus(piece, pg.osd().clock().nanoTime()));
         if (member.equals(pg.self())) {
-            restored.accept(piece, () -> {
+            driver.incoming.restored(piece, () -> {
                 arrived(member, object);
                 driver.proceed();
             });
         } else {
-            messages.push(member, piece, awaited.contains(object));
+            driver.messages.push(member, piece, driver.awaited.contains(object));
         }
     }
 
@@ -215,10 +193,10 @@ final class OutgoingObjects {
                 push(List.of(to), object, sent.version(), sent);
             }
         });
-        if (awaited.contains(object)) {
+        if (driver.awaited.contains(object)) {
             next.run();
         } else {
-            resources.throttle().goOn(sent.sentNanos(), next);
+            driver.resources.throttle().goOn(sent.sentNanos(), next);
         }
     }
 
@@ -226,11 +204,11 @@ final class OutgoingObjects {
     void pulled(OsdPgPull message) {
         int interval = pg.interval();
         ObjectPush.Limits limits = limits();
-        boolean isAwaited = resources.settings().isAwaited(message.priority());
+        boolean isAwaited = driver.resources.settings().isAwaited(message.priority());
         PgShard from = message.from();
         Consumer<PushOp> reply = piece -> {
             if (interval == pg.interval()) {
-                messages.push(from, piece, isAwaited);
+                driver.messages.push(from, piece, isAwaited);
             }
         };
         for (PullOp pull : message.pulls()) {

@@ -67,7 +67,10 @@ public final class RecoveringObjects {
                 transaction.add(collection, new ObjectChange.OmapSetHeader(at, push.omapHeader()));
             }
         }
-        write(push, at, transaction);
+        transaction.addAll(collection, writes(push, at));
+        if (!push.omapEntries().isEmpty()) {
+            transaction.add(collection, new ObjectChange.OmapSet(at, OmapPairs.of(push.omapEntries())));
+        }
         if (!last) {
             parts.put(object, new Part(push.version(), push.afterProgress()));
             return Result.PIECE;
@@ -79,13 +82,6 @@ public final class RecoveringObjects {
         }
         parts.remove(object);
         return Result.WHOLE;
-    }
-
-    private void write(PushOp push, ObjectId at, Transaction transaction) {
-        transaction.addAll(collection, writes(push, at));
-        if (!push.omapEntries().isEmpty()) {
-            transaction.add(collection, new ObjectChange.OmapSet(at, OmapPairs.of(push.omapEntries())));
-        }
     }
 
     /**

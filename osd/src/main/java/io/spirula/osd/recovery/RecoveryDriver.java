@@ -43,38 +43,39 @@ public final class RecoveryDriver implements RecoveryThrottle.Work {
     private static final StoredVersions NO_OBJECTS = new StoredVersions(new TreeMap<>(), ObjectId.MIN);
 
     private final PgContext pg;
-    private final RecoveryResources resources;
-    private final GroupWrites writes;
-    private final Repairs repairs;
-    private final AwaitedObjects awaited;
-    private final RecoveryMessages messages;
+    final RecoveryResources resources;
+    final GroupWrites writes;
+    final AwaitedObjects awaited;
+    final RecoveryMessages messages;
     private final BackfillLocks locks;
-    private final IncomingObjects incoming;
+    final IncomingObjects incoming;
     private final OutgoingObjects outgoing;
     private final BackfillTarget target;
     private final Reversion reversion;
     private @Nullable RecoveryPlan plan;
     private boolean proceeding;
+    private boolean repairing;
 
-    /** @param available receives each object whose waiting operations may continue */
+    /**
+     * @param repaired counts a replaced bad copy for the OSD's statistics
+     * @param available receives each object whose waiting operations may continue
+     */
     public RecoveryDriver(
             PgContext pg,
             RecoveryResources resources,
             GroupWrites writes,
-            Repairs repairs,
+            Runnable repaired,
             Consumer<ObjectId> available) {
         this.pg = pg;
         this.resources = resources;
         this.writes = writes;
-        this.repairs = repairs;
         awaited = new AwaitedObjects(pg, available);
-        messages = new RecoveryMessages(pg, resources::settings, repairs);
+        messages = new RecoveryMessages(pg, this);
         locks = new BackfillLocks(pg, this::proceed);
-        incoming = new IncomingObjects(pg, this, awaited, repairs);
-        outgoing = new OutgoingObjects(
-                pg, this, awaited, messages, resources, writes.backend().shards(), incoming::restored);
-        target = new BackfillTarget(pg, resources::settings, messages);
-        reversion = new Reversion(pg, writes, awaited, this::proceed);
+        incoming = new IncomingObjects(pg, this, repaired);
+        outgoing = new OutgoingObjects(pg, this);
+        target = new BackfillTarget(pg, this);
+        reversion = new Reversion(pg, this);
     }
 
     /** Stops recovery, because the interval has ended. */
@@ -88,8 +89,13 @@ public final class RecoveryDriver implements RecoveryThrottle.Work {
         incoming.reset();
     }
 
-    public Repairs repairs() {
-        return repairs;
+    /** Returns whether copies are being replaced because they were bad. */
+    public boolean isRepairing() {
+        return repairing;
+    }
+
+    public void repairing(boolean now) {
+        repairing = now;
     }
 
     private PgMembers members() {
@@ -98,8 +104,9 @@ public final class RecoveryDriver implements RecoveryThrottle.Work {
 
     private @Nullable RecoveryPlan plan() {
         if (plan == null && pg.state() instanceof PeeringState.Active) {
+            Runnable again = pg.inThisInterval(this::proceed);
             plan = new RecoveryPlan(
-                    members(), pg.store(), resources::settings, locks::take, pg.inThisInterval(this::proceed));
+                    members(), new RecoveryPlan.Env(pg.store(), resources::settings, locks::take, again));
         }
         return plan;
     }
@@ -327,7 +334,7 @@ public final class RecoveryDriver implements RecoveryThrottle.Work {
             return;
         }
         EVersion needed = version.equals(EVersion.MAX) || members().log().latest(object) != null
-                ? StoredVersions.needed(members().log().latest(object), pg.store(), pg.collection(), object)
+                ? StoredVersions.needed(pg, object)
                 : version;
         pg.submit(transaction -> current.unreadableHere(object, needed, transaction));
         proceed();
@@ -344,7 +351,7 @@ public final class RecoveryDriver implements RecoveryThrottle.Work {
             locks.release(object);
         }
         members().countRecovered(bytes, keys);
-        if (repairs.isUnderWay()) {
+        if (repairing) {
             members().countRepaired();
         }
         awaited.wake(object);
@@ -368,10 +375,7 @@ public final class RecoveryDriver implements RecoveryThrottle.Work {
     /** Handles a backfill target's reply to a scan: the objects it has in the requested range. */
     private void scanned(OsdPgScan message) {
         if (plan != null) {
-            plan.scanned(
-                    message.from(),
-                    StoredVersions.decode(message.objects(), message.end()).objects(),
-                    message.end());
+            plan.scanned(message.from(), StoredVersions.decode(message.objects()), message.end());
             proceed();
         }
     }

@@ -13,9 +13,9 @@ import io.spirula.common.types.ShardPgId;
 import io.spirula.osd.pgcore.PgContext;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.TreeMap;
-import java.util.function.Supplier;
+import java.util.function.Consumer;
+import java.util.function.ToLongFunction;
 
 /**
  * Combines a group's pulls and pushes into messages. Those that one turn of the reactor produces for the same peer
@@ -25,16 +25,14 @@ import java.util.function.Supplier;
  */
 final class RecoveryMessages {
     private final PgContext pg;
-    private final Supplier<RecoverySettings> settings;
-    private final Repairs repairs;
+    private final RecoveryDriver driver;
     private final TreeMap<PgShard, List<PullOp>> pulls = new TreeMap<>();
     private final TreeMap<PgShard, List<PushOp>> pushes = new TreeMap<>();
     private boolean scheduled;
 
-    RecoveryMessages(PgContext pg, Supplier<RecoverySettings> settings, Repairs repairs) {
+    RecoveryMessages(PgContext pg, RecoveryDriver driver) {
         this.pg = pg;
-        this.settings = settings;
-        this.repairs = repairs;
+        this.driver = driver;
     }
 
     /** Drops the messages that were not sent, because the interval has ended. */
@@ -51,7 +49,7 @@ final class RecoveryMessages {
      */
     void pull(PgShard from, PullOp pull, boolean awaited) {
         if (awaited) {
-            send(from, List.of(pull), settings.get().clientPriority());
+            send(from, List.of(pull), driver.resources.settings().clientPriority());
             return;
         }
         pulls.computeIfAbsent(from, f -> new ArrayList<>()).add(pull);
@@ -65,7 +63,7 @@ final class RecoveryMessages {
      */
     void push(PgShard to, PushOp push, boolean awaited) {
         if (awaited) {
-            sendPushes(to, List.of(push), settings.get().clientPriority());
+            sendPushes(to, List.of(push), driver.resources.settings().clientPriority());
             return;
         }
         pushes.computeIfAbsent(to, t -> new ArrayList<>()).add(push);
@@ -81,32 +79,28 @@ final class RecoveryMessages {
 
     private void flush() {
         scheduled = false;
-        int priority = settings.get().priority();
-        for (Map.Entry<PgShard, List<PullOp>> e : pulls.entrySet()) {
-            List<PullOp> all = e.getValue();
-            int most = settings.get().maxPushObjects();
-            for (int i = 0; i < all.size(); i += most) {
-                send(e.getKey(), all.subList(i, Math.min(all.size(), i + most)), priority);
-            }
-        }
+        int priority = driver.resources.settings().priority();
+        pulls.forEach((from, all) -> inMessages(all, _ -> 0, some -> send(from, some, priority)));
         pulls.clear();
-        for (Map.Entry<PgShard, List<PushOp>> e : pushes.entrySet()) {
-            int begin = 0;
-            long cost = 0;
-            for (int i = 0; i < e.getValue().size(); i++) {
-                long more = cost(e.getValue().get(i));
-                boolean full = i - begin >= settings.get().maxPushObjects()
-                        || cost + more > settings.get().maxPushCost();
-                if (full && i > begin) {
-                    sendPushes(e.getKey(), e.getValue().subList(begin, i), priority);
-                    begin = i;
-                    cost = 0;
-                }
-                cost += more;
-            }
-            sendPushes(e.getKey(), e.getValue().subList(begin, e.getValue().size()), priority);
-        }
+        pushes.forEach((to, all) -> inMessages(all, this::cost, some -> sendPushes(to, some, priority)));
         pushes.clear();
+    }
+
+    /** Cuts pulls or pushes into the parts that fit into one message each. */
+    private <T> void inMessages(List<T> all, ToLongFunction<T> costOf, Consumer<List<T>> send) {
+        RecoverySettings limits = driver.resources.settings();
+        int begin = 0;
+        long cost = 0;
+        for (int i = 0; i < all.size(); i++) {
+            long more = costOf.applyAsLong(all.get(i));
+            if (i > begin && (i - begin >= limits.maxPushObjects() || cost + more > limits.maxPushCost())) {
+                send.accept(all.subList(begin, i));
+                begin = i;
+                cost = 0;
+            }
+            cost += more;
+        }
+        send.accept(all.subList(begin, all.size()));
     }
 
     /** Returns the cost of a push: its size in bytes, and a fixed cost for the object. Ceph: PushOp::cost. */
@@ -115,7 +109,7 @@ final class RecoveryMessages {
         for (var e : push.omapEntries().entrySet()) {
             entries += e.getKey().size() + e.getValue().size();
         }
-        return push.data().size() + entries + settings.get().perObjectCost();
+        return push.data().size() + entries + driver.resources.settings().perObjectCost();
     }
 
     private void send(PgShard from, List<PullOp> some, int priority) {
@@ -123,10 +117,8 @@ final class RecoveryMessages {
     }
 
     private void sendPushes(PgShard to, List<PushOp> some, int priority) {
-        boolean repair = repairs.isUnderWay();
-        pg.send(
-                to,
-                new OsdPgPush(pg.id().at(to.shard()), pg.epoch(), some, 0, pg.self(), pg.interval(), repair, priority));
+        ShardPgId id = pg.id().at(to.shard());
+        pg.send(to, new OsdPgPush(id, pg.epoch(), some, 0, pg.self(), pg.interval(), driver.isRepairing(), priority));
     }
 
     /** Sends the request for a backfill target's objects from {@code begin} on, or the reply to it. */

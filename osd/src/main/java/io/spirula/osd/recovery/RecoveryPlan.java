@@ -23,7 +23,6 @@ import java.util.TreeSet;
 import java.util.function.IntPredicate;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The order in which a primary recovers objects within one interval. Objects missing here are pulled first. Then
@@ -34,11 +33,18 @@ import org.jspecify.annotations.Nullable;
  * at again, because they were pulled and others miss them too, or because copying failed, are kept separately.
  */
 public final class RecoveryPlan {
+    /**
+     * What the plan and its backfills work with.
+     *
+     * @param mayCopy whether an object may be copied now: no write to it is in progress, and none will begin before it
+     *     has been copied. If not, the caller calls {@link #next} again when it may.
+     * @param proceed has {@link #next} called again, because something that it needed has been read from the disk
+     */
+    public record Env(
+            ObjectStore store, Supplier<RecoverySettings> settings, Predicate<ObjectId> mayCopy, Runnable proceed) {}
+
     private final PgMembers members;
-    private final ObjectStore store;
-    private final Supplier<RecoverySettings> settings;
-    private final Predicate<ObjectId> mayCopy;
-    private final Runnable proceed;
+    private final Env env;
     private final Map<ObjectId, PgShard> pulling = new HashMap<>();
     private final Map<ObjectId, Map<PgShard, EVersion>> pushing = new HashMap<>();
     private final Set<ObjectId> wanted = new LinkedHashSet<>();
@@ -48,22 +54,9 @@ public final class RecoveryPlan {
 
     private final TreeMap<PgShard, Backfill> backfills = new TreeMap<>();
 
-    /**
-     * @param mayCopy whether an object that is written to may be copied now; if not, the caller calls {@link #next}
-     *     again when it may
-     * @param proceed has {@link #next} called again, because something that it needed has been read from the disk
-     */
-    public RecoveryPlan(
-            PgMembers members,
-            ObjectStore store,
-            Supplier<RecoverySettings> settings,
-            Predicate<ObjectId> mayCopy,
-            Runnable proceed) {
-        this.mayCopy = mayCopy;
-        this.proceed = proceed;
+    public RecoveryPlan(PgMembers members, Env env) {
         this.members = members;
-        this.store = store;
-        this.settings = settings;
+        this.env = env;
     }
 
     /** Recovers an object next, because a client waits for it. */
@@ -206,7 +199,7 @@ public final class RecoveryPlan {
         if (!targets.isEmpty() && !members.areCopies() && !members.unfound().isRecoverable(object, newest)) {
             return;
         }
-        if (!targets.isEmpty() && !members.isDegraded(object) && !mayCopy.test(object)) {
+        if (!targets.isEmpty() && !members.isDegraded(object) && !env.mayCopy.test(object)) {
             again.add(object); // writes to it do not wait for members that miss it, so copying it waits for the writes
         } else if (!targets.isEmpty()) {
             pushing.put(object, targets);
@@ -268,9 +261,13 @@ public final class RecoveryPlan {
 
     /** Notes that a peer has made a pushed object durable. */
     public void pushed(PgShard peer, ObjectId object) {
-        EVersion version = arrived(peer, object);
-        if (version == null) {
+        Map<PgShard, EVersion> targets = pushing.get(object);
+        EVersion version = targets == null ? null : targets.remove(peer);
+        if (targets == null || version == null) {
             return; // of an earlier attempt
+        }
+        if (targets.isEmpty()) {
+            pushing.remove(object);
         }
         members.recoveredThere(peer, object, version);
         Backfill backfill = backfills.get(peer);
@@ -282,18 +279,6 @@ public final class RecoveryPlan {
         }
     }
 
-    private @Nullable EVersion arrived(PgShard peer, ObjectId object) {
-        Map<PgShard, EVersion> targets = pushing.get(object);
-        if (targets == null) {
-            return null;
-        }
-        EVersion version = targets.remove(peer);
-        if (targets.isEmpty()) {
-            pushing.remove(object);
-        }
-        return version;
-    }
-
     // Backfill
 
     private void backfill(int most, List<RecoveryStep> steps) {
@@ -303,8 +288,7 @@ public final class RecoveryPlan {
             if (theirs == null || !members.needsBackfill(target)) {
                 continue;
             }
-            Backfill backfill = backfills.computeIfAbsent(
-                    target, t -> new Backfill(t, theirs, members, store, settings, mayCopy, proceed));
+            Backfill backfill = backfills.computeIfAbsent(target, t -> new Backfill(t, theirs, members, env));
             List<ObjectId> some = new ArrayList<>();
             backfill.next(Math.max(0, most - active()), some, steps);
             for (ObjectId object : some) {

@@ -5,10 +5,8 @@ import io.spirula.common.pg.ObjectInfo;
 import io.spirula.common.pg.PgMissing;
 import io.spirula.common.types.EVersion;
 import io.spirula.common.types.ObjectId;
-import io.spirula.osd.backend.GroupWrites;
 import io.spirula.osd.pgcore.PgContext;
 import io.spirula.osd.store.ObjectChange;
-import io.spirula.osd.store.StoreException;
 import io.spirula.osd.store.Transaction;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -17,10 +15,8 @@ import org.jspecify.annotations.Nullable;
  * Reverts unfound objects to an older version after an operator has marked them as lost. The older version, stored here
  * or pulled from another OSD, becomes the version that the log demands. Source: PrimaryLogPG::recover_primary and
  * on_local_recover.
- *
- * @param proceed continues recovery after a change
  */
-record Reversion(PgContext pg, GroupWrites writes, AwaitedObjects awaited, Runnable proceed) {
+record Reversion(PgContext pg, RecoveryDriver driver) {
     /** Returns the change that gives a stored object a later version. */
     static ObjectChange restamp(ObjectInfo info, EVersion later) {
         Bytes encoded = ObjectInfo.CODEC.toBytes(info.restamped(later));
@@ -37,7 +33,7 @@ record Reversion(PgContext pg, GroupWrites writes, AwaitedObjects awaited, Runna
             return;
         }
         EVersion need = item.need();
-        writes.whenDurable(
+        driver.writes.whenDurable(
                 need, () -> pg.lookUp(() -> stored(object), info -> goBack(plan, object, to, need, info.orElse(null))));
     }
 
@@ -53,18 +49,16 @@ record Reversion(PgContext pg, GroupWrites writes, AwaitedObjects awaited, Runna
         }
         pg.store().submit(transaction, pg.inThisInterval(() -> {
             if (isHere) {
-                awaited.wake(object);
+                driver.awaited.wake(object);
             }
-            proceed.run();
+            driver.proceed();
         }));
         if (isHere) {
-            awaited.foundGood(object);
-            pg.contexts().changed(object);
+            driver.incoming.nowReadable(object);
         }
     }
 
     private Optional<ObjectInfo> stored(ObjectId object) {
-        return StoreException.unlessFailed(
-                () -> ObjectInfo.read(pg.store().attribute(pg.collection(), object, ObjectInfo.ATTRIBUTE)));
+        return Optional.ofNullable(ObjectInfo.read(pg.readableAttribute(object, ObjectInfo.ATTRIBUTE)));
     }
 }

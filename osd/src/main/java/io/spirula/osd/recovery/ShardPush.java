@@ -76,27 +76,12 @@ record ShardPush(
             Bytes piece = data.getOrDefault(member.shard(), Bytes.EMPTY);
             IntervalSet included =
                     piece.isEmpty() ? IntervalSet.EMPTY : IntervalSet.EMPTY.plus(from.dataRecoveredTo(), piece.size());
-            RecoveryInfo whole = new RecoveryInfo(
-                    object,
-                    info.version(),
-                    shards.layout().storedBytes(member, info.size()),
-                    info,
-                    SnapSet.read(attributes.get(SnapSet.ATTRIBUTE)),
-                    included,
-                    Map.of(),
-                    false);
-            PushOp push = new PushOp(
-                    object,
-                    info.version(),
-                    piece,
-                    included,
-                    Bytes.EMPTY,
-                    Map.of(),
-                    from.first() ? ShardPosition.with(attributes, member.shard()) : Map.of(),
-                    whole,
-                    after,
-                    from);
-            done.accept(member, push);
+            long size = shards.layout().storedBytes(member, info.size());
+            SnapSet clones = SnapSet.read(attributes.get(SnapSet.ATTRIBUTE));
+            RecoveryInfo whole =
+                    new RecoveryInfo(object, info.version(), size, info, clones, included, Map.of(), false);
+            Map<Bytes, Bytes> sent = from.first() ? ShardPosition.with(attributes, member.shard()) : Map.of();
+            done.accept(member, ObjectPush.withoutOmap(whole, piece, sent, from, after));
         }
     }
 }

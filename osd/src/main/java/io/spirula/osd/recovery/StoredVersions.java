@@ -8,13 +8,13 @@ import io.spirula.common.pg.ObjectInfo;
 import io.spirula.common.pg.PgLogEntry;
 import io.spirula.common.types.EVersion;
 import io.spirula.common.types.ObjectId;
+import io.spirula.osd.pgcore.PgContext;
 import io.spirula.osd.store.CollectionId;
 import io.spirula.osd.store.ObjectStore;
 import io.spirula.osd.store.StoreException;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The versions of the objects in a range of a store, which a primary and its backfill target compare. Ceph:
@@ -50,28 +50,25 @@ public record StoredVersions(SortedMap<ObjectId, EVersion> objects, ObjectId end
      * Returns the needed version of an object whose copy here is damaged: the newest version in the log, or else the
      * one in the object's info. If both are unknown, returns a version that is older than all others and most likely
      * unique, because missing objects are ordered by their versions.
-     *
-     * @param latest the newest log entry for the object
      */
-    public static EVersion needed(
-            @Nullable PgLogEntry latest, ObjectStore store, CollectionId collection, ObjectId object) {
+    public static EVersion needed(PgContext pg, ObjectId object) {
+        PgLogEntry latest = pg.log().latest(object);
         if (latest != null) {
             return latest.version();
         }
-        EVersion known = of(store, collection, object);
+        EVersion known = of(pg.store(), pg.collection(), object);
         return known.equals(EVersion.ZERO) ? new EVersion(0, (object.hash() & 0xffffffffL) + 1) : known;
     }
 
     /** Returns the encoding for a message. */
     public Bytes encoded() {
         return new Encoder()
-                .map(objects, (k, o) -> o.put(ObjectId.CODEC, k), (v, o) -> o.put(EVersion.CODEC, v))
+                .map(objects, ObjectId.CODEC::encode, EVersion.CODEC::encode)
                 .toBytes();
     }
 
     /** Decodes versions from a message. Throws MalformedInput. */
-    public static StoredVersions decode(Bytes encoded, ObjectId end) {
-        return new StoredVersions(
-                new TreeMap<>(new Decoder(encoded).map(d -> d.get(ObjectId.CODEC), d -> d.get(EVersion.CODEC))), end);
+    static SortedMap<ObjectId, EVersion> decode(Bytes encoded) {
+        return new TreeMap<>(new Decoder(encoded).map(ObjectId.CODEC::decode, EVersion.CODEC::decode));
     }
 }

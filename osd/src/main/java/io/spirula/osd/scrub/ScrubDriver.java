@@ -21,10 +21,8 @@ import io.spirula.osd.op.StatDelta;
 import io.spirula.osd.peering.PeeringState;
 import io.spirula.osd.pgcore.PgContext;
 import io.spirula.osd.pglog.PgMeta;
-import io.spirula.osd.queue.Work;
 import io.spirula.osd.queue.WorkClass;
 import io.spirula.osd.recovery.RecoveryDriver;
-import io.spirula.osd.recovery.Repairs;
 import io.spirula.osd.store.StoreException;
 import java.time.Duration;
 import java.time.Instant;
@@ -46,7 +44,7 @@ public final class ScrubDriver {
 
     final OsdScrubs scrubs;
     final GroupWrites writes;
-    private final Repairs repairs;
+    private final RecoveryDriver recovery;
     private final ReplicaScrub replica;
     final ScrubResults results;
     private final ScrubRepair repair;
@@ -60,7 +58,7 @@ public final class ScrubDriver {
         this.pg = pg;
         this.scrubs = scrubs;
         this.writes = writes;
-        repairs = recovery.repairs();
+        this.recovery = recovery;
         replica = new ReplicaScrub(pg, scrubs, this::inTurn);
         results = new ScrubResults(pg.store(), pg.collection(), PgMeta.objectOf(pg.id()));
         repair = new ScrubRepair(pg, recovery);
@@ -69,8 +67,7 @@ public final class ScrubDriver {
     /** Runs a step of a scrub when the OSD's queue gives scrubs a turn. Returns before the step runs. */
     void inTurn(Runnable step) {
         long bytes = scrubs.settings().reading().strideBytes();
-        Work turn = new Work.Task(WorkClass.BACKGROUND_BEST_EFFORT, pg.osd().whoami(), bytes, step);
-        pg.osd().reactor().execute(() -> pg.osd().queue().add(turn));
+        pg.osd().reactor().execute(() -> pg.enqueue(WorkClass.BACKGROUND_BEST_EFFORT, bytes, step));
     }
 
     // Scheduling
@@ -306,7 +303,7 @@ public final class ScrubDriver {
 
     /** Returns the group's statistics with the PG_STATE_* bits of scrubs and repairs. */
     public PgStats decorate(PgStats stats) {
-        long bits = (repairs.isUnderWay() ? PgState.REPAIR : 0) | (run == null ? 0 : run.stateBits());
+        long bits = (recovery.isRepairing() ? PgState.REPAIR : 0) | (run == null ? 0 : run.stateBits());
         if (stats.stats().get(Counter.SCRUB_ERRORS) > 0) {
             bits |= PgState.INCONSISTENT | (failedRepair ? PgState.FAILED_REPAIR : 0);
         }

@@ -44,7 +44,7 @@ public final class ScrubRepair {
     }
 
     void reset() {
-        recovery.repairs().underWay(false);
+        recovery.repairing(false);
         wanted = false;
         recent.clear();
     }
@@ -52,7 +52,7 @@ public final class ScrubRepair {
     /** Ends the repair, because recovery has replaced all bad copies. */
     void recovered() {
         if (!wanted) {
-            recovery.repairs().underWay(false);
+            recovery.repairing(false);
         }
     }
 
@@ -89,7 +89,7 @@ public final class ScrubRepair {
         if (!pg.members().areCopies() && hasValidMetadata(object)) {
             return pg.members().isDegraded(object); // the bad shards were reported when they were read
         }
-        EVersion version = StoredVersions.needed(pg.log().latest(object), pg.store(), pg.collection(), object);
+        EVersion version = StoredVersions.needed(pg, object);
         if (hasJustMended(object, version)) {
             return false; // the copies on the other OSDs are bad, too
         }
@@ -132,7 +132,7 @@ public final class ScrubRepair {
                 || pg.members().missingAt(member).contains(object)) {
             return;
         }
-        EVersion version = StoredVersions.needed(latest, pg.store(), pg.collection(), object);
+        EVersion version = StoredVersions.needed(pg, object);
         pg.logError("damaged copy of " + object + " on " + member + ", will be replaced");
         lost(member, object, version);
         pg.soon(this::go);
@@ -164,7 +164,7 @@ public final class ScrubRepair {
     private void lost(PgShard shard, ObjectId object, EVersion version) {
         pg.submit(transaction -> pg.members().forceMissing(shard, object, version, transaction));
         recovery.prioritize(object);
-        recovery.repairs().underWay(true);
+        recovery.repairing(true);
         wanted = true;
     }
 

@@ -10,7 +10,6 @@ import io.spirula.osd.op.LoggedChange;
 import io.spirula.osd.op.ObjectContext;
 import io.spirula.osd.op.SnapshotRemoval;
 import io.spirula.osd.pgcore.PgContext;
-import io.spirula.osd.queue.Work;
 import io.spirula.osd.queue.WorkClass;
 import io.spirula.osd.scrub.ScrubDriver;
 import java.time.Duration;
@@ -197,10 +196,7 @@ public final class SnapTrimmer {
     }
 
     private void enqueue(Runnable task) {
-        long cost = trims.settings().cost();
-        pg.osd()
-                .queue()
-                .add(new Work.Task(WorkClass.BACKGROUND_BEST_EFFORT, pg.osd().whoami(), cost, pg.inThisInterval(task)));
+        pg.enqueue(WorkClass.BACKGROUND_BEST_EFFORT, trims.settings().cost(), pg.inThisInterval(task));
     }
 
     /** Removes a snapshot from one object, and calls {@code done} when that is durable or has to wait. */

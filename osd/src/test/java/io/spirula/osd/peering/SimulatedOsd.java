@@ -543,7 +543,8 @@ final class SimulatedOsd {
         }
         RecoveryPlan now = plan;
         if (now == null) {
-            now = new RecoveryPlan(pg.members(), store(), () -> SETTINGS, object -> true, () -> {});
+            now = new RecoveryPlan(
+                    pg.members(), new RecoveryPlan.Env(store(), () -> SETTINGS, object -> true, () -> {}));
             plan = now;
         }
         if (!world.recovers) {

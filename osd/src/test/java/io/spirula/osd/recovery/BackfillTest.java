@@ -162,7 +162,8 @@ class BackfillTest {
         CephConf conf = CephConf.parse("[global]\nosd backfill scan min = " + SCAN_MIN + "\n", "test");
         RecoverySettings settings = RecoverySettings.of(Config.of(new EntityName(EntityType.OSD, "0"), conf), false);
         PgInfo theirs = PgInfo.empty(pg).toBuilder().lastBackfill(lastBackfill).build();
-        return new Backfill(TARGET, theirs, members, store, () -> settings, object -> !busy.contains(object), () -> {});
+        RecoveryPlan.Env env = new RecoveryPlan.Env(store, () -> settings, object -> !busy.contains(object), () -> {});
+        return new Backfill(TARGET, theirs, members, env);
     }
 
     /** Returns the next steps as text: the numbers of the pushed objects, then the other steps. */
