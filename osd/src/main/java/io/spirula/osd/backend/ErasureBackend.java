@@ -12,6 +12,7 @@ import io.spirula.common.types.Errno;
 import io.spirula.common.types.ObjectId;
 import io.spirula.osd.layout.StripeLayout;
 import io.spirula.osd.op.LoggedChange;
+import io.spirula.osd.op.OpExecution;
 import io.spirula.osd.pgcore.PgContext;
 import io.spirula.osd.pglog.FastInfo;
 import io.spirula.osd.pglog.LogRecord;
@@ -20,11 +21,9 @@ import io.spirula.osd.store.CollectionId;
 import io.spirula.osd.store.ObjectChange;
 import io.spirula.osd.store.ObjectStore;
 import io.spirula.osd.store.ObjectStore.Extent;
-import io.spirula.osd.store.StoreException;
 import io.spirula.osd.store.Transaction;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -120,13 +119,8 @@ public final class ErasureBackend implements PgBackend {
     }
 
     @Override
-    public void prepare(
-            ObjectId object,
-            ObjectInfo.Summary before,
-            List<ObjectChange> changes,
-            Consumer<Prepared> ready,
-            IntConsumer failed) {
-        new Preparation(object, before, changes, ready, failed).start();
+    public void prepare(OpExecution write, Consumer<Prepared> ready, IntConsumer failed) {
+        new Preparation(write, ready, failed).start();
     }
 
     /** Reads the old data that a write changes, and encodes the new data. */
@@ -139,15 +133,10 @@ public final class ErasureBackend implements PgBackend {
         private final int startedIn = interval;
         private final Map<Extent, Bytes> old = new HashMap<>();
 
-        Preparation(
-                ObjectId object,
-                ObjectInfo.Summary before,
-                List<ObjectChange> changes,
-                Consumer<Prepared> ready,
-                IntConsumer failed) {
-            this.object = object;
-            this.before = before;
-            this.changes = changes;
+        Preparation(OpExecution write, Consumer<Prepared> ready, IntConsumer failed) {
+            object = write.context().id();
+            before = write.context().summary();
+            changes = write.changes();
             this.ready = ready;
             this.failed = failed;
         }
@@ -189,8 +178,7 @@ public final class ErasureBackend implements PgBackend {
 
         /** Returns the version and the size of an object, or an empty result if this OSD's record of it is damaged. */
         private Optional<ObjectInfo.Summary> infoOf(ObjectId id) {
-            return StoreException.unlessFailed(
-                    () -> ObjectInfo.Summary.read(store.attribute(collection, id, ObjectInfo.ATTRIBUTE)));
+            return Optional.ofNullable(ObjectInfo.Summary.read(pg.readableAttribute(id, ObjectInfo.ATTRIBUTE)));
         }
 
         /** Fails the write, and marks this OSD's shards of the object and of its source clones as damaged. */
@@ -228,7 +216,7 @@ public final class ErasureBackend implements PgBackend {
             List<List<ObjectChange>> shards = update.isAny() ? update.encode(old) : List.of();
             List<ObjectChange> own = ofShard(changes, object, shards, pg.self().shard());
             own.add(new ObjectChange.Touch(object)); // its info changes, even if the data of this shard does not
-            OldObject.read(store, collection, layout, Map.of(object, before.version()), own, found -> {
+            OldObject.read(reads.own, Map.of(object, before.version()), own, found -> {
                 if (found.isEmpty()) {
                     isDamagedHere();
                 } else if (startedIn == interval) {
@@ -333,14 +321,12 @@ public final class ErasureBackend implements PgBackend {
         }
         List<PgLogEntry> entries = skipped.stream().map(LogRecord::entry).toList();
         entries.forEach(entry -> pg.requireOwn(entry.object()));
-        applied.order().lookUp(() -> SkippedWrites.readInfos(store, collection, entries, List.of()), infos -> {
+        applied.order().lookUp(() -> SkippedWrites.readInfos(pg, entries, List.of()), infos -> {
             infos.keySet().removeIf(pg.members()::isMissing);
             Transaction transaction = new Transaction();
             pg.log().rollbacks().trim(message.minLastCompleteOndisk(), transaction);
-            Collection<PgLogEntry> damaged = SkippedWrites.apply(
-                            entries, infos, pg.log().rollbacks(), collection, transaction)
-                    .values();
-            applied.submitSkipped(message, epoch, skipped, damaged, transaction);
+            Map<ObjectId, PgLogEntry> damaged = SkippedWrites.apply(pg, entries, infos, transaction);
+            applied.submitSkipped(message, epoch, skipped, damaged.values(), transaction);
             if (skipped.size() < all.records().size()) {
                 replicate(message, epoch, all.from(skipped.size()));
             }
@@ -354,12 +340,10 @@ public final class ErasureBackend implements PgBackend {
                 return;
             }
             PgWrite write = found.get();
-            applied.order().await(readOld(write), before -> apply(message, epoch, write, before));
+            Consumer<Consumer<Optional<Map<ObjectId, OldObject>>>> readOld =
+                    done -> OldObject.read(reads.own, priorVersions(write), write.changes(), done::accept);
+            applied.order().await(readOld, before -> apply(message, epoch, write, before));
         });
-    }
-
-    private Consumer<Consumer<Optional<Map<ObjectId, OldObject>>>> readOld(PgWrite write) {
-        return done -> OldObject.read(store, collection, layout, priorVersions(write), write.changes(), done::accept);
     }
 
     /**

@@ -5,9 +5,7 @@ import io.spirula.common.pg.ObjectInfo;
 import io.spirula.common.types.EVersion;
 import io.spirula.common.types.ObjectId;
 import io.spirula.osd.layout.StripeLayout;
-import io.spirula.osd.store.CollectionId;
 import io.spirula.osd.store.ObjectChange;
-import io.spirula.osd.store.ObjectStore;
 import io.spirula.osd.store.ObjectStore.Extent;
 import io.spirula.osd.store.StoreException;
 import java.util.ArrayList;
@@ -41,13 +39,7 @@ record OldObject(long size, SortedMap<Bytes, Bytes> attributes, SortedMap<Long, 
      *
      * @param versions the version that objects must have before the write; zero for one that must not exist
      */
-    static void read(
-            ObjectStore store,
-            CollectionId collection,
-            StripeLayout layout,
-            Map<ObjectId, EVersion> versions,
-            List<ObjectChange> changes,
-            Done done) {
+    static void read(OwnShards own, Map<ObjectId, EVersion> versions, List<ObjectChange> changes, Done done) {
         Map<ObjectId, Use> objects = new LinkedHashMap<>();
         for (ObjectChange change : changes) {
             if (change instanceof ObjectChange.Clone) {
@@ -60,10 +52,9 @@ record OldObject(long size, SortedMap<Bytes, Bytes> attributes, SortedMap<Long, 
                 objects.put(change.changed(), replaces ? Use.REPLACED : Use.CHANGED);
             }
         }
-        store.lookUp(
-                () -> metadata(store, collection, layout, versions, objects),
-                found -> found.ifPresentOrElse(
-                        all -> readData(store, collection, changes, all, done), () -> done.accept(found)));
+        own.store().lookUp(() -> metadata(own, versions, objects), found -> {
+            found.ifPresentOrElse(all -> readData(own, changes, all, done), () -> done.accept(found));
+        });
     }
 
     /** The effect of a write on an object. */
@@ -74,11 +65,7 @@ record OldObject(long size, SortedMap<Bytes, Bytes> attributes, SortedMap<Long, 
     }
 
     private static Optional<Map<ObjectId, OldObject>> metadata(
-            ObjectStore store,
-            CollectionId collection,
-            StripeLayout layout,
-            Map<ObjectId, EVersion> versions,
-            Map<ObjectId, Use> objects) {
+            OwnShards own, Map<ObjectId, EVersion> versions, Map<ObjectId, Use> objects) {
         Map<ObjectId, OldObject> found = new LinkedHashMap<>();
         try {
             for (Map.Entry<ObjectId, Use> e : objects.entrySet()) {
@@ -87,11 +74,11 @@ record OldObject(long size, SortedMap<Bytes, Bytes> attributes, SortedMap<Long, 
                 if (e.getValue() == Use.REPLACED && (version == null || version.equals(EVersion.ZERO))) {
                     continue; // a new object, or one that is deleted
                 }
-                long size = store.size(collection, object);
-                SortedMap<Bytes, Bytes> attributes = size < 0 ? new TreeMap<>() : store.attributes(collection, object);
+                long size = own.store().size(own.collection(), object);
+                SortedMap<Bytes, Bytes> attributes =
+                        size < 0 ? new TreeMap<>() : own.store().attributes(own.collection(), object);
                 OldObject old = new OldObject(size, attributes, new TreeMap<>());
-                if (!old.isIntact(layout, ShardPosition.of(collection), version)
-                        || size < 0 && e.getValue() == Use.CLONED) {
+                if (!old.isIntact(own.layout(), own.position(), version) || size < 0 && e.getValue() == Use.CLONED) {
                     return Optional.empty();
                 }
                 if (e.getValue() == Use.CHANGED) {
@@ -117,17 +104,12 @@ record OldObject(long size, SortedMap<Bytes, Bytes> attributes, SortedMap<Long, 
     }
 
     /** Reads the old data that a write changes. */
-    private static void readData(
-            ObjectStore store,
-            CollectionId collection,
-            List<ObjectChange> changes,
-            Map<ObjectId, OldObject> found,
-            Done done) {
+    private static void readData(OwnShards own, List<ObjectChange> changes, Map<ObjectId, OldObject> found, Done done) {
         JoinedReads reads = new JoinedReads();
         BiConsumer<ObjectId, Extent> read = (object, range) -> {
             OldObject old = Objects.requireNonNull(found.get(object));
             Consumer<Bytes> keep = data -> old.data.put(range.offset(), data);
-            store.read(collection, object, range.offset(), range.length(), reads.add(keep));
+            own.store().read(own.collection(), object, range.offset(), range.length(), reads.add(keep));
         };
         Map<ObjectId, List<Extent>> written = new LinkedHashMap<>();
         Map<ObjectId, Long> bytes = new LinkedHashMap<>();

@@ -5,8 +5,8 @@ import io.spirula.common.pg.ObjectInfo;
 import io.spirula.common.types.EVersion;
 import io.spirula.common.types.ObjectId;
 import io.spirula.osd.op.LoggedChange;
+import io.spirula.osd.op.OpExecution;
 import io.spirula.osd.pglog.FastInfo;
-import io.spirula.osd.store.ObjectChange;
 import io.spirula.osd.store.ObjectStore;
 import java.util.List;
 import java.util.function.Consumer;
@@ -40,17 +40,11 @@ public interface PgBackend {
      * Reads what {@link #submit} needs for a write to an object's data. The caller must hold the object's lock until it
      * submits the write. Gives no result after the interval has ended.
      *
-     * @param before the object's version and size before the write
-     * @param changes all changes of the write, except for those that the object's info and snap set get
+     * @param write the executed operations, which are not sealed yet
      * @param ready gets the result, before this method returns if nothing has to be read
      * @param failed gets the errno instead
      */
-    default void prepare(
-            ObjectId object,
-            ObjectInfo.Summary before,
-            List<ObjectChange> changes,
-            Consumer<Prepared> ready,
-            IntConsumer failed) {
+    default void prepare(OpExecution write, Consumer<Prepared> ready, IntConsumer failed) {
         ready.accept(Prepared.NONE);
     }
 

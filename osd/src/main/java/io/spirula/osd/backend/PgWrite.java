@@ -138,13 +138,9 @@ public final class PgWrite {
         if (later.isEmpty()) {
             return this;
         }
-        pg.members()
-                .getsLater(
-                        member,
-                        records.stream()
-                                .filter(record ->
-                                        later.contains(record.entry().object().withSnap(ObjectId.HEAD)))
-                                .toList());
+        List<LogRecord> logged = new ArrayList<>(records);
+        logged.removeIf(record -> !later.contains(record.entry().object().withSnap(ObjectId.HEAD)));
+        pg.members().getsLater(member, logged);
         return with(changes.stream()
                 .filter(change -> !later.contains(change.object().withSnap(ObjectId.HEAD)))
                 .toList());

@@ -3,8 +3,6 @@ package io.spirula.osd.backend;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Encoder;
 import io.spirula.common.pg.ObjectInfo;
-import io.spirula.common.types.ShardPgId;
-import io.spirula.osd.store.CollectionId;
 import io.spirula.osd.store.ObjectChange;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -54,11 +52,5 @@ public final class ShardPosition {
     /** @param attribute the value of {@link #ATTRIBUTE}, or null if the object does not have it */
     static boolean isRight(@Nullable Bytes attribute, int position) {
         return attribute == null || attribute.size() == 1 && attribute.get(0) == position;
-    }
-
-    /** Returns the position of the shards that a collection has. */
-    public static int of(CollectionId collection) {
-        ShardPgId pg = collection.pg();
-        return pg == null ? ShardPgId.NO_SHARD : pg.shard();
     }
 }

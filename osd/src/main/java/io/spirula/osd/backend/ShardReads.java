@@ -78,7 +78,7 @@ public final class ShardReads {
     private static final Duration RECOVERY_PATIENCE = Duration.ofSeconds(1);
 
     private final PgContext pg;
-    private final OwnShards own;
+    final OwnShards own;
     private final StripeLayout layout;
     private final Backlogs backlogs;
     private final Clock clock;
@@ -456,13 +456,8 @@ public final class ShardReads {
             if (range.length() == 0) {
                 arrived(member, 0, Bytes.EMPTY);
             } else if (member.equals(pg.self())) {
-                own.read(
-                        object,
-                        expected,
-                        range,
-                        parts,
-                        read.done.isSent(),
-                        (result, data) -> arrived(member, result, data));
+                OwnShards.Done done = (result, data) -> arrived(member, result, data);
+                own.read(object, expected, range, parts, read.done.isSent(), done);
             } else {
                 long sent = clock.nanoTime();
                 Consumer<OsdEcSubOpReadReply> answered = reply -> {

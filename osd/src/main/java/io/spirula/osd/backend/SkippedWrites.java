@@ -4,12 +4,10 @@ import io.spirula.common.encoding.Bytes;
 import io.spirula.common.pg.ObjectInfo;
 import io.spirula.common.pg.PgLogEntry;
 import io.spirula.common.types.ObjectId;
+import io.spirula.osd.pgcore.PgContext;
 import io.spirula.osd.pglog.PartialWrites;
 import io.spirula.osd.pglog.Rollbacks;
-import io.spirula.osd.store.CollectionId;
 import io.spirula.osd.store.ObjectChange;
-import io.spirula.osd.store.ObjectStore;
-import io.spirula.osd.store.StoreException;
 import io.spirula.osd.store.Transaction;
 import java.util.List;
 import java.util.Map;
@@ -26,17 +24,15 @@ public final class SkippedWrites {
      *
      * @param pending changes that are not submitted yet, and may undo writes to the objects
      */
-    public static Map<ObjectId, Bytes> readInfos(
-            ObjectStore store, CollectionId collection, List<PgLogEntry> entries, List<ObjectChange> pending) {
+    public static Map<ObjectId, Bytes> readInfos(PgContext pg, List<PgLogEntry> entries, List<ObjectChange> pending) {
         Map<ObjectId, Bytes> infos = new TreeMap<>();
         for (PgLogEntry entry : entries) {
-            infos.computeIfAbsent(entry.object(), object -> info(store, collection, object, pending));
+            infos.computeIfAbsent(entry.object(), object -> info(pg, object, pending));
         }
         return infos;
     }
 
-    private static @Nullable Bytes info(
-            ObjectStore store, CollectionId collection, ObjectId object, List<ObjectChange> pending) {
+    private static @Nullable Bytes info(PgContext pg, ObjectId object, List<ObjectChange> pending) {
         ObjectId stored = object;
         for (ObjectChange change : pending.reversed()) {
             if (!change.changed().equals(stored)) {
@@ -51,11 +47,7 @@ public final class SkippedWrites {
                 stored = change.object();
             }
         }
-        try {
-            return store.attribute(collection, stored, ObjectInfo.ATTRIBUTE);
-        } catch (StoreException e) {
-            return null;
-        }
+        return pg.readableAttribute(stored, ObjectInfo.ATTRIBUTE);
     }
 
     /**
@@ -66,11 +58,8 @@ public final class SkippedWrites {
      * @param infos the result of {@link #readInfos}
      */
     public static SortedMap<ObjectId, PgLogEntry> apply(
-            List<PgLogEntry> entries,
-            Map<ObjectId, Bytes> infos,
-            Rollbacks rollbacks,
-            CollectionId collection,
-            Transaction transaction) {
+            PgContext pg, List<PgLogEntry> entries, Map<ObjectId, Bytes> infos, Transaction transaction) {
+        Rollbacks rollbacks = pg.log().rollbacks();
         Map<ObjectId, Bytes> newest = new TreeMap<>(infos);
         SortedMap<ObjectId, PgLogEntry> damaged = new TreeMap<>();
         for (PgLogEntry entry : entries) {
@@ -85,7 +74,7 @@ public final class SkippedWrites {
                 rollbacks.add(entry.version(), List.of(setInfo(entry.object(), before)));
             }
         }
-        newest.forEach((object, info) -> transaction.add(collection, setInfo(object, info)));
+        newest.forEach((object, info) -> transaction.add(pg.collection(), setInfo(object, info)));
         return damaged;
     }
 

@@ -226,11 +226,7 @@ final class StripeUpdate {
         return Math.toIntExact((last - first) * layout.unit() + layout.pieces(Math.max(0, inLast)));
     }
 
-    /** Returns the new content of data chunks from a stripe on, with zeros where there is no new content. */
-    private byte[][] newContent(long first, long last, int length) {
-        return copyNewContent(first, last, new byte[layout.shards()][length]);
-    }
-
+    /** Copies the new content of some stripes into the data chunks, and leaves their other bytes as they are. */
     private byte[][] copyNewContent(long first, long last, byte[][] chunks) {
         long start = first * layout.width();
         long end = (last + 1) * layout.width();
@@ -277,7 +273,8 @@ final class StripeUpdate {
     /** Returns the coding chunks, by position, of consecutive stripes that have new data only. */
     private Bytes[] codingOfNew(long first, long last, int length) {
         int step = (int) layout.stride(ENCODED_AT_ONCE);
-        byte[][] block = newContent(first, Math.min(last, first + step / layout.unit() - 1), Math.min(step, length));
+        byte[][] block = new byte[layout.shards()][Math.min(step, length)];
+        copyNewContent(first, Math.min(last, first + step / layout.unit() - 1), block);
         layout.encode(block, block[0].length);
         Bytes[] coding = new Bytes[block.length];
         Arrays.setAll(

@@ -196,12 +196,10 @@ final class WriteQueue {
     }
 
     private void complete() {
-        Write first = queue.peek();
-        while (first != null && first.isDone()) {
-            queue.remove();
+        while (!queue.isEmpty() && queue.getFirst().isDone()) {
+            Write first = queue.remove();
             lastDurable = first.version;
             first.durable.run();
-            first = queue.peek();
         }
     }
 }

@@ -340,17 +340,12 @@ final class OpProgress {
             return;
         }
         ObjectContext context = execution.context();
-        backend.prepare(
-                context.id(),
-                context.summary(),
-                execution.changes(),
-                prepared -> executed(op, execution, prepared),
-                errno -> {
-                    if (errno != Errno.EIO || !(waitsForRecovery(op, context.id()) || waitsForRestored(op, context))) {
-                        refuse(op, errno);
-                    }
-                    context.release();
-                });
+        backend.prepare(execution, prepared -> executed(op, execution, prepared), errno -> {
+            if (errno != Errno.EIO || !(waitsForRecovery(op, context.id()) || waitsForRestored(op, context))) {
+                refuse(op, errno);
+            }
+            context.release();
+        });
     }
 
     /** @param prepared what the backend needs for a write */

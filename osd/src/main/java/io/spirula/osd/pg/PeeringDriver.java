@@ -11,7 +11,6 @@ import io.spirula.osd.peering.PeerMessage;
 import io.spirula.osd.peering.PeeringEvent;
 import io.spirula.osd.peering.PeeringMap;
 import io.spirula.osd.peering.PgPeering;
-import io.spirula.osd.pglog.PgLog;
 import io.spirula.osd.pglog.PgMeta;
 import io.spirula.osd.recovery.StoredVersions;
 import io.spirula.osd.store.CollectionId;
@@ -95,11 +94,9 @@ final class PeeringDriver {
 
     /** Adds the changes by merged entries that skip this OSD's shard. Objects that turn out damaged are missing. */
     private void applySkipped(List<PgLogEntry> entries, Transaction transaction) {
-        PgLog log = pg.log();
-        Map<ObjectId, Bytes> infos =
-                SkippedWrites.readInfos(host.store(), pg.collection(), entries, ofObjects(transaction));
-        for (ObjectId object : SkippedWrites.apply(entries, infos, log.rollbacks(), pg.collection(), transaction)
-                .keySet()) {
+        Map<ObjectId, Bytes> infos = SkippedWrites.readInfos(pg, entries, ofObjects(transaction));
+        for (ObjectId object :
+                SkippedWrites.apply(pg, entries, infos, transaction).keySet()) {
             pg.members().lostHere(object, StoredVersions.needed(pg, object), transaction);
             pg.members().addUnreported(object);
         }

@@ -7,7 +7,6 @@ import io.spirula.common.pg.scrub.ScrubMap;
 import io.spirula.common.pg.scrub.ScrubObject;
 import io.spirula.common.types.EVersion;
 import io.spirula.common.types.ObjectId;
-import io.spirula.osd.backend.ShardPosition;
 import io.spirula.osd.layout.CodingShares;
 import io.spirula.osd.layout.Redundancy;
 import io.spirula.osd.pgcore.PgContext;
@@ -41,6 +40,7 @@ public final class MapBuilder {
     private final ObjectStore store;
     private final CollectionId collection;
     private final Redundancy redundancy;
+    private final PgShard self;
     private final ScrubRange range;
     private final boolean deep;
     private final Limits limits;
@@ -61,6 +61,7 @@ public final class MapBuilder {
         store = pg.store();
         collection = pg.collection();
         redundancy = pg.map().redundancy();
+        self = pg.self();
         validThrough = pg.lastUpdate();
     }
 
@@ -123,8 +124,7 @@ public final class MapBuilder {
         private boolean readError;
         private @Nullable Integer digest;
         private @Nullable Integer omapDigest;
-        private final @Nullable CodingShares shares =
-                deep ? redundancy.codingShares(new PgShard(0, ShardPosition.of(collection))) : null;
+        private final @Nullable CodingShares shares = deep ? redundancy.codingShares(self) : null;
         private long at;
         private long omapKeys;
         private long omapBytes;
