@@ -122,7 +122,7 @@ final class PgCommands {
     private static Action scrub(boolean deep) {
         return (pg, call, done) -> {
             Duration age = Duration.ofSeconds(Math.clamp(call.integer("time", 0), 0, Integer.MAX_VALUE));
-            String stamp = Times.local(pg.backdateScrub(deep, age));
+            String stamp = Times.local(pg.scrubs().backdate(deep, age));
             done.accept(Json.answer(call, Json.object().put("deep", deep).put("stamp", stamp)));
         };
     }

@@ -31,8 +31,6 @@ import io.spirula.osd.snaptrim.SnapTrimmer;
 import io.spirula.osd.store.Transaction;
 import io.spirula.osd.watch.WatchExpiry;
 import io.spirula.osd.watch.Watches;
-import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -141,7 +139,7 @@ public final class PlacementGroup extends PgContext {
         return driver;
     }
 
-    ScrubDriver scrubs() {
+    public ScrubDriver scrubs() {
         return scrubs;
     }
 
@@ -165,19 +163,6 @@ public final class PlacementGroup extends PgContext {
      */
     public Json listUnfound(@Nullable String offset) {
         return UnfoundListing.of(members(), offset, peering.queryUnfound());
-    }
-
-    /**
-     * Makes a scrub due: sets the time of the last scrub to {@code age} ago, or to the longest scrub interval ago if
-     * the age is zero. Returns that time.
-     */
-    public Instant backdateScrub(boolean deep, Duration age) {
-        PgPool pool = pool();
-        Duration longest =
-                pool == null ? Duration.ZERO : host.scrubs().settings().times().longest(pool, deep);
-        Instant last = host.clock().now().minus(age.isZero() ? longest : age);
-        scrubs.backdate(deep, last);
-        return last;
     }
 
     /** Gives up the unfound objects, and answers once that is durable. Throws Refusal. */

@@ -16,6 +16,8 @@ import io.spirula.osd.layout.CodingShares;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -23,6 +25,8 @@ import java.util.SortedMap;
 import java.util.StringJoiner;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -81,14 +85,15 @@ final class CopyComparison {
         this.object = object;
         this.findings = findings;
         boolean areCopies = scrub.redundancy().areCopies();
-        found.forEach((shard, copy) ->
-                copies.add(areCopies || copy == null ? new Copy(shard, copy, null, 0) : Copy.ofShard(shard, copy)));
+        found.forEach((shard, copy) -> copies.add(
+                areCopies || copy == null
+                        ? new Copy(shard, copy, null, copy == null ? Shard.MISSING : 0)
+                        : Copy.ofShard(shard, copy)));
     }
 
     void run(Instant now) {
         Copy chosen = choose();
         if (chosen == null) {
-            copies.forEach(this::markIfMissing);
             count();
             line("soid " + object + " : failed to pick suitable object info");
         } else {
@@ -141,8 +146,8 @@ final class CopyComparison {
         findings.lines.add(scrub.pg() + " " + text);
     }
 
-    private static String hex(int digest) {
-        return "0x" + Integer.toHexString(digest);
+    private static String unequal(String name, int found, int right) {
+        return "%s 0x%x != %s 0x%x".formatted(name, found, name, right);
     }
 
     /**
@@ -272,15 +277,8 @@ final class CopyComparison {
                                 && first.attributes().equals(c.found.attributes()));
     }
 
-    private void markIfMissing(Copy copy) {
-        if (copy.found == null) {
-            copy.errors = Shard.MISSING;
-        }
-    }
-
     private void compare(Copy chosen, Copy copy, boolean digestIsWrong) {
         if (copy.found == null) {
-            copy.errors = Shard.MISSING;
             line("shard " + copy.shard + " " + object + " : missing");
             return;
         }
@@ -302,23 +300,19 @@ final class CopyComparison {
         Integer data = scrub.redundancy().areCopies() ? found.digest() : null;
         Integer omap = found.omapDigest();
         if (right.digest() != null && data != null && !right.digest().equals(data)) {
-            complaint.add("data_digest " + hex(data) + " != data_digest " + hex(right.digest()) + " from shard "
-                    + chosen.shard);
+            complaint.add(unequal("data_digest", data, right.digest()) + " from shard " + chosen.shard);
             differences |= InconsistentObject.DATA_DIGEST_DIFFERS;
         }
         if (right.omapDigest() != null && omap != null && !right.omapDigest().equals(omap)) {
-            complaint.add("omap_digest " + hex(omap) + " != omap_digest " + hex(right.omapDigest()) + " from shard "
-                    + chosen.shard);
+            complaint.add(unequal("omap_digest", omap, right.omapDigest()) + " from shard " + chosen.shard);
             differences |= InconsistentObject.OMAP_DIGEST_DIFFERS;
         }
         if (info.hasFlag(ObjectInfo.FLAG_DATA_DIGEST) && data != null && info.dataDigest() != data && !digestIsWrong) {
-            complaint.add("data_digest " + hex(data) + " != data_digest " + hex(info.dataDigest()) + " from auth oi "
-                    + InfoText.of(info));
+            complaint.add(unequal("data_digest", data, info.dataDigest()) + " from auth oi " + InfoText.of(info));
             copy.errors |= Shard.DATA_DIGEST_NOT_INFOS;
         }
         if (info.hasFlag(ObjectInfo.FLAG_OMAP_DIGEST) && omap != null && info.omapDigest() != omap) {
-            complaint.add("omap_digest " + hex(omap) + " != omap_digest " + hex(info.omapDigest()) + " from auth oi "
-                    + InfoText.of(info));
+            complaint.add(unequal("omap_digest", omap, info.omapDigest()) + " from auth oi " + InfoText.of(info));
             copy.errors |= Shard.OMAP_DIGEST_NOT_INFOS;
         }
     }
@@ -326,17 +320,13 @@ final class CopyComparison {
     private void metadata(Copy chosen, Copy copy, ScrubObject found, StringJoiner complaint) {
         ScrubObject right = Objects.requireNonNull(chosen.found);
         ObjectInfo info = infoOf(chosen);
-        if (!copy.has(Shard.INFO_MISSING | Shard.INFO_CORRUPTED)
-                && !Objects.equals(
-                        right.attributes().get(ObjectInfo.ATTRIBUTE),
-                        found.attributes().get(ObjectInfo.ATTRIBUTE))) {
+        Predicate<Bytes> differs = name ->
+                !Objects.equals(right.attributes().get(name), found.attributes().get(name));
+        if (!copy.has(Shard.INFO_MISSING | Shard.INFO_CORRUPTED) && differs.test(ObjectInfo.ATTRIBUTE)) {
             complaint.add("object info inconsistent ");
             differences |= InconsistentObject.INFO_DIFFERS;
         }
-        if (!copy.has(Shard.SNAPSET_MISSING | Shard.SNAPSET_CORRUPTED)
-                && !Objects.equals(
-                        right.attributes().get(SnapSet.ATTRIBUTE),
-                        found.attributes().get(SnapSet.ATTRIBUTE))) {
+        if (!copy.has(Shard.SNAPSET_MISSING | Shard.SNAPSET_CORRUPTED) && differs.test(SnapSet.ATTRIBUTE)) {
             complaint.add("snapset inconsistent ");
             differences |= InconsistentObject.SNAPSET_DIFFERS;
         }
@@ -444,8 +434,7 @@ final class CopyComparison {
         boolean deleted = latest != null && latest.isDelete();
         boolean nobodysInfo = copies.stream().allMatch(c -> c.found == null || c.has(Shard.INFO_MISSING));
         if (someLackIt && (deleted || latest == null && nobodysInfo)) {
-            TreeSet<PgShard> having = new TreeSet<>();
-            copies.stream().filter(c -> c.found != null).forEach(c -> having.add(c.shard));
+            TreeSet<PgShard> having = shards(c -> c.found != null);
             return new Findings.Repair(object, EVersion.ZERO, new TreeSet<>(), having, new TreeSet<>());
         }
         if (chosen == null) {
@@ -463,27 +452,18 @@ final class CopyComparison {
                         .add(copy.shard);
             }
         }
-        TreeSet<PgShard> good = null;
-        for (TreeSet<PgShard> alike : contents.values()) {
-            if (good == null
-                    || alike.size() > good.size()
-                    || alike.size() == good.size() && alike.contains(scrub.self())) {
-                good = alike;
-            }
-        }
-        if (good == null) {
+        if (contents.isEmpty()) {
             return null;
         }
-        TreeSet<PgShard> bad = new TreeSet<>();
-        TreeSet<PgShard> absent = new TreeSet<>();
-        for (Copy copy : copies) {
-            if (copy.found == null) {
-                absent.add(copy.shard);
-            } else if (!good.contains(copy.shard)) {
-                bad.add(copy.shard);
-            }
-        }
-        return new Findings.Repair(object, version, good, bad, absent);
+        Comparator<TreeSet<PgShard>> bySize = Comparator.comparingInt(TreeSet::size);
+        TreeSet<PgShard> good =
+                Collections.max(contents.values(), bySize.thenComparing(alike -> alike.contains(scrub.self())));
+        TreeSet<PgShard> bad = shards(c -> c.found != null && !good.contains(c.shard));
+        return new Findings.Repair(object, version, good, bad, shards(c -> c.found == null));
+    }
+
+    private TreeSet<PgShard> shards(Predicate<Copy> which) {
+        return copies.stream().filter(which).map(c -> c.shard).collect(Collectors.toCollection(TreeSet::new));
     }
 
     /** Everything that distinguishes the content of copies. */

@@ -170,33 +170,27 @@ public final class MapBuilder {
             end();
         }
 
+        /** Reads a part of the omap, or ends the object with a read error. */
+        private <T> void readOmap(Supplier<T> reads, Consumer<T> then) {
+            lookUp(() -> StoreException.unlessFailed(reads), part -> part.ifPresentOrElse(then, this::unreadable));
+        }
+
         private void readHeader() {
-            lookUp(() -> StoreException.unlessFailed(() -> store.omapHeader(collection, object)), header -> {
-                if (header.isEmpty()) {
-                    unreadable();
-                } else {
-                    Bytes found = header.get();
-                    omapDigest = found.isEmpty() ? -1 : found.crc32c(-1);
-                    readPairs();
-                }
+            readOmap(() -> store.omapHeader(collection, object), header -> {
+                omapDigest = header.isEmpty() ? -1 : header.crc32c(-1);
+                readPairs();
             });
         }
 
         private void readPairs() {
-            lookUp(
-                    () -> StoreException.unlessFailed(() -> store.omap(collection, object, omapAfter, limits.keys)),
-                    page -> {
-                        if (page.isEmpty()) {
-                            unreadable();
-                        } else if (page.get().isEmpty()) {
-                            end();
-                        } else {
-                            take(page.get());
-                        }
-                    });
+            readOmap(() -> store.omap(collection, object, omapAfter, limits.keys), this::take);
         }
 
         private void take(SortedMap<Bytes, Bytes> page) {
+            if (page.isEmpty()) {
+                end();
+                return;
+            }
             Encoder pairs = new Encoder(1024);
             for (Map.Entry<Bytes, Bytes> pair : page.entrySet()) {
                 pairs.bytes(pair.getKey()).bytes(pair.getValue());
@@ -214,17 +208,12 @@ public final class MapBuilder {
                 attributes.put(CodingShares.ATTRIBUTE, shares.digests());
             }
             boolean large = omapKeys > limits.largeOmapKeys || omapBytes > limits.largeOmapBytes;
+            ScrubObject.Errors errors = new ScrubObject.Errors(readError, statError, false, false);
+            ScrubObject.Omap omap =
+                    new ScrubObject.Omap(large, large ? omapKeys : 0, large ? omapBytes : 0, omapBytes, omapKeys);
             found.put(
                     object,
-                    new ScrubObject(
-                            statError ? -1 : size,
-                            false,
-                            attributes,
-                            digest,
-                            omapDigest,
-                            new ScrubObject.Errors(readError, statError, false, false),
-                            new ScrubObject.Omap(
-                                    large, large ? omapKeys : 0, large ? omapBytes : 0, omapBytes, omapKeys)));
+                    new ScrubObject(statError ? -1 : size, false, attributes, digest, omapDigest, errors, omap));
             soon(MapBuilder.this::next);
         }
     }

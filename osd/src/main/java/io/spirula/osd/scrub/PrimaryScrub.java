@@ -9,7 +9,6 @@ import io.spirula.common.pg.PgShard;
 import io.spirula.common.pg.scrub.ScrubMap;
 import io.spirula.common.types.EVersion;
 import io.spirula.common.types.ObjectId;
-import io.spirula.osd.backend.GroupWrites;
 import io.spirula.osd.peering.PeeringState;
 import io.spirula.osd.pgcore.PgContext;
 import java.time.Duration;
@@ -18,7 +17,6 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -37,9 +35,8 @@ final class PrimaryScrub {
     private static final int LEAST_OBJECTS = 3;
 
     private final PgContext pg;
-    private final GroupWrites writes;
+    private final ScrubDriver driver;
     private final ScrubRun run;
-    private final Executor turns;
     private final ScrubPlan plan;
     private final ScrubSettings settings;
     private final TreeMap<Long, Runnable> waiting = new TreeMap<>();
@@ -50,15 +47,12 @@ final class PrimaryScrub {
     private int divisor = 1;
     private boolean scrubbing;
 
-    /** @param turns runs steps of reading when scrubs may use the disks, and never before it returns */
-    PrimaryScrub(
-            PgContext pg, GroupWrites writes, ScrubRun run, Executor turns, ScrubPlan plan, ScrubSettings settings) {
+    PrimaryScrub(PgContext pg, ScrubDriver driver, ScrubRun run, ScrubPlan plan) {
         this.pg = pg;
-        this.writes = writes;
+        this.driver = driver;
         this.run = run;
-        this.turns = turns;
         this.plan = plan;
-        this.settings = settings;
+        settings = driver.scrubs.settings();
         preemptionsLeft = settings.maxPreemptions();
     }
 
@@ -112,7 +106,7 @@ final class PrimaryScrub {
     }
 
     private void send(PgShard to, Message message) {
-        writes.backend().sendSkipped(); // the replicas' maps must have the newest infos
+        driver.writes.backend().sendSkipped(); // the replicas' maps must have the newest infos
         pg.send(to, message);
     }
 
@@ -179,7 +173,7 @@ final class PrimaryScrub {
         if (state instanceof ScrubState.WaitPushes s && pg.state() instanceof PeeringState.Clean) {
             EVersion version = pg.lastUpdate();
             transition(new ScrubState.WaitLastUpdate(s.range(), version));
-            writes.whenDurable(version, inThisState(() -> buildMap(s.range())));
+            driver.writes.whenDurable(version, inThisState(() -> buildMap(s.range())));
         }
     }
 
@@ -204,7 +198,7 @@ final class PrimaryScrub {
                             0,
                             plan.required()));
         }
-        builder = new MapBuilder(pg, range, plan.deep(), settings.reading(), turns, this::mapBuilt).start();
+        builder = new MapBuilder(pg, range, plan.deep(), settings.reading(), driver::inTurn, this::mapBuilt).start();
     }
 
     private void mapBuilt(ScrubMap map) {
@@ -257,8 +251,7 @@ final class PrimaryScrub {
                 settings.maxObjectSize(),
                 settings.digestAge(),
                 pg.log()::latest);
-        Findings findings =
-                comparison.compare(s.maps(), pg.osd().reactor().clock().now());
+        Findings findings = comparison.compare(s.maps(), pg.osd().clock().now());
         ObjectId next = s.range().end();
         transition(new ScrubState.WaitDigestUpdate(next));
         divisor = 1;
@@ -374,6 +367,6 @@ final class PrimaryScrub {
         scrubbing = false;
         letGo();
         reserved.forEach(other -> reserve(other, OsdScrubReserve.RELEASE));
-        run.ended(complete);
+        driver.ended(run, complete);
     }
 }

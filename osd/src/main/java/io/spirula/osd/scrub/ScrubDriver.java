@@ -85,16 +85,21 @@ public final class ScrubDriver {
     }
 
     /**
-     * Sets the time of the group's last scrub to {@code last}. A scheduled scrub follows if that is long enough ago.
-     * Source: PrimaryLogPG::do_command.
+     * Makes a scrub due: sets the time of the last scrub to {@code age} ago, or to the longest scrub interval ago if
+     * the age is zero. Returns that time. Source: PrimaryLogPG::do_command.
      */
-    public void backdate(boolean deep, Instant last) {
+    public Instant backdate(boolean deep, Duration age) {
+        PgPool pool = pg.pool();
+        Duration longest =
+                pool == null ? Duration.ZERO : scrubs.settings().times().longest(pool, deep);
+        Instant last = pg.osd().clock().now().minus(age.isZero() ? longest : age);
         ScrubHistory h = history();
         ScrubHistory changed = new ScrubHistory(
                 h.lastScrub(), last, h.lastDeepScrub(), deep ? last : h.lastDeepScrubStamp(), h.lastCleanScrubStamp());
         pg.submit(
                 t -> pg.members().scrubbed(changed, pg.members().info().stats().stats(), t));
         notBefore = Instant.EPOCH;
+        return last;
     }
 
     public ScrubHistory history() {
@@ -248,7 +253,7 @@ public final class ScrubDriver {
     /** Notes the change that an operation is about to make to an object. */
     public void changed(ObjectId object, StatDelta delta) {
         if (run != null) {
-            run.changed(object, delta);
+            run.count.changed(object, delta);
         }
     }
 

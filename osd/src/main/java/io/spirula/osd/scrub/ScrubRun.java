@@ -10,7 +10,6 @@ import io.spirula.common.pg.PgStats;
 import io.spirula.common.pg.ScrubHistory;
 import io.spirula.common.types.ObjectId;
 import io.spirula.osd.backend.ShardReads;
-import io.spirula.osd.op.StatDelta;
 import io.spirula.osd.pgcore.PgContext;
 import java.time.Duration;
 import java.time.Instant;
@@ -34,12 +33,11 @@ final class ScrubRun {
 
     private final PgContext pg;
     private final ScrubDriver driver;
-    private final DigestUpdates digests;
     /** Null if the pool is replicated. */
     private final @Nullable ShardRepairs shardRepairs;
 
     private final PrimaryScrub scrub;
-    private final ScrubCount count = new ScrubCount();
+    final ScrubCount count = new ScrubCount();
     private int shallow;
     private int deep;
     private int repairs;
@@ -54,20 +52,14 @@ final class ScrubRun {
     ScrubRun(PgContext pg, ScrubDriver driver, ScrubPlan plan) {
         this.pg = pg;
         this.driver = driver;
-        digests = new DigestUpdates(pg, driver.writes);
         ShardReads shards = driver.writes.backend().shards();
         long strideBytes = driver.scrubs.settings().reading().strideBytes();
         shardRepairs = shards == null ? null : new ShardRepairs(pg, shards, driver.repair(), strideBytes);
-        scrub = new PrimaryScrub(pg, driver.writes, this, driver::inTurn, plan, driver.scrubs.settings());
+        scrub = new PrimaryScrub(pg, driver, this, plan);
     }
 
     PrimaryScrub scrub() {
         return scrub;
-    }
-
-    /** Notes the change that an operation is about to make to an object. */
-    void changed(ObjectId object, StatDelta delta) {
-        count.changed(object, delta);
     }
 
     /** Returns the PG_STATE_* bits that the scrub adds to the group's state. */
@@ -157,11 +149,7 @@ final class ScrubRun {
 
     /** Stores digests in objects' infos, then runs {@code done}. */
     void updateDigests(List<Findings.Digests> found, Runnable done) {
-        digests.note(found, shardRepairs == null ? done : () -> shardRepairs.run(done));
-    }
-
-    void ended(boolean complete) {
-        driver.ended(this, complete);
+        new DigestUpdates(pg, driver.writes).note(found, shardRepairs == null ? done : () -> shardRepairs.run(done));
     }
 
     /** Logs and stores the results of a complete scrub, and returns them. Source: PgScrubber::scrub_finish. */
