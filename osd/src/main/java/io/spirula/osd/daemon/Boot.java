@@ -30,8 +30,8 @@ final class Boot {
 
     /** Handles the results of booting. */
     interface Owner {
-        /** Called when this OSD is up since an epoch. */
-        void active(int epoch);
+        /** Called when this OSD is up. */
+        void active();
 
         /**
          * Called when this OSD was marked down while running. Before it boots again, it must show that it can reach its
@@ -74,6 +74,11 @@ final class Boot {
 
     Phase phase() {
         return phase;
+    }
+
+    /** Returns the epoch in which this instance became part of the cluster, or 0 before that. */
+    int bootEpoch() {
+        return bootEpoch;
     }
 
     boolean isActive() {
@@ -124,7 +129,7 @@ final class Boot {
                     phase = Phase.ACTIVE;
                     bootEpoch = bootEpoch == 0 ? now.epoch() : bootEpoch;
                     LOG.info("osd.{} is up in epoch {}", core.whoami, now.epoch());
-                    owner.active(now.epoch());
+                    owner.active();
                 }
             }
             case ACTIVE -> {

@@ -9,7 +9,7 @@ import io.spirula.common.maps.pool.PgPool;
 import io.spirula.common.message.Message;
 import io.spirula.common.message.mon.OsdMapMessage;
 import io.spirula.common.message.op.OsdOpReply;
-import io.spirula.common.message.osd.OsdFull;
+import io.spirula.common.message.osd.OsdPgCreated;
 import io.spirula.common.monclient.ClusterLog;
 import io.spirula.common.msgr.Connection;
 import io.spirula.common.optracker.OpHistory;
@@ -19,6 +19,7 @@ import io.spirula.osd.cls.ObjectClasses;
 import io.spirula.osd.hook.ObjectHooks;
 import io.spirula.osd.op.OpLimits;
 import io.spirula.osd.op.OtherObjects;
+import io.spirula.osd.peering.Effects;
 import io.spirula.osd.pg.MergeReadiness;
 import io.spirula.osd.pg.ObjectReads;
 import io.spirula.osd.pg.PgHost;
@@ -51,11 +52,11 @@ final class GroupHost implements PgHost {
     final ManagerReports reports;
     final OsdMetrics metrics;
     final OpHistory history;
+    final StoreCapacity capacity;
 
     private final OsdCore core;
     private final Boot boot;
     private final OpQueue queue;
-    private final StoreCapacity capacity;
     private final MergeReadiness merges;
     private final ObjectHooks hooks;
     private final Live<BackoffPolicy> backoffPolicy;
@@ -86,8 +87,8 @@ final class GroupHost implements PgHost {
         snapTrims = new OsdSnapTrims(config, core.reactor);
         hedging = new Hedging(core.reactor);
         requests = new MonitorRequests(core);
-        reads = new ObjectReads(core.whoami, core.reactor, core::map, core.peers::send, groups::handle);
-        capacity = new StoreCapacity(core.whoami, core.clusterLog);
+        reads = new ObjectReads(this, groups);
+        capacity = new StoreCapacity(core, boot, groups);
         merges = new MergeReadiness(groups, core.monitors::send);
         reports = new ManagerReports(core, groups, store.commits(), heartbeats);
         metrics = new OsdMetrics(groups, core.store, () -> heartbeats.watched().size(), recovery.throttle());
@@ -99,21 +100,6 @@ final class GroupHost implements PgHost {
         if (boot.isActive()) {
             requests.ask();
             merges.tellAgain();
-        }
-    }
-
-    /**
-     * Reports the store's fullness to the monitors if it differs from the map, and reconnects clients whose writes were
-     * dropped while the store was full.
-     */
-    void checkCapacity() {
-        OsdFull news = capacity.look(map(), store.usage(), core.tuning.get().failsafeFullRatio());
-        capacity.resetDroppedClients(client -> {
-            client.close();
-            groups.closed(client);
-        });
-        if (news != null && boot.isActive()) {
-            core.monitors.send(news);
         }
     }
 
@@ -253,11 +239,6 @@ final class GroupHost implements PgHost {
     }
 
     @Override
-    public void sendToMonitor(Message message) {
-        core.monitors.send(message);
-    }
-
-    @Override
     public void shareMap(Connection client) {
         if (!client.isClosed()) {
             shareMap(client, 0);
@@ -305,17 +286,21 @@ final class GroupHost implements PgHost {
     }
 
     @Override
-    public void wantUpThru(int epoch) {
-        if (requests.upThru(epoch)) {
-            askAgain();
-        }
-    }
-
-    @Override
-    public void wantActing(PlacementGroup pg, List<Integer> acting) {
-        requests.acting(pg, acting);
-        if (boot.isActive()) {
-            requests.askActing(pg, acting);
+    public void ask(PlacementGroup pg, Effects.MonitorRequest request) {
+        switch (request) {
+            case Effects.MonitorRequest.UpThru(int epoch) -> {
+                if (requests.upThru(epoch)) {
+                    askAgain();
+                }
+            }
+            case Effects.MonitorRequest.PgTemp(List<Integer> acting) -> {
+                requests.acting(pg, acting);
+                if (boot.isActive()) {
+                    requests.askActing(pg, acting);
+                }
+            }
+            case Effects.MonitorRequest.PgCreated() ->
+                core.monitors.send(new OsdPgCreated(map().epoch(), pg.id().pg()));
         }
     }
 

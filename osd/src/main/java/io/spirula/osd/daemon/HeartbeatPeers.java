@@ -16,17 +16,18 @@ import io.spirula.osd.heartbeat.HeartbeatSettings;
 import io.spirula.osd.heartbeat.Heartbeats;
 import io.spirula.osd.heartbeat.PeerChoice;
 import io.spirula.osd.heartbeat.Side;
+import io.spirula.osd.pg.PlacementGroup;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import org.jspecify.annotations.Nullable;
+import java.util.TreeSet;
 
 /**
  * Sends and answers this OSD's heartbeats, over two connections to each peer, one per network, and reports silent
- * peers. {@link Heartbeats} decides about the reports.
+ * peers. {@link Heartbeats} decides about the reports. Ceph: OSD::maybe_update_heartbeat_peers, heartbeat_entry.
  */
 final class HeartbeatPeers {
     /** The interval at which a peer that refuses connections is reported again. */
@@ -68,8 +69,34 @@ final class HeartbeatPeers {
         return core.tuning.get().heartbeat();
     }
 
+    /** Returns whether peers are watched: while this OSD is up, or has to prove that it can reach others. */
+    private boolean isOn() {
+        return boot.isActive() || boot.phase() == Boot.Phase.WAITING_FOR_HEALTHY;
+    }
+
+    /** Starts sending heartbeats periodically. */
+    void start() {
+        if (boot.isStopping()) {
+            return;
+        }
+        if (isOn()) {
+            beat();
+        }
+        // The interval is random, so that OSDs do not send at the same time. Source: OSD::heartbeat_entry.
+        long millis = 500 + core.random.nextInt(10) * settings().interval().toMillis() / 10;
+        core.reactor.schedule(Duration.ofMillis(millis), this::start);
+    }
+
     /** Updates the watched peers after a change of the map or the groups. */
-    void choose(Collection<Integer> groupPeers) {
+    void choose(Collection<PlacementGroup> groups) {
+        if (!isOn()) {
+            return;
+        }
+        TreeSet<Integer> groupPeers = new TreeSet<>();
+        for (PlacementGroup pg : groups) {
+            groupPeers.addAll(pg.map().up());
+            groupPeers.addAll(pg.map().acting());
+        }
         OsdMap map = core.map();
         heartbeats.watch(PeerChoice.of(map, core.whoami, groupPeers, settings()), map);
         for (int osd : List.copyOf(links.keySet())) {
@@ -84,10 +111,7 @@ final class HeartbeatPeers {
     }
 
     private static EntityAddrs addrs(Osd row, Side side) {
-        return switch (side) {
-            case BACK -> row.heartbeatBack();
-            case FRONT -> row.heartbeatFront();
-        };
+        return side == Side.BACK ? row.heartbeatBack() : row.heartbeatFront();
     }
 
     List<Integer> watched() {
@@ -99,11 +123,12 @@ final class HeartbeatPeers {
     }
 
     /**
-     * Forgets the peers' answers, because this OSD was marked down while running and has to find out whether it can
-     * reach others.
+     * Forgets the peers' answers and asks them again, because this OSD was marked down while running and has to find
+     * out whether it can reach others.
      */
     void doubt() {
         heartbeats.forgetAnswers(core.map());
+        beat();
     }
 
     boolean mostAreHealthy() {
@@ -161,7 +186,9 @@ final class HeartbeatPeers {
 
     /** Sends the monitors new reports and withdrawals. */
     void report() {
-        heartbeats.check(clock.nanoTime()).forEach(this::tell);
+        if (isOn()) {
+            heartbeats.check(clock.nanoTime()).forEach(this::tell);
+        }
     }
 
     /** Sends all standing reports to a monitor that may not have them. */
@@ -239,14 +266,12 @@ final class HeartbeatPeers {
      * process that is gone refuses the next one.
      */
     void reset(Connection connection) {
-        Link link = link(connection);
-        if (link != null && link.answered && heartbeats.watched().contains(link.osd)) {
+        if (connection.attachment() instanceof Link link
+                && link.connection == connection
+                && link.answered
+                && heartbeats.watched().contains(link.osd)) {
             reconnect(link);
         }
-    }
-
-    private @Nullable Link link(Connection connection) {
-        return connection.attachment() instanceof Link link && link.connection == connection ? link : null;
     }
 
     /** Handles a refused connection to an OSD's address: its process is gone. Ceph: OSD::ms_handle_refused. */

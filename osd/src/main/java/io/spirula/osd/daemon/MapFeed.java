@@ -43,7 +43,6 @@ final class MapFeed {
     private final IntSupplier kept;
     private final Follower follower;
     private OsdMap current;
-    private int mounted;
 
     /** @param kept the number of newest maps to keep, whether the monitors have them or not: osd_map_cache_size */
     MapFeed(MetaStore meta, ObjectStore store, OsdMap none, IntSupplier kept, Follower follower) {
@@ -158,20 +157,6 @@ final class MapFeed {
     /** Returns the first epoch to request; 0, for the newest full map, if there is none yet. */
     int wanted() {
         return current.epoch() == 0 ? 0 : current.epoch() + 1;
-    }
-
-    /** Notes the epoch in which this instance became part of the cluster. */
-    void mounted(int epoch) {
-        mounted = mounted == 0 ? epoch : mounted;
-    }
-
-    /** Notes a clean shutdown. */
-    void left(int cleanThru) {
-        if (mounted != 0) {
-            Transaction transaction = new Transaction();
-            meta.saveCleanStop(mounted, cleanThru, transaction);
-            store.submit(transaction, () -> {});
-        }
     }
 
     /** Returns the maps after {@code known}, or null if there are none. */

@@ -78,15 +78,12 @@ public final class MetaStore {
 
     /** Opens an OSD's store. Throws OsdException if it is not one. */
     public static MetaStore open(ObjectStore store) {
-        Bytes encoded = store.exists(CollectionId.META)
-                ? store.omapValues(CollectionId.META, SUPERBLOCK, List.of(SUPERBLOCK_KEY))
-                        .get(SUPERBLOCK_KEY)
-                : null;
-        if (encoded == null && store.exists(CollectionId.META)) {
-            throw new StoreException(StoreException.Kind.DAMAGED, "the OSD's superblock is lost");
-        }
-        if (encoded == null) {
+        if (!store.exists(CollectionId.META)) {
             throw new OsdException("the store has no OSD's superblock: make it with --mkfs");
+        }
+        Bytes encoded = value(store, SUPERBLOCK, SUPERBLOCK_KEY);
+        if (encoded == null) {
+            throw new StoreException(StoreException.Kind.DAMAGED, "the OSD's superblock is lost");
         }
         return new MetaStore(store, OsdSuperblock.CODEC.fromBytes(encoded));
     }
@@ -208,9 +205,10 @@ public final class MetaStore {
      * Stores that this OSD was part of the cluster from {@code mounted} on and was shut down cleanly, with everything
      * of epochs before {@code cleanThru} done. Source: OSD::shutdown.
      */
-    void saveCleanStop(int mounted, int cleanThru, Transaction transaction) {
-        OsdSuperblock s = superblock;
-        save(s.oldestMap(), s.newestMap(), cleanThru, mounted, s.clusterOsdmapTrimLowerBound(), transaction);
+    void saveCleanStop(int mounted, int cleanThru) {
+        Transaction transaction = new Transaction();
+        save(oldest(), newest(), cleanThru, mounted, superblock.clusterOsdmapTrimLowerBound(), transaction);
+        store.submit(transaction, () -> {});
     }
 
     private void save(int oldest, int newest, int cleanThru, int mounted, int trimLowerBound, Transaction transaction) {
@@ -249,7 +247,7 @@ public final class MetaStore {
     }
 
     public @Nullable Bytes full(int epoch) {
-        return value(FULL, epoch);
+        return value(store, FULL, key(epoch));
     }
 
     /** Returns the increment that led to an epoch's map, without a read of the store; null if it is not in memory. */
@@ -261,15 +259,14 @@ public final class MetaStore {
     /** Returns the increment that led to an epoch's map; null if it is not kept, or cannot be read. */
     public @Nullable Bytes incremental(int epoch) {
         try {
-            return value(INCREMENTAL, epoch);
+            return value(store, INCREMENTAL, key(epoch));
         } catch (StoreException e) {
             e.requireDamage();
             return null;
         }
     }
 
-    private @Nullable Bytes value(ObjectId object, int epoch) {
-        Bytes key = key(epoch);
+    private static @Nullable Bytes value(ObjectStore store, ObjectId object, Bytes key) {
         return store.omapValues(CollectionId.META, object, List.of(key)).get(key);
     }
 

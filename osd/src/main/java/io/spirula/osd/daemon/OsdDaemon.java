@@ -74,7 +74,6 @@ public final class OsdDaemon {
     private final GroupHost host;
     private final ScrubScheduler scrubScheduler;
     private final Beacons beacons;
-    private final PeerWatch watch;
     private final OsdShutdown shutdown;
     private final PerfRegistry counters = new PerfRegistry();
     private final OsdCommands commands;
@@ -94,7 +93,6 @@ public final class OsdDaemon {
         host = new GroupHost(core, boot, heartbeats, env.classes(), env.hooks());
         scrubScheduler = new ScrubScheduler(host, host.groups, () -> loadAverage.getAsDouble());
         beacons = new Beacons(core, host.groups, boot);
-        watch = new PeerWatch(core, host.groups, boot, heartbeats);
         shutdown = new OsdShutdown(core, host.reports, boot);
 
         Traffic traffic = new Traffic();
@@ -141,7 +139,7 @@ public final class OsdDaemon {
         core.askForMaps();
         core.monitors.subscribe("osd_pg_creates", 0);
         boot.start();
-        watch.start();
+        heartbeats.start();
         tick();
         new StoreFolding(host.store, host.queue(), core.reactor, core.whoami).start();
         beacons.start();
@@ -163,8 +161,8 @@ public final class OsdDaemon {
     private void tick() {
         if (!boot.isStopping()) {
             disk.check();
-            watch.report();
-            host.checkCapacity();
+            heartbeats.report();
+            host.capacity.check();
             scrubScheduler.tick();
             core.reactor.schedule(TICK, this::tick);
         }
@@ -192,9 +190,9 @@ public final class OsdDaemon {
 
     private final class BootOwner implements Boot.Owner {
         @Override
-        public void active(int epoch) {
-            core.maps.mounted(epoch);
-            watch.begin();
+        public void active() {
+            heartbeats.choose(host.groups.all());
+            heartbeats.beat();
             host.reports.changed();
             core.monitors.subscribe("osd_pg_creates", 0);
             host.askAgain();
@@ -209,7 +207,8 @@ public final class OsdDaemon {
                         + map.osd(core.whoami).info().downAt());
             }
             core.peers.rebind(core.random.nextInt());
-            watch.doubt();
+            heartbeats.choose(host.groups.all());
+            heartbeats.doubt();
         }
 
         @Override
@@ -230,7 +229,7 @@ public final class OsdDaemon {
             core.peers.mapChanged();
             host.groups.mapsAreIn();
             boot.mapChanged(map);
-            watch.mapChanged();
+            heartbeats.choose(host.groups.all());
             if (boot.isActive()) {
                 host.requests.mapChanged();
             }

@@ -63,8 +63,7 @@ final class OsdMetrics {
                 "op_process_latency", Description.of("Latency of client operations (excluding queue time)"));
         queueing = group.latency(
                 "op_before_dequeue_op_lat",
-                new Description(
-                        "Latency of IO before calling dequeue_op(already dequeued and get PG lock)", "", 0, "none"));
+                Description.of("Latency of IO before calling dequeue_op(already dequeued and get PG lock)"));
         reads = kind("op_r", "read");
         writes = kind("op_w", "write");
         both = kind("op_rw", "read-modify-write");
@@ -77,9 +76,7 @@ final class OsdMetrics {
         group.total("recovery_ops", Description.shown("Started recovery operations", "rop", 8), recovery::started);
         groups(groups);
         group.gauge(
-                "heartbeat_to_peers",
-                Description.of("Heartbeat (ping) peers we send to"),
-                () -> heartbeatPeers.getAsInt());
+                "heartbeat_to_peers", Description.of("Heartbeat (ping) peers we send to"), heartbeatPeers::getAsInt);
         mapMessages = group.counter("map_messages", Description.of("OSD map messages"));
         mapEpochs = group.counter("map_message_epochs", Description.of("OSD map epochs"));
         mapEpochsKnown = group.counter("map_message_epoch_dups", Description.of("OSD map duplicates"));
@@ -87,18 +84,14 @@ final class OsdMetrics {
     }
 
     private Kind kind(String name, String words) {
+        String text = "Client " + words + " operations";
+        String latency = "Latency of " + words + " operation (including queue time)";
+        int shown = PerfCounters.SHOWN;
         return new Kind(
-                group.counter(name, Description.shown("Client " + words + " operations", "", PerfCounters.SHOWN)),
-                group.counter(
-                        name + "_in_bytes",
-                        new Description("Client " + words + " operations write in", "", PerfCounters.SHOWN, "bytes")),
-                group.counter(
-                        name + "_out_bytes",
-                        new Description("Client " + words + " operations read out", "", PerfCounters.SHOWN, "bytes")),
-                group.latency(
-                        name + "_latency",
-                        Description.shown(
-                                "Latency of " + words + " operation (including queue time)", "", PerfCounters.SHOWN)));
+                group.counter(name, Description.shown(text, "", shown)),
+                group.counter(name + "_in_bytes", new Description(text + " write in", "", shown, "bytes")),
+                group.counter(name + "_out_bytes", new Description(text + " read out", "", shown, "bytes")),
+                group.latency(name + "_latency", Description.shown(latency, "", shown)));
     }
 
     private void groups(PlacementGroups groups) {

@@ -49,7 +49,7 @@ final class OsdShutdown {
         }
         done = null;
         if (cleanThru != 0) {
-            core.maps.left(cleanThru);
+            core.meta.saveCleanStop(boot.bootEpoch(), cleanThru);
         }
         core.monitors.shutdown();
         core.network.shutdown();

@@ -80,11 +80,10 @@ public final class Heartbeats {
                 notices.add(new FailureNotice.StillAlive(osd, said.addrs(), said.sinceNanos()));
             }
         });
-        for (int osd : List.copyOf(reported.keySet())) {
-            FailureNotice.Failed said = reported.get(osd);
-            if (said != null && !peers.containsKey(osd)) {
-                reported.remove(osd);
-                notices.add(new FailureNotice.StillAlive(osd, said.addrs(), said.sinceNanos()));
+        for (FailureNotice.Failed said : List.copyOf(reported.values())) {
+            if (!peers.containsKey(said.osd())) {
+                reported.remove(said.osd());
+                notices.add(new FailureNotice.StillAlive(said.osd(), said.addrs(), said.sinceNanos()));
             }
         }
         return notices;

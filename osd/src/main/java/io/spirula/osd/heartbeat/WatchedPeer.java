@@ -67,23 +67,16 @@ final class WatchedPeer {
             return;
         }
         int micros = (int) Math.min((nowNanos - sentNanos) / 1000, Integer.MAX_VALUE);
-        boolean answeredBack = ping.back;
-        boolean answeredFront = ping.front;
-        switch (side) {
-            case BACK -> {
-                answeredBack = true;
-                lastBack = nowNanos;
-                if (front.isEmpty()) {
-                    lastFront = nowNanos;
-                }
-                backTrips.add(micros);
-            }
-            case FRONT -> {
-                answeredFront = true;
-                lastFront = nowNanos;
-                frontTrips.add(micros);
-            }
+        boolean isBack = side == Side.BACK;
+        (isBack ? backTrips : frontTrips).add(micros);
+        if (isBack) {
+            lastBack = nowNanos;
         }
+        if (!isBack || front.isEmpty()) {
+            lastFront = nowNanos;
+        }
+        boolean answeredBack = ping.back || isBack;
+        boolean answeredFront = ping.front || !isBack;
         if (answeredBack && answeredFront) {
             outstanding.headMap(sentNanos, true).clear();
             closeMinute(nowNanos, wall);

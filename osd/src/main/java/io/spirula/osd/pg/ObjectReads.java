@@ -2,7 +2,6 @@ package io.spirula.osd.pg;
 
 import io.spirula.common.auth.AuthenticatedPeer;
 import io.spirula.common.encoding.Bytes;
-import io.spirula.common.env.Reactor;
 import io.spirula.common.maps.ObjectLocator;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.maps.pool.PgPool;
@@ -21,12 +20,11 @@ import io.spirula.common.types.Errno;
 import io.spirula.common.types.ObjectId;
 import io.spirula.common.types.PgId;
 import io.spirula.osd.op.OtherObjects;
+import io.spirula.osd.pgcore.OsdServices;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.TreeMap;
-import java.util.function.BiConsumer;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,34 +37,19 @@ public final class ObjectReads implements OtherObjects {
 
     private record Read(Source source, List<ObjectOp> ops, Done done) {}
 
-    private final int whoami;
-    private final Reactor reactor;
-    private final Supplier<OsdMap> map;
-    private final BiConsumer<Integer, Message> peers;
-    private final BiConsumer<Connection, OsdOp> own;
+    private final OsdServices osd;
+    private final PlacementGroups groups;
     private final TreeMap<Long, Read> unanswered = new TreeMap<>();
     private long lastTid;
 
-    /**
-     * @param peers sends a message to another OSD
-     * @param own takes a request for one of this OSD's groups
-     */
-    public ObjectReads(
-            int whoami,
-            Reactor reactor,
-            Supplier<OsdMap> map,
-            BiConsumer<Integer, Message> peers,
-            BiConsumer<Connection, OsdOp> own) {
-        this.whoami = whoami;
-        this.reactor = reactor;
-        this.map = map;
-        this.peers = peers;
-        this.own = own;
+    public ObjectReads(OsdServices osd, PlacementGroups groups) {
+        this.osd = osd;
+        this.groups = groups;
     }
 
     @Override
     public @Nullable ObjectId find(ObjectLocator place, Bytes name) {
-        PgPool pool = map.get().pool(place.pool());
+        PgPool pool = osd.map().pool(place.pool());
         if (pool == null) {
             return null;
         }
@@ -81,12 +64,12 @@ public final class ObjectReads implements OtherObjects {
         long tid = ++lastTid;
         Read read = new Read(source, ops, done);
         unanswered.put(tid, read);
-        reactor.schedule(PATIENCE, () -> finish(tid, -Errno.ETIMEDOUT, 0, Bytes.EMPTY));
+        osd.reactor().schedule(PATIENCE, () -> finish(tid, -Errno.ETIMEDOUT, 0, Bytes.EMPTY));
         send(tid, read);
     }
 
     private void send(long tid, Read read) {
-        OsdMap now = map.get();
+        OsdMap now = osd.map();
         ObjectId object = read.source.object();
         PgPool pool = now.pool(object.pool());
         if (pool == null) {
@@ -108,10 +91,10 @@ public final class ObjectReads implements OtherObjects {
                 SnapContext.EMPTY,
                 0,
                 0);
-        if (primary == whoami) {
-            own.accept(new Loopback(now.osd(whoami).cluster()), request);
+        if (primary == osd.whoami()) {
+            groups.handle(new Loopback(now.osd(osd.whoami()).cluster()), request);
         } else if (primary >= 0) {
-            peers.accept(primary, request);
+            osd.sendToOsd(primary, request);
         }
     }
 
@@ -146,7 +129,7 @@ public final class ObjectReads implements OtherObjects {
         @Override
         public void send(Message message) {
             if (message instanceof OsdOpReply reply) {
-                reactor.execute(() -> answered(reply));
+                osd.reactor().execute(() -> answered(reply));
             }
         }
 
@@ -157,7 +140,7 @@ public final class ObjectReads implements OtherObjects {
 
         @Override
         public EntityId peerId() {
-            return new EntityId(EntityType.OSD, whoami);
+            return new EntityId(EntityType.OSD, osd.whoami());
         }
 
         @Override
@@ -198,7 +181,7 @@ public final class ObjectReads implements OtherObjects {
 
         @Override
         public long lastKeepaliveAckNanos() {
-            return reactor.clock().nanoTime();
+            return osd.clock().nanoTime();
         }
 
         @Override

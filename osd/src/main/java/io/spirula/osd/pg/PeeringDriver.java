@@ -2,7 +2,6 @@ package io.spirula.osd.pg;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.maps.OsdMap;
-import io.spirula.common.message.osd.OsdPgCreated;
 import io.spirula.common.pg.PgLogEntry;
 import io.spirula.common.types.ObjectId;
 import io.spirula.osd.backend.SkippedWrites;
@@ -36,7 +35,7 @@ final class PeeringDriver {
     private final PlacementGroup pg;
     private final PgHost host;
     private final PgPeering peering;
-    private final PgReservations reservations;
+    final PgReservations reservations;
     private boolean dismissed;
 
     PeeringDriver(PlacementGroup pg, PgHost host, PgPeering peering) {
@@ -86,7 +85,7 @@ final class PeeringDriver {
             });
         }
         effects.now().forEach(send -> pg.send(send.to(), send.message()));
-        effects.monitor().forEach(this::ask);
+        effects.monitor().forEach(request -> host.ask(pg, request));
         pg.noticed(effects.notices());
         effects.reservations().forEach(reservations::carryOut);
         pg.handled(effects.notices());
@@ -153,15 +152,6 @@ final class PeeringDriver {
         return applicable(other);
     }
 
-    private void ask(Effects.MonitorRequest request) {
-        switch (request) {
-            case Effects.MonitorRequest.UpThru r -> host.wantUpThru(r.epoch());
-            case Effects.MonitorRequest.PgTemp r -> host.wantActing(pg, r.acting());
-            case Effects.MonitorRequest.PgCreated r ->
-                host.sendToMonitor(new OsdPgCreated(host.map().epoch(), pg.id().pg()));
-        }
-    }
-
     /** Starts the primary's lease when the former primary's lease has expired, and renews it in time. */
     void keepLease() {
         checkReadableLater();
@@ -189,10 +179,5 @@ final class PeeringDriver {
     /** Returns whether the primary has told the group to leave this OSD. */
     boolean isDismissed() {
         return dismissed;
-    }
-
-    /** Releases the reservations of a group that leaves this OSD. */
-    void releaseReservations() {
-        reservations.removed();
     }
 }

@@ -1,15 +1,14 @@
 package io.spirula.osd.pg;
 
-import io.spirula.common.message.Message;
 import io.spirula.osd.client.ClientHost;
 import io.spirula.osd.cls.ObjectClasses;
 import io.spirula.osd.op.OtherObjects;
+import io.spirula.osd.peering.Effects;
 import io.spirula.osd.pglog.PgLog;
 import io.spirula.osd.recovery.RecoveryResources;
 import io.spirula.osd.scrub.OsdScrubs;
 import io.spirula.osd.snaptrim.OsdSnapTrims;
 import java.time.Duration;
-import java.util.List;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
@@ -37,8 +36,6 @@ public interface PgHost extends ClientHost {
      */
     Duration readLease(long pool);
 
-    void sendToMonitor(Message message);
-
     /** Returns this OSD's reservations for scrubs. */
     OsdScrubs scrubs();
 
@@ -51,11 +48,8 @@ public interface PgHost extends ClientHost {
     /** Notes that the group's state or statistics should be reported soon. */
     void stateChanged(PlacementGroup pg);
 
-    /** Asks for up_thru to reach {@code epoch}. */
-    void wantUpThru(int epoch);
-
-    /** Asks the monitors for another acting set; an empty one withdraws the request. */
-    void wantActing(PlacementGroup pg, List<Integer> acting);
+    /** Sends a group's request to the monitors. */
+    void ask(PlacementGroup pg, Effects.MonitorRequest request);
 
     /** Notes that the group has new members, and that its request for an acting set is settled. */
     void actingSettled(PlacementGroup pg);

@@ -289,7 +289,7 @@ public final class PlacementGroup extends PgContext {
     void remove() {
         end();
         intervalChanged();
-        driver.releaseReservations();
+        driver.reservations.removed();
         ops.reset(false);
     }
 }

@@ -39,6 +39,7 @@ import io.spirula.osd.client.ClientOp;
 import io.spirula.osd.cls.ObjectClasses;
 import io.spirula.osd.hook.ObjectHooks;
 import io.spirula.osd.op.OpLimits;
+import io.spirula.osd.peering.Effects;
 import io.spirula.osd.pgcore.Fullness;
 import io.spirula.osd.pglog.PgLog;
 import io.spirula.osd.queue.Hedging;
@@ -417,9 +418,6 @@ final class ThreeOsds {
         }
 
         @Override
-        public void sendToMonitor(Message message) {}
-
-        @Override
         public void shareMap(Connection client) {
             ((Client) client).mapsShared++;
         }
@@ -439,11 +437,10 @@ final class ThreeOsds {
         public void stateChanged(PlacementGroup pg) {}
 
         @Override
-        public void wantUpThru(int epoch) {}
-
-        @Override
-        public void wantActing(PlacementGroup pg, List<Integer> acting) {
-            wantedActing.put(pg.id().pg(), acting);
+        public void ask(PlacementGroup pg, Effects.MonitorRequest request) {
+            if (request instanceof Effects.MonitorRequest.PgTemp(List<Integer> acting)) {
+                wantedActing.put(pg.id().pg(), acting);
+            }
         }
 
         @Override
