@@ -2,7 +2,6 @@ package io.spirula.osd.client;
 
 import io.spirula.common.msgr.Connection;
 import io.spirula.common.types.Errno;
-import io.spirula.common.types.ObjectId;
 import io.spirula.osd.backend.GroupWrites;
 import io.spirula.osd.peering.PeeringState;
 import io.spirula.osd.pgcore.PgContext;
@@ -97,8 +96,7 @@ public final class ClientOps {
     /** Returns whether the group may not become active for a long time. Source: PrimaryLogPG::do_request. */
     private boolean isFarFromActive() {
         return switch (pg.state()) {
-            case PeeringState.Down s -> true;
-            case PeeringState.Incomplete s -> true;
+            case PeeringState.Down _, PeeringState.Incomplete _ -> true;
             case PeeringState.Activating s -> false;
             case PeeringState.Active s -> !pg.isServing();
             case PeeringState.Peering s -> osd.backoffPolicy().onPeering();
@@ -135,14 +133,9 @@ public final class ClientOps {
         backoffs.releaseAll();
     }
 
-    /** Handles the recovery of an object: its backoffs are released. */
-    public void recovered(ObjectId object) {
-        backoffs.release(object);
-    }
-
-    /** Handles a client's acknowledgement of a backoff. */
-    public void acknowledged(Connection client, long backoff) {
-        backoffs.acknowledged(client, backoff);
+    /** Returns the backoffs that clients have for the group. */
+    public GroupBackoffs backoffs() {
+        return backoffs;
     }
 
     /**

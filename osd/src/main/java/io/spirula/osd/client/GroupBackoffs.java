@@ -24,7 +24,7 @@ import java.util.function.Predicate;
  *
  * <p>Source: Ceph's dev/osd_internals/backoff, PG::add_backoff and release_backoffs, Session::check_backoff.
  */
-final class GroupBackoffs {
+public final class GroupBackoffs {
     /** The limit of backoffs for one client in one group. Further requests wait on this OSD. */
     private static final int MAX_PER_CLIENT = 1000;
 
@@ -108,7 +108,7 @@ final class GroupBackoffs {
     }
 
     /** Handles the client's acknowledgement of a backoff. */
-    void acknowledged(Connection client, long id) {
+    public void acknowledged(Connection client, long id) {
         keep(client, backoff -> {
             if (backoff.id != id) {
                 return true;
@@ -120,7 +120,7 @@ final class GroupBackoffs {
     }
 
     /** Releases the backoffs for one object, which can be served again. */
-    void release(ObjectId object) {
+    public void release(ObjectId object) {
         release(backoff -> backoff.begin.equals(object) && backoff.end.equals(object));
     }
 

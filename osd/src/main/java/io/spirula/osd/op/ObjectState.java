@@ -14,7 +14,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /** An object's metadata, which operations change while they run. Ceph: ObjectState, with its object_info_t. */
-final class ObjectState {
+final class ObjectState implements Cloneable {
     boolean exists;
     /**
      * Whether the object was deleted, but is still in the store, because its clones need its snap set. Ceph:
@@ -42,25 +42,13 @@ final class ObjectState {
         return new ObjectState();
     }
 
+    /** Returns an independent copy. All fields have values that are never modified. */
     ObjectState copy() {
-        ObjectState c = new ObjectState();
-        c.exists = exists;
-        c.whiteout = whiteout;
-        c.size = size;
-        c.version = version;
-        c.priorVersion = priorVersion;
-        c.userVersion = userVersion;
-        c.lastReqid = lastReqid;
-        c.mtime = mtime;
-        c.localMtime = localMtime;
-        c.flags = flags;
-        c.truncateSeq = truncateSeq;
-        c.truncateSize = truncateSize;
-        c.dataDigest = dataDigest;
-        c.omapDigest = omapDigest;
-        c.allocationHint = allocationHint;
-        c.watchers = watchers;
-        return c;
+        try {
+            return (ObjectState) clone();
+        } catch (CloneNotSupportedException e) {
+            throw new AssertionError(e);
+        }
     }
 
     void addWatcher(Watcher key, WatchInfo watch) {

@@ -29,6 +29,9 @@ final class Watching {
                 new ObjectInfo.Watcher(args.cookie(), x.source.reqid().name());
         boolean known = x.state.watchers.containsKey(key);
         int timeout = args.timeoutSeconds() == 0 ? x.environment.watchers().watchSeconds() : args.timeoutSeconds();
+        if (!known && (args.op() == ObjectOpArgs.Watch.RECONNECT || args.op() == ObjectOpArgs.Watch.PING)) {
+            return -Errno.ENOTCONN;
+        }
         return switch (args.op()) {
             case ObjectOpArgs.Watch.WATCH, ObjectOpArgs.Watch.LEGACY_WATCH -> {
                 if (!known) {
@@ -39,16 +42,10 @@ final class Watching {
                 yield 0;
             }
             case ObjectOpArgs.Watch.RECONNECT -> {
-                if (!known) {
-                    yield -Errno.ENOTCONN;
-                }
                 x.watch(new WatchEffect.Connect(args.cookie(), true));
                 yield 0;
             }
             case ObjectOpArgs.Watch.PING -> {
-                if (!known) {
-                    yield -Errno.ENOTCONN;
-                }
                 if (!x.environment.watchers().isConnected(x.id(), key.cookie(), key.client())) {
                     yield -Errno.ETIMEDOUT; // the client has to reconnect first
                 }

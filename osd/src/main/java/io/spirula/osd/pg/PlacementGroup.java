@@ -67,7 +67,11 @@ public final class PlacementGroup extends PgContext {
         recount = new StatsRecount(this, host.recovery().counts());
         writes = new GroupWrites(this, () -> recovery().proceed());
         recovery = new RecoveryDriver(
-                this, host.recovery(), writes, host.scrubs()::repaired, object -> ops().recovered(object));
+                this,
+                host.recovery(),
+                writes,
+                host.scrubs()::repaired,
+                object -> ops().backoffs().release(object));
         scrubs = new ScrubDriver(this, host.scrubs(), writes, recovery);
         trimmer = new SnapTrimmer(this, host.snapTrims(), writes, scrubs);
         WatchExpiry expiry = new WatchExpiry(this, writes, scrubs::holds);

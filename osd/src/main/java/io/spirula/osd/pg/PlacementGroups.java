@@ -339,7 +339,7 @@ public final class PlacementGroups {
         if (message.op() != OsdBackoff.Op.ACK_BLOCK) {
             throw new MalformedInput("clients acknowledge backoffs and nothing else");
         }
-        with(message.pg(), pg -> pg.ops().acknowledged(connection, message.id()));
+        with(message.pg(), pg -> pg.ops().backoffs().acknowledged(connection, message.id()));
     }
 
     /**

@@ -78,16 +78,12 @@ public final class Watch {
         return connection;
     }
 
-    boolean isConnectedOver(Connection candidate) {
-        return candidate.equals(connection);
-    }
-
     /**
      * Handles a watch request of a new or reconnected client. Unanswered notifications are sent again over a new
      * connection.
      */
     void connected(Connection client, boolean willPing) {
-        boolean known = isConnectedOver(client);
+        boolean known = client.equals(connection);
         connection = client;
         hasConnected = true;
         pings = willPing;

@@ -141,7 +141,7 @@ public final class Watches implements Watchers {
     /** Handles a closed connection: its watches are disconnected. */
     public void closed(Connection connection) {
         for (Watch watch : list()) {
-            if (watch.isConnectedOver(connection)) {
+            if (connection.equals(watch.connection())) {
                 watch.disconnected();
             }
         }
