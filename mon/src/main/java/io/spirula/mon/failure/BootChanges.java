@@ -21,10 +21,14 @@ public record BootChanges(int weight, OsdXInfo xinfo) {
     public static BootChanges of(OsdMap map, int osd, int bootEpoch, Instant now, FailureSettings settings) {
         Osd row = map.osd(osd);
         OsdXInfo xinfo = LaggyHistory.afterBoot(row.xinfo(), bootEpoch, now, settings.laggy());
+        if (row.weight() != Osd.OUT) {
+            // An OSD that was replaced while it was in stays new until its weight is set.
+            return new BootChanges(row.has(OsdState.NEW) ? row.weight() : Osd.OUT, xinfo);
+        }
         boolean wanted = settings.in().any()
                 || settings.in().autoOut() && row.has(OsdState.AUTOOUT)
                 || settings.in().fresh() && row.has(OsdState.NEW);
-        if (!wanted || row.weight() != Osd.OUT || !MarkLimits.mayMarkIn(map, osd)) {
+        if (!wanted || !MarkLimits.mayMarkIn(map, osd)) {
             return new BootChanges(Osd.OUT, xinfo);
         }
         return xinfo.oldWeight() == 0

@@ -41,6 +41,15 @@ class BootChangesTest {
         assertThat(how.xinfo().oldWeight()).isEqualTo(weight == 0 ? oldWeight : 0);
     }
 
+    /** Only a new weight ends the state {@code new}, in which an OSD's failure raises no OSD_DOWN. */
+    @ParameterizedTest
+    @CsvSource({"65536, ''", "32768, ''", "65536, 'mon osd auto mark new in = false'"})
+    void anOsdThatWasReplacedWhileItWasInGetsItsWeightAgain(int weight, String option) {
+        OsdMap map = Racks.with(outWith(OsdState.NEW, 0), 0, o -> o.withWeight(weight));
+        BootChanges how = BootChanges.of(map, 0, 0, Racks.NOW, Racks.settings(option));
+        assertThat(how.weight()).isEqualTo(weight);
+    }
+
     @Test
     void noinKeepsItOut() {
         OsdMap map = outWith(OsdState.AUTOOUT, 0).toBuilder()
