@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.ToIntFunction;
 
-/** What the programs for the command line have in common. */
+/** Provides the functions that the programs for the command line share. */
 public final class Tool {
     private Tool() {}
 

@@ -259,7 +259,7 @@ public final class ManagerRole implements Dispatcher {
         return new CommandCall.Caller(peer.name(), connection.peerId(), connection.peerAddrs());
     }
 
-    /** What the capabilities of a peer permit at the manager. */
+    /** The rights that the capabilities of a peer give it at the manager. */
     private record Access(MgrCaps caps, boolean mayAll) implements Permit {
         static Access of(Connection connection, AuthenticatedPeer peer) {
             MgrCaps caps = MgrCaps.of(

@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  * @param groups the affected placement groups by what is found about them
  */
 public record OfflineReport(NavigableSet<Integer> osds, Map<Finding, List<PgId>> groups) {
-    /** What is found about a placement group. From {@link #UNKNOWN_PGS} on, the names are members of the JSON. */
+    /** A finding about a placement group. From {@link #UNKNOWN_PGS} on, the names are members of the JSON. */
     public enum Finding {
         OK,
         /** The group would become inactive, or is inactive now. */
