@@ -107,17 +107,8 @@ public final class CrushTree {
         out.close();
     }
 
-    /** Writes the fields of a node without its children. Ceph: CrushTreeDumper::dump_item_fields. */
-    public static void dumpFields(CrushContent map, Node node, DumpSink out) {
-        dumpFields(map, node, CrushTree::setName, out);
-    }
-
-    private static String setName(long pool) {
-        return pool == ChooseArgs.DEFAULT ? "(compat)" : Long.toString(pool);
-    }
-
     /**
-     * Writes the fields of a node without its children, with other names for the weight sets.
+     * Writes the fields of a node without its children. Ceph: CrushTreeDumper::dump_item_fields.
      *
      * @param setNames returns the name of a pool's weight set
      */

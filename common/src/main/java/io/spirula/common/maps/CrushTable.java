@@ -1,5 +1,6 @@
 package io.spirula.common.maps;
 
+import io.spirula.common.format.Numbers;
 import io.spirula.common.format.TextTable;
 import io.spirula.crush.Bucket;
 import io.spirula.crush.ChooseArgs;
@@ -7,7 +8,6 @@ import io.spirula.crush.CrushContent;
 import io.spirula.crush.CrushTree;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Objects;
 import java.util.function.LongFunction;
 import java.util.stream.IntStream;
@@ -30,12 +30,7 @@ public final class CrushTable {
             cells.add(Objects.requireNonNullElse(map.itemClass(node.id()), ""));
             cells.add(weight(node.weight()));
             map.chooseArgs().values().forEach(args -> cells.add(weightIn(map, args, node)));
-            Bucket bucket = map.bucket(node.id());
-            String name = bucket == null
-                    ? "osd." + node.id()
-                    : Objects.requireNonNullElse(map.typeName(bucket.type()), "") + " "
-                            + Objects.requireNonNullElse(map.itemName(node.id()), "");
-            cells.add("    ".repeat(node.depth()) + name);
+            cells.add(label(map, node));
             table.row(cells);
         }
         return table.toString();
@@ -50,11 +45,18 @@ public final class CrushTable {
                 : weight(Integer.toUnsignedLong(sets[0][parent.positionOf(node.id())]) / 65536f);
     }
 
-    /** Formats a weight. Ceph: weightf_t. */
-    private static String weight(float weight) {
-        if (weight < -0.01f) {
-            return "-";
-        }
-        return weight < 0.000001f ? "0" : String.format(Locale.ROOT, "%.5f", new java.math.BigDecimal((double) weight));
+    /** Returns the type and the name of an item, indented by its depth in the tree. */
+    public static String label(CrushContent map, CrushTree.Node node) {
+        Bucket bucket = map.bucket(node.id());
+        String name = bucket == null
+                ? "osd." + node.id()
+                : Objects.requireNonNullElse(map.typeName(bucket.type()), "") + " "
+                        + Objects.requireNonNullElse(map.itemName(node.id()), "");
+        return "    ".repeat(node.depth()) + name;
+    }
+
+    /** Formats a weight with five decimals. Ceph: weightf_t. */
+    public static String weight(double weight) {
+        return weight < -0.01 ? "-" : weight < 0.000001 ? "0" : Numbers.fixed(weight, 5);
     }
 }

@@ -6,8 +6,8 @@ import io.spirula.common.command.CommandCall;
 import io.spirula.common.command.Refusal;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.maps.CephRelease;
+import io.spirula.common.maps.OsdTree;
 import io.spirula.common.types.Errno;
-import io.spirula.crush.ChooseArgs;
 import io.spirula.crush.CrushEditException;
 import io.spirula.crush.CrushEditor;
 import io.spirula.crush.CrushMap;
@@ -121,9 +121,7 @@ public record CrushEdits(OsdmapService osdmap) {
 
     /** Returns the name of a weight set: the name of its pool, or {@code (compat)}. */
     String weightSetName(long pool) {
-        return pool == ChooseArgs.DEFAULT
-                ? "(compat)"
-                : String.valueOf(osdmap.map().poolName(pool));
+        return OsdTree.weightSetName(osdmap.map(), pool);
     }
 
     /** Parses a location such as {@code host=a root=default} to a map of types to names. */

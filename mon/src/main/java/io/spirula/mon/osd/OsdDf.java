@@ -1,17 +1,18 @@
 package io.spirula.mon.osd;
 
-import io.spirula.common.command.Json;
 import io.spirula.common.command.Refusal;
+import io.spirula.common.format.Formatter;
 import io.spirula.common.format.Numbers;
 import io.spirula.common.format.TextTable;
+import io.spirula.common.maps.CrushTable;
 import io.spirula.common.maps.OsdMap;
+import io.spirula.common.maps.OsdTree;
 import io.spirula.common.maps.pool.PgPool;
 import io.spirula.common.pg.stats.OsdStat;
 import io.spirula.common.pg.stats.StoreStatfs;
 import io.spirula.common.types.Errno;
 import io.spirula.crush.CrushMap;
 import io.spirula.crush.CrushTree;
-import io.spirula.mon.crush.OsdTree;
 import io.spirula.mon.mgr.PgMap;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -79,7 +80,7 @@ final class OsdDf {
     }
 
     private static double utilization(StoreStatfs s) {
-        return s.total() == 0 ? 0 : 100.0 * (s.usedRaw() >> 10) / (s.total() >> 10);
+        return kib(s.total()) == 0 ? 0 : 100.0 * kib(s.usedRaw()) / kib(s.total());
     }
 
     private StoreStatfs space(int id) {
@@ -92,10 +93,6 @@ final class OsdDf {
 
     private double var(int id) {
         return average == 0 ? 0 : utilization(space(id)) / average;
-    }
-
-    private List<Integer> stray() {
-        return OsdTree.stray(map, crush, shown);
     }
 
     private List<CrushTree.Node> listed(boolean tree) {
@@ -127,11 +124,12 @@ final class OsdDf {
         return bytes >> 10;
     }
 
-    Json json(boolean tree) {
-        List<Object> rows = Json.list(listed(tree), this::node);
-        List<Object> strays = Json.list(stray(), osd -> values(OsdTree.strayJson(crush, osd), osd));
+    /** Writes the nodes and the summary as members of the open object. */
+    void dump(boolean tree, Formatter f) {
+        f.objects("nodes", "item", listed(tree), n -> dump(n, f));
+        f.objects("stray", "item", OsdTree.strays(map, shown), n -> dump(n, f));
         StoreStatfs all = total();
-        Json summary = Json.object()
+        f.openObject("summary")
                 .put("total_kb", kib(all.total()))
                 .put("total_kb_used", kib(all.usedRaw()))
                 .put("total_kb_used_data", kib(all.allocated()))
@@ -141,21 +139,18 @@ final class OsdDf {
                 .put("average_utilization", average)
                 .put("min_var", Math.max(0, minVar))
                 .put("max_var", Math.max(0, maxVar))
-                .put("dev", deviation());
-        return Json.object().put("nodes", rows).put("stray", strays).put("summary", summary);
+                .put("dev", deviation())
+                .close();
     }
 
-    private Json node(CrushTree.Node n) {
-        Json json = values(OsdTree.nodeJson(crush, n), n.id());
-        return n.isBucket() ? json.put("children", n.children().reversed()) : json;
-    }
-
-    private Json values(Json json, int id) {
+    private void dump(CrushTree.Node node, Formatter f) {
+        int id = node.id();
         if (id >= 0) {
             account(id);
         }
         StoreStatfs s = space(id);
-        json.put("reweight", id < 0 ? -1.0 : map.osd(id).weight() / 65536.0)
+        OsdTree.dumpFields(map, node, f);
+        f.put("reweight", id < 0 ? -1.0 : map.osd(id).weight() / 65536.0)
                 .put("kb", kib(s.total()))
                 .put("kb_used", kib(s.usedRaw()))
                 .put("kb_used_data", kib(s.allocated()))
@@ -165,7 +160,11 @@ final class OsdDf {
                 .put("utilization", utilization(s))
                 .put("var", var(id))
                 .put("pgs", id < 0 ? 0 : pgs.getOrDefault(id, 0));
-        return id < 0 ? json : json.put("status", map.isUp(id) ? "up" : "down");
+        if (node.isBucket()) {
+            f.array("children", () -> node.children().reversed().forEach(child -> f.put("child", child)));
+        } else {
+            f.put("status", map.isUp(id) ? "up" : "down");
+        }
     }
 
     String text(boolean tree) {
@@ -188,11 +187,8 @@ final class OsdDf {
         if (tree) {
             t.column("TYPE NAME", TextTable.Align.LEFT, TextTable.Align.LEFT);
         }
-        for (CrushTree.Node n : listed(tree)) {
-            String deviceClass = Objects.requireNonNullElse(crush.itemClass(n.id()), "");
-            t.row(row(n.id(), deviceClass, n.weight(), n.depth(), tree));
-        }
-        stray().forEach(osd -> t.row(row(osd, "", 0, 0, tree)));
+        listed(tree).forEach(n -> t.row(row(n, tree)));
+        OsdTree.strays(map, shown).forEach(n -> t.row(row(n, tree)));
         List<String> total = new ArrayList<>(List.of("", "", "", "TOTAL"));
         total.addAll(sizes(total()));
         total.add(two(average));
@@ -200,20 +196,23 @@ final class OsdDf {
                 + two(deviation()) + "\n";
     }
 
-    private List<String> row(int id, String deviceClass, double weight, int depth, boolean tree) {
+    private List<String> row(CrushTree.Node node, boolean tree) {
+        int id = node.id();
+        String deviceClass = Objects.requireNonNullElse(crush.itemClass(id), "");
         if (id >= 0) {
             account(id);
         }
         StoreStatfs s = space(id);
-        List<String> cells = new ArrayList<>(List.of(Integer.toString(id), deviceClass, OsdTree.fixed(weight)));
-        cells.add(id < 0 ? "-" : OsdTree.fixed(map.osd(id).weight() / 65536.0));
+        List<String> cells =
+                new ArrayList<>(List.of(Integer.toString(id), deviceClass, CrushTable.weight(node.weight())));
+        cells.add(id < 0 ? "-" : CrushTable.weight(map.osd(id).weight() / 65536.0));
         cells.addAll(sizes(s));
         cells.add(two(utilization(s)));
         cells.add(two(var(id)));
         cells.add(id < 0 ? "-" : Integer.toString(pgs.getOrDefault(id, 0)));
         cells.add(id < 0 ? "" : map.isUp(id) ? "up" : "down");
         if (tree) {
-            cells.add(OsdTree.label(crush, id, depth));
+            cells.add(CrushTable.label(crush, node));
         }
         return cells;
     }

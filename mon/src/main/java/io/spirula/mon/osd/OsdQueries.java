@@ -7,11 +7,14 @@ import static io.spirula.mon.service.Refusals.refuseIf;
 import io.spirula.common.command.CommandCall;
 import io.spirula.common.command.Json;
 import io.spirula.common.command.Outcome;
+import io.spirula.common.command.Refusal;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.format.TextTable;
 import io.spirula.common.maps.Osd;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.maps.OsdMapFlag;
+import io.spirula.common.maps.OsdState;
+import io.spirula.common.maps.OsdTree;
 import io.spirula.common.maps.UpActing;
 import io.spirula.common.maps.pool.PgPool;
 import io.spirula.common.types.Errno;
@@ -20,7 +23,6 @@ import io.spirula.crush.CrushContent;
 import io.spirula.crush.CrushMap;
 import io.spirula.mon.cluster.ClusterUsage;
 import io.spirula.mon.cluster.Services;
-import io.spirula.mon.crush.OsdTree;
 import io.spirula.mon.osdmap.OsdIds;
 import io.spirula.mon.osdmap.OsdmapService;
 import io.spirula.mon.service.Answers;
@@ -34,6 +36,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 
 /** The commands that show the OSD map. Source of their answers: mon/OSDMonitor.cc. */
 public record OsdQueries(Services services) {
@@ -57,8 +60,6 @@ public record OsdQueries(Services services) {
         commands.on("osd ls-tree", this::listTree);
         commands.on("osd last-stat-seq", this::lastStatistics);
     }
-
-    private static final List<String> STATES = List.of("up", "down", "in", "out", "destroyed");
 
     private OsdMap map() {
         return services.osdmap().map();
@@ -117,21 +118,34 @@ public record OsdQueries(Services services) {
 
     private Outcome tree(CommandCall call) {
         OsdMap map = map(call);
-        boolean below = call.prefix().equals("osd tree-from");
-        if (below && map.crushMap().itemId(call.string("bucket")) == null) {
-            return Outcome.refused(Errno.ENOENT, "bucket '" + call.string("bucket") + "' does not exist");
-        }
+        String bucket = call.string("bucket", "");
+        Integer root = bucket.isEmpty() && call.prefix().equals("osd tree")
+                ? null
+                : orMissing(map.crushMap().itemId(bucket), "bucket '" + bucket + "' does not exist");
         List<String> states = call.strings("states");
         long life = states.stream()
                 .filter(st -> List.of("up", "down", "destroyed").contains(st))
                 .count();
-        for (String state : states) {
-            invalidIf(!STATES.contains(state), "unrecognized state '" + CommandCall.shown(state) + "'");
-        }
+        Predicate<Osd> kind = states.stream()
+                .distinct()
+                .map(OsdQueries::inState)
+                .reduce(Predicate::or)
+                .orElse(null);
         invalidIf(states.contains("in") && states.contains("out"), "cannot specify both 'in' and 'out'");
         invalidIf(life > 1, "can specify only one of 'up', 'down' and 'destroyed'");
-        OsdTree tree = new OsdTree(map, states, call.string("bucket", ""));
-        return Answers.of(call, tree::text, tree::json);
+        OsdTree tree = new OsdTree(map, root, kind);
+        return Answers.of(call, tree::print, () -> MapPrinting.dumped(tree::dump));
+    }
+
+    private static Predicate<Osd> inState(String state) {
+        return switch (state) {
+            case "up" -> Osd::isUp;
+            case "down" -> osd -> osd.exists() && !osd.isUp();
+            case "in" -> Osd::isIn;
+            case "out" -> osd -> osd.exists() && !osd.isIn();
+            case "destroyed" -> osd -> osd.has(OsdState.DESTROYED);
+            default -> throw new Refusal(Errno.EINVAL, "unrecognized state '" + CommandCall.shown(state) + "'");
+        };
     }
 
     private Outcome listTree(CommandCall call) {

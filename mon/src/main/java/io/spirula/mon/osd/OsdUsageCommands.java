@@ -14,6 +14,7 @@ import io.spirula.mon.osdmap.Pools;
 import io.spirula.mon.pg.PgJson;
 import io.spirula.mon.service.Answers;
 import io.spirula.mon.service.CommandCatalog;
+import io.spirula.mon.service.MapPrinting;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -124,6 +125,6 @@ public record OsdUsageCommands(Services services) {
         boolean byClass = call.string("filter_by", "").equals("class");
         OsdDf table = new OsdDf(services.osdmap().map(), map(), filter, byClass);
         boolean tree = call.string("output_method", "plain").equals("tree");
-        return Answers.of(call, () -> table.text(tree), () -> table.json(tree));
+        return Answers.of(call, () -> table.text(tree), () -> MapPrinting.dumped(f -> table.dump(tree, f)));
     }
 }

@@ -21,6 +21,8 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class MonDaemonTest {
     private final TestMonitor mon = new TestMonitor();
@@ -158,6 +160,17 @@ class MonDaemonTest {
                 .isZero();
         assertThat(mon.command("{\"prefix\":\"osd crush set\"," + place).result())
                 .isZero();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"osd tree", "osd df", "osd crush tree"})
+    void treesRoundWeightsToEvenAndShowWeightSets(String prefix) {
+        mon.bootOsd(0);
+        mon.command("{\"prefix\":\"osd crush reweight\",\"name\":\"osd.0\",\"weight\":0.015625}");
+        mon.command("{\"prefix\":\"osd crush weight-set create-compat\"}");
+        assertThat(mon.output("{\"prefix\":\"" + prefix + "\"}")).contains("0.01562 ");
+        assertThat(mon.output("{\"prefix\":\"" + prefix + "\",\"format\":\"json\"}"))
+                .contains("\"pool_weights\":{\"(compat)\":[0.015625]}");
     }
 
     @Test

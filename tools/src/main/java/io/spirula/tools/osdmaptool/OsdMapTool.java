@@ -386,7 +386,7 @@ public final class OsdMapTool {
             out.print(isPlain(options.dumpFormat) ? map.print() : json(options.dumpFormat, map::dump));
         }
         if (options.tree) {
-            OsdTree tree = OsdTree.of(map);
+            OsdTree tree = new OsdTree(map, null, null);
             out.print(isPlain(options.treeFormat) ? tree.print() : json(options.treeFormat, tree::dump) + "\n");
         }
     }
