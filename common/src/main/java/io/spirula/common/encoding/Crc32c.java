@@ -25,14 +25,6 @@ public final class Crc32c {
     }
 
     /**
-     * Returns the CRC of two adjacent sequences, from the CRC of the first (with any seed) and the CRC of the second
-     * with seed 0.
-     */
-    public static int combine(int first, int secondFromZero, long secondLength) {
-        return zeros(first, secondLength) ^ secondFromZero;
-    }
-
-    /**
      * Returns the CRC of a sequence of {@code length} bytes, from the CRCs of its pieces as {@link Bytes#sums} returns
      * them.
      */

@@ -321,11 +321,6 @@ public final class OsdMapIncremental extends OsdMapIncrementalFields {
             return this;
         }
 
-        public Builder newPgTemp(NavigableMap<PgId, List<Integer>> value) {
-            inc.newPgTemp = value;
-            return this;
-        }
-
         public Builder newLastUpChange(Instant value) {
             inc.newLastUpChange = value;
             return this;

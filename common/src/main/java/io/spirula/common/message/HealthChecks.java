@@ -51,7 +51,6 @@ public record HealthChecks(Map<String, Check> checks) {
         }
     }
 
-    public static final HealthChecks NONE = new HealthChecks(Map.of());
     public static final Codec<HealthChecks> CODEC = Codec.struct(
             1,
             1,

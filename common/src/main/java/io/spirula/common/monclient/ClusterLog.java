@@ -8,7 +8,6 @@ import io.spirula.common.message.mon.LogEntry;
  */
 @FunctionalInterface
 public interface ClusterLog {
-    ClusterLog NONE = (level, text) -> {};
 
     void log(LogEntry.Level level, String text);
 

@@ -9,8 +9,6 @@ import io.spirula.common.types.IntervalSet;
  * @param cleanOffsets the byte ranges that did not change
  */
 public record CleanRegions(IntervalSet cleanOffsets, boolean cleanOmap, boolean newObject) {
-    /** The value for a write that changed no data of the object. */
-    public static final CleanRegions CLEAN = new CleanRegions(IntervalSet.of(0, -1), true, false);
     /** The value for a write that changed the whole object. */
     public static final CleanRegions DIRTY = new CleanRegions(IntervalSet.EMPTY, false, true);
 

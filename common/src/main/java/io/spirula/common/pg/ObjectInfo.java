@@ -88,7 +88,6 @@ public record ObjectInfo(
 
     /** The version and the size of an object. The version of an object that does not exist is zero. */
     public record Summary(EVersion version, long size) {
-        public static final Summary ABSENT = new Summary(EVersion.ZERO, 0);
 
         /** Reads these fields alone from an encoded info. Returns null if there is none or they cannot be decoded. */
         public static @Nullable Summary read(@Nullable Bytes attribute) {

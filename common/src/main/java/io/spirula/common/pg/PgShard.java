@@ -8,7 +8,6 @@ import io.spirula.common.types.ShardPgId;
  * replicated one). Ceph: pg_shard_t.
  */
 public record PgShard(int osd, int shard) implements Comparable<PgShard> {
-    public static final PgShard NONE = new PgShard(-1, ShardPgId.NO_SHARD);
     public static final Codec<PgShard> CODEC =
             Codec.struct(1, 1, (s, out) -> out.u32(s.osd).u8(s.shard), in -> new PgShard(in.i32(), (byte) in.u8()));
 

@@ -35,7 +35,7 @@ class Crc32cTest {
         random.nextBytes(data);
         int first = Crc32c.of(-1, data, 0, 3_333);
         int second = Crc32c.of(0, data, 3_333, data.length - 3_333);
-        assertThat(Crc32c.combine(first, second, data.length - 3_333)).isEqualTo(Crc32c.of(-1, data, 0, data.length));
+        assertThat(Crc32c.zeros(first, data.length - 3_333) ^ second).isEqualTo(Crc32c.of(-1, data, 0, data.length));
     }
 
     @Test

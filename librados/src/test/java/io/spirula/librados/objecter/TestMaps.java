@@ -70,7 +70,9 @@ final class TestMaps {
     }
 
     static OsdMapIncremental.Builder primaryMoves(OsdMap map, int to) {
-        return OsdMapIncremental.after(map).newPgTemp(actingWith(map, to));
+        OsdMapIncremental.Builder changes = OsdMapIncremental.after(map);
+        actingWith(map, to).forEach(changes::putPgTemp);
+        return changes;
     }
 
     static PgPool pool(OsdMap map) {

@@ -65,11 +65,10 @@ public final class Balancer {
     private boolean noOptimizationNeeded;
 
     /** A set of upmap changes that can be executed. */
-    record Plan(String name, OsdMap map, List<Long> pools, NavigableMap<PgId, List<UpmapItem>> changes) {}
+    record Plan(OsdMap map, List<Long> pools, NavigableMap<PgId, List<UpmapItem>> changes) {}
 
     /** A running optimization, which handles one pool at each step. */
     private final class Work {
-        private final String name;
         private final OsdMap map = osdmap.map();
         private final List<Long> pools;
         private final ArrayDeque<Long> remaining;
@@ -77,8 +76,7 @@ public final class Balancer {
         private final TreeMap<PgId, List<UpmapItem>> changes = new TreeMap<>();
         private long left = config.integer(OPTION + "upmap_max_optimizations", 10);
 
-        Work(String name, Collection<Long> pools) {
-            this.name = name;
+        Work(Collection<Long> pools) {
             this.pools = List.copyOf(pools);
             List<Long> order = new ArrayList<>(pools.isEmpty() ? map.pools().keySet() : pools);
             if (!order.isEmpty()) {
@@ -120,7 +118,7 @@ public final class Balancer {
                     micros % 1_000_000);
             noOptimizationNeeded = changes.isEmpty();
             result = changes.isEmpty() ? NOTHING : DONE;
-            return new Plan(name, map, pools, changes);
+            return new Plan(map, pools, changes);
         }
     }
 
@@ -179,10 +177,7 @@ public final class Balancer {
             result = obstacle.text();
             return;
         }
-        String name = "auto_"
-                + DateTimeFormatter.ofPattern("yyyy-MM-dd_HH:mm:ss", Locale.ROOT)
-                        .format(now());
-        Work begun = new Work(name, poolIds());
+        Work begun = new Work(poolIds());
         work = begun;
         reactor.execute(() -> proceed(begun));
     }
@@ -241,7 +236,7 @@ public final class Balancer {
             result = obstacle.text();
             return obstacle;
         }
-        Work now = new Work(name, pools);
+        Work now = new Work(pools);
         while (!now.isDone()) {
             now.step();
         }

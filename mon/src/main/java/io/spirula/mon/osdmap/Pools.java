@@ -13,13 +13,13 @@ public final class Pools {
     private Pools() {}
 
     /** A pool with its id and its name. */
-    public record Named(long id, String name, PgPool pool) {}
+    public record Named(long id, PgPool pool) {}
 
     /** Returns the pool that a command names. Refuses the command if there is none. */
     public static Named named(OsdMap map, String name) {
         long id = map.poolId(name);
         PgPool pool = orMissing(map.pool(id), "unrecognized pool '" + name + "'");
-        return new Named(id, name, pool);
+        return new Named(id, pool);
     }
 
     /** Returns whether the pool of a placement group exists and has that many groups. */

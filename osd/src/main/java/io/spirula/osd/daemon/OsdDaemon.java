@@ -13,7 +13,6 @@ import io.spirula.common.monclient.MonClientSettings;
 import io.spirula.common.msgr.MessengerFactory;
 import io.spirula.common.msgr.MessengerOptions;
 import io.spirula.common.msgr.Traffic;
-import io.spirula.common.types.EntityAddrs;
 import io.spirula.common.types.Uuid;
 import io.spirula.osd.OsdException;
 import io.spirula.osd.cls.ObjectClasses;
@@ -282,11 +281,6 @@ public final class OsdDaemon {
     /** Returns the performance counters, which are read on the reactor. */
     public PerfRegistry counters() {
         return counters;
-    }
-
-    /** Returns the addresses for clients; empty before the OSD listens. */
-    public EntityAddrs addrs() {
-        return core.network.clients().addrs();
     }
 
     public boolean isActive() {

@@ -130,10 +130,6 @@ public final class Rollbacks {
         return !records.isEmpty() && records.firstKey().compareTo(entry) <= 0;
     }
 
-    public boolean isEmpty() {
-        return records.isEmpty();
-    }
-
     /** Moves the records of matching objects to another group. */
     public void splitInto(Rollbacks child, Predicate<ObjectId> moves) {
         if (!settled.equals(EVersion.ZERO)) {

@@ -22,8 +22,6 @@ public final class MdsCaps {
     /** The access that writes although a pool is full. It requires the letter {@code f}. */
     public static final int FULL = 1 << 8;
 
-    public static final MdsCaps ALL = of("allow *", "", null);
-
     /** The user on whose behalf a client sends a request, with its main group and its other groups. */
     public record Caller(long uid, long gid, List<Long> groups) {}
 

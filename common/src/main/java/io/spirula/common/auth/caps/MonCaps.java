@@ -9,7 +9,6 @@ import org.jspecify.annotations.Nullable;
 
 /** The capabilities of a client with a known address at the monitors. Ceph: MonCap. */
 public final class MonCaps {
-    public static final MonCaps NOTHING = new MonCaps("", List.of());
     public static final MonCaps ALL = of("allow *", EntityName.client("admin"), null);
 
     private final String text;

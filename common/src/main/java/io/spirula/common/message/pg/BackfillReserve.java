@@ -10,15 +10,6 @@ import io.spirula.common.types.ShardPgId;
 public record BackfillReserve(
         ShardPgId pg, int queryEpoch, int kind, int reservationPriority, long primaryBytes, long shardBytes)
         implements Message {
-    /** The kinds of this message, as in Ceph's MBackfillReserve. */
-    public static final int REQUEST_BACKFILL = 0;
-
-    public static final int GRANT = 1;
-    public static final int REJECT_TOOFULL = 2;
-    public static final int RELEASE = 3;
-    public static final int REVOKE_TOOFULL = 4;
-    public static final int REVOKE = 5;
-
     public static final MessageType<BackfillReserve> TYPE =
             new MessageType<>(99, "MBackfillReserve", 5, 4, BackfillReserve::encode, BackfillReserve::decode);
 

@@ -8,13 +8,6 @@ import io.spirula.common.types.ShardPgId;
 
 /** Requests, grants or releases one of an OSD's reservations for recovery. Ceph: MRecoveryReserve. */
 public record RecoveryReserve(ShardPgId pg, int queryEpoch, int kind, int reservationPriority) implements Message {
-    /** The kinds of this message, as in Ceph's MRecoveryReserve. */
-    public static final int REQUEST = 0;
-
-    public static final int GRANT = 1;
-    public static final int RELEASE = 2;
-    public static final int REVOKE = 3;
-
     public static final MessageType<RecoveryReserve> TYPE =
             new MessageType<>(150, "MRecoveryReserve", 3, 2, RecoveryReserve::encode, RecoveryReserve::decode);
 
