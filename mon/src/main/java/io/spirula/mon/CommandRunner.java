@@ -33,7 +33,7 @@ public final class CommandRunner {
     private final CommandTable table;
     private final Proposals proposals;
     private final LogService log;
-    private final BiConsumer<LogEntry.Level, String> manager;
+    private final BiConsumer<LogEntry.Level, String> managerAudit;
     private final Map<String, ModuleHandler> delegated = new HashMap<>();
 
     /** @param manager writes the manager's lines of the audit log */
@@ -42,7 +42,7 @@ public final class CommandRunner {
         this.table = table;
         this.proposals = proposals;
         this.log = log;
-        this.manager = manager;
+        managerAudit = manager;
     }
 
     /** Registers a module's handler in place of the table's handler. The table still describes the command. */
@@ -168,7 +168,7 @@ public final class CommandRunner {
     private void audit(CommandSpec spec, CommandCall call, String what) {
         LogEntry.Level level =
                 spec.isWrite() || spec.permission().indexOf('x') >= 0 ? LogEntry.Level.INFO : LogEntry.Level.DEBUG;
-        BiConsumer<LogEntry.Level, String> daemon = spec.isForManager() ? manager : log::audit;
+        BiConsumer<LogEntry.Level, String> daemon = spec.isForManager() ? managerAudit : log::audit;
         daemon.accept(level, call.sender() + " cmd=" + words(call) + what);
     }
 

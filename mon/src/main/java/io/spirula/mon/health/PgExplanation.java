@@ -27,7 +27,21 @@ import org.jspecify.annotations.Nullable;
  * this. Uses the group's last report and the OSD map, so it also works if the group's primary does not answer. Ceph has
  * no such command.
  */
-public record PgExplanation(PgId pg, PgPool pool, PgStats stats, OsdMap map, Instant now, List<String> lines) {
+public final class PgExplanation {
+    private final PgId pg;
+    private final PgPool pool;
+    private final PgStats stats;
+    private final OsdMap map;
+    private final Instant now;
+    private final List<String> lines = new ArrayList<>();
+
+    private PgExplanation(PgId pg, PgPool pool, PgStats stats, OsdMap map, Instant now) {
+        this.pg = pg;
+        this.pool = pool;
+        this.stats = stats;
+        this.map = map;
+        this.now = now;
+    }
 
     /**
      * Returns the explanation, one sentence per element.
@@ -35,9 +49,9 @@ public record PgExplanation(PgId pg, PgPool pool, PgStats stats, OsdMap map, Ins
      * @param stats the group's last report, or null if there was none
      */
     public static List<String> of(PgId pg, PgPool pool, @Nullable PgStats stats, OsdMap map, Instant now) {
-        List<String> lines = new ArrayList<>();
-        new PgExplanation(pg, pool, stats == null ? PgStats.EMPTY : stats, map, now, lines).explain();
-        return lines;
+        PgExplanation explanation = new PgExplanation(pg, pool, stats == null ? PgStats.EMPTY : stats, map, now);
+        explanation.explain();
+        return explanation.lines;
     }
 
     private boolean is(long bit) {
@@ -300,11 +314,12 @@ public record PgExplanation(PgId pg, PgPool pool, PgStats stats, OsdMap map, Ins
     }
 
     private static String osds(Collection<Integer> ids) {
-        return new TreeSet<>(ids)
-                .stream()
-                        .filter(osd -> osd >= 0 && osd != UpActing.NONE)
-                        .map(osd -> "osd." + osd)
-                        .collect(Collectors.joining(", "));
+        return ids.stream()
+                .distinct()
+                .sorted()
+                .filter(osd -> osd >= 0 && osd != UpActing.NONE)
+                .map(osd -> "osd." + osd)
+                .collect(Collectors.joining(", "));
     }
 
     private String full(int bits) {

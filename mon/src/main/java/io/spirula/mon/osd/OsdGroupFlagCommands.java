@@ -34,9 +34,8 @@ public record OsdGroupFlagCommands(OsdmapService osdmap) {
     private static int bits(String names) {
         int bits = 0;
         for (String name : names.split(",")) {
-            Integer bit = orInvalid(
+            bits |= orInvalid(
                     FLAGS.get(name), "unrecognized flag '" + name + "', must be one of {noup,nodown,noin,noout}");
-            bits |= bit;
         }
         return bits;
     }
