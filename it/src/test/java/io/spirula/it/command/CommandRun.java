@@ -27,6 +27,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** Runs the commands of a table on a cluster and records the answers. */
 final class CommandRun {
@@ -230,7 +231,7 @@ final class CommandRun {
                 send(command.forManager() ? "mgr" : "mon", with(command.json(), "format", "json"), Bytes.EMPTY);
         String output = text(result).replace(" ", "");
         return line.awaited().startsWith("!")
-                ? !output.contains(line.awaited().substring(1))
+                ? Stream.of(line.awaited().substring(1).split("\\|")).noneMatch(output::contains)
                 : output.contains(line.awaited());
     }
 

@@ -25,7 +25,7 @@ import java.util.List;
  *   <li>{@code ! balancer off} a command that is run but not compared
  *   <li>{@code @settle} waits until every placement group is active and clean
  *   <li>{@code @until WHAT COMMAND} repeats a command, as JSON, until its output contains a text (written without
- *       spaces), or no longer contains it for {@code !WHAT}
+ *       spaces), or no longer contains it for {@code !WHAT}, or any of several for {@code !ONE|OTHER}
  *   <li>{@code # ...} a comment
  * </ul>
  */
