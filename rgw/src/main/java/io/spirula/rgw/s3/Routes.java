@@ -114,7 +114,7 @@ final class Routes {
         add("bucket POST logging", BucketLogging::post, POST_BUCKET_LOGGING);
         add("bucket GET website", Website.DOCUMENT::get, GET_BUCKET_WEBSITE);
         add("bucket PUT website", Website.DOCUMENT::put, PUT_BUCKET_WEBSITE, "set_bucket_website");
-        add("bucket DELETE website", Website.DOCUMENT::delete, PUT_BUCKET_WEBSITE);
+        add("bucket DELETE website", Website.DOCUMENT::delete, DELETE_BUCKET_WEBSITE);
         document(BucketEncryption.DOCUMENT, GET_BUCKET_ENCRYPTION, PUT_BUCKET_ENCRYPTION);
         document(Cors.DOCUMENT, GET_BUCKET_CORS, PUT_BUCKET_CORS);
         add("bucket GET lifecycle", BucketLifecycle::get, GET_LIFECYCLE_CONFIGURATION);

@@ -87,6 +87,16 @@ class BucketPolicyTest {
     }
 
     @Test
+    void removingAWebsiteHasAnActionOfItsOwn() {
+        putPolicy(policy("Deny", "DeleteBucketWebsite", "bucket"));
+        assertThat(s3.send("DELETE", "/bucket?website").status()).isEqualTo(403);
+        putPolicy(policy("Allow", "PutBucketWebsite", "bucket"));
+        assertThat(s3.sendAs("bob", "DELETE", "/bucket?website", "").status()).isEqualTo(403);
+        putPolicy(policy("Allow", "DeleteBucketWebsite", "bucket"));
+        assertThat(s3.sendAs("bob", "DELETE", "/bucket?website", "").status()).isEqualTo(204);
+    }
+
+    @Test
     void versionsHaveActionsOfTheirOwn() {
         putPolicy(policy("Allow", "GetObjectVersion", ALL_OBJECTS));
 
