@@ -277,4 +277,9 @@ final class Request implements Runnable {
         unsettled.forEach(coherence.caps()::settle);
         unsettled.clear();
     }
+
+    @Override
+    public String toString() {
+        return "client_request(client." + session.id + ":" + message.tid() + " " + op + " " + message.path() + ")";
+    }
 }

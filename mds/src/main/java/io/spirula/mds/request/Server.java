@@ -1,5 +1,6 @@
 package io.spirula.mds.request;
 
+import io.spirula.common.command.CommandCall;
 import io.spirula.common.command.Json;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Encoder;
@@ -31,9 +32,12 @@ import java.util.Set;
 import java.util.function.IntPredicate;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Runs clients' requests, at most once each, and sends their replies. */
 public final class Server {
+    private static final Logger LOG = LoggerFactory.getLogger(Server.class);
     private static final int MAX_REQUESTS_PER_SESSION = 20_000;
     private static final int MAX_USED_PINS = 1024;
 
@@ -227,6 +231,9 @@ public final class Server {
     }
 
     void finish(Request request, Result result) {
+        if (LOG.isDebugEnabled()) {
+            LOG.debug("{} = {}", CommandCall.shown(request.toString()), -result.errno());
+        }
         Session session = request.session;
         waiting.remove(request);
         session.requests.remove(request.message.tid());
@@ -293,10 +300,7 @@ public final class Server {
         return waiting.stream()
                 .filter(request -> fs.nanoTime() - request.startNanos >= least.toNanos())
                 .map(request -> Json.object()
-                        .put(
-                                "description",
-                                "client_request(client." + request.session.id + ":" + request.message.tid() + " "
-                                        + request.op + " " + request.message.path() + ")")
+                        .put("description", request.toString())
                         .put("age", (fs.nanoTime() - request.startNanos) / 1e9))
                 .toList();
     }

@@ -39,7 +39,7 @@ public final class DaemonLogging extends ContextAwareBase implements Configurato
     }
 
     /** The log of this process, implemented by logback. */
-    private record LogbackLog(LoggerContext context, LogTargets targets) implements DaemonLog {
+    record LogbackLog(LoggerContext context, LogTargets targets) implements DaemonLog {
         private static final Map<String, String> PACKAGES = Map.ofEntries(
                 Map.entry("debug_ms", "io.spirula.common.msgr"),
                 Map.entry("debug_auth", "io.spirula.common.auth"),
@@ -51,6 +51,7 @@ public final class DaemonLogging extends ContextAwareBase implements Configurato
                 Map.entry("debug_filestore", "io.spirula.osd.store"),
                 Map.entry("debug_bluestore", "io.spirula.osd.store"),
                 Map.entry("debug_objclass", "io.spirula.osd.cls"),
+                Map.entry("debug_mds", "io.spirula.mds"),
                 Map.entry("debug_rgw", "io.spirula.rgw"));
 
         @Override
