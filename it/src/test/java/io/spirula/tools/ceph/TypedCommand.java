@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.function.Function;
 
 /**
- * A parsed command line, for programs other than the {@code ceph} command.
+ * A command line that the parser of the {@code ceph} command has read, for tests in other packages.
  *
  * @param json the command in the JSON that daemons expect, without a format
  * @param forManager whether the manager handles the command, and not the monitors
