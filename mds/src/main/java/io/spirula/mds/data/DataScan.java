@@ -222,9 +222,9 @@ public final class DataScan {
     }
 
     private void readBacktrace(Place object, long ino, Consumer<@Nullable Backtrace> then) {
-        var path = ObjectOps.xattr(Backtrace.ATTRIBUTE);
+        var op = ObjectOps.xattr(Backtrace.ATTRIBUTE);
         pools.read(
-                object, path, answer -> then.accept(succeeded(answer) ? Backtrace.decode(ino, answer.output()) : null));
+                object, op, answer -> then.accept(succeeded(answer) ? Backtrace.decode(ino, answer.output()) : null));
     }
 
     /** Returns whether an object or an attribute exists, and remembers any other error. */

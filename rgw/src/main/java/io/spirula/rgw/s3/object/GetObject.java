@@ -58,8 +58,10 @@ public final class GetObject implements Operation {
         String noneMatch = headers.get(prefix + "if-none-match");
         long modified = version.modified().getEpochSecond();
         Instant unmodified = HttpTime.parseOrNull(headers.get(prefix + "if-unmodified-since"));
-        boolean changed = unmodified != null && modified > unmodified.getEpochSecond();
-        if (match != null ? !EntityTags.matches(match, version.etag()) : changed) {
+        boolean changed = match != null
+                ? !EntityTags.matches(match, version.etag())
+                : unmodified != null && modified > unmodified.getEpochSecond();
+        if (changed) {
             return S3Error.PRECONDITION_FAILED;
         }
         if (noneMatch != null) {

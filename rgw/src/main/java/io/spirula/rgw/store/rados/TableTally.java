@@ -27,10 +27,10 @@ final class TableTally {
 
     /** Returns nothing if it must be tried again, because a shard was merged into another one. */
     CompletableFuture<Optional<Tally>> read() {
-        Function<Shard, CompletableFuture<?>> read = shard -> read(shard)
+        Function<Shard, CompletableFuture<?>> prefetch = shard -> read(shard)
                 .thenApply(sum -> true)
                 .exceptionallyCompose(StoreFailure.ifMissing(() -> Steps.done(false)));
-        return Loop.inBatches(shards.all().iterator(), PARALLEL_READS, read).thenCompose(v -> inOrder());
+        return Loop.inBatches(shards.all().iterator(), PARALLEL_READS, prefetch).thenCompose(v -> inOrder());
     }
 
     private CompletableFuture<TallyReader.Sum> read(Shard shard) {
