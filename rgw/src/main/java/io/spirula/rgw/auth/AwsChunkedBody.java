@@ -64,9 +64,7 @@ final class AwsChunkedBody extends EndingSource {
 
     private CompletableFuture<Bytes> data() {
         return in.read(left).thenApply(data -> {
-            if (data.isEmpty()) {
-                throw S3Error.INCOMPLETE_BODY.exception();
-            }
+            S3Error.INCOMPLETE_BODY.throwIf(data.isEmpty());
             if (signatures != null) {
                 signatures.update(data);
             }

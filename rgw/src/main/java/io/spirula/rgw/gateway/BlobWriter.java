@@ -135,9 +135,7 @@ final class BlobWriter {
     }
 
     private CompletableFuture<Written> write(long expectedLength, int inlineLimit) {
-        if (expectedLength > MAX_BYTES) {
-            throw S3Error.ENTITY_TOO_LARGE.exception();
-        }
+        S3Error.ENTITY_TOO_LARGE.throwIf(expectedLength > MAX_BYTES);
         piece = new Gatherer((int) Math.min(inlineLimit + 1, expectedLength < 0 ? 0 : stored(expectedLength)));
         return fill(inlineLimit + 1)
                 .thenCompose(x -> piece.size() <= inlineLimit
@@ -167,9 +165,7 @@ final class BlobWriter {
         }
         CompletableFuture<Written> result = table.commit(intent.announce(key))
                 .thenCompose(x -> Loop.whileTrue(() -> fill(pieceBytes).thenCompose(y -> {
-                    if (size > MAX_BYTES) {
-                        throw S3Error.ENTITY_TOO_LARGE.exception();
-                    }
+                    S3Error.ENTITY_TOO_LARGE.throwIf(size > MAX_BYTES);
                     if (piece.size() == 0) {
                         return CompletableFuture.completedFuture(false);
                     }

@@ -47,11 +47,6 @@ record ObjectIndex(
     /** The number of times that a change starts again because the row has changed meanwhile. */
     private static final int MAX_ATTEMPTS = 100;
 
-    /** A test that a change depends on. It gets the version that the change concerns, or null, and throws to refuse. */
-    interface Condition extends Consumer<@Nullable ObjectVersion> {
-        Condition NONE = version -> {};
-    }
-
     /** A version without its place in the order, and the other changes that belong to its insertion. */
     interface Draft {
         /** Returns the version, and adds what belongs to it to the change of its row. */
@@ -125,14 +120,15 @@ record ObjectIndex(
     /**
      * Makes a version the current one. A version "null" replaces the one that the key has; other versions are kept.
      *
-     * @param condition gets the current version
+     * @param condition gets the current version or null, and throws to refuse the change
      */
-    CompletableFuture<ObjectVersion> insert(Bytes key, Condition condition, Draft draft) {
+    CompletableFuture<ObjectVersion> insert(Bytes key, Consumer<@Nullable ObjectVersion> condition, Draft draft) {
         return insert(key, condition, draft, false);
     }
 
     /** @param yields whether versions that other zones have written meanwhile are to be newer, whatever their times */
-    CompletableFuture<ObjectVersion> insert(Bytes key, Condition condition, Draft draft, boolean yields) {
+    CompletableFuture<ObjectVersion> insert(
+            Bytes key, Consumer<@Nullable ObjectVersion> condition, Draft draft, boolean yields) {
         return change(key, (stored, row, removedNull) -> {
             condition.accept(row == null ? null : row.current());
             RowChange change = new RowChange(key).expect(ObjectRow.CELL, stored);
@@ -175,9 +171,10 @@ record ObjectIndex(
     /**
      * Deletes one version, or the current one of a bucket without versions if {@code id} is null.
      *
-     * @param condition gets the version, or null if it does not exist
+     * @param condition gets the version, or null if it does not exist, and throws to refuse the change
      */
-    CompletableFuture<Deleted> delete(Bytes key, @Nullable String id, Rank rank, Condition condition) {
+    CompletableFuture<Deleted> delete(
+            Bytes key, @Nullable String id, Rank rank, Consumer<@Nullable ObjectVersion> condition) {
         return change(key, (stored, row, removedNull) -> {
             if (stored == null || row == null) {
                 condition.accept(null);

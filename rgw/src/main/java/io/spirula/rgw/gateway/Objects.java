@@ -87,7 +87,7 @@ public final class Objects {
         String etag = draft.etag() == null ? data.md5() : draft.etag();
         Content content =
                 data.blob() != null ? Content.of(data.blob()) : data.size() == 0 ? Content.NONE : Content.INLINE;
-        return index.insert(key, condition::accept, (order, change) -> {
+        return index.insert(key, condition, (order, change) -> {
             data.adopt(change);
             ObjectVersion version = version(order, draft, attributes, data.size(), etag, content);
             if (version.content().place() == Place.INLINE) {
@@ -159,18 +159,18 @@ public final class Objects {
             Consumer<@Nullable ObjectVersion> condition,
             boolean yields) {
         if (versionId != null || bucket.versioning() == Versioning.OFF) {
-            return index.delete(key, versionId, Rank.ANY, condition::accept);
+            return index.delete(key, versionId, Rank.ANY, condition);
         }
         ObjectDraft marker = new ObjectDraft(user, "STANDARD", 0, Bytes.EMPTY, Map.of(), Map::of);
         ObjectIndex.Draft draft = (order, change) ->
                 version(order, marker, Map.of(), 0, "", Content.NONE).asDeleteMarker();
-        return index.insert(key, condition::accept, draft, yields).thenApply(version -> new Deleted(null, version));
+        return index.insert(key, condition, draft, yields).thenApply(version -> new Deleted(null, version));
     }
 
     /** Deletes a version for good. Fails with PreconditionFailed if it has another rank by now. */
     public CompletableFuture<Deleted> deleteVersion(
             Bytes key, String versionId, Rank rank, Consumer<@Nullable ObjectVersion> condition) {
-        return index.delete(key, versionId, rank, condition::accept);
+        return index.delete(key, versionId, rank, condition);
     }
 
     /** Changes what is stored with a version. Fails with NoSuchKey or NoSuchVersion if it does not exist. */

@@ -275,7 +275,7 @@ public final class Uploads {
                 change.put(ObjectRow.body(version), Part.toBytes(chosen));
                 return version;
             };
-            return objects.counted(1, 0, counted -> index.insert(key, condition::accept, draft));
+            return objects.counted(1, 0, counted -> index.insert(key, condition, draft));
         };
         return ObjectIndex.repeat(() -> parts(key, upload.id(), 0, MAX_PARTS)
                         .thenCompose(attempt)

@@ -41,11 +41,6 @@ public record Accounts(ObjectGateway gateway) {
             return set == null ? usual : Integer.parseInt(set);
         }
 
-        /** Returns an account with another limit. */
-        public User with(User account, int limit) {
-            return account.withSetting(setting, Integer.toString(limit));
-        }
-
         /** Throws LimitExceeded if an account cannot have one more than {@code count} of these. */
         public void requireMore(User account, int count) {
             S3Error.LIMIT_EXCEEDED.throwIf(of(account) >= 0 && count >= of(account));

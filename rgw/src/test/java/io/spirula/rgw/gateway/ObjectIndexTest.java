@@ -3,7 +3,6 @@ package io.spirula.rgw.gateway;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.common.encoding.Bytes;
-import io.spirula.rgw.gateway.ObjectIndex.Condition;
 import io.spirula.rgw.store.Cell;
 import io.spirula.rgw.store.MemoryStore;
 import io.spirula.rgw.store.RowChange;
@@ -52,7 +51,7 @@ class ObjectIndexTest {
     }
 
     private String write() {
-        return other.insert(KEY, Condition.NONE, (order, change) -> version(order))
+        return other.insert(KEY, any -> {}, (order, change) -> version(order))
                 .join()
                 .id();
     }
@@ -122,9 +121,8 @@ class ObjectIndexTest {
     @ValueSource(ints = {0, 1, 2})
     void versionsThatAreDeletedAtTheSameTimeAreBothGone(int at) {
         interrupt(
-                at,
-                () -> other.delete(KEY, first, Objects.Rank.ANY, Condition.NONE).join());
-        index.delete(KEY, second, Objects.Rank.ANY, Condition.NONE).join();
+                at, () -> other.delete(KEY, first, Objects.Rank.ANY, any -> {}).join());
+        index.delete(KEY, second, Objects.Rank.ANY, any -> {}).join();
         assertThat(other.find(KEY, null, false).join()).isNull();
     }
 
@@ -132,10 +130,8 @@ class ObjectIndexTest {
     @ValueSource(ints = {0, 1, 2})
     void anOlderVersionIsDeletedWhileItBecomesTheCurrentOne(int at) {
         interrupt(
-                at,
-                () -> other.delete(KEY, second, Objects.Rank.ANY, Condition.NONE)
-                        .join());
-        index.delete(KEY, first, Objects.Rank.ANY, Condition.NONE).join();
+                at, () -> other.delete(KEY, second, Objects.Rank.ANY, any -> {}).join());
+        index.delete(KEY, first, Objects.Rank.ANY, any -> {}).join();
         assertThat(other.find(KEY, null, false).join()).isNull();
     }
 
@@ -153,9 +149,7 @@ class ObjectIndexTest {
     @Test
     void anOlderVersionIsFoundWhileItBecomesTheCurrentOne() {
         interrupt(
-                1,
-                () -> other.delete(KEY, second, Objects.Rank.ANY, Condition.NONE)
-                        .join());
+                1, () -> other.delete(KEY, second, Objects.Rank.ANY, any -> {}).join());
         assertThat(index.find(KEY, first, false).join().id()).isEqualTo(first);
     }
 

@@ -116,7 +116,7 @@ class AccountsTest {
         iam.s3
                 .gateway
                 .users()
-                .update(ACCOUNT1, account -> Accounts.Limit.USERS.with(account, 1))
+                .update(ACCOUNT1, account -> account.withSetting("max-users", "1"))
                 .join();
         iam.member("root1", "ann");
         assertThat(iam.send("root1", "CreateUser", "UserName", "bea").code()).isEqualTo("LimitExceeded");

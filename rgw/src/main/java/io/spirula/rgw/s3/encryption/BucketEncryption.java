@@ -10,10 +10,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * The encryption of a bucket's new objects whose uploads name none.
  *
- * @param algorithm AES256 or aws:kms
- * @param masterKey the name of the master key; null for AES256
+ * @param masterKey the name of the master key for aws:kms; null for AES256
  */
-public record BucketEncryption(String algorithm, @Nullable String masterKey) {
+public record BucketEncryption(@Nullable String masterKey) {
     /** The configuration of buckets. */
     public static final BucketDocument DOCUMENT = new BucketDocument(
             "encryption",
@@ -39,6 +38,6 @@ public record BucketEncryption(String algorithm, @Nullable String masterKey) {
         if (!managed && !algorithm.equals(ServerSideEncryption.AES256) || managed != (masterKey != null)) {
             throw XmlElement.malformed("The algorithm must be AES256, or aws:kms with a master key.");
         }
-        return new BucketEncryption(algorithm, masterKey);
+        return new BucketEncryption(masterKey);
     }
 }

@@ -45,7 +45,7 @@ public record ServerSideEncryption(@Nullable DataKey key, Map<String, String> at
                     encrypted(key, CUSTOMER, customer.md5(), customer.key().wrap(key)));
         }
         BucketEncryption wanted =
-                algorithm == null ? BucketEncryption.of(call.bucket()) : new BucketEncryption(algorithm, masterKey);
+                algorithm == null ? BucketEncryption.of(call.bucket()) : new BucketEncryption(masterKey);
         if (wanted == null) {
             return CompletableFuture.completedFuture(new ServerSideEncryption(null, Map.of()));
         }
