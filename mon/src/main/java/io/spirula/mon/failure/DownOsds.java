@@ -77,12 +77,12 @@ public final class DownOsds {
                 : out.downInterval();
     }
 
-    /** Returns whether all OSDs in the OSD's bucket of a type are down. */
+    /** Returns whether all OSDs in the OSD's bucket of a type, or else of the next larger type, are down. */
     private static boolean wholeSubtreeIsDown(OsdMap map, int osd, String type) {
         int wanted = type.isEmpty() ? -1 : map.crushMap().typeId(type);
         int depthLeft = map.crushMap().maxBuckets();
         for (Bucket node = map.crushMap().parent(osd); wanted > 0 && node != null && depthLeft-- > 0; ) {
-            if (node.type() == wanted) {
+            if (node.type() >= wanted) {
                 return map.crushMap().leaves(node.id()).stream().allMatch(map::isDown);
             }
             node = map.crushMap().parent(node.id());

@@ -99,6 +99,14 @@ class DownOsdsTest {
     }
 
     @Test
+    void aLargerBucketStaysInIfTheHierarchyLacksTheTypeOfTheLimit() {
+        FailureSettings settings = Racks.settings("mon osd down out subtree limit = chassis");
+        assertThat(due(Racks.down(MAP, 0, 1, 2, 3, 4, 5, 6, 7, 8, 9), 900, settings))
+                .isEmpty();
+        assertThat(due(Racks.down(MAP, 4, 5), 900, settings)).containsExactly(4, 5);
+    }
+
+    @Test
     void whatIsDestroyedHasAnIntervalOfItsOwn() {
         OsdMap map = Racks.with(Racks.down(MAP, 3), 3, o -> o.withState(o.state() | OsdState.DESTROYED));
         assertThat(due(map, 50, Racks.settings("mon osd destroyed out interval = 50")))
