@@ -24,6 +24,7 @@ import io.spirula.common.message.osd.PgStatsReport;
 import io.spirula.common.msgr.Connection;
 import io.spirula.common.msgr.Dispatcher;
 import io.spirula.common.pg.PgState;
+import io.spirula.common.types.EntityName;
 import io.spirula.common.types.EntityType;
 import io.spirula.common.types.Errno;
 import io.spirula.common.types.Uuid;
@@ -35,6 +36,8 @@ import io.spirula.mon.osdmap.OsdIds;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.SequencedSet;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -57,7 +60,7 @@ public final class ManagerRole implements Dispatcher {
     private final Clock clock;
     private final int statsPeriodSeconds;
     private final int statsThreshold;
-    private final Set<Connection> connections = new LinkedHashSet<>();
+    private final SequencedSet<Connection> connections = new LinkedHashSet<>();
     private Set<Long> imagePools = Set.of();
     private Consumer<List<ImageLoad>> imageLoads = loads -> {};
     private boolean active;
@@ -71,18 +74,29 @@ public final class ManagerRole implements Dispatcher {
         this.clock = clock;
         statsPeriodSeconds = (int) config.integer("mgr_stats_period", 5);
         statsThreshold = (int) config.integer("mgr_stats_threshold", 5);
+        // The connection of an OSD that hangs or has lost power stays open.
+        services.osdmap().listen(map -> services.daemonHealth().forgetIf(this::isDownOsd));
+    }
+
+    private boolean isDownOsd(EntityName name) {
+        return name.type() == EntityType.OSD && !services.osdmap().map().isUp(OsdIds.of(name));
     }
 
     /** Sends a message to an OSD. Returns false if the OSD is not connected. */
     public boolean send(int osd, Message message) {
-        for (Connection connection : connections) {
-            AuthenticatedPeer peer = connection.authenticated();
-            if (peer != null && peer.name().equals(OsdIds.name(osd))) {
-                connection.send(message);
-                return true;
-            }
-        }
-        return false;
+        Optional<Connection> to = newest(OsdIds.name(osd));
+        to.ifPresent(connection -> connection.send(message));
+        return to.isPresent();
+    }
+
+    /** Returns a daemon's newest connection. Those of its earlier instances may still be open. */
+    private Optional<Connection> newest(EntityName name) {
+        return connections.reversed().stream()
+                .filter(c -> {
+                    AuthenticatedPeer peer = c.authenticated();
+                    return peer != null && peer.name().equals(name);
+                })
+                .findFirst();
     }
 
     /** Asks all OSDs to count the operations on the rbd images of some pools, and passes their reports on. */
@@ -140,7 +154,9 @@ public final class ManagerRole implements Dispatcher {
         AuthenticatedPeer peer = connection.authenticated();
         if (peer != null) {
             services.mdsCounters().forget(peer.globalId());
-            services.daemonHealth().forget(peer.name().toString());
+        }
+        if (peer != null && newest(peer.name()).isEmpty()) {
+            services.daemonHealth().forgetIf(peer.name()::equals);
             services.daemonConfigs().forget(peer.name().toString());
         }
     }
@@ -167,7 +183,7 @@ public final class ManagerRole implements Dispatcher {
             }
             case MgrReport m -> {
                 serviceReport(connection, peer, m);
-                services.daemonHealth().apply(peer.name().toString(), m.healthMetrics());
+                services.daemonHealth().apply(peer.name(), isDownOsd(peer.name()) ? List.of() : m.healthMetrics());
                 if (isOsd(connection)) {
                     imageLoads.accept(ImageLoad.reported(m));
                 } else if (peer.name().type() == EntityType.MDS) {

@@ -63,7 +63,7 @@ public final class PgMap extends PgSums {
         if (!map.exists(osd)) {
             return;
         }
-        osds.put(osd, report.osdStat());
+        osds.put(osd, current(osd, report.osdStat(), map));
         poolSpaces.put(osd, report.poolStats());
         epochs.put(osd, report.epoch());
         report.pgStats().forEach((pg, stats) -> {
@@ -76,9 +76,14 @@ public final class PgMap extends PgSums {
                 samples.clear();
             }
             if (known == null || isNewer(stats, known)) {
-                put(pg, stats);
+                put(pg, map.isUp(osd) ? stats : stats.with(b -> b.state |= PgState.STALE));
             }
         });
+    }
+
+    /** Returns zeros for an OSD that is down and out, whose space and warnings no longer concern the cluster. */
+    private static OsdStat current(int osd, OsdStat reported, OsdMap map) {
+        return map.isUp(osd) || map.isIn(osd) ? reported : OsdStat.ZERO;
     }
 
     private static boolean isUnheard(PgStats stats) {
@@ -107,6 +112,7 @@ public final class PgMap extends PgSums {
             followPools(map, now);
         }
         osds.keySet().removeIf(osd -> !map.exists(osd));
+        osds.replaceAll((osd, stat) -> current(osd, stat, map));
         poolSpaces.keySet().removeIf(osd -> !map.exists(osd));
         epochs.keySet().removeIf(osd -> !map.isUp(osd));
         markStale(map);

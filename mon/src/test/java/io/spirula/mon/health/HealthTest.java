@@ -18,6 +18,7 @@ import io.spirula.common.types.PgId;
 import io.spirula.mon.failure.Racks;
 import io.spirula.mon.mgr.DaemonHealth;
 import io.spirula.mon.mgr.PgMap;
+import io.spirula.mon.osdmap.OsdIds;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -179,16 +180,16 @@ class HealthTest {
     @Test
     void slowRequestsAreAddedUpOverTheDaemons() {
         DaemonHealth daemons = new DaemonHealth();
-        daemons.apply("osd.2", List.of(new DaemonHealthMetric(DaemonHealthMetric.SLOW_OPS, 3 | 40L << 32)));
+        daemons.apply(OsdIds.name(2), List.of(new DaemonHealthMetric(DaemonHealthMetric.SLOW_OPS, 3 | 40L << 32)));
         assertThat(collect(daemons::check).get("SLOW_OPS"))
                 .extracting(HealthCheck::summary)
                 .isEqualTo("3 slow ops, oldest one blocked for 40 sec, osd.2 has slow ops");
-        daemons.apply("osd.10", List.of(new DaemonHealthMetric(DaemonHealthMetric.SLOW_OPS, 1 | 31L << 32)));
+        daemons.apply(OsdIds.name(10), List.of(new DaemonHealthMetric(DaemonHealthMetric.SLOW_OPS, 1 | 31L << 32)));
         assertThat(collect(daemons::check).get("SLOW_OPS"))
                 .extracting(HealthCheck::summary)
                 .isEqualTo("4 slow ops, oldest one blocked for 40 sec, daemons [osd.2,osd.10] have slow ops.");
-        daemons.apply("osd.2", List.of(new DaemonHealthMetric(DaemonHealthMetric.SLOW_OPS, 0)));
-        daemons.forget("osd.10");
+        daemons.apply(OsdIds.name(2), List.of(new DaemonHealthMetric(DaemonHealthMetric.SLOW_OPS, 0)));
+        daemons.forgetIf(OsdIds.name(10)::equals);
         assertThat(collect(daemons::check)).isEmpty();
     }
 
