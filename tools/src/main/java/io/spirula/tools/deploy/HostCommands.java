@@ -75,7 +75,7 @@ record HostCommands(Site site) {
         Host.Result result = host.run(Scripts.probe());
         if (result.isUnreachable()) {
             throw new DeployException("root@" + address + " does not answer ssh: " + result.error()
-                    + "\nThis host needs a key that is in /root/.ssh/authorized_keys there.");
+                    + "\nAdd this host's key to /root/.ssh/authorized_keys there, and connect once with ssh.");
         }
         if (!result.isOk()) {
             throw new DeployException(address + ": " + result.error());

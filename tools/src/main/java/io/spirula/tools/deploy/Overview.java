@@ -93,8 +93,8 @@ record Overview(Site site, PrintStream out) {
         try (Socket socket = new Socket()) {
             socket.connect(new InetSocketAddress(host, Integer.parseInt(address.substring(colon + 1))), CONNECT_MILLIS);
         } catch (IOException e) {
-            closed.add(daemon + " can't be reached at " + address + ": is a firewall between? Monitors use port 3300,"
-                    + " OSDs the ports 6800 to 7300");
+            closed.add(daemon + " can't be reached at " + address + ": is it stopped, or behind a firewall?"
+                    + " Monitors use port 3300, OSDs the ports 6800 to 7300");
         }
     }
 }
