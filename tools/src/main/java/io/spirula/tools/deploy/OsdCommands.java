@@ -12,9 +12,9 @@ import org.jspecify.annotations.Nullable;
 record OsdCommands(Site site) {
     private static final Duration START = Duration.ofMinutes(2);
 
-    /** The folders that the unit ceph-osd@ hides from an OSD, or makes read-only. */
-    private static final List<String> HIDDEN =
-            List.of("/boot", "/etc", "/home", "/root", "/run/user", "/tmp", "/usr", "/var/tmp");
+    /** The folders that the unit ceph-osd@ hides or makes read-only, and the one whose mounts are replaced. */
+    private static final List<String> RESERVED =
+            List.of("/boot", "/etc", "/home", "/root", "/run/user", "/tmp", "/usr", "/var/lib/ceph/osd", "/var/tmp");
 
     /** Adds an OSD on a disk or in a folder, or completes an interrupted run. */
     void add(String name, String path) {
@@ -31,10 +31,10 @@ record OsdCommands(Site site) {
 
     /** Prepares a disk or folder, and returns its uuid. Throws DeployException if an OSD could not start there. */
     private String prepare(Host host, String name, String path) {
-        for (String folder : HIDDEN) {
+        for (String folder : RESERVED) {
             if (Path.of(path).normalize().startsWith(folder)) {
                 throw new DeployException(
-                        "daemons may not write below " + folder + ": choose a folder such as /srv/osd");
+                        "an OSD's folder can't be below " + folder + ": choose a folder such as /srv/osd");
             }
         }
         String[] lines =

@@ -65,7 +65,9 @@ class OsdCommandsTest {
     @Test
     void placesWhereAnOsdCouldNotStartAreRefusedBeforeItIsCreated() {
         osd("known", "up");
-        assertThatThrownBy(() -> osds.add("h1", "/home/anna/osd")).hasMessageContaining("may not write below /home");
+        assertThatThrownBy(() -> osds.add("h1", "/home/anna/osd")).hasMessageContaining("can't be below /home");
+        assertThatThrownBy(() -> osds.add("h1", "/var/lib/ceph/osd/ceph-0"))
+                .hasMessageContaining("can't be below /var/lib/ceph/osd");
         fake.output = "foreign\nused";
         assertThatThrownBy(() -> osds.add("h1", "/dev/sdb")).hasMessageContaining("of another cluster");
         assertThatThrownBy(() -> osds.replace("1", "/dev/sdb")).hasMessageContaining("of another cluster");

@@ -93,6 +93,19 @@ class ScriptsTest {
     }
 
     @Test
+    void aDiskThatTheOperatorMountedStaysMountedWhenItsOsdIsAddedAgain() throws IOException {
+        Path disk = Files.createDirectory(folder.resolve("disk"));
+        Files.createFile(disk.resolve("done"));
+        Path link = Files.createSymbolicLink(folder.resolve("ceph-1"), disk);
+        String mounted = "findmnt() { true; }; umount() { echo unmounted; }; systemctl() { true; }\n";
+        String script = Scripts.osd("1", "uuid", disk.toString(), "[osd.1]")
+                .replace("/var/lib/ceph/osd", folder.toString())
+                .replace("/etc/fstab", folder + "/fstab");
+        assertThat(local.run(mounted + script)).isEqualTo(new Host.Result(0, "", ""));
+        assertThat(link.resolve("done")).exists();
+    }
+
+    @Test
     void aConfigurationThatIsALinkStaysOne() throws IOException {
         Path shared = Files.writeString(folder.resolve("shared"), "[global]\n\t fsid = 17\n\t mon host = a\n");
         Path link = Files.createSymbolicLink(folder.resolve("ceph.conf"), shared);
