@@ -10,7 +10,7 @@ work=$(mktemp -d)
 root=$work/root
 trap 'rm -rf "$work"' EXIT
 
-mkdir -p "$root"/{opt,etc/ceph,var/lib/ceph,tmp,bin,usr/bin,proc,dev,run}
+mkdir -p "$root"/{opt,etc/ceph,var/lib/ceph,var/run/ceph,tmp,bin,usr/bin,proc,dev,run}
 chmod 1777 "$root/tmp"
 cp -r "$home" "$root/opt/spirula"
 rm -rf "$root/opt/spirula/lib/aot" # made for another JVM, or useless without cksum

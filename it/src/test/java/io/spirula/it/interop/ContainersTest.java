@@ -142,6 +142,9 @@ class ContainersTest {
                     .ok();
             cluster.restart("osd.0");
             cluster.awaitHealthy(PATIENCE);
+            assertThat(cluster.exec("osd.0", "ceph", "daemon", "osd.0", "status")
+                            .out())
+                    .contains("active");
 
             assertThat(shell.run("rados", "-p", "apart", "ls").ok().out().lines())
                     .containsExactlyInAnyOrder("before", "while-cut-off", "while-paused", "while-killed");
