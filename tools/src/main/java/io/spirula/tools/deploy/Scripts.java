@@ -193,7 +193,7 @@ final class Scripts {
                 mount -o noatime "$path" $folder
               fi
             else
-              ! [ -L $folder ] && findmnt $folder > /dev/null && umount $folder # a link may lead to the operator's mount
+              ! [ -L $folder ] && findmnt $folder > /dev/null && umount $folder # a link leads to the operator's disk
               sed -i "\\\\|[[:space:]]$folder[[:space:]]|d" /etc/fstab 2> /dev/null || true
               [ -d $folder ] && ! [ -L $folder ] && rmdir $folder
               ln -sfn "$(readlink -f "$path")" $folder
