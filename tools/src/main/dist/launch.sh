@@ -41,6 +41,9 @@ case $kind in
   short) # what pays only in a process that lives on is left out: events of buffers, the native transport, generated accessors
     options="$options -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Xmx1g -Djdk.reflect.useNativeAccessorOnly=true"
     options="$options -Dio.netty.transport.noNative=true -Dio.netty.jfr.enabled=false"
+    # Most of what the JVM would compile at once runs too rarely to repay that.
+    options="$options -XX:+UnlockDiagnosticVMOptions -XX:-AOTReplayTraining -XX:Tier3InvocationThreshold=1500"
+    options="$options -XX:Tier3MinInvocationThreshold=700 -XX:Tier3CompileThreshold=8000"
     ;;
   client) options="$options -XX:+UseSerialGC -Xmx2g" ;;
   daemon)
@@ -115,7 +118,7 @@ set +f
 
 reset=
 case "$kind $*" in
-  daemon*--mkfs*) ;;
+  daemon*--mkfs*) options="$options -XX:TieredStopAtLevel=1 -XX:-AOTReplayTraining" ;; # It ends at once.
   daemon*) # nohup ignores SIGHUP, a shell can't undo that, and the JVM would never see the signal that has a log opened again
     case $(sed -n 's/^SigIgn:.*\(.\)$/\1/p' /proc/self/status 2>/dev/null) in
       [13579bdf]) env --default-signal=HUP true 2>/dev/null && reset='env --default-signal=HUP' ;;

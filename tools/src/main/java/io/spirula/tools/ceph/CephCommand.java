@@ -37,6 +37,7 @@ public final class CephCommand {
 
     private static final int LOG_LINES = 10_000;
     private static final Map<String, Object> DESCRIBE = Map.of("prefix", "get_command_descriptions");
+    private static final Map<String, Object> STATUS = Map.of("prefix", "status");
     private static final DateTimeFormatter STAMP =
             DateTimeFormatter.ofPattern("yyyy-MM-dd'T'HH:mm:ss.SSSSSS'+0000'").withZone(ZoneOffset.UTC);
 
@@ -206,7 +207,7 @@ public final class CephCommand {
 
     /** Prints the cluster's status, and then new entries of the cluster log until the process is stopped. */
     private int watch(Rados rados, CommandLink link, String level) throws IOException {
-        print(link.send(CommandTarget.MONITORS, Map.of("prefix", "status"), Bytes.EMPTY), "", false);
+        print(link.send(CommandTarget.MONITORS, STATUS, Bytes.EMPTY), "", false);
         out.println();
         BlockingQueue<LogEntry> lines = new ArrayBlockingQueue<>(LOG_LINES);
         RadosInternals.watchLog(rados, level, line -> {
@@ -232,6 +233,10 @@ public final class CephCommand {
     }
 
     private int run(CommandLink link, CommandTarget target, List<String> words, boolean several) throws IOException {
+        if (words.equals(List.of("status")) && target.equals(CommandTarget.MONITORS) && !options.completion) {
+            // Every monitor has this command, and reading the descriptions would take a quarter of its time.
+            return print(send(link, target, STATUS), "", false);
+        }
         List<CommandSignature> commands = descriptions(link, target);
         if (options.completion) {
             CephHelp.complete(commands, words, out);
@@ -261,16 +266,20 @@ public final class CephCommand {
         if (found == null) {
             return new CommandResult(-Errno.EINVAL, "invalid command", Bytes.EMPTY);
         }
-        Map<String, Object> arguments = new LinkedHashMap<>(found.arguments());
+        boolean managers =
+                found.signature().has(CommandSignature.MGR) && target.service().equals("mon");
+        return send(link, managers ? CommandTarget.MANAGER : target, found.arguments());
+    }
+
+    private CommandResult send(CommandLink link, CommandTarget target, Map<String, Object> command) throws IOException {
+        Map<String, Object> arguments = new LinkedHashMap<>(command);
         if (options.format != null) {
             arguments.put("format", options.format);
         }
         if (options.verbose) {
             err.println("Submitting command: " + arguments);
         }
-        boolean managers =
-                found.signature().has(CommandSignature.MGR) && target.service().equals("mon");
-        return link.send(managers ? CommandTarget.MANAGER : target, arguments, input());
+        return link.send(target, arguments, input());
     }
 
     private Bytes input() throws IOException {

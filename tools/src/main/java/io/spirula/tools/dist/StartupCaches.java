@@ -104,7 +104,7 @@ final class StartupCaches {
                 List.of("vstart", "restart", "--dir", cluster, "mds.a"),
                 client("ceph", conf, "fs volume create files"),
                 program("cephfs.FileTrainingLoad", conf),
-                client("ceph", conf, "-s"),
+                client("ceph", conf, "health detail"),
                 client("radosgw-admin", conf, "user create --uid=training --display-name=Training"));
     }
 
