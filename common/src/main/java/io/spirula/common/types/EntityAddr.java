@@ -85,6 +85,10 @@ public record EntityAddr(Kind kind, int nonce, String host, int port) implements
         return new EntityAddr(kind, nonce, host, newPort);
     }
 
+    public EntityAddr withHost(InetAddress address) {
+        return new EntityAddr(kind, nonce, IpText.of(address), port);
+    }
+
     private void encode(Encoder out) {
         out.u8(1);
         out.struct(1, 1, body -> {
