@@ -2,6 +2,7 @@ package io.spirula.it.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.spirula.it.interop.Await;
 import io.spirula.it.interop.Shell;
 import io.spirula.it.interop.StockCeph;
 import io.spirula.it.interop.StockCluster;
@@ -29,6 +30,11 @@ class OurCommandLineTest {
     static void start() throws IOException {
         StockCeph.require();
         cluster = StockCluster.start(1, "");
+        // The help and the suggestions change when the manager has loaded its modules.
+        Await.that(
+                "the commands of the manager's modules",
+                () -> cluster.shell().run("ceph", "osd", "pool", "--help").out(),
+                help -> help.contains("autoscale-status"));
     }
 
     @AfterAll
