@@ -6,6 +6,7 @@ import re
 import shutil
 import signal
 import socket
+import statistics
 import subprocess
 import sys
 import threading
@@ -13,12 +14,15 @@ import time
 import uuid
 
 import rados
+import tables
 
 ROOT = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
 BIN = os.path.join(ROOT, "tools/target/spirula/bin")
 # Many virtual machines call their disk rotational, and OSDs on such a disk rest 0.1 s after each recovered object.
 AS_SSD = {**os.environ, "CEPH_ARGS": "--osd_class=ssd"}
+NO_RECOVERY_SLEEP = "osd_recovery_sleep_hdd=0"
 POOL = "bench"
+TITLES = {"spirula": "Spirula", "stock": "Ceph"}
 # The objects are as small as the writes, because load-gen writes at any offset where there is room.
 OVERWRITE = (
     "load-gen --num-objects 200 --min-object-size 4096 --max-object-size 4096 --min-op-len 4096 --max-op-len 4096"
@@ -59,14 +63,14 @@ def java(program, *options):
 
 def daemons(folder):
     """The processes of a cluster: those whose command line names its configuration, but for the clients."""
-    found = []
+    found, confs = [], (f"{folder}/ceph.conf", os.path.realpath(f"{folder}/ceph.conf"))
     for pid in filter(str.isdigit, os.listdir("/proc")):
         try:
             with open(f"/proc/{pid}/cmdline", "rb") as f:
                 line = f.read().replace(b"\0", b" ").decode(errors="replace")
         except OSError:
             continue
-        if f"{folder}/ceph.conf" in line and not line.startswith(("rados ", "python", "/usr/bin/python")):
+        if any(conf in line for conf in confs) and not line.startswith(("rados ", "python", "/usr/bin/python")):
             found.append(int(pid))
     return found
 
@@ -81,6 +85,11 @@ def cpu_seconds(folder):
         except OSError:
             pass
     return ticks / os.sysconf("SC_CLK_TCK")
+
+
+def resident_mib(pid):
+    with open(f"/proc/{pid}/statm") as f:
+        return int(f.read().split()[1]) * os.sysconf("SC_PAGE_SIZE") >> 20
 
 
 def start_spirula(folder, port=None, programs=BIN, rgw=None, osds=3):
@@ -190,6 +199,17 @@ def bench(folder, seconds, words, pool=POOL):
         iops = ops / figure("Total time run")
         ms = figure(r"Average Latency\(s\)") * 1e3
     return {"iops": iops, "ms": ms, "cpu": cpu / max(1, ops) * 1e6}
+
+
+def compare(rounds):
+    """Prints a table of the results of `bench`, given Spirula's and Ceph's rounds by workload. The first one is cold."""
+
+    def row(name, ours, stock):
+        medians = ([statistics.median(r[key] for r in side[1:]) for key in ("iops", "ms", "cpu")] for side in (ours, stock))
+        return [name, *tables.versus(*medians), " at ".join(f"{ours[0][key] / stock[0][key]:.2f}" for key in ("iops", "cpu"))]
+
+    head = ["workload", *tables.columns("ops/s", "latency ms", "CPU µs/op"), "cold"]
+    tables.show(head, (row(name, *sides) for name, sides in rounds.items()))
 
 
 def fio(folder, *words):

@@ -1,0 +1,30 @@
+"""Prints the results of the benchmarks as the Markdown tables that `all` puts into docs/benchmarks.md."""
+
+import statistics
+
+
+def medians(rounds):
+    """Returns the median of each figure, given a list of the figures for each round."""
+    return [statistics.median(figure) for figure in zip(*rounds)]
+
+
+def number(value):
+    """Returns a value with three significant digits, or with all that precede the point."""
+    return f"{value:,.{0 if value >= 100 else 1 if value >= 10 else 2}f}"
+
+
+def columns(*names):
+    """Returns the headings for the cells of `versus`."""
+    return [heading for name in names for heading in (name, "Ceph", "ratio")]
+
+
+def versus(ours, stock):
+    """Returns three cells for each figure of the two lists: Spirula's, Ceph's, and their ratio."""
+    return [cell for a, b in zip(ours, stock, strict=True) for cell in (a, b, a / b)]
+
+
+def show(head, rows):
+    print(f"\n| {' | '.join(head)} |\n|---{'|--:' * (len(head) - 1)}|")
+    for row in rows:
+        print(f"| {' | '.join(number(cell) if isinstance(cell, float) else str(cell) for cell in row)} |")
+    print(flush=True)
