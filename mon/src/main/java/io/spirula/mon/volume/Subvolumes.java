@@ -12,7 +12,7 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * The manager's access to the directories of subvolumes. The futures may complete on any thread, and fail with a
- * {@link Refusal}.
+ * {@code Refusal}.
  */
 public interface Subvolumes {
     /** Creates the access to a cluster's file systems. */

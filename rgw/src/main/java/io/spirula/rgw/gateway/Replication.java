@@ -21,7 +21,7 @@ public interface Replication {
         return null;
     }
 
-    /** Commits a change of users, buckets or settings, as {@link Table#commit} does. */
+    /** Commits a change of users, buckets or settings, as {@code Table.commit} does. */
     CompletableFuture<Boolean> commit(RowChange change);
 
     /** Fails unless all zones agree that a bucket is empty. */
