@@ -65,7 +65,7 @@ record AppliedWrites(PgContext pg, MessageOrder order, DamagedCopies copies) {
         damaged.forEach(entry -> pg.members().lostHere(entry.object(), entry.version(), transaction));
         EVersion lastComplete = pg.members().info().lastComplete();
         pg.store().submit(transaction, pg.inThisInterval(() -> {
-            reportDamaged(message, epoch, damaged, lastComplete);
+            damaged.forEach(entry -> reply(message, epoch, entry.version().version(), NOT_CAUGHT_UP, lastComplete));
             if (message.tid() == WriteQueue.NO_WRITE) {
                 reply(message, epoch, message.tid(), 0, lastComplete);
             }
@@ -73,17 +73,6 @@ record AppliedWrites(PgContext pg, MessageOrder order, DamagedCopies copies) {
     }
 
     private void reply(OsdRepOp message, int epoch, long tid, int result, EVersion lastComplete) {
-        reportDamaged(message, epoch, pg.members().takeUnreported(), lastComplete);
-        send(message, epoch, tid, result, lastComplete);
-    }
-
-    private void reportDamaged(OsdRepOp message, int epoch, Collection<PgLogEntry> entries, EVersion lastComplete) {
-        for (PgLogEntry entry : entries) {
-            send(message, epoch, entry.version().version(), NOT_CAUGHT_UP, lastComplete);
-        }
-    }
-
-    private void send(OsdRepOp message, int epoch, long tid, int result, EVersion lastComplete) {
         OsdRepOpReply reply = new OsdRepOpReply(
                 tid,
                 epoch,

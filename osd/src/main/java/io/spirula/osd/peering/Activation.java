@@ -14,6 +14,7 @@ import io.spirula.common.pg.PgShard;
 import io.spirula.common.types.EVersion;
 import io.spirula.common.types.ObjectId;
 import io.spirula.osd.pglog.MissingSet;
+import java.util.List;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -151,11 +152,31 @@ final class Activation {
 
     /** Tells the primary that this replica's activation is durable. */
     void tellPrimary() {
+        if (!core.map.redundancy().areCopies() && !core.missing.isEmpty()) {
+            // The primary cannot compute which writes this OSD was unable to undo, or to catch up with.
+            EVersion head = core.log.head();
+            PgLogRecord none = new PgLogRecord(head, head, List.of(), head, head, List.of());
+            core.sendLog(core.primary(), core.map.epoch(), core.info, none, PastIntervals.EMPTY);
+        }
         int started = Math.max(core.info.history().lastEpochStarted(), core.info.lastEpochStarted());
         PgHistory history = core.info.history().with(b -> b.started(started, core.interval()));
         PgInfo activated = PgInfos.withHistory(core.info, history);
         PgLeaseAck ack = promised == null ? null : new PgLeaseAck(promised.readableUntilUpperBound());
         core.out.send(core.primary(), core.infoMessage(core.primary(), core.told(activated), null, ack));
+    }
+
+    /** Handles the set of objects that a participant misses after its activation. */
+    void missingAt(PgShard participant, OsdPgLog message) {
+        PgInfo theirs = core.peerInfo.get(participant);
+        if (theirs != null && message.log().head().equals(core.log.head())) {
+            core.peerMissing.put(participant, MissingSet.of(message.missing()));
+            core.peerInfo.put(
+                    participant,
+                    theirs.toBuilder()
+                            .lastComplete(message.info().lastComplete())
+                            .build());
+            core.unfound.begin();
+        }
     }
 
     /** Handles a participant's completed activation. */

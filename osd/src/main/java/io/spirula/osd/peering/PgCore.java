@@ -321,8 +321,8 @@ final class PgCore {
             }
 
             @Override
-            public Predicate<ObjectId> rollBack(EVersion to) {
-                return log.rollbacks().rollBack(to, out.transaction())::contains;
+            public Predicate<PgLogEntry> rollBack(EVersion to) {
+                return log.rollbacks().rollBack(to, out.transaction());
             }
         });
     }

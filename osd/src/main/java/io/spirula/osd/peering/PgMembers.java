@@ -21,7 +21,6 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -33,7 +32,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class PgMembers {
     private final PgCore core;
-    private final Set<ObjectId> unreported = new TreeSet<>();
 
     PgMembers(PgCore core) {
         this.core = core;
@@ -374,25 +372,6 @@ public final class PgMembers {
         core.missing.add(object, version, EVersion.ZERO);
         core.followLog();
         core.persist(transaction);
-    }
-
-    /** Notes an object that became missing here during activation, of which the primary has to be told. */
-    public void addUnreported(ObjectId object) {
-        unreported.add(object);
-    }
-
-    /** Returns the newest log entries of the unreported objects that are still missing. Returns each only once. */
-    public List<PgLogEntry> takeUnreported() {
-        if (unreported.isEmpty()) {
-            return List.of();
-        }
-        List<PgLogEntry> entries = unreported.stream()
-                .filter(this::isMissing)
-                .map(core.log::latest)
-                .filter(Objects::nonNull)
-                .toList();
-        unreported.clear();
-        return entries;
     }
 
     /** Returns the version below which this OSD's shard of an object is stale, as far as the log tells. */

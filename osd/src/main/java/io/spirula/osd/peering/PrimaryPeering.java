@@ -210,6 +210,11 @@ record PrimaryPeering(PgCore core, Activation activation) {
                 compareWith(from, message);
                 yield awaited.isEmpty() ? agree(s.prior()) : new PeeringState.GetMissing(s.prior(), awaited);
             }
+            case PeeringState.Activating s
+            when core.participants.contains(from) -> {
+                activation.missingAt(from, message);
+                yield s;
+            }
             case PeeringState.Active s
             when core.unfound.isAsked(from) && !core.participants.contains(from) -> {
                 compareWith(from, message);

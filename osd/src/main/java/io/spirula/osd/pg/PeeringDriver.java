@@ -97,7 +97,6 @@ final class PeeringDriver {
         for (ObjectId object :
                 SkippedWrites.apply(pg, entries, infos, transaction).keySet()) {
             pg.members().lostHere(object, StoredVersions.needed(pg, object), transaction);
-            pg.members().addUnreported(object);
         }
         pg.members().persist(transaction);
     }

@@ -26,14 +26,17 @@ public record LogMerge(PgLog log, MissingSet missing, ObjectId lastBackfill, Obj
         /** The objects of a peer's log whose writes cannot be rolled back. */
         Objects OF_PEER = object -> {};
 
-        /** The objects of a peer's log whose writes can be rolled back. */
+        /**
+         * The objects of a peer's log whose writes can be rolled back. The peer reports exceptions when it is
+         * activated.
+         */
         Objects OF_PEER_WITH_ROLLBACK = new Objects() {
             @Override
             public void remove(ObjectId object) {}
 
             @Override
-            public Predicate<ObjectId> rollBack(EVersion to) {
-                return object -> true;
+            public Predicate<PgLogEntry> rollBack(EVersion to) {
+                return entry -> true;
             }
         };
 
@@ -42,9 +45,9 @@ public record LogMerge(PgLog log, MissingSet missing, ObjectId lastBackfill, Obj
         /** Changes an object's info as a {@linkplain PartialWrites write that skips this shard} does. */
         default void skipped(PgLogEntry entry) {}
 
-        /** Undoes all writes after {@code to} that can be undone. Returns which objects are as they were before. */
-        default Predicate<ObjectId> rollBack(EVersion to) {
-            return object -> false;
+        /** Undoes all writes after {@code to} that can be undone. Returns which entries were undone. */
+        default Predicate<PgLogEntry> rollBack(EVersion to) {
+            return entry -> false;
         }
     }
 
@@ -108,7 +111,7 @@ public record LogMerge(PgLog log, MissingSet missing, ObjectId lastBackfill, Obj
             rewind(bound); // the later entries apply to the objects as they were before the divergent writes
         }
         List<PgLogEntry> divergent = log.rewind(bound);
-        Predicate<ObjectId> rolledBack = objects.rollBack(bound);
+        Predicate<PgLogEntry> rolledBack = objects.rollBack(bound);
         for (PgLogEntry entry : theirs.entries()) {
             if (entry.version().compareTo(bound) > 0) {
                 log.append(entry);
@@ -133,14 +136,15 @@ public record LogMerge(PgLog log, MissingSet missing, ObjectId lastBackfill, Obj
         }
     }
 
-    private void undo(List<PgLogEntry> divergent, Predicate<ObjectId> rolledBack) {
+    private void undo(List<PgLogEntry> divergent, Predicate<PgLogEntry> rolledBack) {
         Map<ObjectId, List<PgLogEntry>> byObject = new TreeMap<>();
         for (PgLogEntry entry : divergent) {
             if (!entry.isError() && entry.object().compareTo(lastBackfill) <= 0) {
                 byObject.computeIfAbsent(entry.object(), o -> new ArrayList<>()).add(entry);
             }
         }
-        byObject.forEach((object, entries) -> undo(object, entries, rolledBack.test(object)));
+        byObject.forEach(
+                (object, entries) -> undo(object, entries, entries.stream().allMatch(rolledBack)));
     }
 
     private void undo(ObjectId object, List<PgLogEntry> divergent, boolean rolledBack) {

@@ -3,17 +3,15 @@ package io.spirula.osd.pglog;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Decoder;
 import io.spirula.common.encoding.Encoder;
+import io.spirula.common.pg.PgLogEntry;
 import io.spirula.common.types.EVersion;
 import io.spirula.common.types.ObjectId;
 import io.spirula.osd.store.ChangesCodec;
 import io.spirula.osd.store.ObjectChange;
 import io.spirula.osd.store.Transaction;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 
@@ -80,21 +78,26 @@ public final class Rollbacks {
                 new Encoder(64 + data.size()).bytes(out.toBytes()).bytes(data).toBytes());
     }
 
-    /** Undoes all writes after {@code to}, the newest first. Returns the objects that they had changed. */
-    public Set<ObjectId> rollBack(EVersion to, Transaction transaction) {
-        Set<ObjectId> restored = new HashSet<>(0);
-        SortedMap<EVersion, List<ObjectChange>> later = records.tailMap(to, false);
-        for (Map.Entry<EVersion, List<ObjectChange>> e :
-                new TreeMap<>(later).descendingMap().entrySet()) {
-            transaction.addAll(meta.collection(), e.getValue());
-            e.getValue().forEach(change -> restored.add(change.changed()));
-            meta.remove(key(e.getKey()));
-        }
-        later.clear();
+    /**
+     * Undoes all writes after {@code to}, the newest first. Returns which log entries were undone. A write that came
+     * with a recovered or backfilled object has no record, and is not undone.
+     */
+    public Predicate<PgLogEntry> rollBack(EVersion to, Transaction transaction) {
+        TreeMap<EVersion, List<ObjectChange>> undone = new TreeMap<>(records.tailMap(to, false));
+        undone.descendingMap().forEach((write, undo) -> {
+            transaction.addAll(meta.collection(), undo);
+            meta.remove(key(write));
+            records.remove(write);
+        });
         if (to.compareTo(settled) < 0) {
             settled(to);
         }
-        return restored;
+        return entry -> {
+            Map.Entry<EVersion, List<ObjectChange>> record = undone.ceilingEntry(entry.version());
+            return record != null
+                    && record.getValue().stream()
+                            .anyMatch(change -> change.changed().equals(entry.object()));
+        };
     }
 
     /** Forgets how to undo the writes up to {@code durable}, and removes the objects that were preserved for that. */

@@ -14,6 +14,7 @@ import io.spirula.common.types.EntityType;
 import io.spirula.common.types.ObjectId;
 import io.spirula.common.types.PgId;
 import io.spirula.common.types.ShardPgId;
+import io.spirula.osd.store.ObjectChange;
 import io.spirula.osd.store.Transaction;
 import io.spirula.osd.store.memory.MemoryStore;
 import java.time.Instant;
@@ -25,6 +26,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -96,6 +98,28 @@ class PgLogTest {
         log.trim(v(1, 6));
         assertThat(log.dupCount()).isEqualTo(4);
         assertThat(log.answerTo(request(2))).isNull();
+    }
+
+    @Test
+    void anObjectIsMissingUnlessAllItsDivergentWritesAreUndone() {
+        List<String> names = List.of("undone", "recovered", "backfilled");
+        for (int i = 0; i < 9; i++) {
+            write(1, i + 1, names.get(i % 3));
+        }
+        for (int version : List.of(4, 5, 7)) {
+            log.rollbacks().add(v(1, version), List.of(new ObjectChange.Touch(object(names.get((version - 1) % 3)))));
+        }
+        LogMerge.Objects objects = new LogMerge.Objects() {
+            @Override
+            public void remove(ObjectId object) {}
+
+            @Override
+            public Predicate<PgLogEntry> rollBack(EVersion to) {
+                return log.rollbacks().rollBack(to, new Transaction());
+            }
+        };
+        new LogMerge(log, missing, ObjectId.MAX, objects).rewind(v(1, 3));
+        assertThat(missing.byNeed()).isEqualTo(Map.of(v(1, 2), object("recovered"), v(1, 3), object("backfilled")));
     }
 
     private static PgLogEntry lost(String name, EVersion version, EVersion prior, EVersion to) {

@@ -145,6 +145,15 @@ class SimulatorTest {
         run(seed, WITHOUT_CALLS.with("--watchers", "3"));
     }
 
+    /**
+     * A member got a shard by backfill, with a write that it then had to undo. It removed the shard, and the primary
+     * reported the group as clean.
+     */
+    @Test
+    void aShardWhoseWriteCannotBeUndoneIsRecovered() {
+        run(2801041, Settings.DEFAULT);
+    }
+
     /** Repeats a failed run with the arguments that the simulator printed. */
     private static void replay(String words) {
         assertThat(Simulate.run(List.of((words + " --watchers 0 --hasty 0 --calls 0").split(" "))))
