@@ -16,7 +16,6 @@ import io.spirula.osd.store.ObjectStore;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -32,8 +31,7 @@ import org.jspecify.annotations.Nullable;
  * A placement group's log: its newest writes, oldest first, indexed by object and by request, and the results of
  * trimmed requests ("dups"). The {@link PgMeta}'s next transaction carries each change: an append writes one key, and a
  * trim moves the tail. The records of trimmed entries are kept as long as their requests are remembered, and are
- * removed in batches. A split stores the whole log anew, as a list of entries and a list of dups. Ceph: PGLog and its
- * IndexedLog.
+ * removed in batches. A split stores the whole log anew, as a list of entries and a list of dups. Ceph: PGLog.
  */
 public final class PgLog {
     /**
@@ -70,8 +68,7 @@ public final class PgLog {
     private final Supplier<Limits> limits;
     private final Rollbacks rollbacks;
     private final ArrayDeque<PgLogEntry> entries = new ArrayDeque<>();
-    private final Map<ObjectId, PgLogEntry> byObject = new HashMap<>();
-    private final Map<ReqId, PgLogEntry> byRequest = new HashMap<>();
+    private final LogIndex index = new LogIndex(entries);
     private final LinkedHashMap<ReqId, PgLogDup> dups = new LinkedHashMap<>();
     /** The number of the oldest dups, which are stored in the list of dups. */
     private int listedDups;
@@ -135,7 +132,7 @@ public final class PgLog {
 
     /** Returns the newest entry for an object, or null if there is none. */
     public @Nullable PgLogEntry latest(ObjectId object) {
-        return byObject.get(object);
+        return index.find(object);
     }
 
     /** Returns an object's version, or zero if the log has no entry for the object or it was deleted. */
@@ -149,7 +146,7 @@ public final class PgLog {
      * same reply.
      */
     public @Nullable Answer answerTo(ReqId request) {
-        PgLogEntry entry = byRequest.get(request);
+        PgLogEntry entry = index.find(request);
         if (entry != null) {
             return answer(entry, request);
         }
@@ -179,7 +176,7 @@ public final class PgLog {
         }
         entries.addLast(entry);
         head = entry.version();
-        index(entry);
+        index.appended(entry);
         meta.put(key(entry.version()), record.encoded());
     }
 
@@ -223,8 +220,7 @@ public final class PgLog {
         while (!entries.isEmpty() && entries.getFirst().version().compareTo(to) <= 0) {
             PgLogEntry entry = entries.removeFirst();
             tail = entry.version();
-            byObject.remove(entry.object(), entry);
-            if (forget(entry)) {
+            if (index.trimmed(entry)) {
                 dups.put(
                         entry.reqId(),
                         new PgLogDup(
@@ -234,9 +230,6 @@ public final class PgLog {
                                 entry.returnCode(),
                                 entry.opReturns()));
                 encodedDups = null;
-            }
-            for (PgLogEntry.ExtraReqId extra : entry.extraReqIds()) {
-                byRequest.remove(extra.reqId());
             }
         }
     }
@@ -387,7 +380,7 @@ public final class PgLog {
             meta.remove(key(entry.version()));
         }
         head = to;
-        reindex();
+        index.reset();
         return List.copyOf(taken);
     }
 
@@ -400,7 +393,7 @@ public final class PgLog {
         }
         tail = newTail;
         meta.put(TAIL_KEY, EVersion.CODEC.toBytes(tail));
-        reindex();
+        index.reset();
     }
 
     /** Replaces the contents with another log's. */
@@ -422,7 +415,7 @@ public final class PgLog {
 
     void mergeDups(List<PgLogDup> others) {
         for (PgLogDup dup : others) {
-            if (!byRequest.containsKey(dup.reqId()) && !dups.containsKey(dup.reqId())) {
+            if (!dups.containsKey(dup.reqId()) && index.find(dup.reqId()) == null) {
                 remember(dup);
             }
         }
@@ -455,46 +448,6 @@ public final class PgLog {
         }
     }
 
-    private void index(PgLogEntry entry) {
-        if (entry.isLost()) {
-            giveUp(entry);
-        }
-        if (!entry.isError()) {
-            byObject.put(entry.object(), entry);
-        }
-        if (!entry.reqId().equals(ReqId.NONE)) {
-            byRequest.put(entry.reqId(), entry);
-        }
-        for (PgLogEntry.ExtraReqId extra : entry.extraReqIds()) {
-            byRequest.put(extra.reqId(), entry);
-        }
-    }
-
-    /**
-     * Forgets the requests of an object's given-up versions. A client that repeats such a request, because it never got
-     * a reply, has it carried out. Ceph replies as if it had been done.
-     */
-    private void giveUp(PgLogEntry lost) {
-        for (PgLogEntry entry : entries) {
-            if (entry.object().equals(lost.object())
-                    && entry.version().compareTo(lost.revertingTo()) > 0
-                    && entry.version().compareTo(lost.version()) < 0) {
-                forget(entry);
-            }
-        }
-    }
-
-    /** Forgets the result of an entry's request. Returns whether this entry was the one remembered for it. */
-    private boolean forget(PgLogEntry entry) {
-        return byRequest.remove(entry.reqId(), entry);
-    }
-
-    private void reindex() {
-        byObject.clear();
-        byRequest.clear();
-        entries.forEach(this::index);
-    }
-
     /**
      * Moves the entries for matching objects to another group's log. That log also gets this one's head, tail and dups,
      * because trimmed requests may have been for any object. The caller stores both logs with {@link #storeAsLists}.
@@ -504,16 +457,10 @@ public final class PgLog {
         List<PgLogEntry> all = List.copyOf(entries);
         entries.clear();
         for (PgLogEntry entry : all) {
-            if (moves.test(entry.object())) {
-                child.entries.addLast(entry);
-                child.index(entry);
-                byObject.remove(entry.object());
-                forget(entry);
-                entry.extraReqIds().forEach(extra -> byRequest.remove(extra.reqId()));
-            } else {
-                entries.addLast(entry);
-            }
+            (moves.test(entry.object()) ? child.entries : entries).addLast(entry);
         }
+        index.reset();
+        child.index.reset();
         rollbacks.splitInto(child.rollbacks, moves);
         child.head = head;
         child.tail = tail;
@@ -578,7 +525,7 @@ public final class PgLog {
                 } else if (key.equals(ENTRY_LIST_KEY)) {
                     new Decoder(value).list(in -> in.get(PgLogEntry.CODEC)).forEach(entry -> {
                         entries.addLast(entry);
-                        index(entry);
+                        index.appended(entry);
                         listedUpTo = entry.version();
                     });
                 } else if (key.equals(DUP_LIST_KEY)) {
@@ -589,7 +536,7 @@ public final class PgLog {
                 } else if (!key.isEmpty() && key.get(0) >= '0' && key.get(0) <= '9') {
                     LogRecord record = LogRecord.decode(value);
                     entries.addLast(record.entry());
-                    index(record.entry());
+                    index.appended(record.entry());
                     if (record.entry().version().compareTo(head) > 0) {
                         head = record.entry().version();
                         newest = record.info();

@@ -1,0 +1,115 @@
+package io.spirula.osd.pglog;
+
+import io.spirula.common.pg.PgLogEntry;
+import io.spirula.common.pg.ReqId;
+import io.spirula.common.types.ObjectId;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds the entries of a {@link PgLog} by object and by request. Each of the two tables is built by its first look-up.
+ * So a replica, which only appends and trims, spends no time or memory on them. Ceph: IndexedLog.
+ */
+final class LogIndex {
+    private final Collection<PgLogEntry> entries;
+    private @Nullable Map<ObjectId, PgLogEntry> byObject;
+    private @Nullable Map<ReqId, PgLogEntry> byRequest;
+
+    /** @param entries the log's entries, oldest first. The log reports each change of them. */
+    LogIndex(Collection<PgLogEntry> entries) {
+        this.entries = entries;
+    }
+
+    /** Returns the newest entry that has changed an object, or null if there is none. */
+    @Nullable
+    PgLogEntry find(ObjectId object) {
+        if (byObject == null) {
+            byObject = HashMap.newHashMap(entries.size());
+            entries.forEach(this::addObject);
+        }
+        return byObject.get(object);
+    }
+
+    /** Returns the entry with a request's result, or null if there is none. */
+    @Nullable
+    PgLogEntry find(ReqId request) {
+        return requests().get(request);
+    }
+
+    private Map<ReqId, PgLogEntry> requests() {
+        if (byRequest == null) {
+            byRequest = HashMap.newHashMap(entries.size());
+            entries.forEach(this::addRequests);
+        }
+        return byRequest;
+    }
+
+    /** Notes the log's new last entry. */
+    void appended(PgLogEntry entry) {
+        addObject(entry);
+        addRequests(entry);
+        if (entry.isLost()) {
+            requests(); // Only this table tells a trim which requests were given up.
+        }
+    }
+
+    /** Notes that the log's first entry was removed. Returns whether it had the result of its request. */
+    boolean trimmed(PgLogEntry entry) {
+        if (byObject != null) {
+            byObject.remove(entry.object(), entry);
+        }
+        if (byRequest == null) {
+            return !entry.reqId().equals(ReqId.NONE);
+        }
+        for (PgLogEntry.ExtraReqId extra : entry.extraReqIds()) {
+            byRequest.remove(extra.reqId());
+        }
+        return byRequest.remove(entry.reqId(), entry);
+    }
+
+    /** Drops the tables. The log calls this after any other change of its entries. */
+    void reset() {
+        byObject = null;
+        byRequest = null;
+        if (entries.stream().anyMatch(PgLogEntry::isLost)) {
+            requests();
+        }
+    }
+
+    private void addObject(PgLogEntry entry) {
+        if (byObject != null && !entry.isError()) {
+            byObject.put(entry.object(), entry);
+        }
+    }
+
+    private void addRequests(PgLogEntry entry) {
+        if (byRequest == null) {
+            return;
+        }
+        if (entry.isLost()) {
+            giveUp(entry);
+        }
+        if (!entry.reqId().equals(ReqId.NONE)) {
+            byRequest.put(entry.reqId(), entry);
+        }
+        for (PgLogEntry.ExtraReqId extra : entry.extraReqIds()) {
+            byRequest.put(extra.reqId(), entry);
+        }
+    }
+
+    /**
+     * Forgets the requests of an object's given-up versions. A client that repeats such a request, because it never got
+     * a reply, has it carried out. Ceph replies as if it had been done.
+     */
+    private void giveUp(PgLogEntry lost) {
+        for (PgLogEntry entry : entries) {
+            if (entry.object().equals(lost.object())
+                    && entry.version().compareTo(lost.revertingTo()) > 0
+                    && entry.version().compareTo(lost.version()) < 0) {
+                requests().remove(entry.reqId(), entry);
+            }
+        }
+    }
+}
