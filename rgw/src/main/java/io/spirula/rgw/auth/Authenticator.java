@@ -16,6 +16,7 @@ import io.spirula.rgw.stream.Failures;
 import java.util.Base64;
 import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,6 +26,9 @@ import org.jspecify.annotations.Nullable;
  * signed.
  */
 public final class Authenticator {
+    private static final Pattern LENGTH = Pattern.compile("[0-9]{1,18}");
+    private static final Pattern SHA256 = Pattern.compile("[0-9a-fA-F]{64}");
+
     private static final String UNSIGNED = "UNSIGNED-PAYLOAD";
     private static final String UNSIGNED_TRAILER = "STREAMING-UNSIGNED-PAYLOAD-TRAILER";
     private static final String SIGNED_CHUNKS = "STREAMING-AWS4-HMAC-SHA256-PAYLOAD";
@@ -276,14 +280,14 @@ public final class Authenticator {
         if (text == null) {
             return -1;
         }
-        if (!text.matches("[0-9]{1,18}")) {
+        if (!LENGTH.matcher(text).matches()) {
             throw S3Error.INVALID_ARGUMENT.exception("The value of " + name + " is invalid.");
         }
         return Long.parseLong(text);
     }
 
     private static ByteSource verified(ByteSource body, String hexHash) {
-        if (!hexHash.matches("[0-9a-fA-F]{64}")) {
+        if (!SHA256.matcher(hexHash).matches()) {
             throw badHash();
         }
         String expected = hexHash.toLowerCase(Locale.ROOT);

@@ -28,6 +28,7 @@ record SignatureV4(
     static final String ALGORITHM = "AWS4-HMAC-SHA256";
     private static final long EXPIRES_MAX = Duration.ofDays(7).toSeconds();
 
+    private static final Pattern SECONDS = Pattern.compile("[0-9]{1,9}");
     private static final Pattern BLANKS = Pattern.compile("\\s+");
 
     /** Reads the signature in the Authorization header, and checks its time. */
@@ -69,7 +70,7 @@ record SignatureV4(
             throw S3Error.AUTHORIZATION_QUERY_PARAMETERS_ERROR.exception();
         }
         String expires = query.get("X-Amz-Expires", "");
-        long seconds = expires.matches("[0-9]{1,9}") ? Long.parseLong(expires) : 0;
+        long seconds = SECONDS.matcher(expires).matches() ? Long.parseLong(expires) : 0;
         if (seconds < 1 || seconds > EXPIRES_MAX) {
             throw S3Error.ACCESS_DENIED.exception("X-Amz-Expires must be a number of seconds from 1 to " + EXPIRES_MAX);
         }

@@ -31,6 +31,9 @@ final class UrlHeaders {
      * sign it when they do not know the body.
      */
     static Request added(Request request) {
+        if (!hasAny(request.query())) {
+            return request;
+        }
         Headers headers = signed(request);
         for (Query.Parameter p : request.query().all()) {
             String name = lower(p);
@@ -39,6 +42,20 @@ final class UrlHeaders {
             }
         }
         return request.withHeaders(headers);
+    }
+
+    private static boolean hasAny(Query query) {
+        for (Query.Parameter p : query.all()) {
+            String name = lower(p);
+            if (isHeader(name) && !SIGNATURE.contains(name)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private static boolean isHeader(String name) {
+        return name.startsWith("x-amz-") || name.equals("content-type") || name.equals("content-md5");
     }
 
     private static boolean isPlaceholder(String name, String value) {
@@ -54,8 +71,7 @@ final class UrlHeaders {
         request.headers().forEach(headers::add);
         for (Query.Parameter p : request.query().all()) {
             String name = lower(p);
-            boolean header = name.startsWith("x-amz-") || name.equals("content-type") || name.equals("content-md5");
-            if (header && !request.headers().has(name)) {
+            if (isHeader(name) && !request.headers().has(name)) {
                 headers.add(name, Headers.encode(p.value()));
             }
         }

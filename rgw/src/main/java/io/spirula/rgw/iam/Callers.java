@@ -8,11 +8,11 @@ import io.spirula.rgw.policy.Identity;
 import io.spirula.rgw.policy.PolicyCache;
 import io.spirula.rgw.policy.PolicyDocument;
 import io.spirula.rgw.policy.Requester;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Finds the senders of requests with their policies. */
@@ -58,11 +58,10 @@ public final class Callers {
         Records<Group> all = Records.groups(gateway);
         return owner(account, user)
                 .thenCompose(owner -> all.findAll(Group.of(user)).thenApply(groups -> {
-                    List<PolicyDocument> policies = Stream.concat(
-                                    Stream.of(Policies.of(user)),
-                                    groups.stream().map(Group::policies))
-                            .flatMap(some -> some.documents(cache, account == null ? user.tenant() : null))
-                            .toList();
+                    String tenant = account == null ? user.tenant() : null;
+                    List<PolicyDocument> policies =
+                            new ArrayList<>(Policies.of(user).documents(cache, tenant));
+                    groups.forEach(group -> policies.addAll(group.policies().documents(cache, tenant)));
                     Requester requester = new Requester(identity, policies, List.of());
                     return new Caller(requester, user.tenant(), user, owner, user.id(), temporary, new TreeMap<>());
                 }));
@@ -74,8 +73,7 @@ public final class Callers {
             String tenant = role.account() == null ? role.tenant() : null;
             Identity identity = new Identity.RoleSession(
                     role.tenant(), role.account(), role.path(), role.name(), assumed.session());
-            List<PolicyDocument> policies =
-                    role.policies().documents(cache, tenant).toList();
+            List<PolicyDocument> policies = role.policies().documents(cache, tenant);
             List<PolicyDocument> limits = assumed.policies().stream()
                     .map(text -> cache.ofPrincipal(text, tenant))
                     .toList();

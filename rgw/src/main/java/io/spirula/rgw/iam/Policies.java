@@ -5,6 +5,7 @@ import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.policy.PolicyCache;
 import io.spirula.rgw.policy.PolicyDocument;
 import java.util.Collections;
+import java.util.List;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -67,8 +68,11 @@ public record Policies(SortedMap<String, String> inline, SortedSet<String> attac
     }
 
     /** Returns the parsed documents. The tenant is null for entities of IAM accounts. */
-    Stream<PolicyDocument> documents(PolicyCache cache, @Nullable String tenant) {
-        return Stream.concat(inline.values().stream(), attached.stream().flatMap(ManagedPolicy::documents))
-                .map(text -> cache.ofPrincipal(text, tenant));
+    List<PolicyDocument> documents(PolicyCache cache, @Nullable String tenant) {
+        return none()
+                ? List.of()
+                : Stream.concat(inline.values().stream(), attached.stream().flatMap(ManagedPolicy::documents))
+                        .map(text -> cache.ofPrincipal(text, tenant))
+                        .toList();
     }
 }

@@ -12,6 +12,9 @@ public final class Query {
 
     private final List<Parameter> parameters = new ArrayList<>();
 
+    /** Has a bit for each length of a name, modulo 64. Most look-ups are for absent names, and end here. */
+    private long nameLengths;
+
     /** Parses the part of a URI after the question mark. */
     public Query(String raw) {
         this(raw, text -> UriText.decode(text, true));
@@ -25,12 +28,16 @@ public final class Query {
                 String name = equals < 0 ? part : part.substring(0, equals);
                 String value = equals < 0 ? "" : part.substring(equals + 1);
                 parameters.add(new Parameter(convert.apply(name), convert.apply(value)));
+                nameLengths |= 1L << parameters.getLast().name.length();
             }
         }
     }
 
     /** Returns the first value of a parameter, or null if the query does not have it. */
     public @Nullable String get(String name) {
+        if ((nameLengths & 1L << name.length()) == 0) {
+            return null;
+        }
         for (Parameter p : parameters) {
             if (p.name.equals(name)) {
                 return p.value;

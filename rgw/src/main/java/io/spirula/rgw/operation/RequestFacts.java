@@ -16,8 +16,20 @@ public final class RequestFacts {
     private RequestFacts() {}
 
     public static Environment of(Call call) {
-        Environment facts = new Environment()
-                .add("aws:SourceIp", call.request().peer())
+        Environment facts = Environment.lazy(common -> addCommon(common, call));
+        String method = call.request().method();
+        if (method.equals("PUT") || method.equals("POST") && !call.query().has("delete")) {
+            addUpload(facts, call);
+            addTags(facts, call);
+            addLocks(facts, call);
+        } else if (method.equals("DELETE")) {
+            addIfMatch(facts, call.headers());
+        }
+        return facts;
+    }
+
+    private static void addCommon(Environment facts, Call call) {
+        facts.add("aws:SourceIp", call.request().peer())
                 .add("aws:SecureTransport", Boolean.toString(call.request().secure()))
                 .add("aws:CurrentTime", call.gateway().clock().now().toString())
                 .add("aws:EpochTime", Long.toString(call.gateway().clock().now().getEpochSecond()));
@@ -37,19 +49,11 @@ public final class RequestFacts {
             }
         });
         addSignature(facts, call);
-        String method = call.request().method();
-        if (method.equals("PUT") || method.equals("POST") && !query.has("delete")) {
-            addUpload(facts, call);
-            addTags(facts, call);
-            addLocks(facts, call);
-        } else if (method.equals("DELETE")) {
-            addIfMatch(facts, headers);
-        }
+
         ObjectVersion version = call.version();
         if (version != null) {
             version.tags().forEach((name, value) -> facts.add("s3:ExistingObjectTag/" + name, value));
         }
-        return facts;
     }
 
     private static void addSignature(Environment facts, Call call) {

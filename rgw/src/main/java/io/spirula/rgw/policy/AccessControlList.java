@@ -40,10 +40,12 @@ public record AccessControlList(String owner, List<Grant> grants) {
     /** Returns whether this ACL permits something to a requester. Owners may always read and write the ACL. */
     public boolean allows(Identity identity, Permission permission) {
         boolean ofAcl = permission == Permission.READ_ACP || permission == Permission.WRITE_ACP;
-        return ofAcl && identity.owns(owner)
-                || grants.stream()
-                        .anyMatch(grant -> grant.permission().includes(permission)
-                                && grant.grantee().includes(identity));
+        for (Grant grant : grants) {
+            if (grant.permission().includes(permission) && grant.grantee().includes(identity)) {
+                return true;
+            }
+        }
+        return ofAcl && identity.owns(owner);
     }
 
     /** Returns whether this ACL grants anything to everyone or to everyone with an account. */

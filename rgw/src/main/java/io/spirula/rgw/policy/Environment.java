@@ -5,6 +5,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,17 +16,35 @@ import org.jspecify.annotations.Nullable;
 public final class Environment {
     private final Map<String, List<String>> values = new HashMap<>();
 
+    private @Nullable Consumer<Environment> deferred;
+
+    /** Returns facts that {@code collect} adds at their first use. Most requests meet no policy that needs any. */
+    public static Environment lazy(Consumer<Environment> collect) {
+        Environment facts = new Environment();
+        facts.deferred = collect;
+        return facts;
+    }
+
+    private Map<String, List<String>> all() {
+        Consumer<Environment> collect = deferred;
+        if (collect != null) {
+            deferred = null;
+            collect.accept(this);
+        }
+        return values;
+    }
+
     /** Adds a value of a key, unless the value is null. */
     public Environment add(String key, @Nullable String value) {
         if (value != null) {
-            values.computeIfAbsent(normal(key), k -> new ArrayList<>(1)).add(value);
+            all().computeIfAbsent(normal(key), k -> new ArrayList<>(1)).add(value);
         }
         return this;
     }
 
     /** Returns the values of a key. The list is empty if the request lacks the key. */
     public List<String> values(String key) {
-        return values.getOrDefault(normal(key), List.of());
+        return all().getOrDefault(normal(key), List.of());
     }
 
     private static String normal(String key) {

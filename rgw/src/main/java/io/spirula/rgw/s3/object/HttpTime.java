@@ -4,6 +4,7 @@ import io.spirula.rgw.message.S3Error;
 import java.text.ParsePosition;
 import java.time.DateTimeException;
 import java.time.Instant;
+import java.time.LocalDateTime;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeFormatterBuilder;
@@ -15,9 +16,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Times in headers. */
 public final class HttpTime {
-    private static final DateTimeFormatter FORMAT = DateTimeFormatter.ofPattern(
-                    "EEE, dd MMM yyyy HH:mm:ss 'GMT'", Locale.ROOT)
-            .withZone(ZoneOffset.UTC);
+    private static final String[] DAYS = "Mon Tue Wed Thu Fri Sat Sun".split(" ");
+    private static final String[] MONTHS = "Jan Feb Mar Apr May Jun Jul Aug Sep Oct Nov Dec".split(" ");
 
     private static final Pattern WEEKDAY = Pattern.compile("^[A-Za-z]+,? +");
 
@@ -37,7 +37,23 @@ public final class HttpTime {
 
     /** Returns a time in the form of HTTP's headers. */
     public static String format(Instant time) {
-        return FORMAT.format(time);
+        // Each response has one or two of these, and DateTimeFormatter is slow.
+        LocalDateTime utc = LocalDateTime.ofEpochSecond(time.getEpochSecond(), 0, ZoneOffset.UTC);
+        StringBuilder out = new StringBuilder(29)
+                .append(DAYS[utc.getDayOfWeek().getValue() - 1])
+                .append(", ");
+        padded(out, utc.getDayOfMonth())
+                .append(' ')
+                .append(MONTHS[utc.getMonthValue() - 1])
+                .append(' ');
+        out.append(utc.getYear()).append(' ');
+        padded(out, utc.getHour()).append(':');
+        padded(out, utc.getMinute()).append(':');
+        return padded(out, utc.getSecond()).append(" GMT").toString();
+    }
+
+    private static StringBuilder padded(StringBuilder out, int number) {
+        return out.append(number < 10 ? "0" : "").append(number);
     }
 
     /** Parses a time in a form of HTTP's headers or in ISO 8601. Fails with InvalidArgument. */
