@@ -32,6 +32,10 @@ final class RocksCommitter {
     private static final int WEIGHT_BYTES = 128 << 10;
 
     private static final int AWAKE = Integer.MAX_VALUE;
+
+    /** The weight of a group that takes no more transactions, and so has nothing to wait for. */
+    private static final int FULL = AWAKE - 1;
+
     private static final int FIRST_BUFFER_BYTES = 128 << 10;
 
     /**
@@ -133,6 +137,9 @@ final class RocksCommitter {
             group.record.addAll(batch);
             group.completions.add(committed);
             group.weight += 1 + (int) ((batch.size() + (data == null ? 0 : data.bytes)) / WEIGHT_BYTES);
+            if (group.record.size() >= RECORD_BYTES) {
+                group.weight = FULL;
+            }
             if (data != null) {
                 group.data.add(data);
             }
