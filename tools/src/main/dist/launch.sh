@@ -70,7 +70,7 @@ case $kind in
     if [ "$cache" = ceph-osd ]; then
       # G1 would grow the heap to eight times its live objects. This one has room for full logs and caches, and grows only
       # if it is nearly full or the collector takes a sixth of the time. What survives one collection is mostly log entries.
-      options="$options -Xms320m -XX:GCTimeRatio=1 -XX:MinHeapFreeRatio=10 -XX:MaxTenuringThreshold=0"
+      options="$options -Xms288m -XX:GCTimeRatio=1 -XX:MinHeapFreeRatio=10 -XX:MaxTenuringThreshold=0"
       options="$options -XX:+UnlockExperimentalVMOptions -XX:G1MaxNewSizePercent=30"
       options="$options -XX:G1ExpandByPercentOfAvailable=4" # By default, a few slow collections add 100 MB at once.
       export MALLOC_ARENA_MAX="${MALLOC_ARENA_MAX:-2}" # Each arena keeps memory that RocksDB has freed.
