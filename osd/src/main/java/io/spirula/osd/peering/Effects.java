@@ -3,10 +3,14 @@ package io.spirula.osd.peering;
 import io.spirula.common.message.Message;
 import io.spirula.common.pg.PgLogEntry;
 import io.spirula.common.pg.PgShard;
+import io.spirula.common.types.EVersion;
+import io.spirula.common.types.ObjectId;
 import io.spirula.osd.store.Transaction;
 import java.util.ArrayList;
 import java.util.EnumSet;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 
 /**
@@ -21,6 +25,7 @@ import java.util.Set;
 public record Effects(
         Transaction transaction,
         List<PgLogEntry> skipped,
+        Map<ObjectId, EVersion> diverged,
         List<Send> now,
         List<PeeringEvent> whenDurable,
         List<MonitorRequest> monitor,
@@ -91,6 +96,7 @@ public record Effects(
         this(
                 new Transaction(),
                 new ArrayList<>(),
+                new HashMap<>(0),
                 new ArrayList<>(),
                 new ArrayList<>(),
                 new ArrayList<>(),

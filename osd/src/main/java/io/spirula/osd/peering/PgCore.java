@@ -321,6 +321,11 @@ final class PgCore {
             }
 
             @Override
+            public void diverged(ObjectId object, EVersion prior) {
+                out.diverged().put(object, prior);
+            }
+
+            @Override
             public Predicate<PgLogEntry> rollBack(EVersion to) {
                 return log.rollbacks().rollBack(to, out.transaction());
             }

@@ -199,7 +199,7 @@ record PrimaryPeering(PgCore core, Activation activation) {
                 new Effects.MonitorRequest.PgTemp(choice.want().equals(core.map.up()) ? List.of() : choice.want()));
     }
 
-    /** Handles a log that was requested. */
+    /** Handles a log that was requested, or a member's report of what it misses after its activation. */
     PeeringState logReceived(PeeringState state, PgShard from, OsdPgLog message) {
         return switch (state) {
             case PeeringState.GetLog s when from.equals(s.authority()) -> authorityAnswered(s.prior(), from, message);

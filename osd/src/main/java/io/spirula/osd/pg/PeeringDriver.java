@@ -3,6 +3,7 @@ package io.spirula.osd.pg;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.pg.PgLogEntry;
+import io.spirula.common.types.EVersion;
 import io.spirula.common.types.ObjectId;
 import io.spirula.osd.backend.SkippedWrites;
 import io.spirula.osd.peering.Effects;
@@ -71,7 +72,8 @@ final class PeeringDriver {
         if (effects.notices().contains(Effects.Notice.INTERVAL_CHANGED)) {
             pg.intervalChanged();
         }
-        Transaction transaction = applicable(effects.transaction()).follow(pg.collection());
+        Transaction transaction =
+                applicable(effects.transaction(), effects.diverged()).follow(pg.collection());
         if (!effects.skipped().isEmpty()) {
             applySkipped(effects.skipped(), transaction);
         }
@@ -116,9 +118,9 @@ final class PeeringDriver {
 
     /**
      * Returns the transaction, or another one if writes cannot be undone because an object's record is damaged. Such
-     * objects are removed, and are missing here.
+     * objects are removed, and are missing here unless these writes have created them.
      */
-    private Transaction applicable(Transaction transaction) {
+    private Transaction applicable(Transaction transaction, Map<ObjectId, EVersion> diverged) {
         if (pg.members().areCopies()) {
             return transaction;
         }
@@ -143,12 +145,16 @@ final class PeeringDriver {
             }
         }
         for (ObjectId object : lost) {
-            PgLogEntry latest = pg.log().latest(object);
-            if (!object.name().isEmpty() && (latest == null || !latest.isDelete())) {
-                pg.members().lostHere(object, StoredVersions.needed(pg, object), other);
+            // The store cannot tell the version, because it still has the divergent writes.
+            EVersion need = pg.log().latest(object) == null
+                    ? diverged.getOrDefault(object, EVersion.ZERO)
+                    : pg.log().versionOf(object);
+            if (!need.equals(EVersion.ZERO)
+                    && object.compareTo(pg.members().info().lastBackfill()) <= 0) {
+                pg.members().lostHere(object, need, other);
             }
         }
-        return applicable(other);
+        return applicable(other, diverged);
     }
 
     /** Starts the primary's lease when the former primary's lease has expired, and renews it in time. */

@@ -27,7 +27,7 @@ public record LogMerge(PgLog log, MissingSet missing, ObjectId lastBackfill, Obj
         Objects OF_PEER = object -> {};
 
         /**
-         * The objects of a peer's log whose writes can be rolled back. The peer reports exceptions when it is
+         * The objects of a peer's log whose writes can be rolled back. A member reports exceptions when it is
          * activated.
          */
         Objects OF_PEER_WITH_ROLLBACK = new Objects() {
@@ -44,6 +44,9 @@ public record LogMerge(PgLog log, MissingSet missing, ObjectId lastBackfill, Obj
 
         /** Changes an object's info as a {@linkplain PartialWrites write that skips this shard} does. */
         default void skipped(PgLogEntry entry) {}
+
+        /** Notes the version of an object before its divergent writes; zero if they have created it. */
+        default void diverged(ObjectId object, EVersion prior) {}
 
         /** Undoes all writes after {@code to} that can be undone. Returns which entries were undone. */
         default Predicate<PgLogEntry> rollBack(EVersion to) {
@@ -149,6 +152,7 @@ public record LogMerge(PgLog log, MissingSet missing, ObjectId lastBackfill, Obj
 
     private void undo(ObjectId object, List<PgLogEntry> divergent, boolean rolledBack) {
         EVersion prior = divergent.getFirst().priorVersion();
+        objects.diverged(object, prior);
         PgLogEntry newer = log.latest(object);
         PgMissing.Item item = missing.find(object);
         if (newer != null && newer.version().compareTo(divergent.getFirst().version()) >= 0) {

@@ -94,7 +94,11 @@ public final class Rollbacks {
         }
         return entry -> {
             Map.Entry<EVersion, List<ObjectChange>> record = undone.ceilingEntry(entry.version());
+            // A record stands for one entry of an object. The entry before it needs a record of its own.
+            boolean isShared = entry.priorVersion().compareTo(to) > 0
+                    && undone.subMap(entry.priorVersion(), entry.version()).isEmpty();
             return record != null
+                    && !isShared
                     && record.getValue().stream()
                             .anyMatch(change -> change.changed().equals(entry.object()));
         };

@@ -106,7 +106,7 @@ class PgLogTest {
         for (int i = 0; i < 9; i++) {
             write(1, i + 1, names.get(i % 3));
         }
-        for (int version : List.of(4, 5, 7)) {
+        for (int version : List.of(4, 5, 7, 9)) {
             log.rollbacks().add(v(1, version), List.of(new ObjectChange.Touch(object(names.get((version - 1) % 3)))));
         }
         LogMerge.Objects objects = new LogMerge.Objects() {
@@ -120,6 +120,26 @@ class PgLogTest {
         };
         new LogMerge(log, missing, ObjectId.MAX, objects).rewind(v(1, 3));
         assertThat(missing.byNeed()).isEqualTo(Map.of(v(1, 2), object("recovered"), v(1, 3), object("backfilled")));
+    }
+
+    @Test
+    void aLogThatIsNeverSearchedKeepsTheSameResults() {
+        limits = ROOMY;
+        PgLog replica = new PgLog(new PgMeta(PG), () -> limits);
+        for (int i = 1; i <= 30; i++) {
+            PgLogEntry entry =
+                    i == 20 ? lost("o1", v(1, i), v(1, 19), v(1, 13)) : entry("o" + i % 3, v(1, i), EVersion.ZERO);
+            assertThat(log.answerTo(request(i))).isNull();
+            for (PgLog one : List.of(log, replica)) {
+                one.append(entry);
+                one.trim(one.trimTarget(one.head()));
+            }
+        }
+        assertThat(replica.copyAfter(EVersion.ZERO)).isEqualTo(log.copyAfter(EVersion.ZERO));
+        for (int i = 1; i <= 30; i++) {
+            assertThat(replica.answerTo(request(i)) == null).isEqualTo(i == 16 || i == 19 || i == 20);
+        }
+        assertThat(replica.versionOf(object("o1"))).isEqualTo(v(1, 28));
     }
 
     private static PgLogEntry lost(String name, EVersion version, EVersion prior, EVersion to) {
