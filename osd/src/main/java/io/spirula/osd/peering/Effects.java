@@ -20,6 +20,7 @@ import java.util.Set;
  * @param transaction the changes to submit; submitted even if empty when something waits for it
  * @param skipped the merged log entries of writes that skip this shard, oldest first. The caller adds their changes of
  *     the objects' infos to the transaction.
+ * @param diverged the objects whose writes the transaction undoes, each with its version before them
  * @param monitor the requests to the monitors, which the caller repeats until the map shows them
  */
 public record Effects(
