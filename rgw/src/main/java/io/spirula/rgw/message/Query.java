@@ -12,7 +12,7 @@ public final class Query {
 
     private final List<Parameter> parameters = new ArrayList<>();
 
-    /** Has a bit for each length of a name, modulo 64. Most look-ups are for absent names, and end here. */
+    /** The lengths of the names as bits, modulo 64. Most look-ups are for absent names, and end here. */
     private long nameLengths;
 
     /** Parses the part of a URI after the question mark. */
