@@ -48,6 +48,8 @@
     <toolchain.jdk.mode>Never</toolchain.jdk.mode>
     <netty.version>4.2.18.Final</netty.version>
     <rocksdb.version>11.8.1</rocksdb.version>
+    <zstd.version>1.5.7-28</zstd.version>
+    <lz4.version>1.14.1</lz4.version>
     <jackson.version>2.22.0</jackson.version>
     <hash4j.version>0.31.0</hash4j.version>
     <picocli.version>4.7.7</picocli.version>
@@ -78,6 +80,8 @@
       <dependency><groupId>com.fasterxml.jackson</groupId><artifactId>jackson-bom</artifactId><version>${jackson.version}</version><type>pom</type><scope>import</scope></dependency>
       <dependency><groupId>org.junit</groupId><artifactId>junit-bom</artifactId><version>${junit.version}</version><type>pom</type><scope>import</scope></dependency>
       <dependency><groupId>org.rocksdb</groupId><artifactId>rocksdbjni</artifactId><version>${rocksdb.version}</version></dependency>
+      <dependency><groupId>com.github.luben</groupId><artifactId>zstd-jni</artifactId><version>${zstd.version}</version></dependency>
+      <dependency><groupId>at.yawk.lz4</groupId><artifactId>lz4-java</artifactId><version>${lz4.version}</version></dependency>
       <dependency><groupId>com.dynatrace.hash4j</groupId><artifactId>hash4j</artifactId><version>${hash4j.version}</version></dependency>
       <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId><version>${picocli.version}</version></dependency>
       <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId><version>${slf4j.version}</version></dependency>

@@ -21,7 +21,6 @@ import io.spirula.osd.hook.ObjectHooks;
 import io.spirula.osd.location.LocationHook;
 import io.spirula.osd.pg.PlacementGroups;
 import io.spirula.osd.pg.ScrubScheduler;
-import io.spirula.osd.queue.StoreFolding;
 import io.spirula.osd.store.ObjectStore;
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -140,7 +139,6 @@ public final class OsdDaemon {
         boot.start();
         heartbeats.start();
         tick();
-        new StoreFolding(host.store, host.queue(), core.reactor, core.whoami).start();
         beacons.start();
         core.tuning.whenChanged(now -> beacons.start());
     }

@@ -6,8 +6,10 @@ import io.spirula.common.metrics.PerfCounters;
 import io.spirula.common.types.IntervalSet;
 import io.spirula.common.types.ObjectId;
 import io.spirula.osd.store.CollectionId;
+import io.spirula.osd.store.Compression;
 import io.spirula.osd.store.ObjectChange;
 import io.spirula.osd.store.ObjectStore;
+import io.spirula.osd.store.PoolUsage;
 import io.spirula.osd.store.StoreException;
 import io.spirula.osd.store.Transaction;
 import java.time.Duration;
@@ -15,6 +17,7 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.function.BiPredicate;
 import java.util.function.Consumer;
+import java.util.function.LongFunction;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -254,8 +257,13 @@ public final class MeteredStore implements ObjectStore {
     }
 
     @Override
-    public boolean fold(Runnable done) {
-        return store.fold(done);
+    public SortedMap<Long, PoolUsage> poolUsage() {
+        return store.poolUsage();
+    }
+
+    @Override
+    public void compress(LongFunction<Compression> ofPool) {
+        store.compress(ofPool);
     }
 
     @Override

@@ -32,6 +32,7 @@ public final class ChangesCodec {
     private static final int OMAP_CLEAR = 14;
     private static final int OMAP_SET_HEADER = 15;
     private static final int XOR = 16;
+    private static final int SET_ALLOC_HINT = 17;
     private static final int SAME_OBJECT = 0x80;
 
     private ChangesCodec() {}
@@ -67,6 +68,7 @@ public final class ChangesCodec {
         void write(ObjectChange op) {
             switch (op) {
                 case ObjectChange.Touch o -> head(TOUCH, o);
+                case ObjectChange.SetAllocHint o -> head(SET_ALLOC_HINT, o).u32(o.flags());
                 case ObjectChange.Write o -> {
                     head(WRITE, o).u64(o.offset()).u32(o.data().size());
                     data.add(o.data());
@@ -122,6 +124,7 @@ public final class ChangesCodec {
             ObjectId object = last;
             return switch (code & ~SAME_OBJECT) {
                 case TOUCH -> new ObjectChange.Touch(object);
+                case SET_ALLOC_HINT -> new ObjectChange.SetAllocHint(object, in.i32());
                 case WRITE -> new ObjectChange.Write(object, in.u64(), nextData());
                 case XOR -> new ObjectChange.Xor(object, in.u64(), nextData());
                 case ZERO -> new ObjectChange.Zero(object, in.u64(), in.u64());

@@ -23,6 +23,14 @@ public sealed interface ObjectChange {
     /** Creates the object if it does not exist. */
     record Touch(ObjectId object) implements ObjectChange {}
 
+    /**
+     * Creates the object if it does not exist, and tells whether later data is worth {@linkplain Compression
+     * compressing}.
+     *
+     * @param flags Ceph's CEPH_OSD_ALLOC_HINT_FLAG_*
+     */
+    record SetAllocHint(ObjectId object, int flags) implements ObjectChange {}
+
     record Write(ObjectId object, long offset, Bytes data) implements ObjectChange {}
 
     /**

@@ -13,6 +13,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BiPredicate;
 import java.util.function.Consumer;
+import java.util.function.LongFunction;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -219,7 +220,20 @@ public interface ObjectStore extends AutoCloseable {
      */
     default void share(CollectionId collection, ObjectId one, ObjectId other, IntervalSet equal) {}
 
+    /**
+     * Returns the use of the disk, with all transactions that were submitted. The call is cheap enough for each write.
+     */
     Usage usage();
+
+    /** Returns the space of each pool that has data or omaps here, by the pool's id. */
+    SortedMap<Long, PoolUsage> poolUsage();
+
+    /**
+     * Sets the compression of data that is written from now on. Stores without a disk ignore it.
+     *
+     * @param ofPool returns the compression for a pool's id. The store calls it for each write
+     */
+    default void compress(LongFunction<Compression> ofPool) {}
 
     /**
      * Returns the time since the oldest operation of the disk in progress began, or zero if there is none. It grows
@@ -256,14 +270,6 @@ public interface ObjectStore extends AutoCloseable {
      */
     boolean reclaim(int most, Runnable done);
 
-    /**
-     * Rewrites the data of one object that many small writes have split into small blocks, so that reads need fewer
-     * disk operations. Chooses an object that has not changed since an earlier call returned false. {@code done} runs
-     * when the rewrite has ended. Returns false, without any effect, if there is no such object, or while an earlier
-     * rewrite runs.
-     */
-    boolean fold(Runnable done);
-
     /** Makes all submitted transactions durable and releases the store. Completions that have not run yet never run. */
     @Override
     void close();
@@ -284,7 +290,7 @@ public interface ObjectStore extends AutoCloseable {
      * The disk space of this store in bytes. It does not include the space that other stores use on the same disk.
      *
      * @param totalBytes the store's capacity, including the used space
-     * @param availableBytes the free part of the capacity
+     * @param availableBytes the free part of the capacity, without the reserve for deletions and compactions
      */
     record Usage(long totalBytes, long availableBytes, long dataBytes, long omapBytes, long metadataBytes) {}
 

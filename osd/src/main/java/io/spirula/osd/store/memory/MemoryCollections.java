@@ -133,6 +133,7 @@ public final class MemoryCollections {
             case ObjectChange.OmapRemoveRange o ->
                 existing(objects, o).ifPresent(it -> it.removePairs(o.first(), o.last()));
             case ObjectChange.OmapClear o -> existing(objects, o).ifPresent(MemoryObject::clearOmap);
+            case ObjectChange.SetAllocHint o -> make(objects, o);
             case ObjectChange.OmapSetHeader o -> make(objects, o).omapHeader = o.header();
         }
     }

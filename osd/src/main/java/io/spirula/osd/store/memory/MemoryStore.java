@@ -11,6 +11,7 @@ import io.spirula.osd.store.CollectionId;
 import io.spirula.osd.store.NotInMemory;
 import io.spirula.osd.store.ObjectChange;
 import io.spirula.osd.store.ObjectStore;
+import io.spirula.osd.store.PoolUsage;
 import io.spirula.osd.store.StoreException;
 import io.spirula.osd.store.Transaction;
 import java.time.Duration;
@@ -519,16 +520,24 @@ public final class MemoryStore implements ObjectStore {
 
     @Override
     public Usage usage() {
-        long data = 0;
-        long omap = 0;
+        PoolUsage all = poolUsage().values().stream().reduce(PoolUsage.NONE, PoolUsage::plus);
+        long total = disk.totalBytes;
+        return new Usage(total, Math.max(0, total - all.allocated() - all.omap()), all.allocated(), all.omap(), 0);
+    }
+
+    @Override
+    public SortedMap<Long, PoolUsage> poolUsage() {
+        SortedMap<Long, PoolUsage> pools = new TreeMap<>();
         for (CollectionId id : live.ids()) {
+            long data = 0;
+            long omap = 0;
             for (MemoryObject object : live.objects(id).values()) {
                 data += object.data.stored();
                 omap += object.omap.size() * 64L;
             }
+            pools.merge(id.pg() == null ? -1 : id.pg().pg().pool(), PoolUsage.of(data, data, omap), PoolUsage::plus);
         }
-        long total = disk.totalBytes;
-        return new Usage(total, Math.max(0, total - data - omap), data, omap, 0);
+        return pools;
     }
 
     @Override
@@ -554,12 +563,6 @@ public final class MemoryStore implements ObjectStore {
     /** Does nothing, because removed objects take no space. */
     @Override
     public boolean reclaim(int most, Runnable done) {
-        return false;
-    }
-
-    /** Does nothing, because reads of small blocks in memory are fast. */
-    @Override
-    public boolean fold(Runnable done) {
         return false;
     }
 

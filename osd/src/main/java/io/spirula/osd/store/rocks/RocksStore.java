@@ -272,6 +272,10 @@ public final class RocksStore implements ObjectStore {
     }
 
     @Override
+    public SortedMap<Long, io.spirula.osd.store.PoolUsage> poolUsage() {
+        return new TreeMap<>();
+    }
+
     public boolean fold(Runnable done) {
         return !closed && !failed && folding.begin(done);
     }

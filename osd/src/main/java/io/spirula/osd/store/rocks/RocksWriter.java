@@ -283,7 +283,7 @@ final class RocksWriter {
             return;
         }
         switch (change) {
-            case ObjectChange.Touch _ -> make(ref);
+            case ObjectChange.Touch _, ObjectChange.SetAllocHint _ -> make(ref);
             case ObjectChange.Write o -> write(make(ref), o.offset(), o.data());
             case ObjectChange.Xor o ->
                 throw new IllegalArgumentException("the old data of " + o.object() + " is needed");

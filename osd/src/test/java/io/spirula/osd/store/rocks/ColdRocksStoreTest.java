@@ -196,8 +196,8 @@ class ColdRocksStoreTest extends ObjectStoreContract {
         }
 
         @Override
-        public boolean fold(Runnable done) {
-            return store.fold(done);
+        public SortedMap<Long, io.spirula.osd.store.PoolUsage> poolUsage() {
+            return store.poolUsage();
         }
 
         @Override

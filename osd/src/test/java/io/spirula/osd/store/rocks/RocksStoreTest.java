@@ -158,15 +158,6 @@ class RocksStoreTest extends ObjectStoreContract {
         }
         restart(); // The size of the memtables depends on when the commit thread fills them.
         long before = store.usage().dataBytes();
-        assertThat(store.fold(() -> {})).as("the object may be in use").isFalse();
-        boolean[] done = {true};
-        while (done[0]) {
-            done[0] = false;
-            if (!store.fold(() -> done[0] = true)) {
-                break;
-            }
-            reactor.runUntil(() -> done[0]);
-        }
         settle();
         assertThat(store.usage().dataBytes()).isLessThanOrEqualTo(before + (1 << 20));
         for (int snapshot = 2; snapshot <= 40; snapshot++) {

@@ -1,0 +1,44 @@
+package io.spirula.osd.store;
+
+/**
+ * The way in which a store compresses the data of a pool. Source of the semantics: Ceph's documentation of BlueStore's
+ * inline compression.
+ *
+ * @param requiredRatio the largest share of its size that compressed data may take on the disk, between 0 and 1. Data
+ *     that takes more is stored as it is. Ceph: compression_required_ratio
+ */
+public record Compression(Mode mode, Algorithm algorithm, double requiredRatio) {
+    public static final Compression NONE = new Compression(Mode.NONE, Algorithm.LZ4, 0.875);
+
+    /** The allocation hint for data that compresses well. Ceph: CEPH_OSD_ALLOC_HINT_FLAG_COMPRESSIBLE. */
+    public static final int COMPRESSIBLE = 256;
+
+    /** The allocation hint for data that does not compress. Ceph: CEPH_OSD_ALLOC_HINT_FLAG_INCOMPRESSIBLE. */
+    public static final int INCOMPRESSIBLE = 512;
+
+    /** The objects that are compressed. Ceph: compression_mode. */
+    public enum Mode {
+        NONE,
+        /** Objects with the hint {@link #COMPRESSIBLE}. */
+        PASSIVE,
+        /** Objects without the hint {@link #INCOMPRESSIBLE}. */
+        AGGRESSIVE,
+        FORCE
+    }
+
+    /** Stores record an algorithm by its ordinal. Ceph: compression_algorithm. */
+    public enum Algorithm {
+        LZ4,
+        ZSTD
+    }
+
+    /** Returns whether an object with these {@linkplain ObjectChange.SetAllocHint flags} is compressed. */
+    public boolean appliesTo(int allocHintFlags) {
+        return switch (mode) {
+            case NONE -> false;
+            case PASSIVE -> (allocHintFlags & COMPRESSIBLE) != 0;
+            case AGGRESSIVE -> (allocHintFlags & INCOMPRESSIBLE) == 0;
+            case FORCE -> true;
+        };
+    }
+}
