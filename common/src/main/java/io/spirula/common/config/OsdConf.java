@@ -15,11 +15,21 @@ import java.time.Duration;
 public final class OsdConf {
     static final SettingGroup ALL = new SettingGroup("OSDs", LIVE);
 
+    public static final Setting<String> BLUESTORE_BLOCK_DB_PATH = ALL.text("bluestore_block_db_path", "")
+            .level("dev")
+            .flags("create")
+            .effect(LOCAL)
+            .about("directory for the journal and the database of a new store");
+    public static final Setting<String> BLUESTORE_BLOCK_PATH = ALL.text("bluestore_block_path", "")
+            .level("dev")
+            .flags("create")
+            .effect(LOCAL)
+            .about("block device, or file of a fixed size, for the data of a new store");
     public static final Setting<Long> BLUESTORE_BLOCK_SIZE = ALL.integer("bluestore_block_size", SIZE, 0)
             .level("dev")
             .flags("create")
             .effect(LOCAL)
-            .about("limit for the size of the store's block file; 0 for none");
+            .about("limit for the size of a store in files; 0 for none");
     public static final Setting<String> CRUSH_LOCATION =
             ALL.text("crush_location", "").about("location of this daemon in the CRUSH hierarchy");
     public static final Setting<String> CRUSH_LOCATION_HOOK = ALL.text("crush_location_hook", "")

@@ -21,8 +21,11 @@ import org.jspecify.annotations.Nullable;
 public final class Bytes implements Comparable<Bytes> {
     public static final Bytes EMPTY = new Bytes(new byte[0], 0, 0);
 
-    /** The size of the pieces whose checksums are remembered. */
-    public static final int SUMMED = 16384;
+    /** The size of the pieces whose checksums are remembered. An OSD's store has a checksum for each such piece. */
+    public static final int SUMMED = 4096;
+
+    /** The size up to which a checksum costs less to compute again than to remember. */
+    private static final int SHORT = 16384;
 
     private static final VarHandle LONGS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.nativeOrder());
 
@@ -212,9 +215,7 @@ public final class Bytes implements Comparable<Bytes> {
 
     /** Returns Ceph's CRC32C with a seed, see {@link Crc32c}. Repeated calls do not read the bytes again. */
     public int crc32c(int seed) {
-        return size <= SUMMED && sums == null
-                ? Crc32c.of(seed, array(), offset, size)
-                : Crc32c.join(seed, sums(), size);
+        return size <= SHORT && sums == null ? Crc32c.of(seed, array(), offset, size) : Crc32c.join(seed, sums(), size);
     }
 
     /**

@@ -84,6 +84,14 @@ public final class LentBuffer extends IndirectBytes {
                         .slice();
     }
 
+    /** Returns whether two sequences are the same bytes in memory, and not only equal ones. Copies neither. */
+    public static boolean areSame(Bytes one, Bytes other) {
+        return one.size() == other.size()
+                && one.backingOffset() == other.backingOffset()
+                && one.indirect() == other.indirect()
+                && (one.indirect() != null || one.backingArray() == other.backingArray());
+    }
+
     /** Returns one {@link #view} of all parts, or null unless they follow each other in one lent buffer. */
     public static @Nullable ByteBuffer adjacent(List<Bytes> parts) {
         if (!(parts.get(0).indirect() instanceof LentBuffer lent)) {

@@ -4,6 +4,7 @@ import io.spirula.common.encoding.Crc32c;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import org.jspecify.annotations.Nullable;
@@ -40,6 +41,15 @@ public final class SyncMark implements AutoCloseable {
     public static SyncMark open(Path directory) throws IOException {
         return new SyncMark(FileChannel.open(
                 directory.resolve(FILE), StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE));
+    }
+
+    /** Returns the number of the mark in {@code directory}, or 0 if there is none. Writes nothing. */
+    public static long read(Path directory) throws IOException {
+        try (FileChannel file = FileChannel.open(directory.resolve(FILE))) {
+            return stored(file);
+        } catch (NoSuchFileException e) {
+            return 0;
+        }
     }
 
     /** Returns the stored number, or 0 if the file is new or damaged. */

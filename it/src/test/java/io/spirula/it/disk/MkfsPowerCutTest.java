@@ -10,7 +10,7 @@ import io.spirula.common.types.EntityName;
 import io.spirula.mon.daemon.MonMain;
 import io.spirula.mon.store.RocksKeyValueStore;
 import io.spirula.osd.daemon.OsdMain;
-import io.spirula.osd.store.rocks.StoreCheck;
+import io.spirula.osd.store.rocks.RocksStore;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -46,7 +46,7 @@ class MkfsPowerCutTest {
                     assertThat(osd.resolve(file))
                             .hasSameTextualContentAs(data.resolve("osd").resolve(file));
                 }
-                assertThat(StoreCheck.run(osd.resolve("store"), problem -> {}).problems())
+                assertThat(RocksStore.check(osd.resolve("store"), problem -> {}).problems())
                         .isZero();
             }
         }

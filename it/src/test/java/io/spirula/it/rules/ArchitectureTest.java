@@ -46,13 +46,9 @@ class ArchitectureTest {
                     "io.spirula.rgw.kafka..",
                     "io.spirula.rgw.store.file..",
                     "..daemon..")))
-            // The two stores on real disks have their own threads. They must pass the same contract tests as the
-            // simulator's store.
-            .and(not(resideInAPackage("..store..")
-                    .and(DescribedPredicate.describe(
-                            "on RocksDB",
-                            c -> c.getFullName().contains("Rocks")
-                                    || c.getFullName().contains("BlockIo")))))
+            // The real devices of the stores. The simulator has others.
+            .and(not(resideInAPackage("io.spirula.osd.store.rocks..")))
+            .and(not(HasName.Predicates.nameMatching("io\\.spirula\\.mon\\.store\\.Rocks.*")))
             // Starts a reactor for a client that was not given one, and has threads of applications wait for it.
             .and(not(HasName.Predicates.nameMatching("io\\.spirula\\.librados\\.Rados(Client|Environment)")))
             .as("pure cores");

@@ -2,6 +2,8 @@ package io.spirula.osd.daemon;
 
 import static io.spirula.common.config.GlobalConf.CLUSTER_ADDR;
 import static io.spirula.common.config.GlobalConf.PUBLIC_ADDR;
+import static io.spirula.common.config.OsdConf.BLUESTORE_BLOCK_DB_PATH;
+import static io.spirula.common.config.OsdConf.BLUESTORE_BLOCK_PATH;
 import static io.spirula.common.config.OsdConf.BLUESTORE_BLOCK_SIZE;
 import static io.spirula.common.config.OsdConf.OSD_CLASS;
 import static io.spirula.common.config.OsdConf.OSD_CLIENT_MESSAGE_CAP;
@@ -17,6 +19,7 @@ import io.spirula.common.auth.Keyring;
 import io.spirula.common.config.Config;
 import io.spirula.common.config.ConfigException;
 import io.spirula.common.config.HostName;
+import io.spirula.common.config.Setting;
 import io.spirula.common.config.SystemNames;
 import io.spirula.common.daemon.DaemonOptions;
 import io.spirula.common.daemon.DaemonProgram;
@@ -44,10 +47,10 @@ import io.spirula.osd.hook.ObjectHooks;
 import io.spirula.osd.store.ObjectStore;
 import io.spirula.osd.store.StoreException;
 import io.spirula.osd.store.disk.MemoryTarget;
+import io.spirula.osd.store.extent.StoreCheck;
+import io.spirula.osd.store.extent.StoreOptions;
 import io.spirula.osd.store.memory.MemoryStore;
-import io.spirula.osd.store.rocks.RocksOptions;
 import io.spirula.osd.store.rocks.RocksStore;
-import io.spirula.osd.store.rocks.StoreCheck;
 import io.spirula.osd.store.rocks.StoreRebuild;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -151,12 +154,12 @@ public final class OsdMain {
     }
 
     private int makeStore() throws InterruptedException {
-        for (String link : List.of("block", "block.db", "block.wal")) {
-            if (Files.isSymbolicLink(folder.resolve(link))) {
-                throw new ConfigException("the device behind " + folder.resolve(link)
-                        + " would stay unused: remove the link, and mount a file system at " + folder);
-            }
+        if (Files.isSymbolicLink(folder.resolve("block.wal"))) {
+            throw new ConfigException("the device behind " + folder.resolve("block.wal")
+                    + " would stay unused: remove the link, because the journal is beside the database, in block.db");
         }
+        Path device = placeOf("block", BLUESTORE_BLOCK_PATH);
+        Path database = placeOf("block.db", BLUESTORE_BLOCK_DB_PATH);
         Uuid cluster = clusterFsid();
         Uuid named = DaemonOptions.uuid("osd_uuid", config.get(OSD_UUID));
         Uuid fsid = named == null ? Uuid.random(new SecureRandom()) : named;
@@ -176,7 +179,7 @@ public final class OsdMain {
             throw new OsdException("can't write to " + folder + ": " + e.getMessage(), e);
         }
         if (!keepsNothing()) {
-            makeOnDisk(cluster, fsid);
+            makeOnDisk(cluster, fsid, device, database);
         }
         try {
             DurableFolder.sync(folder);
@@ -186,9 +189,31 @@ public final class OsdMain {
         return 0;
     }
 
-    private void makeOnDisk(Uuid cluster, Uuid fsid) throws InterruptedException {
-        if (!Files.isDirectory(disk)) {
-            RocksStore.create(disk);
+    /** Returns the place for a part of a new store that a link or an option names, or null if neither does. */
+    private @Nullable Path placeOf(String name, Setting<String> option) {
+        Path link = folder.resolve(name);
+        Path named = config.get(option).isEmpty() ? null : Path.of(config.get(option));
+        if (keepsNothing() && (named != null || Files.isSymbolicLink(link))) {
+            throw new ConfigException("the device for " + name + " would stay unused by a store in memory");
+        }
+        try {
+            if (!Files.isSymbolicLink(link)) {
+                return named;
+            }
+            Path linked = folder.toAbsolutePath().resolve(Files.readSymbolicLink(link));
+            if (named != null && !Files.isSameFile(named, linked)) {
+                throw new ConfigException(link + " leads to " + linked + ", but " + option.name() + " is " + named);
+            }
+            return linked;
+        } catch (IOException e) {
+            throw new OsdException("can't follow " + link + ": " + e, e);
+        }
+    }
+
+    private void makeOnDisk(Uuid cluster, Uuid fsid, @Nullable Path device, @Nullable Path database)
+            throws InterruptedException {
+        if (!RocksStore.exists(disk)) {
+            RocksStore.create(disk, device, database);
         }
         NettyReactor reactor = NettyReactor.start("mkfs");
         CountDownLatch durable = new CountDownLatch(1);
@@ -213,7 +238,7 @@ public final class OsdMain {
     private int checkStore() {
         StoreCheck.Result result;
         try {
-            result = StoreCheck.run(disk, System.out::println);
+            result = RocksStore.check(disk, System.out::println);
         } catch (StoreException e) {
             throw e.kind() == StoreException.Kind.DAMAGED ? forPeople(e) : e;
         }
@@ -368,16 +393,16 @@ public final class OsdMain {
         left.await(LEAVE_SECONDS, TimeUnit.SECONDS);
     }
 
-    private RocksOptions limits() {
+    private StoreOptions limits() {
         long bytes = config.get(BLUESTORE_BLOCK_SIZE);
-        RocksOptions limits = RocksOptions.of(memory);
+        StoreOptions limits = StoreOptions.of(memory);
         double delay = config.get(OSD_COMMIT_DELAY_MAX);
         limits = limits.withCommitDelayNanos(Math.round(delay * 1e9));
         return bytes <= 0 ? limits : limits.withBlockBytes(bytes);
     }
 
     private ObjectStore openStore(NettyReactor reactor, Consumer<RuntimeException> failed) throws InterruptedException {
-        RocksOptions rocks = limits();
+        StoreOptions rocks = limits();
         try {
             return DaemonProgram.on(
                     reactor, () -> RocksStore.open(disk, rocks, reactor, why -> failed.accept(forPeople(why))));
@@ -393,6 +418,7 @@ public final class OsdMain {
             case DAMAGED ->
                 "the store in " + disk
                         + " is damaged: replace it with 'ceph osd destroy' and --mkfs, see docs/repair.md";
+            case NO_DESCRIPTORS -> "the process has run out of file descriptors: raise its limit of open files";
             case IO -> "the disk of the store in " + disk + " fails";
             case NO_SUCH_OBJECT, WRONG_VERSION, LOCKED, NOT_A_STORE -> null;
         };

@@ -50,6 +50,11 @@ public final class Attempt {
         return this;
     }
 
+    /** Returns the result of a read to the first caller, and null to later ones. The read still counts as done. */
+    public @Nullable Object take(Object key) {
+        return hasRead(key) ? found.put(key, null) : null;
+    }
+
     public boolean hasRead(Object key) {
         return found.containsKey(key);
     }

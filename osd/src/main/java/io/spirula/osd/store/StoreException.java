@@ -1,5 +1,6 @@
 package io.spirula.osd.store;
 
+import java.nio.file.FileSystemException;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -14,6 +15,7 @@ public final class StoreException extends RuntimeException {
         NO_SUCH_OBJECT,
         DAMAGED,
         NO_SPACE,
+        NO_DESCRIPTORS,
         IO,
         WRONG_VERSION,
         LOCKED,
@@ -46,6 +48,22 @@ public final class StoreException extends RuntimeException {
 
     public static StoreException io(String message, Throwable cause) {
         return new StoreException(Kind.IO, message, cause);
+    }
+
+    /** Translates the error of an operation on a file. */
+    public static StoreException failed(String doing, Throwable cause) {
+        String message = cause instanceof FileSystemException e && e.getReason() == null
+                ? cause.toString()
+                : String.valueOf(cause.getMessage());
+        return new StoreException(kindOf(message), "cannot " + doing + ": " + message, cause);
+    }
+
+    /** Returns the kind of an error by the operating system's message. */
+    public static Kind kindOf(String message) {
+        if (message.contains("No space left on device") || message.contains("Disk quota exceeded")) {
+            return Kind.NO_SPACE;
+        }
+        return message.contains("Too many open files") ? Kind.NO_DESCRIPTORS : Kind.IO;
     }
 
     public Kind kind() {

@@ -2,7 +2,7 @@ package io.spirula.tools.dist;
 
 import static io.spirula.tools.dist.Distribution.architecture;
 
-import io.spirula.osd.store.rocks.StoreFormat;
+import io.spirula.osd.store.rocks.RocksStore;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -64,7 +64,7 @@ record Packages(Path home, Path extra, String version) {
                     control,
                     Files.readString(control)
                             .replace("@VERSION@", debianVersion(version))
-                            .replace("@FORMATS@", StoreFormat.READABLE)
+                            .replace("@FORMATS@", RocksStore.FORMAT)
                             .replace("@ARCHITECTURE@", architecture().equals("aarch64") ? "arm64" : "amd64"));
             run("dpkg-deb", "--build", "--root-owner-group", "-Zzstd", "-z6", root.toString(), target.toString());
         } finally {

@@ -15,7 +15,8 @@ import io.spirula.osd.peering.PgPeering;
 import io.spirula.osd.store.CollectionId;
 import io.spirula.osd.store.StoreException;
 import io.spirula.osd.store.Transaction;
-import io.spirula.osd.store.rocks.StoreCheck;
+import io.spirula.osd.store.extent.StoreCheck;
+import io.spirula.osd.store.rocks.RocksStore;
 import io.spirula.tools.CommandFailed;
 import io.spirula.tools.CommandLine;
 import io.spirula.tools.Tool;
@@ -133,7 +134,7 @@ public final class ObjectstoreTool {
     }
 
     private int check(Path directory) {
-        StoreCheck.Result result = StoreCheck.run(directory, out::println);
+        StoreCheck.Result result = RocksStore.check(directory, out::println);
         out.println(result.problems() == 0 ? "fsck success" : "fsck found " + result.problems() + " problems");
         return result.problems() == 0 ? 0 : 1;
     }

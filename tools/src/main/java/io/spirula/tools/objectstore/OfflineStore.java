@@ -7,7 +7,7 @@ import io.spirula.osd.store.CollectionId;
 import io.spirula.osd.store.ObjectStore;
 import io.spirula.osd.store.StoreException;
 import io.spirula.osd.store.Transaction;
-import io.spirula.osd.store.rocks.RocksOptions;
+import io.spirula.osd.store.extent.StoreOptions;
 import io.spirula.osd.store.rocks.RocksStore;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
@@ -29,7 +29,7 @@ final class OfflineStore implements AutoCloseable {
         reactor = NettyReactor.start("objectstore", broken::completeExceptionally);
         try {
             store = onReactor(
-                    () -> RocksStore.open(directory, RocksOptions.DEFAULT, reactor, broken::completeExceptionally));
+                    () -> RocksStore.open(directory, StoreOptions.DEFAULT, reactor, broken::completeExceptionally));
         } catch (RuntimeException e) {
             reactor.close();
             throw e;

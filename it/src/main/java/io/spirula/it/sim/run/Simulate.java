@@ -2,6 +2,7 @@ package io.spirula.it.sim.run;
 
 import io.spirula.it.sim.SeedRuns;
 import io.spirula.it.sim.fs.FileSystemRun;
+import io.spirula.it.sim.store.SimulateStore;
 import io.spirula.it.sim.zones.SimulateZones;
 import java.util.List;
 import java.util.Map;
@@ -24,6 +25,7 @@ public final class Simulate {
                 switch (words.isEmpty() ? "" : words.getFirst()) {
                     case "fs" -> FileSystemRun.run(words.subList(1, words.size()));
                     case "large" -> LargeRun.run(words.subList(1, words.size()));
+                    case "store" -> SimulateStore.run(words.subList(1, words.size()));
                     default -> run(words);
                 });
     }

@@ -1,28 +1,46 @@
 package io.spirula.osd.store.disk;
 
-import io.spirula.common.env.Reactor;
+import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.file.Path;
-import org.jspecify.annotations.Nullable;
+import java.util.List;
 
 /**
- * A file that is read and written in whole blocks: the one with large blocks of objects' data, or one of the journal.
- * Positions and lengths are multiples of {@link #ALIGNMENT}. Any number of threads may call the methods at the same
- * time. A write is durable after a {@link #sync} that began after the write had returned.
+ * A file or device that is read and written in whole blocks: the data device of a store, or a file of its journal.
+ * Positions and lengths are in bytes, and are multiples of {@link #BLOCK}. Any number of threads may call the methods
+ * at the same time. A write is durable after a {@link #sync} that began after the write had returned. A power failure
+ * may keep any sectors of the other writes.
  */
 public interface BlockFile extends AutoCloseable {
-    /** The alignment in bytes that direct I/O needs on all common disks. */
-    int ALIGNMENT = 4096;
+    /** The size of a block in bytes: the alignment that direct I/O needs on all common disks. */
+    int BLOCK = 4096;
+
+    /** The remaining bytes of a buffer, and their position in the file. */
+    record Transfer(long position, ByteBuffer buffer) {}
 
     /** Writes the remaining bytes of {@code source}. */
     void write(long position, ByteBuffer source) throws IOException;
 
     /**
-     * Fills the remaining space of {@code target}. Bytes that were never written have undefined values. Throws
-     * EOFException, after it has read the bytes up to the end, if the file ends before.
+     * Fills the remaining space of {@code target}. Bytes that were never written have undefined values.
+     *
+     * @throws EOFException after it has read the bytes up to the end, if the file ends before
      */
     void read(long position, ByteBuffer target) throws IOException;
+
+    /** Writes ranges that do not overlap, in any order. The buffers' positions are undefined afterwards. */
+    default void writeAll(List<Transfer> transfers) throws IOException {
+        for (Transfer one : transfers) {
+            write(one.position, one.buffer);
+        }
+    }
+
+    /** Reads ranges in any order. The buffers' positions are undefined afterwards. */
+    default void readAll(List<Transfer> transfers) throws IOException {
+        for (Transfer one : transfers) {
+            read(one.position, one.buffer);
+        }
+    }
 
     /**
      * Reads like {@link #read}, but through the operating system's cache, and without a change of the buffer's
@@ -35,12 +53,9 @@ public interface BlockFile extends AutoCloseable {
         return false;
     }
 
-    /**
-     * Returns the means for a reactor to wait until {@link #readCached} finds a page, or null if there are none. The
-     * caller closes them before the file.
-     */
-    default @Nullable PageWaits openWaits(Reactor reactor) {
-        return null;
+    /** Calls {@link PageWaits#await} for a page of this file. Returns false if that is not possible. */
+    default boolean awaitCached(PageWaits waits, long position, Runnable arrived) {
+        return false;
     }
 
     /** Returns the space of a range to the file system, if that is possible. Its bytes have undefined values then. */
@@ -57,19 +72,12 @@ public interface BlockFile extends AutoCloseable {
     @Override
     void close() throws IOException;
 
-    /** Opens a file. Creates it if it does not exist. */
-    interface Opener {
-        BlockFile open(Path path) throws IOException;
-    }
-
     /** Returns a buffer outside the heap with the alignment that direct I/O needs. */
     static ByteBuffer buffer(int size) {
-        return ByteBuffer.allocateDirect(size + ALIGNMENT)
-                .alignedSlice(ALIGNMENT)
-                .slice(0, size);
+        return ByteBuffer.allocateDirect(size + BLOCK).alignedSlice(BLOCK).slice(0, size);
     }
 
     static int aligned(int length) {
-        return length + ALIGNMENT - 1 & -ALIGNMENT;
+        return length + BLOCK - 1 & -BLOCK;
     }
 }

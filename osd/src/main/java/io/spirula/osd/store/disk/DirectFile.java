@@ -1,22 +1,21 @@
 package io.spirula.osd.store.disk;
 
-import io.spirula.common.env.Reactor;
 import java.io.EOFException;
 import java.io.IOException;
-import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.OpenOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A block file on a file system. It uses direct I/O, which avoids copies in the page cache. If the file system does not
- * support that, it uses buffered I/O.
+ * A block file on a file system, or on a block device. It uses direct I/O, which avoids copies in the page cache. If
+ * the file system does not support that, it uses buffered I/O.
  */
 public final class DirectFile implements BlockFile {
     // The file is sparse and grows in steps, because each write beyond its end costs the file system a change of the
@@ -26,6 +25,8 @@ public final class DirectFile implements BlockFile {
 
     private final Path path;
     private final FileChannel channel;
+    private final boolean isWritable;
+    private final long start;
     private volatile long length;
 
     /** Opened by the first call that may wait, because linking its functions takes as long as many reads. */
@@ -33,22 +34,34 @@ public final class DirectFile implements BlockFile {
 
     private final AtomicBoolean isLinuxTried = new AtomicBoolean();
 
-    private DirectFile(Path path, FileChannel channel) throws IOException {
+    /** Linux reports the loss of written data to one sync only, and several threads sync. */
+    private @Nullable IOException syncFailure;
+
+    private DirectFile(Path path, FileChannel channel, boolean isWritable, long start) throws IOException {
         this.path = path;
         this.channel = channel;
-        length = channel.size();
+        this.isWritable = isWritable;
+        this.start = start;
+        length = channel.size() - start;
     }
 
-    public static DirectFile open(Path path) throws IOException {
-        Set<OpenOption> options =
-                new HashSet<>(Set.of(StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE));
+    /** Opens a file that exists. */
+    public static DirectFile open(Path path, boolean isWritable) throws IOException {
+        return open(path, isWritable, 0);
+    }
+
+    /** @param start the number of bytes at the start of the file that are not part of the block file */
+    public static DirectFile open(Path path, boolean isWritable, long start) throws IOException {
+        Set<OpenOption> options = isWritable
+                ? Set.of(StandardOpenOption.READ, StandardOpenOption.WRITE)
+                : Set.of(StandardOpenOption.READ);
         Set<OpenOption> direct = new HashSet<>(options);
         direct.addAll(directOption());
         try {
-            return new DirectFile(path, FileChannel.open(path, direct));
+            return new DirectFile(path, FileChannel.open(path, direct), isWritable, start);
         } catch (UnsupportedOperationException | IOException e) {
             // Some file systems, such as tmpfs, refuse direct I/O. Any other error occurs again here.
-            return new DirectFile(path, FileChannel.open(path, options));
+            return new DirectFile(path, FileChannel.open(path, options), isWritable, start);
         }
     }
 
@@ -65,15 +78,43 @@ public final class DirectFile implements BlockFile {
         }
     }
 
+    /** Returns the length in bytes. */
+    public long length() {
+        return length;
+    }
+
+    /** Returns the space in bytes that the file takes in its file system, or its length if that is not known. */
+    long allocatedBytes() throws IOException {
+        LinuxFile opened = linux();
+        long bytes = opened == null ? -1 : opened.allocatedBytes();
+        return bytes < 0 ? channel.size() : bytes;
+    }
+
     @Override
     public void write(long position, ByteBuffer source) throws IOException {
-        long end = position + source.remaining();
-        if (end > length) {
-            grow(end);
-        }
-        for (long at = position; source.hasRemaining(); ) {
+        grow(position + source.remaining());
+        for (long at = start + position; source.hasRemaining(); ) {
             at += channel.write(source, at);
         }
+    }
+
+    @Override
+    public void writeAll(List<Transfer> transfers) throws IOException {
+        for (Transfer one : transfers) {
+            grow(one.position() + one.buffer().remaining());
+        }
+        BlockFile.super.writeAll(atOnce(true, transfers));
+    }
+
+    @Override
+    public void readAll(List<Transfer> transfers) throws IOException {
+        BlockFile.super.readAll(atOnce(false, transfers));
+    }
+
+    /** Gives the disk many transfers at a time. Returns those that are left, which then report their errors. */
+    private List<Transfer> atOnce(boolean writes, List<Transfer> transfers) {
+        LinuxFile opened = transfers.size() > 1 ? linux() : null;
+        return opened == null ? transfers : opened.transfer(writes, start, transfers);
     }
 
     @Override
@@ -81,7 +122,7 @@ public final class DirectFile implements BlockFile {
         if (end > length) {
             ByteBuffer zeros = Zeros.STEP.duplicate();
             while (zeros.hasRemaining()) {
-                channel.write(zeros, end + zeros.position());
+                channel.write(zeros, start + end + zeros.position());
             }
             length = end + MIN_STEP;
         }
@@ -91,22 +132,25 @@ public final class DirectFile implements BlockFile {
         static final ByteBuffer STEP = BlockFile.buffer((int) MIN_STEP);
     }
 
-    private synchronized void grow(long end) throws IOException {
-        if (end > length) {
-            long wanted = end + Math.clamp(end / 8, MIN_STEP, MAX_STEP) & -MIN_STEP;
-            try (RandomAccessFile file = new RandomAccessFile(path.toFile(), "rw")) {
-                file.setLength(wanted);
+    private void grow(long end) throws IOException {
+        if (end <= length) {
+            return;
+        }
+        synchronized (this) {
+            if (end > length) {
+                long wanted = end + Math.clamp(end / 8, MIN_STEP, MAX_STEP) & -MIN_STEP;
+                channel.write(Zeros.STEP.slice(0, BLOCK), start + wanted - BLOCK);
+                length = wanted;
             }
-            length = wanted;
         }
     }
 
     @Override
     public void read(long position, ByteBuffer target) throws IOException {
-        for (long at = position; target.hasRemaining(); ) {
+        for (long at = start + position; target.hasRemaining(); ) {
             int got = channel.read(target, at);
             at += Math.max(0, got);
-            if (got < 0 || at % ALIGNMENT != 0) {
+            if (got < 0 || at % BLOCK != 0) {
                 throw new EOFException(path + " ends before " + (at + target.remaining()));
             }
         }
@@ -115,33 +159,43 @@ public final class DirectFile implements BlockFile {
     @Override
     public boolean readCached(long position, ByteBuffer target, boolean wait) {
         LinuxFile opened = wait ? linux() : linux;
-        return opened != null && opened.read(position, target, wait);
+        return opened != null && opened.read(start + position, target, wait);
     }
 
     @Override
-    public @Nullable PageWaits openWaits(Reactor reactor) {
-        LinuxFile opened = linux();
-        return opened == null ? null : opened.openWaits(reactor);
+    public boolean awaitCached(PageWaits waits, long position, Runnable arrived) {
+        LinuxFile opened = linux;
+        return opened != null && waits.await(opened.descriptor(), start + position, arrived);
     }
 
     @Override
     public void discard(long position, long length) {
         LinuxFile opened = linux();
         if (opened != null) {
-            opened.punchHole(position, length);
+            opened.punchHole(start + position, length);
         }
     }
 
     private @Nullable LinuxFile linux() {
         if (isLinuxTried.compareAndSet(false, true)) {
-            linux = LinuxFile.open(path);
+            linux = LinuxFile.open(path, isWritable);
         }
         return linux;
     }
 
     @Override
     public void sync() throws IOException {
-        channel.force(false);
+        synchronized (channel) {
+            if (syncFailure != null) {
+                throw new IOException(syncFailure.getMessage(), syncFailure);
+            }
+            try {
+                channel.force(false);
+            } catch (IOException e) {
+                syncFailure = e;
+                throw e;
+            }
+        }
     }
 
     @Override

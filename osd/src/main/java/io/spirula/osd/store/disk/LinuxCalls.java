@@ -13,12 +13,16 @@ import org.jspecify.annotations.Nullable;
 
 /** The functions of Linux's C library that the JDK does not offer. They are linked when the first one is called. */
 final class LinuxCalls {
+    /** Some constants and numbers of system calls differ between AArch64 and x86-64. */
+    static final boolean IS_ARM = System.getProperty("os.arch").equals("aarch64");
+
     private static final int PROT_READ_WRITE = 3;
     private static final int MAP_SHARED = 1;
 
     static final MethodHandle OPEN = function("open", JAVA_INT, ADDRESS, JAVA_INT);
     static final MethodHandle FADVISE = function("posix_fadvise", JAVA_INT, JAVA_INT, JAVA_LONG, JAVA_LONG, JAVA_INT);
     static final MethodHandle FALLOCATE = function("fallocate", JAVA_INT, JAVA_INT, JAVA_INT, JAVA_LONG, JAVA_LONG);
+    static final MethodHandle STATX = function("statx", JAVA_INT, JAVA_INT, ADDRESS, JAVA_INT, JAVA_INT, ADDRESS);
     static final MethodHandle GETRUSAGE = function("getrusage", JAVA_INT, JAVA_INT, ADDRESS);
     static final MethodHandle PREADV2 =
             function("preadv2", JAVA_LONG, JAVA_INT, ADDRESS, JAVA_INT, JAVA_LONG, JAVA_INT);
@@ -45,9 +49,9 @@ final class LinuxCalls {
     }
 
     /** Makes a system call whose further arguments are 0. Returns -1 if it fails. */
-    static long syscall(long number, long first, long second, long third) {
+    static long syscall(long number, long first, long second, long third, long fourth) {
         try {
-            return (long) SYSCALL.invokeExact(number, first, second, third, 0L, 0L, 0L);
+            return (long) SYSCALL.invokeExact(number, first, second, third, fourth, 0L, 0L);
         } catch (Throwable e) {
             throw impossible(e);
         }

@@ -1,28 +1,37 @@
 package io.spirula.osd.store.disk;
 
-import static java.lang.foreign.ValueLayout.ADDRESS;
 import static java.lang.foreign.ValueLayout.JAVA_LONG;
 
-import io.spirula.common.env.Reactor;
 import java.lang.foreign.Arena;
 import java.lang.foreign.Linker;
 import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A file with the system calls of Linux that the JDK does not offer: reads of the page cache that fail instead of
- * waiting for the disk, so that a reactor can try them, and the punching of holes. Any thread may call the methods.
+ * waiting for the disk, so that a reactor can try them, many transfers at a time, and control of its space. Any thread
+ * may call the methods.
  */
 public final class LinuxFile implements AutoCloseable {
-    private static final boolean AVAILABLE = System.getProperty("os.name").equals("Linux")
-            && ADDRESS.byteSize() == Long.BYTES
+    static final boolean AVAILABLE = System.getProperty("os.name").equals("Linux")
+            && System.getProperty("os.arch").matches("amd64|aarch64")
             && LinuxFile.class.getModule().isNativeAccessEnabled()
-            && Linker.nativeLinker().defaultLookup().find("preadv2").isPresent();
+            && Linker.nativeLinker().defaultLookup().find("statx").isPresent();
 
-    private static final int O_RDWR_CLOEXEC = 0x80002;
+    private static final int O_RDWR = 2;
+    private static final int O_CLOEXEC = 0x80000;
+    private static final int AT_EMPTY_PATH = 0x1000;
+    private static final int STATX_BLOCKS = 0x400;
+
+    /** The size of a struct statx, and the offset of its field stx_blocks, which counts sectors of 512 bytes. */
+    private static final int STATX_BYTES = 256;
+
+    private static final int STX_BLOCKS = 48;
+
     private static final int FALLOC_FL_PUNCH_HOLE_KEEP_SIZE = 3;
     private static final int POSIX_FADV_RANDOM = 1;
     private static final int RWF_NOWAIT = 8;
@@ -42,22 +51,59 @@ public final class LinuxFile implements AutoCloseable {
 
     private final int descriptor;
 
-    private LinuxFile(int descriptor) {
+    /** A descriptor for direct I/O, or -1 if the file system does not support that. */
+    private final int direct;
+
+    private LinuxFile(int descriptor, int direct) {
         this.descriptor = descriptor;
+        this.direct = direct;
     }
 
     /** Opens a file. Returns null if that fails, or if this system or JVM does not allow the system calls. */
-    static @Nullable LinuxFile open(Path path) {
+    public static @Nullable LinuxFile open(Path path, boolean isWritable) {
         if (!AVAILABLE) {
             return null;
         }
         try (Arena arena = Arena.ofConfined()) {
-            int descriptor = (int) LinuxCalls.OPEN.invokeExact(arena.allocateFrom(path.toString()), O_RDWR_CLOEXEC);
+            MemorySegment name = arena.allocateFrom(path.toString());
+            int flags = O_CLOEXEC | (isWritable ? O_RDWR : 0);
+            int descriptor = (int) LinuxCalls.OPEN.invokeExact(name, flags);
             if (descriptor < 0) {
                 return null;
             }
             int _ = (int) LinuxCalls.FADVISE.invokeExact(descriptor, 0L, 0L, POSIX_FADV_RANDOM);
-            return new LinuxFile(descriptor);
+            int oDirect = LinuxCalls.IS_ARM ? 0x10000 : 0x4000;
+            return new LinuxFile(descriptor, (int) LinuxCalls.OPEN.invokeExact(name, flags | oDirect));
+        } catch (Throwable e) {
+            throw LinuxCalls.impossible(e);
+        }
+    }
+
+    int descriptor() {
+        return descriptor;
+    }
+
+    /** Calls {@link LinuxAio#transfer} for this file. */
+    List<BlockFile.Transfer> transfer(boolean writes, long start, List<BlockFile.Transfer> transfers) {
+        return direct < 0 ? transfers : LinuxAio.transfer(direct, writes, start, transfers);
+    }
+
+    /** Returns the space in bytes that the file takes in its file system, or -1 if that is not known. */
+    public long allocatedBytes() {
+        try (Arena arena = Arena.ofConfined()) {
+            MemorySegment status = arena.allocate(STATX_BYTES, Long.BYTES);
+            int failed = (int) LinuxCalls.STATX.invokeExact(
+                    descriptor, arena.allocateFrom(""), AT_EMPTY_PATH, STATX_BLOCKS, status);
+            return failed == 0 ? status.get(JAVA_LONG, STX_BLOCKS) * 512 : -1;
+        } catch (Throwable e) {
+            throw LinuxCalls.impossible(e);
+        }
+    }
+
+    /** Gives the first bytes of the file space in its file system without writing them. Returns false if that fails. */
+    public boolean allocate(long length) {
+        try {
+            return (int) LinuxCalls.FALLOCATE.invokeExact(descriptor, 0, 0L, length) == 0;
         } catch (Throwable e) {
             throw LinuxCalls.impossible(e);
         }
@@ -77,11 +123,6 @@ public final class LinuxFile implements AutoCloseable {
         } catch (Throwable e) {
             throw LinuxCalls.impossible(e);
         }
-    }
-
-    @Nullable
-    PageWaits openWaits(Reactor reactor) {
-        return PageWaits.open(descriptor, reactor);
     }
 
     /** Returns a range's blocks to the file system, if it supports that. */
@@ -114,5 +155,8 @@ public final class LinuxFile implements AutoCloseable {
     @Override
     public void close() {
         LinuxCalls.close(descriptor);
+        if (direct >= 0) {
+            LinuxCalls.close(direct);
+        }
     }
 }

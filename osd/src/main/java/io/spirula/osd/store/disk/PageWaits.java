@@ -82,15 +82,15 @@ public final class PageWaits implements AutoCloseable {
     }
 
     /**
-     * Returns the waits for a file, or null if the reactor or the system lacks the means; containers often forbid
+     * Returns the waits of a reactor, or null if the reactor or the system lacks the means; containers often forbid
      * io_uring. This takes some milliseconds, and any thread may call it.
      */
-    static @Nullable PageWaits open(int file, Reactor reactor) {
-        if (!DescriptorWatch.isPossible(reactor)) {
+    public static @Nullable PageWaits open(Reactor reactor) {
+        if (!LinuxFile.AVAILABLE || !DescriptorWatch.isPossible(reactor)) {
             return null;
         }
         MemorySegment params = Arena.ofAuto().allocate(PARAMS_BYTES, Long.BYTES);
-        int ring = (int) LinuxCalls.syscall(SYS_IO_URING_SETUP, CAPACITY, params.address(), 0);
+        int ring = (int) LinuxCalls.syscall(SYS_IO_URING_SETUP, CAPACITY, params.address(), 0, 0);
         if (ring < 0) {
             return null;
         }
@@ -108,7 +108,6 @@ public final class PageWaits implements AutoCloseable {
             return null;
         }
         entry.set(JAVA_BYTE, 0, OP_READ);
-        entry.set(JAVA_INT, SQE_FD, file);
         entry.set(JAVA_LONG, SQE_ADDRESS, IGNORED.address());
         entry.set(JAVA_INT, SQE_LENGTH, 1);
         return new PageWaits(reactor, ring, params, queues, entry);
@@ -118,18 +117,19 @@ public final class PageWaits implements AutoCloseable {
      * Runs {@code arrived} on the reactor when the disk has answered a read of the page at {@code position}, even with
      * an error. Returns false, and never runs it, if no further wait is possible now.
      */
-    public boolean await(long position, Runnable arrived) {
+    boolean await(int file, long position, Runnable arrived) {
         if (closed || waiting.size() == CAPACITY) {
             return false;
         }
         if (watch == null) {
             watch = DescriptorWatch.start(reactor, ring, this::complete);
         }
+        entry.set(JAVA_INT, SQE_FD, file);
         entry.set(JAVA_LONG, SQE_OFFSET, position);
         entry.set(JAVA_LONG, SQE_USER_DATA, ++lastId);
         int tail = get(PARAMS_SQ_TAIL);
         set(PARAMS_SQ_TAIL, tail + 1); // the queue's array is all zeros, so each of its places names the one entry
-        if (LinuxCalls.syscall(SYS_IO_URING_ENTER, ring, 1, 0) != 1) {
+        if (LinuxCalls.syscall(SYS_IO_URING_ENTER, ring, 1, 0, 0) != 1) {
             set(PARAMS_SQ_TAIL, tail);
             return false;
         }

@@ -1,2 +1,2 @@
-/** Files that a store reads and writes directly, and the time that its operations take. */
+/** Files and devices that a store reads and writes in whole blocks, and the threads that wait for them. */
 package io.spirula.osd.store.disk;

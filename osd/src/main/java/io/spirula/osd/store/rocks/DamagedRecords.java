@@ -4,7 +4,8 @@ import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.MalformedInput;
 import io.spirula.osd.store.ObjectStore;
 import io.spirula.osd.store.StoreException;
-import io.spirula.osd.store.disk.TableFile;
+import io.spirula.osd.store.kv.CheckedValues;
+import io.spirula.osd.store.kv.Family;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -70,7 +71,7 @@ final class DamagedRecords implements AutoCloseable {
             isDamaged =
                     !isReadable((records.isEmpty() ? block : records).getFirst().key());
             Stream<byte[]> values = records.stream().map(entry -> entry.value().toArray());
-            if (isDamaged && values.allMatch(RocksDatabase::hasRightChecksum)) {
+            if (isDamaged && values.allMatch(CheckedValues::hasRightChecksum)) {
                 throw new MalformedInput("a key is damaged");
             }
         }
@@ -102,7 +103,7 @@ final class DamagedRecords implements AutoCloseable {
 
     private DamagedRecords(RocksDatabase db) {
         this.db = db;
-        recent = db.iterator(RocksDatabase.OBJECTS, memtables);
+        recent = db.iterator(Family.OBJECTS, memtables);
     }
 
     /**
@@ -123,21 +124,12 @@ final class DamagedRecords implements AutoCloseable {
         }
     }
 
-    /** Returns a record without its checksum, or null if the record or its key may be damaged. */
-    static @Nullable Bytes find(RocksDatabase db, byte[] key) {
-        List<byte[]> found = new ArrayList<>();
-        boolean isCertain = each(db, key, OwnerReads.after(key), (same, value) -> found.add(value));
-        return isCertain && !found.isEmpty() && RocksDatabase.hasRightChecksum(found.getFirst())
-                ? RocksDatabase.checked(found.getFirst(), "a record")
-                : null;
-    }
-
     private static Path path(LiveFileMetaData file) {
         return Path.of(file.path(), file.fileName());
     }
 
     private void open(Bytes first, Bytes end) throws IOException, RocksDBException {
-        List<LiveFileMetaData> live = db.files(RocksDatabase.OBJECTS).stream()
+        List<LiveFileMetaData> live = db.files(Family.OBJECTS).stream()
                 .filter(file -> Bytes.wrap(file.smallestKey()).compareTo(end) < 0
                         && Bytes.wrap(file.largestKey()).compareTo(first) >= 0)
                 .sorted(Comparator.comparingInt(LiveFileMetaData::level)
@@ -148,7 +140,7 @@ final class DamagedRecords implements AutoCloseable {
                 tables.add(new Table(file));
             } catch (IOException | RocksDBException e) {
                 if (Files.exists(path(file))
-                        || db.files(RocksDatabase.OBJECTS).stream()
+                        || db.files(Family.OBJECTS).stream()
                                 .anyMatch(now -> path(now).equals(path(file)))) {
                     throw e;
                 }
@@ -198,7 +190,7 @@ final class DamagedRecords implements AutoCloseable {
     /** Returns whether RocksDB looks for a key in a damaged block, which it does only if the filter has the key. */
     private boolean isUnreadable(byte[] key) {
         try {
-            db.findQuietly(RocksDatabase.OBJECTS, key, files);
+            db.findQuietly(Family.OBJECTS, key, files);
             return false;
         } catch (StoreException e) {
             e.requireDamage();
@@ -208,7 +200,7 @@ final class DamagedRecords implements AutoCloseable {
 
     private byte @Nullable [] record(byte[] key, Version inFiles) {
         try {
-            return db.findQuietly(RocksDatabase.OBJECTS, key, all);
+            return db.findQuietly(Family.OBJECTS, key, all);
         } catch (StoreException e) {
             e.requireDamage();
             return inFiles.value.isEmpty() ? null : inFiles.value.toArray();

@@ -1,6 +1,9 @@
 package io.spirula.osd.store.rocks;
 
 import io.spirula.osd.store.StoreException;
+import io.spirula.osd.store.extent.ObjectKeys;
+import io.spirula.osd.store.kv.Family;
+import io.spirula.osd.store.kv.KeyValueDatabase;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -37,14 +40,14 @@ final class ReadablePairs {
     private static final int SEARCHED_BYTES = 16;
 
     private final RocksDatabase db;
-    private final int family;
+    private final Family family;
     private final BiConsumer<byte[], byte[]> receiver;
     private final ReadOptions options;
     private final List<Gap> gaps = new ArrayList<>();
     /** The keys in the current range whose value could not be read. */
     private @Nullable Gap unreadable;
 
-    private ReadablePairs(RocksDatabase db, int family, BiConsumer<byte[], byte[]> receiver, ReadOptions options) {
+    private ReadablePairs(RocksDatabase db, Family family, BiConsumer<byte[], byte[]> receiver, ReadOptions options) {
         this.options = options;
         this.db = db;
         this.family = family;
@@ -55,7 +58,7 @@ final class ReadablePairs {
      * Passes all readable pairs to {@code receiver}, mostly in order, and some more than once. Returns the ranges of
      * damaged table files. Throws StoreException for errors other than damage.
      */
-    static List<Gap> each(RocksDatabase db, int family, BiConsumer<byte[], byte[]> receiver) {
+    static List<Gap> each(RocksDatabase db, Family family, BiConsumer<byte[], byte[]> receiver) {
         try (ReadOptions options = new ReadOptions().setFillCache(false)) {
             ReadablePairs pairs = new ReadablePairs(db, family, receiver, options);
             pairs.scan();
@@ -69,7 +72,7 @@ final class ReadablePairs {
                 for (at.seek(from); at.isValid(); at.next()) {
                     byte[] key = at.key();
                     receiver.accept(key, at.value());
-                    from = OwnerReads.after(key);
+                    from = KeyValueDatabase.after(key);
                 }
                 if (isSound(at)) {
                     return;
@@ -112,7 +115,7 @@ final class ReadablePairs {
      * files down to the one with its newest value.
      */
     private void rescue(byte[] first, byte[] end) {
-        if (family == RocksDatabase.OBJECTS && rescueRecords(first, end)) {
+        if (family == Family.OBJECTS && rescueRecords(first, end)) {
             return;
         }
         for (LiveFileMetaData file : db.files(family)) {

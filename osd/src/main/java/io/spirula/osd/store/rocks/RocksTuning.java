@@ -1,5 +1,7 @@
 package io.spirula.osd.store.rocks;
 
+import io.spirula.osd.store.extent.StoreOptions;
+import io.spirula.osd.store.kv.Family;
 import java.util.Objects;
 import java.util.Properties;
 import org.rocksdb.BlockBasedTableConfig;
@@ -12,20 +14,17 @@ import org.rocksdb.DBOptions;
 import org.rocksdb.IndexType;
 import org.rocksdb.InfoLogLevel;
 import org.rocksdb.LRUCache;
-import org.rocksdb.WALRecoveryMode;
 
 /** Creates the RocksDB options of a {@link RocksDatabase}. */
 final class RocksTuning {
     private RocksTuning() {}
 
-    static DBOptions database(RocksOptions options, boolean create) {
+    static DBOptions database(StoreOptions options, boolean create) {
         return new DBOptions()
                 .setCreateIfMissing(create)
                 .setCreateMissingColumnFamilies(create)
-                // RocksJournal relies on this. Only stores of earlier formats have RocksDB's own log.
+                // A crash then leaves the state after some write, in all families alike.
                 .setAtomicFlush(true)
-                .setWalRecoveryMode(WALRecoveryMode.PointInTimeRecovery)
-                .setMaxTotalWalSize(options.journalBytes())
                 .setDbWriteBufferSize(options.memtableBytes())
                 .setMaxBackgroundJobs(2)
                 .setAllowConcurrentMemtableWrite(false)
@@ -38,65 +37,65 @@ final class RocksTuning {
                 .setStatsDumpPeriodSec(0)
                 .setStatsPersistPeriodSec(0)
                 .setInfoLogLevel(InfoLogLevel.WARN_LEVEL)
+                .setMaxLogFileSize(1 << 20)
+                .setManifestPreallocationSize(64 << 10)
+                .setMaxManifestFileSize(4 << 20)
                 .setKeepLogFileNum(2);
     }
 
-    /**
-     * Returns the cache of blocks. It has four shards, because a block that is larger than its shard is read from the
-     * file again for each look-up, and the index of a file can have megabytes.
-     */
-    static Cache cache(RocksOptions options) {
+    static Cache cache(StoreOptions options) {
         return new LRUCache(options.blockCacheBytes(), 2);
     }
 
-    static ColumnFamilyOptions family(int family, Cache cache, RocksOptions options) {
+    /** Returns the size of table files in bytes. Small disks get small files, and so small compactions. */
+    private static long fileBytes(long diskBytes) {
+        return Math.clamp(diskBytes / 256, 1 << 20, 64 << 20);
+    }
+
+    /** Returns about the space in bytes that compactions need at a time. */
+    static long largestCompaction(long diskBytes) {
+        return 24 * fileBytes(diskBytes);
+    }
+
+    static ColumnFamilyOptions family(Family family, Cache cache, StoreOptions options, long diskBytes) {
         BlockBasedTableConfig table = new BlockBasedTableConfig()
                 .setBlockCache(cache)
                 .setCacheIndexAndFilterBlocks(true)
                 .setPinL0FilterAndIndexBlocksInCache(true)
+                // The indexes and filters of a large store exceed the whole cache, so they are read in small parts.
+                .setIndexType(IndexType.kTwoLevelIndexSearch)
+                .setMetadataBlockSize(2048)
                 // Fixed, so that an older release of RocksDB can open the store after an update has been undone.
                 .setFormatVersion(5)
                 .setChecksumType(ChecksumType.kXXH3);
-        boolean hasPointReads = family == RocksDatabase.OBJECTS || family == RocksDatabase.DATA;
+        boolean hasPointReads = family != Family.PGLOG && family != Family.COLLECTIONS;
         if (hasPointReads) {
-            table.setFilterPolicy(new BloomFilter(16));
-        }
-        if (family == RocksDatabase.OMAP) {
-            // The indexes and filters of large omaps exceed the whole cache, so they are read in small parts.
-            table.setIndexType(IndexType.kTwoLevelIndexSearch)
-                    .setFilterPolicy(new BloomFilter(10))
+            table.setFilterPolicy(new BloomFilter(family == Family.OBJECTS ? 16 : 10))
                     .setPartitionFilters(true);
         }
         ColumnFamilyOptions o = withInsertHints(family)
                 .setTableFormatConfig(table)
                 .setCompressionType(CompressionType.NO_COMPRESSION)
-                // Enabled after the journal's replay, which a compaction that finds damage would end.
-                .setDisableAutoCompactions(true)
+                .setDisableAutoCompactions(true) // until startCompactions
                 .setMaxWriteBufferNumber(4)
-                .setLevelCompactionDynamicLevelBytes(true);
-        long share = options.memtableBytes();
-        if (family == RocksDatabase.DATA) {
-            // Objects' data goes to blob files, so that compactions only move its keys.
-            o.setWriteBufferSize(share * 2 / 3)
-                    .setEnableBlobFiles(true)
-                    .setMinBlobSize(1024)
-                    .setBlobFileSize(256L << 20)
-                    .setBlobGarbageCollectionForceThreshold(0.5);
-        } else {
-            o.setWriteBufferSize(Math.max(1 << 20, share / 3));
-        }
-        if (family == RocksDatabase.OBJECTS || family == RocksDatabase.PGLOG) {
+                .setWriteBufferSize(Math.max(1 << 20, options.memtableBytes() / 3))
+                .setArenaBlockSize(Math.min(1 << 20, options.memtableBytes() / 64))
+                .setLevelCompactionDynamicLevelBytes(true)
+                .setTargetFileSizeBase(fileBytes(diskBytes))
+                .setMaxBytesForLevelBase(4 * fileBytes(diskBytes))
+                .setMaxCompactionBytes(16 * fileBytes(diskBytes));
+        if (family == Family.OBJECTS || family == Family.EXTENTS || family == Family.PGLOG) {
             // New files overlap all old ones, so each compaction rewrites a whole level. Filters and the rarity of
             // reads of logs make more files cheap.
             o.setLevel0FileNumCompactionTrigger(16)
                     .setLevel0SlowdownWritesTrigger(32)
                     .setLevel0StopWritesTrigger(48);
         }
-        if (family == RocksDatabase.OMAP) {
+        if (family == Family.OMAP) {
             // After each removal of a range, the next read cuts all of the memtable's ranges where they overlap.
             o.setMemtableMaxRangeDeletions(1000);
         }
-        if (hasPointReads || family == RocksDatabase.OMAP) {
+        if (hasPointReads) {
             // The filter tells without a search that a memtable does not have a key.
             o.setMemtableWholeKeyFiltering(true).setMemtablePrefixBloomSizeRatio(0.003);
         }
@@ -108,8 +107,8 @@ final class RocksTuning {
      * inserted. Placement groups append to their logs and to their records for rollback, so the next key needs no
      * search. RocksDB's Java API has no method for this option.
      */
-    private static ColumnFamilyOptions withInsertHints(int family) {
-        if (family != RocksDatabase.PGLOG) {
+    private static ColumnFamilyOptions withInsertHints(Family family) {
+        if (family != Family.PGLOG) {
             return new ColumnFamilyOptions();
         }
         Properties hints = new Properties();

@@ -5,10 +5,22 @@ import io.spirula.common.pg.SnapSet;
 import io.spirula.osd.store.CollectionRange;
 import io.spirula.osd.store.ObjectStore;
 import io.spirula.osd.store.StoreException;
-import io.spirula.osd.store.disk.OmapPages;
-import io.spirula.osd.store.disk.RocksBatch;
+import io.spirula.osd.store.disk.BlockIo;
+import io.spirula.osd.store.extent.Catalog;
+import io.spirula.osd.store.extent.Catalog.Ref;
+import io.spirula.osd.store.extent.ObjectKeys;
+import io.spirula.osd.store.extent.OmapWriter;
+import io.spirula.osd.store.extent.Onode;
+import io.spirula.osd.store.extent.Recount;
+import io.spirula.osd.store.extent.RemovedRanges;
+import io.spirula.osd.store.extent.SnapshotIndex;
+import io.spirula.osd.store.extent.StoreOptions;
+import io.spirula.osd.store.journal.JournalReplay;
+import io.spirula.osd.store.kv.Batch;
+import io.spirula.osd.store.kv.Family;
+import io.spirula.osd.store.kv.OmapPages;
 import io.spirula.osd.store.rocks.ReadablePairs.Gap;
-import io.spirula.osd.store.rocks.RocksCatalog.Ref;
+import io.spirula.osd.store.space.DamagedCounts;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -17,13 +29,8 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.LongStream;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.rocksdb.FlushOptions;
 import org.rocksdb.RocksDBException;
-import org.rocksdb.RocksIterator;
-import org.rocksdb.WriteBatch;
-import org.rocksdb.WriteOptions;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -33,7 +40,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Nothing disappears unnoticed. An object that lacks a block or a part of its omap is damaged for its readers, as it
  * was before. A collection that may lack objects, and an object of the OSD's own that may lack pairs, get the key
- * {@link ObjectStore#INCOMPLETE}.
+ * {@link ObjectStore#INCOMPLETE}. The references to blocks are counted anew.
  */
 public final class StoreRebuild {
     private static final Logger LOG = LoggerFactory.getLogger(StoreRebuild.class);
@@ -42,19 +49,22 @@ public final class StoreRebuild {
     private static final int BATCH_BYTES = 512 << 10;
 
     private final RocksDatabase old;
-    private final RocksCatalog catalog;
-    private final RocksDatabase.Handles copy;
-    private final RocksBatch batch = new RocksBatch(2 * BATCH_BYTES);
+    private final Catalog catalog;
+    private final RocksDatabase copy;
+    private final Batch batch = new Batch(2 * BATCH_BYTES);
 
-    private StoreRebuild(RocksDatabase old, RocksDatabase.Handles copy) {
+    private StoreRebuild(RocksDatabase old, RocksDatabase copy) {
         this.old = old;
         this.copy = copy;
-        catalog = new RocksCatalog(old, new Pending(), 1);
+        catalog = new Catalog(old);
     }
 
-    /** Returns whether a failure was caused by damage that RocksDB has found, which a rebuild may remove. */
+    /** Returns whether a failure was caused by damage to the database, which a rebuild may remove. */
     public static boolean isRemedyFor(Throwable failure) {
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+            if (cause instanceof DamagedCounts) {
+                return true;
+            }
             if (cause instanceof RocksDBException e) {
                 return RocksDatabase.translate(e).kind() == StoreException.Kind.DAMAGED;
             }
@@ -67,62 +77,55 @@ public final class StoreRebuild {
      * StoreException, and changes no data, if that fails or if the damage is in the list of collections. After a crash,
      * the store has either the old database or the new one.
      */
-    public static void run(Path directory, RocksOptions options) {
-        try {
-            try (RocksDatabase old = RocksDatabase.openDamaged(directory, options)) {
-                try (RocksDatabase.Handles copy = RocksDatabase.Handles.create(directory.resolve(NEW), options)) {
-                    new StoreRebuild(old, copy).copyAll();
-                } catch (RocksDBException | RuntimeException e) {
-                    delete(directory.resolve(NEW));
-                    throw e;
-                }
+    public static void run(Path directory, StoreOptions options) {
+        try (RocksDevices devices = RocksDevices.open(directory, options, RocksDatabase.Mode.DAMAGED)) {
+            JournalReplay.run(devices.journal(), devices.database())
+                    .finish(new BlockIo(devices.data(), () -> 0), devices.newIdentifier());
+            Path current = devices.directory().database();
+            try (RocksDatabase copy =
+                    RocksDatabase.open(current.resolveSibling(NEW), devices.options(), RocksDatabase.Mode.CREATE)) {
+                copy.startCompactions(_ -> {}); // The next write reports the error.
+                new StoreRebuild(devices.database(), copy).copyAll();
+            } catch (RuntimeException e) {
+                StoreDirectory.deleteFolder(current.resolveSibling(NEW));
+                throw e;
             }
-            StoreFormat.move(RocksDatabase.folder(directory), directory.resolve(OLD));
-            complete(directory);
-            removeLeftovers(directory);
-        } catch (RocksDBException e) {
-            throw RocksDatabase.translate(e);
+            devices.database().close();
+            StoreDirectory.move(current, current.resolveSibling(OLD));
+            currentDatabase(devices.directory(), true);
         } catch (IOException e) {
-            throw StoreException.io("cannot rebuild the database in " + directory + ": " + e, e);
+            throw StoreException.failed("rebuild the database in " + directory, e);
         }
     }
 
-    /** Puts the new database in its place if a rebuild has moved the old one away. */
-    static void complete(Path directory) throws IOException {
-        if (Files.exists(directory.resolve(OLD)) && !Files.exists(RocksDatabase.folder(directory))) {
-            // The new one is missing if another process has opened the store just before the old one was moved.
-            StoreFormat.move(
-                    directory.resolve(Files.exists(directory.resolve(NEW)) ? NEW : OLD),
-                    RocksDatabase.folder(directory));
-        }
-    }
-
-    /** Deletes the files that a rebuild no longer needs. No other process may be rebuilding the database. */
-    static void removeLeftovers(Path directory) throws IOException {
-        delete(directory.resolve(NEW));
-        delete(directory.resolve(OLD));
-    }
-
-    private static void delete(Path folder) throws IOException {
-        if (Files.exists(folder)) {
-            try (Stream<Path> files = Files.list(folder)) {
-                for (Path file : files.toList()) {
-                    Files.delete(file);
-                }
+    /**
+     * Returns the folder of a store's database. If the store may be written, first puts the result of a rebuild in its
+     * place, and deletes what a rebuild has left.
+     */
+    static Path currentDatabase(StoreDirectory directory, boolean isWritable) throws IOException {
+        Path current = directory.database();
+        if (Files.exists(current.resolveSibling(OLD)) && !Files.exists(current)) {
+            if (!isWritable) {
+                return current.resolveSibling(NEW);
             }
-            Files.delete(folder);
+            StoreDirectory.move(current.resolveSibling(NEW), current);
         }
+        if (isWritable) {
+            StoreDirectory.deleteFolder(current.resolveSibling(NEW));
+            StoreDirectory.deleteFolder(current.resolveSibling(OLD));
+        }
+        return current;
     }
 
-    private void copyAll() throws RocksDBException {
+    private void copyAll() {
         LongStream.Builder numbers = LongStream.builder();
         catalog.own().values().forEach(numbers::add);
         // The catalog was readable, so only the index of snapshots can have gaps.
         boolean needsIndex = !ReadablePairs.each(
-                        old, RocksDatabase.COLLECTIONS, (key, value) -> put(RocksDatabase.COLLECTIONS, key, value))
+                        old, Family.COLLECTIONS, (key, value) -> put(Family.COLLECTIONS, key, value))
                 .isEmpty();
-        List<Gap> lostObjects = ReadablePairs.each(old, RocksDatabase.OBJECTS, (key, record) -> {
-            put(RocksDatabase.OBJECTS, key, record);
+        List<Gap> lostObjects = ReadablePairs.each(old, Family.OBJECTS, (key, record) -> {
+            put(Family.OBJECTS, key, record);
             Onode onode = Onode.unlessDamaged(record);
             if (onode != null) {
                 onode.numbers().forEach(numbers::add);
@@ -132,21 +135,20 @@ public final class StoreRebuild {
             }
         });
         long[] used = numbers.build().sorted().toArray();
-        copyUsed(RocksDatabase.DATA, used);
-        List<Gap> lostPairs = copyUsed(RocksDatabase.OMAP, used);
-        List<Gap> lostLogs = copyUsed(RocksDatabase.PGLOG, used);
+        copyUsed(Family.EXTENTS, used);
+        List<Gap> lostPairs = copyUsed(Family.OMAP, used);
+        List<Gap> lostLogs = copyUsed(Family.PGLOG, used);
         write();
         long omaps = lostPairs.isEmpty() ? 0 : markOmaps(lostPairs);
         List<String> incomplete = markOwnObjects(lostObjects, lostPairs, lostLogs);
         write();
-        try (FlushOptions flush = new FlushOptions()) {
-            copy.db().flush(flush.setWaitForFlush(true), copy.families());
-        }
+        Recount.correct(copy, RocksDevices.REGION_PAGES, _ -> {});
+        copy.flush(true);
         LOG.warn("rebuilt the store's database: {} omaps are damaged, and these are incomplete: {}", omaps, incomplete);
     }
 
     /** Copies the pairs of a family whose keys begin with a number that an object uses. */
-    private List<Gap> copyUsed(int family, long[] used) {
+    private List<Gap> copyUsed(Family family, long[] used) {
         return ReadablePairs.each(old, family, (key, value) -> {
             if (Arrays.binarySearch(used, ByteBuffer.wrap(key).getLong()) >= 0) {
                 put(family, key, value);
@@ -155,22 +157,17 @@ public final class StoreRebuild {
     }
 
     /** Marks the omaps of clients' objects that have lost pairs as damaged, and returns their number. */
-    private long markOmaps(List<Gap> gaps) throws RocksDBException {
-        long count = 0;
-        try (RocksIterator at = copy.db().newIterator(copy.families().get(RocksDatabase.OBJECTS))) {
-            for (at.seekToFirst(); at.isValid(); at.next()) {
-                Onode onode = Onode.unlessDamaged(at.value());
-                if (onode != null
-                        && !catalog.own().containsKey(Ref.of(at.key()))
-                        && lacksPairs(RocksDatabase.OMAP, onode, gaps)) {
-                    onode.isOmapDamaged = true;
-                    batch.putChecked(RocksDatabase.OBJECTS, at.key(), onode.encode());
-                    count++;
-                }
+    private long markOmaps(List<Gap> gaps) {
+        long[] count = {0};
+        copy.forEach(Family.OBJECTS, ObjectKeys.FIRST, ObjectKeys.END, (key, record) -> {
+            Onode onode = Onode.unlessDamaged(record);
+            if (onode != null && !catalog.own().containsKey(Ref.of(key)) && lacksPairs(Family.OMAP, onode, gaps)) {
+                onode.isOmapDamaged = true;
+                batch.putChecked(Family.OBJECTS, key, onode.encode());
+                count[0]++;
             }
-            at.status();
-        }
-        return count;
+        });
+        return count[0];
     }
 
     /** Writes the records of the OSD's own objects anew, and marks the incomplete ones. Returns the names of these. */
@@ -179,12 +176,12 @@ public final class StoreRebuild {
         catalog.own().forEach((ref, number) -> {
             Onode onode = new Onode(number);
             onode.hasOmap = true;
-            batch.putChecked(RocksDatabase.OBJECTS, ref.key(), onode.encode());
-            int family = OmapWriter.family(ref.object());
-            CollectionRange group = family == RocksDatabase.PGLOG ? collectionOf(ref) : null;
-            if (lacksPairs(family, onode, family == RocksDatabase.PGLOG ? lostLogs : lostPairs)
+            batch.putChecked(Family.OBJECTS, ref.key(), onode.encode());
+            Family family = OmapWriter.family(ref.object());
+            CollectionRange group = family == Family.PGLOG ? collectionOf(ref) : null;
+            if (lacksPairs(family, onode, family == Family.PGLOG ? lostLogs : lostPairs)
                     || group != null && lacksObjects(group, lostObjects)) {
-                batch.put(family, OmapWriter.key(onode, ObjectStore.INCOMPLETE), Bytes.EMPTY);
+                batch.put(family, OmapPages.key(number, ObjectStore.INCOMPLETE), Bytes.EMPTY);
                 incomplete.add(
                         group != null
                                 ? group.collection().toString()
@@ -215,11 +212,11 @@ public final class StoreRebuild {
     }
 
     /** Returns whether an omap is in a gap and cannot be read as a whole. Copies it if it can. */
-    private boolean lacksPairs(int family, Onode onode, List<Gap> gaps) {
+    private boolean lacksPairs(Family family, Onode onode, List<Gap> gaps) {
         return LongStream.of(onode.omapNumbers()).anyMatch(number -> lacksPairs(family, number, gaps));
     }
 
-    private boolean lacksPairs(int family, long number, List<Gap> gaps) {
+    private boolean lacksPairs(Family family, long number, List<Gap> gaps) {
         byte[] first = OmapPages.start(number);
         byte[] end = OmapPages.start(number + 1);
         if (gaps.stream().noneMatch(gap -> gap.overlaps(first, end))) {
@@ -234,7 +231,7 @@ public final class StoreRebuild {
         }
     }
 
-    private void put(int family, byte[] key, byte[] value) {
+    private void put(Family family, byte[] key, byte[] value) {
         batch.put(family, key, Bytes.wrap(value));
         if (batch.size() >= BATCH_BYTES) {
             write();
@@ -242,12 +239,7 @@ public final class StoreRebuild {
     }
 
     private void write() {
-        try (WriteOptions options = new WriteOptions();
-                WriteBatch all = new WriteBatch(batch.toArray())) {
-            copy.db().write(options.setDisableWAL(true), all);
-            batch.clear();
-        } catch (RocksDBException e) {
-            throw RocksDatabase.translate(e);
-        }
+        copy.write(batch);
+        batch.clear();
     }
 }

@@ -1,2 +1,2 @@
-/** The object store in RocksDB, with a block file beside it for large data. */
+/** The real devices of an object store: its directory, RocksDB, threads, and the repair of damaged databases. */
 package io.spirula.osd.store.rocks;

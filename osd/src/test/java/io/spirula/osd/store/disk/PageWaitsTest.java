@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.spirula.common.msgr.netty.NettyReactor;
 import java.nio.ByteBuffer;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,19 +17,20 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class PageWaitsTest {
-    private static final int PAGE = BlockFile.ALIGNMENT;
+    private static final int PAGE = BlockFile.BLOCK;
     private static final int ROUNDS = 3;
 
     @Test
     void eachWaitEndsOnceWhenItsPageIsCached(@TempDir Path folder) throws Exception {
         try (NettyReactor reactor = NettyReactor.start("reactor");
-                DirectFile file = DirectFile.open(folder.resolve("block"))) {
+                DirectFile file = DirectFile.open(Files.createFile(folder.resolve("block")), true)) {
             ByteBuffer data = BlockFile.buffer(ROUNDS * PageWaits.CAPACITY * PAGE);
             for (int page = 0; page < ROUNDS * PageWaits.CAPACITY; page++) {
                 data.putInt(page * PAGE, page);
             }
             file.write(0, data);
-            PageWaits waits = file.openWaits(reactor);
+            PageWaits waits = PageWaits.open(reactor);
+            file.readCached(0, BlockFile.buffer(PAGE), true); // opens the file for cached reads
             assumeTrue(waits != null, "this system does not allow io_uring");
             for (int round = 0; round < ROUNDS; round++) { // enough for both queues to wrap around
                 int first = round * PageWaits.CAPACITY;
@@ -56,7 +58,7 @@ class PageWaitsTest {
         ByteBuffer page = BlockFile.buffer(PAGE);
         for (int i = 0; i < PageWaits.CAPACITY; i++) {
             long position = (long) (first + i) * PAGE;
-            assertThat(waits.await(position, () -> {
+            assertThat(file.awaitCached(waits, position, () -> {
                         numbers.add(file.readCached(position, page, false) ? page.getInt(0) : -1);
                         if (numbers.size() == PageWaits.CAPACITY) {
                             read.complete(numbers);
@@ -64,6 +66,6 @@ class PageWaitsTest {
                     }))
                     .isTrue();
         }
-        return waits.await(0, () -> {});
+        return file.awaitCached(waits, 0, () -> {});
     }
 }

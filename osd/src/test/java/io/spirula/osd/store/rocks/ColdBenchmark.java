@@ -7,6 +7,8 @@ import io.spirula.osd.store.ObjectChange;
 import io.spirula.osd.store.ObjectStore;
 import io.spirula.osd.store.StoreException;
 import io.spirula.osd.store.Transaction;
+import io.spirula.osd.store.extent.ExtentStore;
+import io.spirula.osd.store.extent.StoreOptions;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.management.ManagementFactory;
@@ -26,7 +28,7 @@ final class ColdBenchmark {
     private static final int OBJECTS = 100_000;
     private static final int COLD = 64;
     private static final long LATE_NANOS = 5_000_000;
-    private static final RocksOptions OPTIONS = new RocksOptions(64 << 20, 16 << 20, 512 << 20, 2000, Long.MAX_VALUE);
+    private static final StoreOptions OPTIONS = new StoreOptions(64 << 20, 16 << 20, 512 << 20, 2000, Long.MAX_VALUE);
     private static final CollectionId PG = ObjectStoreContract.PG;
     private static final CollectionId OTHER = ObjectStoreContract.OTHER;
     private static final Bytes NAME = Bytes.of("_");
@@ -34,7 +36,7 @@ final class ColdBenchmark {
 
     private final TestReactor reactor = new TestReactor();
     private final Random random = new Random(1);
-    private final RocksStore store;
+    private final ExtentStore store;
     private final boolean waits;
     private int inFlight;
     private long colds;
@@ -58,7 +60,7 @@ final class ColdBenchmark {
         }
         for (boolean writes : new boolean[] {false, true}) {
             ColdBenchmark one = new ColdBenchmark(directory, waits);
-            dropFromPageCache(RocksDatabase.folder(directory));
+            dropFromPageCache(directory.resolve("db"));
             one.run(seconds, writes);
             one.store.close();
         }

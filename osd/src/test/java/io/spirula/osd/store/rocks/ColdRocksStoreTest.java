@@ -7,11 +7,14 @@ import io.spirula.osd.store.ObjectChange;
 import io.spirula.osd.store.ObjectStore;
 import io.spirula.osd.store.StoreException;
 import io.spirula.osd.store.Transaction;
+import io.spirula.osd.store.extent.ExtentStore;
+import io.spirula.osd.store.extent.StoreOptions;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.function.BiPredicate;
 import java.util.function.Consumer;
@@ -21,12 +24,13 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the contract test on a store with hardly any cache, whose reads never wait for the disk. */
 class ColdRocksStoreTest extends ObjectStoreContract {
-    private static final RocksOptions NO_CACHE = new RocksOptions(8 << 20, 1, 64 << 20, 1, 1 << 30);
+    private static final StoreOptions NO_CACHE = new StoreOptions(8 << 20, 1, 64 << 20, 1, 1 << 30);
 
     @TempDir
     Path temporary;
 
     private int copies;
+    private StoreFiles.@Nullable Opened opened;
     private Path directory = Path.of("");
 
     @Override
@@ -36,24 +40,25 @@ class ColdRocksStoreTest extends ObjectStoreContract {
             directory = temporary.resolve("store1");
             RocksStore.create(directory);
         }
-        return new LookingStore(RocksStore.open(directory, NO_CACHE, reactor, e -> {
+        opened = StoreFiles.Opened.in(directory, NO_CACHE, reactor, e -> {
             throw e;
-        }));
+        });
+        return new LookingStore(opened.store());
     }
 
     @Override
     void crash(ObjectStore crashed) {
         Path copy = temporary.resolve("store" + ++copies);
-        ((LookingStore) crashed).store.withoutBackgroundWork(() -> StoreFiles.copy(directory, copy));
+        Objects.requireNonNull(opened).copyTo(copy);
         crashed.close();
         directory = copy;
     }
 
     /** Runs each read as a look-up, and runs the reactor until the look-up has its result. */
     private final class LookingStore implements ObjectStore {
-        private final RocksStore store;
+        private final ExtentStore store;
 
-        LookingStore(RocksStore store) {
+        LookingStore(ExtentStore store) {
             this.store = store;
         }
 

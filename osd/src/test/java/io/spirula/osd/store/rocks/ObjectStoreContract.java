@@ -38,8 +38,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The tests that every {@link ObjectStore} has to pass. The test of each store extends this class. */
-abstract class ObjectStoreContract {
-    static final CollectionId PG = CollectionId.of(ShardPgId.replica(new PgId(1, 0)));
+public abstract class ObjectStoreContract {
+    public static final CollectionId PG = CollectionId.of(ShardPgId.replica(new PgId(1, 0)));
     /** A collection of another shard, which can have objects with the same names. */
     static final CollectionId OTHER = CollectionId.of(new ShardPgId(new PgId(1, 0), 1));
 
@@ -70,20 +70,20 @@ abstract class ObjectStoreContract {
         store.close();
     }
 
-    static ObjectId object(String name, int hash) {
+    public static ObjectId object(String name, int hash) {
         return ObjectId.head(1, Bytes.EMPTY, Bytes.EMPTY, Bytes.of(name), hash);
     }
 
-    static final ObjectId FOO = object("foo", 0x1234_5670);
-    static final ObjectId BAR = object("bar", 0x0234_5671);
+    public static final ObjectId FOO = object("foo", 0x1234_5670);
+    public static final ObjectId BAR = object("bar", 0x0234_5671);
 
-    static Bytes pattern(int seed, int length) {
+    public static Bytes pattern(int seed, int length) {
         byte[] bytes = new byte[length];
         new Random(seed).nextBytes(bytes);
         return Bytes.wrap(bytes);
     }
 
-    static SortedMap<Bytes, Bytes> pairs(Object... keysAndValues) {
+    public static SortedMap<Bytes, Bytes> pairs(Object... keysAndValues) {
         TreeMap<Bytes, Bytes> map = new TreeMap<>();
         for (int i = 0; i < keysAndValues.length; i += 2) {
             map.put((Bytes) keysAndValues[i], (Bytes) keysAndValues[i + 1]);
@@ -134,12 +134,12 @@ abstract class ObjectStoreContract {
         return data;
     }
 
-    static Bytes read(
+    public static Bytes read(
             ObjectStore from, TestReactor reactor, CollectionId collection, ObjectId object, long offset, long length) {
         return read(from, reactor, collection, object, offset, length, false);
     }
 
-    static Bytes read(
+    public static Bytes read(
             ObjectStore from,
             TestReactor reactor,
             CollectionId collection,

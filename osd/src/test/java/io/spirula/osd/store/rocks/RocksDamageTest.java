@@ -18,6 +18,9 @@ import io.spirula.osd.store.ObjectChange;
 import io.spirula.osd.store.ObjectStore;
 import io.spirula.osd.store.StoreException;
 import io.spirula.osd.store.Transaction;
+import io.spirula.osd.store.extent.ExtentStore;
+import io.spirula.osd.store.extent.Onode;
+import io.spirula.osd.store.extent.StoreOptions;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -25,7 +28,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -37,11 +42,11 @@ import org.junit.jupiter.api.io.TempDir;
  */
 class RocksDamageTest {
     /** Options without caches, so that each read goes to the files. */
-    private static final RocksOptions OPTIONS = new RocksOptions(8 << 20, 1, 64 << 20, 1, 1 << 30);
+    private static final StoreOptions OPTIONS = new StoreOptions(8 << 20, 1, 64 << 20, 1, 1 << 30);
 
     private static final Bytes A = Bytes.of("a");
-    private static final Bytes TINY = pattern(1, 300); // shares a block of a table file with others
-    private static final Bytes SMALL = pattern(2, 8000); // a value of its own in a blob file
+    private static final Bytes TINY = pattern(1, 300); // is in its object's record
+    private static final Bytes SMALL = pattern(2, 8000);
     private static final Bytes PAIR = pattern(3, 200);
     private static final Bytes ATTRIBUTE = pattern(4, 100);
     private static final ObjectId OMAP = object("omap", 0x3234_5672);
@@ -52,7 +57,8 @@ class RocksDamageTest {
     private final TestReactor reactor = new TestReactor();
     private final List<StoreException> failures = new ArrayList<>();
     private Path directory = Path.of("");
-    private RocksStore store;
+    private ExtentStore store;
+    private StoreFiles.@Nullable Opened opened;
     private int outstanding;
 
     @BeforeEach
@@ -73,8 +79,9 @@ class RocksDamageTest {
         store.close();
     }
 
-    private RocksStore open() {
-        return RocksStore.open(directory, OPTIONS, reactor, failures::add);
+    private ExtentStore open() {
+        opened = StoreFiles.Opened.in(directory, OPTIONS, reactor, failures::add);
+        return opened.store();
     }
 
     private void commit(Transaction transaction) {
@@ -88,7 +95,7 @@ class RocksDamageTest {
         restart(OPTIONS);
     }
 
-    private void restart(RocksOptions options) {
+    private void restart(StoreOptions options) {
         store.close();
         store = RocksStore.open(directory, options, reactor, failures::add);
     }
@@ -114,29 +121,10 @@ class RocksDamageTest {
     }
 
     @Test
-    void aDamagedTinyBlockIsItsReadersErrorUntilTheObjectIsWrittenAnew() {
-        damagedDataIsItsReadersErrorUntilTheObjectIsWrittenAnew(".sst", FOO, TINY);
-    }
-
-    @Test
-    void aDamagedSmallBlockIsItsReadersErrorUntilTheObjectIsWrittenAnew() {
-        damagedDataIsItsReadersErrorUntilTheObjectIsWrittenAnew(".blob", BAR, SMALL);
-    }
-
-    @Test
-    void theCacheOfClientsReadsDoesNotHideDamageFromAScrub() {
-        restart(RocksOptions.DEFAULT);
-        assertThat(ObjectStoreContract.read(store, reactor, PG, BAR, 0, 0, true))
-                .isEqualTo(SMALL);
-        assertThat(StoreFiles.flip(directory, ".blob", SMALL)).isEqualTo(1);
-        assertThat(ObjectStoreContract.read(store, reactor, PG, BAR, 0, 0, true))
-                .isEqualTo(SMALL);
-        assertThat(kindOf(() -> read(BAR))).isEqualTo(StoreException.Kind.DAMAGED);
-    }
-
-    private void damagedDataIsItsReadersErrorUntilTheObjectIsWrittenAnew(String ending, ObjectId object, Bytes data) {
+    void damagedDataIsItsReadersErrorUntilTheObjectIsWrittenAnew() {
+        ObjectId object = BAR;
         restart();
-        assertThat(StoreFiles.flip(directory, ending, data)).isEqualTo(1);
+        assertThat(StoreFiles.flip(directory, "block", SMALL.slice(0, 4096))).isEqualTo(1);
         assertThat(kindOf(() -> read(object))).isEqualTo(StoreException.Kind.DAMAGED);
         ObjectId copy = object("copy", 5);
         commit(new Transaction()
@@ -149,7 +137,7 @@ class RocksDamageTest {
                 .add(PG, new ObjectChange.Remove(copy))
                 .add(PG, new ObjectChange.Remove(FOO))
                 .add(PG, new ObjectChange.Write(FOO, 0, TINY))
-                .add(PG, new ObjectChange.Remove(BAR)) // its name lies beside the tiny block
+                .add(PG, new ObjectChange.Remove(BAR))
                 .add(PG, new ObjectChange.Write(BAR, 0, SMALL)));
         assertReadsRight();
         restart();
@@ -301,7 +289,7 @@ class RocksDamageTest {
         commit(new Transaction()
                 .add(PG, new ObjectChange.Write(large, 0, pattern(7, 65_536)))
                 .add(PG, new ObjectChange.SetAttributes(large, pairs(A, TINY))));
-        restart(new RocksOptions(8 << 20, 1, 64 << 20, 100, 1 << 30));
+        restart(new StoreOptions(8 << 20, 1, 64 << 20, 100, 1 << 30));
         assertThat(store.size(PG, large)).isEqualTo(65_536);
         assertThat(StoreFiles.flip(directory, ".sst", TINY)).isPositive();
         commit(new Transaction().add(PG, new ObjectChange.Write(large, 100, A)));
@@ -314,10 +302,9 @@ class RocksDamageTest {
     void aPgmetaObjectDoesNotNeedItsRecord() {
         commit(new Transaction().add(PG, new ObjectChange.OmapSet(OWN, pairs(A, PAIR))));
         restart();
-        Onode own = new Onode(4);
+        Onode own = new Onode((2L << 42) + 4);
         own.hasOmap = true;
-        assertThat(StoreFiles.flip(directory, ".sst", Bytes.concat(List.of(own.encode()))))
-                .isEqualTo(1);
+        assertThat(StoreFiles.flip(directory, ".sst", own.encode())).isEqualTo(1);
         assertThat(store.omap(PG, OWN, null, 10)).isEqualTo(pairs(A, PAIR));
         restart();
         assertThat(store.omap(PG, OWN, null, 10)).isEqualTo(pairs(A, PAIR));
@@ -373,7 +360,6 @@ class RocksDamageTest {
         assertThat(failures).hasSize(1);
         assertNothingIsAcknowledged();
         store.close();
-        assertThat(kindOf(this::open)).isEqualTo(StoreException.Kind.DAMAGED);
         rebuild();
         assertReadsRight();
         assertThat(store.omap(PG, OWN, null, 10)).containsOnlyKeys(ObjectStore.INCOMPLETE, A);
@@ -401,8 +387,8 @@ class RocksDamageTest {
     void aCompactionThatFindsDamageEndsTheStoreUntilItIsRebuilt() {
         restart();
         assertThat(StoreFiles.flip(directory, ".sst", TINY)).isEqualTo(1);
-        for (int i = 0; i < 10 && failures.isEmpty(); i++) { // each turn adds a table file
-            commit(new Transaction().add(PG, new ObjectChange.Write(FOO, 0, pattern(i, 300))));
+        for (int i = 0; i < 20 && failures.isEmpty(); i++) { // each turn adds a table file
+            commit(new Transaction().add(PG, new ObjectChange.Write(BAR, 0, pattern(i, 300))));
             outstanding = 0;
             if (failures.isEmpty()) {
                 restart();
@@ -414,8 +400,8 @@ class RocksDamageTest {
         assertThat(failures.getFirst().getMessage()).contains("checksum").doesNotContain("\n");
         assertNothingIsAcknowledged();
         rebuild();
-        for (int i = 0; i < 10; i++) {
-            commit(new Transaction().add(PG, new ObjectChange.Write(FOO, 0, TINY)));
+        for (int i = 0; i < 20; i++) {
+            commit(new Transaction().add(PG, new ObjectChange.Remove(FOO)).add(PG, new ObjectChange.Write(FOO, 0, TINY)));
             restart();
         }
         assertThat(read(FOO)).isEqualTo(TINY);
@@ -429,7 +415,7 @@ class RocksDamageTest {
         }
         for (int damaged : new int[] {10, 15, 19}) {
             Path copy = temporary.resolve("copy" + damaged);
-            store.withoutBackgroundWork(() -> StoreFiles.copy(directory, copy));
+            Objects.requireNonNull(opened).copyTo(copy);
             assertThat(StoreFiles.flip(copy, "journal.0", pattern(damaged, 300)))
                     .isEqualTo(1);
             StoreException refused = catchThrowableOfType(
@@ -439,7 +425,7 @@ class RocksDamageTest {
             assertThat(refused.getMessage()).contains("the journal of the store in", "is damaged");
         }
         Path sound = temporary.resolve("sound");
-        store.withoutBackgroundWork(() -> StoreFiles.copy(directory, sound));
+        Objects.requireNonNull(opened).copyTo(sound);
         store.close();
         directory = sound;
         store = open();
@@ -473,7 +459,7 @@ class RocksDamageTest {
     void aStoreWhoseListOfFilesIsDamagedIsRefused() throws IOException {
         restart();
         store.close();
-        try (Stream<Path> files = Files.list(RocksDatabase.folder(directory))) {
+        try (Stream<Path> files = Files.list(directory.resolve("db"))) {
             Path manifest = files.filter(f -> f.getFileName().toString().startsWith("MANIFEST"))
                     .findFirst()
                     .orElseThrow();

@@ -16,7 +16,11 @@ import io.spirula.osd.store.ObjectStore;
 import io.spirula.osd.store.StoreException;
 import io.spirula.osd.store.Transaction;
 import io.spirula.osd.store.disk.BlockFile;
+import io.spirula.osd.store.extent.Devices;
+import io.spirula.osd.store.extent.ExtentStore;
+import io.spirula.osd.store.extent.StoreOptions;
 import java.io.IOException;
+import java.lang.reflect.Proxy;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -36,7 +40,7 @@ import org.junit.jupiter.api.io.TempDir;
  * on.
  */
 class SlowDiskTest {
-    private static final RocksOptions OPTIONS = new RocksOptions(8 << 20, 1, 64 << 20, 3, 1 << 30);
+    private static final StoreOptions OPTIONS = new StoreOptions(8 << 20, 1, 64 << 20, 3, 1 << 30);
     private static final Bytes A = Bytes.of("a");
     private static final Bytes OLD = Bytes.of("old");
     private static final Bytes NEW = Bytes.of("new");
@@ -47,10 +51,9 @@ class SlowDiskTest {
     Path temporary;
 
     private final TestReactor reactor = new TestReactor();
-    private final FaultyDisk disk = new FaultyDisk();
     private final List<String> committed = new ArrayList<>();
     private volatile CountDownLatch answers = new CountDownLatch(0);
-    private RocksStore store;
+    private ExtentStore store;
 
     /** Creates a large and a small object in each of two collections. */
     @BeforeEach
@@ -77,15 +80,16 @@ class SlowDiskTest {
         store.close();
     }
 
-    private RocksStore open() {
-        return RocksStore.open(
-                temporary,
-                OPTIONS,
-                reactor,
-                e -> {
-                    throw e;
-                },
-                path -> path.endsWith("block") ? new SlowFile(disk.open(path)) : disk.open(path));
+    private ExtentStore open() {
+        RocksDevices real = RocksDevices.open(temporary, OPTIONS, RocksDatabase.Mode.WRITE);
+        BlockFile slow = new SlowFile(real.data());
+        Devices devices = (Devices) Proxy.newProxyInstance(
+                Devices.class.getClassLoader(),
+                new Class<?>[] {Devices.class},
+                (_, method, _) -> method.getName().equals("data") ? slow : method.invoke(real));
+        return ExtentStore.open(devices, new StoreThreads(), OPTIONS, reactor, e -> {
+            throw e;
+        });
     }
 
     private void submit(String name, Transaction transaction) {
@@ -141,7 +145,7 @@ class SlowDiskTest {
         answers.countDown();
         store.close();
         List<String> problems = new ArrayList<>();
-        StoreCheck.run(temporary, problems::add, disk::open);
+        RocksStore.check(temporary, problems::add);
         assertThat(problems).isEmpty();
     }
 

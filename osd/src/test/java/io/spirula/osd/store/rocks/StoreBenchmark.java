@@ -9,6 +9,8 @@ import io.spirula.osd.store.ObjectChange;
 import io.spirula.osd.store.ObjectStore;
 import io.spirula.osd.store.StoreException;
 import io.spirula.osd.store.Transaction;
+import io.spirula.osd.store.extent.ExtentStore;
+import io.spirula.osd.store.extent.StoreOptions;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -46,7 +48,7 @@ final class StoreBenchmark {
         int seconds = arguments.length > 1 ? Integer.parseInt(arguments[1]) : 10;
         RocksStore.create(directory);
         TestReactor reactor = new TestReactor();
-        RocksStore store = RocksStore.open(directory, RocksOptions.DEFAULT, reactor, e -> {
+        ExtentStore store = RocksStore.open(directory, StoreOptions.DEFAULT, reactor, e -> {
             throw e;
         });
         new StoreBenchmark(store, reactor).run(seconds);

@@ -1,115 +1,119 @@
 package io.spirula.osd.store.rocks;
 
+import static io.spirula.osd.store.rocks.ObjectStoreContract.BAR;
+import static io.spirula.osd.store.rocks.ObjectStoreContract.FOO;
+import static io.spirula.osd.store.rocks.ObjectStoreContract.PG;
+import static io.spirula.osd.store.rocks.ObjectStoreContract.pairs;
+import static io.spirula.osd.store.rocks.ObjectStoreContract.pattern;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.common.encoding.Bytes;
-import io.spirula.common.types.ObjectId;
 import io.spirula.common.types.ShardPgId;
-import io.spirula.osd.store.CollectionId;
 import io.spirula.osd.store.ObjectChange;
+import io.spirula.osd.store.StoreException;
 import io.spirula.osd.store.Transaction;
-import io.spirula.osd.store.disk.RocksBatch;
+import io.spirula.osd.store.extent.ExtentStore;
+import io.spirula.osd.store.extent.ObjectKeys;
+import io.spirula.osd.store.extent.StoreCheck;
+import io.spirula.osd.store.extent.StoreOptions;
+import io.spirula.osd.store.kv.Batch;
+import io.spirula.osd.store.kv.Family;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class StoreCheckTest {
-    private static final RocksOptions OPTIONS = new RocksOptions(4 << 20, 4 << 20, 16 << 20, 3, 24 << 20);
-    private static final CollectionId PG = ObjectStoreContract.PG;
-    private static final ObjectId FOO = ObjectStoreContract.FOO;
-    private static final ObjectId BAR = ObjectStoreContract.BAR;
+    private static final StoreOptions OPTIONS = new StoreOptions(4 << 20, 4 << 20, 16 << 20, 3, 24 << 20);
+    private static final byte[] ALL = {-1};
 
     @TempDir
-    Path temporary;
-
-    private Path directory = Path.of("");
-    private final FaultyDisk disk = new FaultyDisk();
+    Path directory;
 
     @BeforeEach
     void make() {
-        directory = temporary.resolve("store");
         RocksStore.create(directory);
-        TestReactor reactor = new TestReactor();
-        RocksStore store = RocksStore.open(
-                directory,
-                OPTIONS,
-                reactor,
-                e -> {
-                    throw e;
-                },
-                disk::open);
+        ExtentStore store = RocksStore.open(directory, OPTIONS, new TestReactor(), e -> {
+            throw e;
+        });
         store.submit(
                 new Transaction()
                         .add(new Transaction.CreateCollection(PG))
-                        .add(PG, new ObjectChange.Write(FOO, 0, ObjectStoreContract.pattern(1, 140_000)))
-                        .add(PG, new ObjectChange.OmapSet(FOO, ObjectStoreContract.pairs(Bytes.of("a"), Bytes.of("b"))))
-                        .add(PG, new ObjectChange.Clone(FOO, BAR)),
+                        .add(PG, new ObjectChange.Write(FOO, 0, pattern(1, 400_000)))
+                        .add(PG, new ObjectChange.OmapSet(FOO, pairs(Bytes.of("a"), Bytes.of("b"))))
+                        .add(PG, new ObjectChange.Clone(FOO, BAR))
+                        .add(PG, new ObjectChange.Write(FOO, 5000, pattern(2, 100))),
                 () -> {});
         store.close();
     }
 
-    private List<String> check() {
+    private List<String> problems(BiFunction<Path, Consumer<String>, StoreCheck.Result> check) {
         List<String> problems = new ArrayList<>();
-        StoreCheck.Result result = StoreCheck.run(directory, problems::add, disk::open);
-        assertThat(result.problems()).isEqualTo(problems.size());
+        assertThat(check.apply(directory, problems::add).problems()).isEqualTo(problems.size());
         assertThat(problems).allSatisfy(line -> assertThat(line).doesNotContain("\n"));
         return problems;
     }
 
-    private void damage(Consumer<RocksBatch> how) {
-        RocksBatch batch = new RocksBatch(1000);
+    private void damage(Consumer<Batch> how) {
+        Batch batch = new Batch(1000);
         how.accept(batch);
-        try (RocksDatabase db = RocksDatabase.open(directory, OPTIONS, disk::open)) {
+        try (RocksDatabase db = StoreFiles.database(directory, OPTIONS)) {
             db.write(batch);
+            db.flush(true);
         }
     }
 
-    private static byte[] key(int length) {
-        return ByteBuffer.allocate(length).putLong(999).array();
+    @Test
+    void aSoundStoreHasNoProblemsThoughOnlyItsJournalHasTheObjects() {
+        assertThat(problems(RocksStore::check)).isEmpty();
+        assertThat(RocksStore.check(directory, _ -> {}).objects()).isEqualTo(2);
     }
 
     @Test
-    void aSoundStoreHasNoProblems() {
-        assertThat(check()).isEmpty();
-    }
-
-    @Test
-    void dataWithoutAnObjectIsFound() {
+    void pairsWithoutAnObjectAreFoundAndDeleted() {
+        byte[] key = ByteBuffer.allocate(10).putLong(999).array();
         damage(batch -> {
-            batch.putChecked(RocksDatabase.DATA, key(13), Bytes.of("lost"));
-            batch.put(RocksDatabase.OMAP, key(9), Bytes.of("lost"));
+            batch.putChecked(Family.EXTENTS, key, Bytes.of("lost"));
+            batch.put(Family.OMAP, key, Bytes.of("lost"));
         });
-        assertThat(check()).hasSize(2).allMatch(line -> line.contains("belongs to no object"));
+
+        assertThat(problems(RocksStore::check)).hasSize(2).allMatch(line -> line.contains("belongs to no object"));
+        assertThat(problems(RocksStore::repair)).isEmpty();
     }
 
     @Test
-    void aMissingBlockIsFound() {
-        damage(batch -> batch.deleteRange(RocksDatabase.DATA, new byte[1], new byte[] {-1}));
-        assertThat(check()).hasSize(2).allMatch(line -> line.contains("is missing"));
+    void missingExtentsAreFoundAndTheirBlocksBecomeFree() {
+        damage(batch -> batch.deleteRange(Family.EXTENTS, new byte[0], ALL));
+
+        assertThat(problems(RocksStore::check)).anyMatch(line -> line.contains("reference counts of region 0"));
+        assertThat(problems(RocksStore::repair)).hasSize(4).allMatch(line -> line.contains("is missing"));
     }
 
     @Test
-    void aDamagedRecordIsFound() {
-        damage(batch ->
-                batch.put(RocksDatabase.OBJECTS, ObjectKeys.key(ShardPgId.NO_SHARD, FOO), Bytes.of("nonsense")));
-        assertThat(check()).anyMatch(line -> line.contains("checksum") && line.contains("foo"));
+    void theBlocksOfADamagedRecordBecomeFree() {
+        damage(batch -> batch.put(Family.OBJECTS, ObjectKeys.key(ShardPgId.NO_SHARD, FOO), Bytes.of("nonsense")));
+
+        assertThat(problems(RocksStore::check)).anyMatch(line -> line.contains("reference counts"));
+        assertThat(problems(RocksStore::repair)).singleElement().asString().contains("checksum", "foo");
     }
 
     @Test
-    void aSlotThatTwoObjectsHaveIsFoundUnlessTheyAreClones() {
-        Onode other = new Onode(3);
-        other.chunk(0, Onode.BASE);
-        other.place(0, Place.of(0, ObjectStoreContract.pattern(5, 65_536)));
-        other.size = 65_536;
-        damage(batch -> batch.putChecked(
-                RocksDatabase.OBJECTS, ObjectKeys.key(2, ObjectStoreContract.object("other", 3)), other.encode()));
-        assertThat(check())
-                .anyMatch(line -> line.contains("slot 0 of the block file also belongs to another object"))
-                .anyMatch(line -> line.contains("other") && line.contains("is in no collection"));
+    void lostCountsEndTheStoreUntilTheyAreCountedAnew() {
+        damage(batch -> batch.deleteRange(Family.SPACE, new byte[] {'p'}, new byte[] {'q'}));
+        List<StoreException> failures = new ArrayList<>();
+        TestReactor reactor = new TestReactor();
+        ExtentStore store = RocksStore.open(directory, OPTIONS, reactor, failures::add);
+
+        store.submit(new Transaction().add(PG, new ObjectChange.Remove(FOO)), () -> {});
+        reactor.runUntil(() -> !failures.isEmpty());
+        store.close();
+
+        assertThat(failures).singleElement().matches(StoreRebuild::isRemedyFor);
+        assertThat(problems(RocksStore::repair)).isEmpty();
     }
 }

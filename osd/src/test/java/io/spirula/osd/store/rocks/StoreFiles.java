@@ -1,6 +1,9 @@
 package io.spirula.osd.store.rocks;
 
 import io.spirula.common.encoding.Bytes;
+import io.spirula.osd.store.ObjectStore;
+import io.spirula.osd.store.extent.ExtentStore;
+import io.spirula.osd.store.extent.StoreOptions;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.io.UncheckedIOException;
@@ -12,6 +15,7 @@ import java.nio.file.SimpleFileVisitor;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 
 /**
@@ -20,14 +24,35 @@ import java.util.List;
 final class StoreFiles {
     private StoreFiles() {}
 
+    /** Replays the journal of a store that is not open, and opens its database. Changes need a flush. */
+    static RocksDatabase database(Path directory, StoreOptions options) {
+        RocksStore.open(directory, options, new TestReactor(), _ -> {}).close();
+        return RocksDatabase.open(directory.resolve("db"), options, RocksDatabase.Mode.WRITE);
+    }
+
+    /** An open store whose files can be copied. */
+    record Opened(ExtentStore store, RocksDevices devices) {
+        static Opened in(Path directory, StoreOptions options, TestReactor reactor, ObjectStore.FailureHandler failed) {
+            RocksDevices devices = RocksDevices.open(directory, options, RocksDatabase.Mode.WRITE);
+            return new Opened(
+                    ExtentStore.open(devices, new StoreThreads(), devices.options(), reactor, failed), devices);
+        }
+
+        /** Copies the files as a killed process would leave them. The reactor must not run meanwhile. */
+        void copyTo(Path copy) {
+            devices.database().withoutBackgroundWork(() -> copy(devices.directory().path, copy));
+        }
+    }
+
     /**
-     * Copies all files. The sync mark comes first, so that it is not newer than the log. Files that are deleted
-     * meanwhile are skipped.
+     * Copies all files. The sync mark comes first, so that it is not newer than the log, and the data last. Files that
+     * are deleted meanwhile are skipped.
      */
     static void copy(Path directory, Path copy) {
         try {
             List<Path> markFirst = new ArrayList<>(files(directory));
-            markFirst.sort((a, b) -> Boolean.compare(b.endsWith("synced"), a.endsWith("synced")));
+            markFirst.removeIf(file -> file.endsWith("reserve"));
+            markFirst.sort(Comparator.comparing(file -> file.endsWith("synced") ? 0 : file.endsWith("block") ? 2 : 1));
             for (Path file : markFirst) {
                 Path target = copy.resolve(directory.relativize(file));
                 Files.createDirectories(target.getParent());

@@ -12,6 +12,8 @@ import io.spirula.osd.store.ObjectChange;
 import io.spirula.osd.store.ObjectStore;
 import io.spirula.osd.store.StoreException;
 import io.spirula.osd.store.Transaction;
+import io.spirula.osd.store.extent.ExtentStore;
+import io.spirula.osd.store.extent.StoreOptions;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -33,7 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
  * readable afterwards, no older version may return, and every loss must be reported.
  */
 class StoreRebuildTest {
-    private static final RocksOptions OPTIONS = new RocksOptions(8 << 20, 1 << 20, 4 << 20, 1, 1 << 30);
+    private static final StoreOptions OPTIONS = new StoreOptions(8 << 20, 1 << 20, 4 << 20, 1, 1 << 30);
     private static final int COUNT = 120;
     private static final ObjectId OWN = object("", 0);
     private static final Bytes A = Bytes.of("a");
@@ -54,7 +56,7 @@ class StoreRebuildTest {
     }
 
     private static Bytes data(int number, int version) {
-        return pattern(number * 10 + version, number % 2 == 0 ? 400 : 3000);
+        return pattern(number * 10 + version, number % 2 == 0 ? 400 : 5000);
     }
 
     private static Bytes value(int number, int version) {
@@ -88,7 +90,7 @@ class StoreRebuildTest {
         open(sound).close();
     }
 
-    private RocksStore open(Path directory) {
+    private ExtentStore open(Path directory) {
         return RocksStore.open(directory, OPTIONS, reactor, failures::add);
     }
 
@@ -110,7 +112,7 @@ class StoreRebuildTest {
     /** Returns the names of the readable parts of the store. Fails if one is wrong or has disappeared unreported. */
     private List<String> readable(Path directory) {
         List<String> parts = new ArrayList<>();
-        RocksStore store = open(directory);
+        ExtentStore store = open(directory);
         try {
             Map<Bytes, Bytes> own = unlessDamaged(() -> store.omap(PG, OWN, null, 1000));
             boolean isIncomplete = own != null && own.containsKey(ObjectStore.INCOMPLETE);
@@ -182,7 +184,7 @@ class StoreRebuildTest {
 
         for (Path damaged : List.of(rebuilt, written)) {
             StoreRebuild.run(damaged, OPTIONS);
-            RocksStore store = open(damaged);
+            ExtentStore store = open(damaged);
             assertThat(unlessDamaged(() -> store.omap(PG, object("large", 1), null, 1)))
                     .isNull();
             assertThat(store.omap(PG, object("other", 2), null, 1000)).isEqualTo(other);
@@ -191,7 +193,7 @@ class StoreRebuildTest {
     }
 
     private void commit(Path directory, Transaction transaction) {
-        RocksStore store = open(directory); // writes the transaction before to table files
+        ExtentStore store = open(directory); // writes the transaction before to table files
         boolean[] isDurable = {false};
         store.submit(transaction, () -> isDurable[0] = true);
         reactor.runUntil(() -> isDurable[0]);
@@ -206,7 +208,7 @@ class StoreRebuildTest {
             int version = round % 2 == 0 ? 1 : 1 + random.nextInt(2);
             Bytes value = round / 2 % 4 == 3 ? data(number, version) : value(number + round / 2 % 4 * COUNT, version);
             Path copy = copy("value" + round);
-            assertThat(StoreFiles.flip(copy, ".sst", value) + StoreFiles.flip(copy, ".blob", value))
+            assertThat(StoreFiles.flip(copy, ".sst", value) + StoreFiles.flip(copy, "block", value))
                     .isEqualTo(1);
             List<String> before = readable(copy);
             StoreRebuild.run(copy, OPTIONS);
@@ -224,9 +226,9 @@ class StoreRebuildTest {
         for (int round = 0; round < rounds; round++) {
             Path copy = copy("file" + round);
             List<Path> large;
-            try (Stream<Path> files = Files.list(RocksDatabase.folder(copy))) {
-                large = files.filter(f -> f.toString().matches(".*\\.(sst|blob)")
-                                && f.toFile().length() > 4096)
+            try (Stream<Path> files = Files.list(copy.resolve("db"))) {
+                large = files.filter(f ->
+                                f.toString().matches(".*\\.sst") && f.toFile().length() > 4096)
                         .sorted()
                         .toList();
             }
@@ -251,12 +253,12 @@ class StoreRebuildTest {
     }
 
     private static void assertHasNoDamagedFile(Path directory) {
-        try (RocksDatabase db = RocksDatabase.open(directory, OPTIONS)) {
+        try (RocksDatabase db = StoreFiles.database(directory, OPTIONS)) {
             db.compact();
         }
         List<String> problems = new ArrayList<>();
-        StoreCheck.run(directory, problems::add);
-        assertThat(problems).noneMatch(line -> line.contains("belongs to no object"));
+        RocksStore.check(directory, problems::add);
+        assertThat(problems).noneMatch(line -> line.matches(".*(belongs to no object|are wrong).*"));
     }
 
     @Test

@@ -45,7 +45,7 @@ public final class FileStore implements GatewayStore {
     /** The key of the format's version. It sorts before all tables. */
     static final Bytes FORMAT = Bytes.of("\0format");
 
-    private static final Bytes VERSION = Bytes.of("1");
+    private static final Bytes VERSION = Bytes.of("2");
 
     final boolean durable;
     final Reactor reactor;

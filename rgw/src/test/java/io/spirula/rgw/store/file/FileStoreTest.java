@@ -162,12 +162,12 @@ class FileStoreTest extends GatewayStoreContract {
         open(folder).close();
         try (Database db = Database.open(folder, false);
                 Batch batch = new Batch(db)) {
-            batch.put(FileStore.FORMAT, Bytes.of("2"));
+            batch.put(FileStore.FORMAT, Bytes.of("3"));
             batch.write();
         }
         assertThatThrownBy(() -> open(folder))
                 .hasMessage("the store in '" + folder
-                        + "' has format 2, this program understands 1: use the program that wrote it");
+                        + "' has format 3, this program understands 2: use the program that wrote it");
     }
 
     @Test

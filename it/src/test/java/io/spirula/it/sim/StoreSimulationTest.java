@@ -1,0 +1,26 @@
+package io.spirula.it.sim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.spirula.it.sim.store.StoreRun;
+import java.util.Map;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+
+/** Runs the first seeds of {@code it/simulate store}. */
+class StoreSimulationTest {
+    @Test
+    void theStoreSurvivesAllKindsOfFaults() {
+        Map<String, Integer> totals = new TreeMap<>();
+        for (int seed = 1; seed <= 60; seed++) {
+            StoreRun.of(seed).forEach((what, times) -> totals.merge(what, times, Integer::sum));
+        }
+
+        assertThat(totals).containsKeys("power failures", "kills", "interrupted starts", "full", "damaged reads");
+    }
+
+    @Test
+    void aSeedDecidesTheWholeRun() {
+        assertThat(StoreRun.of(7)).isEqualTo(StoreRun.of(7));
+    }
+}

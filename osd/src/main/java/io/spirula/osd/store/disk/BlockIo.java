@@ -1,0 +1,178 @@
+package io.spirula.osd.store.disk;
+
+import io.spirula.common.encoding.Bytes;
+import io.spirula.common.encoding.LentBuffer;
+import io.spirula.osd.store.StoreException;
+import java.io.IOException;
+import java.lang.ref.Reference;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicLongArray;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads and writes the data device through aligned buffers outside the heap, so that data is copied once at most. Data
+ * for adjacent blocks is written in one operation. The methods wait for the disk, and any thread may call them.
+ */
+public final class BlockIo {
+    /** The largest read or write in bytes. A whole object of the usual size fits. */
+    public static final int LARGE_BUFFER = 4 << 20;
+
+    /** The size in bytes of the buffers for small reads and writes, which are the most frequent ones. */
+    public static final int SMALL_BUFFER = 128 << 10;
+
+    /** The number of large buffers that may wait to be sent. Further reads copy their data to the heap. */
+    private static final int MAX_LENT = 16;
+
+    /** The number of large reads that are remembered. It is a prime, so that regular addresses spread evenly. */
+    private static final int RECENT_READS = 509;
+
+    public final BlockFile file;
+
+    /** The reads, writes and syncs that the disk has not finished. */
+    public final DiskOperations operations;
+
+    private final Queue<ByteBuffer> small = new ConcurrentLinkedQueue<>();
+    private final Queue<ByteBuffer> large = new ConcurrentLinkedQueue<>();
+    private final Semaphore lendable = new Semaphore(MAX_LENT);
+
+    /** The complements of the first addresses of large reads. A write to an address removes it. */
+    private final AtomicLongArray recentReads = new AtomicLongArray(RECENT_READS);
+
+    public BlockIo(BlockFile file, LongSupplier nanoTime) {
+        this.file = file;
+        operations = new DiskOperations(nanoTime);
+    }
+
+    /** Returns a buffer for so many bytes, or the largest one. The caller {@linkplain #giveBack gives it back}. */
+    public ByteBuffer take(long bytes) {
+        ByteBuffer buffer = (bytes <= SMALL_BUFFER ? small : large).poll();
+        return buffer != null ? buffer.clear() : BlockFile.buffer(bytes <= SMALL_BUFFER ? SMALL_BUFFER : LARGE_BUFFER);
+    }
+
+    public void giveBack(ByteBuffer buffer) {
+        (buffer.capacity() == SMALL_BUFFER ? small : large).add(buffer);
+    }
+
+    /** A large buffer for data that is sent from it. */
+    public record Loan(ByteBuffer buffer, Runnable giveBack) {}
+
+    /** Returns a large buffer that may be {@linkplain LentBuffer#wrap lent}, or null if too many are. */
+    public @Nullable Loan lend() {
+        if (!lendable.tryAcquire()) {
+            return null;
+        }
+        ByteBuffer buffer = take(LARGE_BUFFER);
+        return new Loan(buffer, () -> {
+            giveBack(buffer);
+            lendable.release();
+        });
+    }
+
+    /** Notes a client's large read, and returns whether a recent one began with the same data. */
+    public boolean isRepeated(long address) {
+        return recentReads.getAndSet((int) (address % RECENT_READS), ~address) == ~address;
+    }
+
+    /**
+     * Writes data for blocks that do not overlap.
+     *
+     * @throws StoreException if that fails
+     */
+    public void write(List<BlockWrite> writes) {
+        long copied = 0;
+        for (BlockWrite one : writes) {
+            copied += asItIs(one.data()) == null ? one.data().size() : 0;
+        }
+        ByteBuffer buffer = take(copied);
+        try (var _ = operations.begin()) {
+            Gathering gathering = new Gathering(buffer);
+            for (BlockWrite one : writes) {
+                recentReads.compareAndSet((int) (one.address() % RECENT_READS), ~one.address(), 0);
+                gathering.add(one.address() * BlockFile.BLOCK, one.data());
+            }
+            gathering.write();
+        } catch (IOException e) {
+            throw StoreException.failed("write the block file", e);
+        } finally {
+            giveBack(buffer);
+            Reference.reachabilityFence(writes);
+        }
+    }
+
+    /** Returns the lent buffer that has large data with the disk's alignment, or null if the data has to be copied. */
+    private static @Nullable ByteBuffer asItIs(Bytes data) {
+        ByteBuffer lent = data.size() < SMALL_BUFFER ? null : LentBuffer.adjacent(List.of(data));
+        return lent != null && lent.alignmentOffset(0, BlockFile.BLOCK) == 0 ? lent : null;
+    }
+
+    /** Collects writes in a buffer, and passes them to the disk when it is full. */
+    private final class Gathering {
+        private final ByteBuffer buffer;
+        private final List<BlockFile.Transfer> transfers = new ArrayList<>();
+
+        // The start in the buffer and the position in the file of the bytes that no transfer has yet.
+        private int runStart;
+        private long runPosition;
+
+        Gathering(ByteBuffer buffer) {
+            this.buffer = buffer;
+        }
+
+        void add(long position, Bytes data) throws IOException {
+            ByteBuffer lent = asItIs(data);
+            if (lent != null) {
+                transfers.add(new BlockFile.Transfer(position, lent));
+                return;
+            }
+            ByteBuffer source = LentBuffer.view(data);
+            for (int done = 0; done < data.size(); ) {
+                if (!buffer.hasRemaining()) {
+                    write();
+                }
+                if (position + done != runPosition + buffer.position() - runStart) {
+                    endRun();
+                    runPosition = position + done;
+                }
+                int count = Math.min(buffer.remaining(), data.size() - done);
+                buffer.put(source.slice(done, count));
+                done += count;
+            }
+        }
+
+        private void endRun() {
+            int length = buffer.position() - runStart;
+            if (length > 0) {
+                transfers.add(new BlockFile.Transfer(runPosition, buffer.slice(runStart, length)));
+            }
+            runPosition += length;
+            runStart += length;
+        }
+
+        void write() throws IOException {
+            endRun();
+            file.writeAll(transfers);
+            transfers.clear();
+            buffer.clear();
+            runStart = 0;
+        }
+    }
+
+    /**
+     * Makes all writes durable that have returned.
+     *
+     * @throws StoreException if that fails
+     */
+    public void sync() {
+        try (var _ = operations.begin()) {
+            file.sync();
+        } catch (IOException e) {
+            throw StoreException.failed("sync the block file", e);
+        }
+    }
+}

@@ -1,0 +1,185 @@
+package io.spirula.osd.store.disk;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * A data device that consists of files in a directory: {@code block}, {@code block.1} and so on. File systems limit the
+ * size of a file, ext4 to 16 TiB. A file is created by the first write to it.
+ */
+public final class DataFiles implements BlockFile {
+    /** The size of a file in bytes. */
+    public static final long FILE_BYTES = 1L << 40;
+
+    private final Path directory;
+    private final long fileBytes;
+    private final boolean isWritable;
+    private final Map<Long, DirectFile> files = new ConcurrentHashMap<>();
+
+    /** The files with writes that no sync has begun to cover. */
+    private final Set<DirectFile> unsynced = ConcurrentHashMap.newKeySet();
+
+    /** Opens the files that exist. */
+    public DataFiles(Path directory, long fileBytes, boolean isWritable) throws IOException {
+        this.directory = directory;
+        this.fileBytes = fileBytes;
+        this.isWritable = isWritable;
+        try (DirectoryStream<Path> existing = Files.newDirectoryStream(directory, "block.[0-9]*")) {
+            open(0);
+            for (Path file : existing) {
+                String number = file.getFileName().toString().substring("block.".length());
+                if (number.matches("[0-9]{1,9}")) {
+                    open(Long.parseLong(number));
+                }
+            }
+        } catch (IOException e) {
+            close();
+            throw e;
+        }
+    }
+
+    /** Returns the path of the file that has the first byte. */
+    public static Path first(Path directory) {
+        return directory.resolve("block");
+    }
+
+    private Path path(long index) {
+        return index == 0 ? first(directory) : directory.resolve("block." + index);
+    }
+
+    private synchronized DirectFile open(long index) throws IOException {
+        DirectFile file = files.get(index);
+        if (file == null) {
+            if (isWritable && !Files.exists(path(index))) {
+                Files.createFile(path(index));
+                try (FileChannel names = FileChannel.open(directory)) {
+                    names.force(true);
+                }
+            }
+            file = DirectFile.open(path(index), isWritable);
+            files.put(index, file);
+        }
+        return file;
+    }
+
+    /** Returns the position in bytes at which the last file ends. */
+    public long length() {
+        return files.entrySet().stream()
+                .mapToLong(file -> file.getKey() * fileBytes + file.getValue().length())
+                .max()
+                .orElse(0);
+    }
+
+    /** Returns the space in bytes that the files take in their file system. */
+    public long allocatedBytes() throws IOException {
+        long bytes = 0;
+        for (DirectFile file : files.values()) {
+            bytes += file.allocatedBytes();
+        }
+        return bytes;
+    }
+
+    /** Returns the transfers by the index of their file, with positions within that file. */
+    private Map<Long, List<Transfer>> split(List<Transfer> transfers) {
+        Map<Long, List<Transfer>> byFile = new TreeMap<>();
+        for (Transfer one : transfers) {
+            ByteBuffer all = one.buffer();
+            for (int done = 0; done < all.remaining(); ) {
+                long at = one.position() + done;
+                int count = (int) Math.min(all.remaining() - done, fileBytes - at % fileBytes);
+                byFile.computeIfAbsent(at / fileBytes, _ -> new ArrayList<>())
+                        .add(new Transfer(at % fileBytes, all.slice(all.position() + done, count)));
+                done += count;
+            }
+        }
+        return byFile;
+    }
+
+    @Override
+    public void write(long position, ByteBuffer source) throws IOException {
+        writeAll(List.of(new Transfer(position, source)));
+        source.position(source.limit());
+    }
+
+    @Override
+    public void writeAll(List<Transfer> transfers) throws IOException {
+        for (Map.Entry<Long, List<Transfer>> some : split(transfers).entrySet()) {
+            DirectFile known = files.get(some.getKey());
+            DirectFile file = known != null ? known : open(some.getKey());
+            file.writeAll(some.getValue());
+            unsynced.add(file);
+        }
+    }
+
+    @Override
+    public void read(long position, ByteBuffer target) throws IOException {
+        readAll(List.of(new Transfer(position, target)));
+        target.position(target.limit());
+    }
+
+    @Override
+    public void readAll(List<Transfer> transfers) throws IOException {
+        for (Map.Entry<Long, List<Transfer>> some : split(transfers).entrySet()) {
+            DirectFile file = files.get(some.getKey());
+            if (file == null) {
+                throw new IOException(path(some.getKey()) + " is missing");
+            }
+            file.readAll(some.getValue());
+        }
+    }
+
+    @Override
+    public boolean readCached(long position, ByteBuffer target, boolean wait) {
+        DirectFile file = files.get(position / fileBytes);
+        return file != null && file.readCached(position % fileBytes, target, wait); // It fails at the file's end.
+    }
+
+    @Override
+    public boolean awaitCached(PageWaits waits, long position, Runnable arrived) {
+        DirectFile file = files.get(position / fileBytes);
+        return file != null && file.awaitCached(waits, position % fileBytes, arrived);
+    }
+
+    @Override
+    public void discard(long position, long length) {
+        for (long at = position; at < position + length; at += fileBytes - at % fileBytes) {
+            DirectFile file = files.get(at / fileBytes);
+            if (file != null) {
+                file.discard(at % fileBytes, Math.min(position + length - at, fileBytes - at % fileBytes));
+            }
+        }
+    }
+
+    /** Syncs run one at a time, so that none returns while another one is covering its writes. */
+    @Override
+    public void sync() throws IOException {
+        synchronized (unsynced) {
+            for (DirectFile file : List.copyOf(unsynced)) {
+                unsynced.remove(file);
+                try {
+                    file.sync();
+                } catch (IOException e) {
+                    unsynced.add(file);
+                    throw e;
+                }
+            }
+        }
+    }
+
+    @Override
+    public void close() throws IOException {
+        for (DirectFile file : files.values()) {
+            file.close();
+        }
+    }
+}

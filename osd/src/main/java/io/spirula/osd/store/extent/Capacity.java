@@ -1,0 +1,258 @@
+package io.spirula.osd.store.extent;
+
+import io.spirula.osd.store.CollectionId;
+import io.spirula.osd.store.ObjectStore;
+import io.spirula.osd.store.PoolUsage;
+import io.spirula.osd.store.StoreException;
+import io.spirula.osd.store.disk.BlockFile;
+import io.spirula.osd.store.disk.BlockRange;
+import io.spirula.osd.store.disk.Workers;
+import io.spirula.osd.store.kv.Family;
+import io.spirula.osd.store.kv.KeyValueDatabase;
+import io.spirula.osd.store.kv.OmapPages;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Knows how full a store is, and returns the space of free blocks to the file system. The store counts its blocks
+ * itself, so its usage is exact at any time. Another thread measures all else: once a second, and sooner if the store
+ * has written much compared with the space that is left. Only the reactor may call the methods.
+ */
+final class Capacity {
+    private static final Logger LOG = LoggerFactory.getLogger(Capacity.class);
+    private static final int BLOCK = BlockFile.BLOCK;
+
+    /** Free blocks keep at most this fraction of a file system's free space, because writes to them are cheaper. */
+    private static final int KEPT_DIVISOR = 8;
+
+    /** The number of seconds without a large write after which free blocks keep no space. */
+    private static final int QUIET_SECONDS = 30;
+
+    /** The share of free space below which a store is tight. */
+    private static final double TIGHT_BELOW = 0.2;
+
+    /** Is told about the progress. */
+    interface Listener {
+        /** Runs reads of the reference counts, as {@link ObjectStore#lookUp} does. */
+        <T> void lookUp(Supplier<T> reads, Consumer<? super T> done);
+
+        void eased();
+
+        void failed(StoreException why);
+    }
+
+    private record Measured(Devices.Space space, long omapBytes, Map<Long, Long> omapsOfPools) {}
+
+    private final Devices devices;
+    private final StoreParts store;
+    private final long limit;
+    private final Workers workers;
+    private final Executor reactor;
+    private final Listener listener;
+    private Measured measured;
+    private boolean measuring;
+    private boolean discarding;
+    private long discardedBlocks;
+    private boolean lacksDescriptors;
+    private boolean stopped;
+    private int quietSeconds;
+
+    /** The bytes that the store has been given and that the last measurement may lack. */
+    private long unmeasuredBytes;
+
+    /** @param limit {@link StoreOptions#blockBytes} */
+    Capacity(Devices devices, StoreParts store, long limit, Workers workers, Executor reactor, Listener listener) {
+        this.devices = devices;
+        this.store = store;
+        this.limit = limit;
+        this.workers = workers;
+        this.reactor = reactor;
+        this.listener = listener;
+        measured = measure(devices, pools());
+        Devices.DataFileSpace files = measured.space.files();
+        store.space().assumeUndiscarded(files == null ? 0 : files.length() / BLOCK);
+    }
+
+    ObjectStore.Usage usage() {
+        Devices.Space space = measured.space;
+        long data = store.space().usedBlocks() * BLOCK;
+        long room = Math.max(0, space.dataRoom() - data);
+        long own = space.metadataRoom() < 0 ? data + space.metadata() : data;
+        long total = limit == Long.MAX_VALUE || space.files() == null ? own + room : Math.max(limit, own);
+        long withheld = (store.space().withheldBlocks() - discardedBlocks) * BLOCK;
+        long free = Math.max(0, Math.min(total - own, room) - withheld);
+        if (space.metadataRoom() >= 0) { // The store is as full as the fuller one of its two devices.
+            double share = (double) space.metadataRoom() / Math.max(1, space.metadataRoom() + space.metadata());
+            free = Math.min(free, (long) (total * share));
+        }
+        long omaps = Math.min(measured.omapBytes, space.metadata());
+        return new ObjectStore.Usage(total, free, store.pools().allocatedBytes(), omaps, space.metadata() - omaps);
+    }
+
+    SortedMap<Long, PoolUsage> poolUsage() {
+        SortedMap<Long, PoolUsage> all = new TreeMap<>(store.pools().all());
+        measured.omapsOfPools.forEach((pool, bytes) -> all.merge(pool, PoolUsage.of(0, 0, bytes), PoolUsage::plus));
+        return all;
+    }
+
+    boolean isTight() {
+        ObjectStore.Usage now = usage();
+        return now.availableBytes() < TIGHT_BELOW * now.totalBytes();
+    }
+
+    private long usableBytes() {
+        Devices.Space space = measured.space;
+        long usable = space.files() == null ? Long.MAX_VALUE : space.files().usable();
+        return space.metadataRoom() < 0 ? usable : Math.min(usable, space.metadataRoom());
+    }
+
+    /** Notes the bytes that a transaction writes. */
+    void submitted(long bytes, boolean isLarge) {
+        unmeasuredBytes += bytes;
+        quietSeconds = isLarge ? 0 : quietSeconds;
+        if (unmeasuredBytes > Math.max(1 << 20, usableBytes() / 4)) {
+            measureAgain();
+        }
+    }
+
+    /**
+     * Returns whether so many bytes of data have to wait, because the file system may have no room for them until free
+     * blocks have been discarded. The listener is told when that has changed.
+     */
+    boolean delays(long bytes) {
+        Devices.DataFileSpace files = measured.space.files();
+        if (files == null || unmeasuredBytes + bytes <= files.usable() || lacksDescriptors) {
+            return false;
+        }
+        if (unmeasuredBytes > 0) {
+            measureAgain();
+        }
+        return unmeasuredBytes > 0 || discarding;
+    }
+
+    boolean isDiscarding() {
+        return discarding;
+    }
+
+    /** Must be called once a second. */
+    void tick() {
+        quietSeconds = Math.min(QUIET_SECONDS, quietSeconds + 1);
+        measureAgain();
+    }
+
+    void stop() {
+        stopped = true;
+    }
+
+    private List<Long> pools() {
+        return store.catalog().ranges().ids().stream()
+                .map(CollectionId::pg)
+                .filter(Objects::nonNull)
+                .map(pg -> Objects.requireNonNull(pg).pg().pool())
+                .distinct()
+                .toList();
+    }
+
+    private static Measured measure(Devices devices, List<Long> pools) {
+        KeyValueDatabase db = devices.database();
+        Map<Long, Long> omaps = new HashMap<>();
+        for (long pool : pools) {
+            long bytes = db.bytes(
+                    Family.OMAP, OmapPages.start(Onode.firstNumber(pool)), OmapPages.start(Onode.endNumber(pool)));
+            if (bytes > 0) {
+                omaps.put(pool, bytes);
+            }
+        }
+        return new Measured(devices.measure(), db.bytes(Family.OMAP) + db.bytes(Family.PGLOG), omaps);
+    }
+
+    private void measureAgain() {
+        if (measuring || stopped) {
+            return;
+        }
+        measuring = true;
+        long covered = Math.max(0, unmeasuredBytes - store.writeBack().largeBytes());
+        List<Long> pools = pools();
+        workers.read(() -> {
+            try (var _ = store.io().operations.begin()) {
+                Measured now = measure(devices, pools);
+                reactor.execute(() -> measured(now, covered));
+            } catch (StoreException e) {
+                reactor.execute(() -> failedToMeasure(e));
+            }
+        });
+    }
+
+    private void measured(Measured now, long covered) {
+        measured = now;
+        measuring = false;
+        lacksDescriptors = false;
+        unmeasuredBytes -= covered;
+        Devices.DataFileSpace files = now.space.files();
+        if (files != null && !discarding && !stopped) {
+            long used = store.space().usedBlocks() * BLOCK;
+            long kept = quietSeconds < QUIET_SECONDS ? files.usable() / KEPT_DIVISOR : 0;
+            // The file system also needs some space for its own records.
+            if (files.allocated() - used > Math.max(kept, (256 << 10) + used / 256)) {
+                discard();
+            }
+        }
+        if (!stopped && (covered > 0 || store.writeBack().largeBytes() == 0)) {
+            listener.eased();
+        }
+    }
+
+    private void failedToMeasure(StoreException why) {
+        measuring = false;
+        if (why.kind() != StoreException.Kind.NO_DESCRIPTORS) {
+            listener.failed(why);
+        } else if (!lacksDescriptors) {
+            lacksDescriptors = true;
+            LOG.warn("the process has run out of file descriptors: {}", why.getMessage());
+            listener.eased();
+        }
+    }
+
+    private void discard() {
+        discarding = true;
+        listener.lookUp(() -> Optional.ofNullable(store.space().takeToDiscard()), ranges -> {
+            discardedBlocks = ranges.orElse(List.of()).stream()
+                    .mapToLong(BlockRange::blocks)
+                    .sum();
+            discarding = ranges.isPresent() && !stopped;
+            if (discarding) {
+                workers.read(() -> punch(ranges.get()));
+            }
+        });
+    }
+
+    private void punch(List<BlockRange> ranges) {
+        for (int from = 0, to = 1; from < ranges.size(); from = to++) {
+            while (to < ranges.size()
+                    && ranges.get(to).address() == ranges.get(to - 1).end()) {
+                to++;
+            }
+            try (var _ = store.io().operations.begin()) {
+                long address = ranges.get(from).address();
+                devices.data().discard(address * BLOCK, (ranges.get(to - 1).end() - address) * BLOCK);
+            }
+        }
+        reactor.execute(() -> {
+            ranges.forEach(store.space()::discarded);
+            discardedBlocks = 0;
+            discarding = false;
+            unmeasuredBytes++; // Delayed transactions wait for the next measurement.
+            measureAgain();
+        });
+    }
+}

@@ -1,0 +1,360 @@
+package io.spirula.osd.store.extent;
+
+import io.spirula.common.encoding.Bytes;
+import io.spirula.common.encoding.Decoder;
+import io.spirula.common.encoding.Encoder;
+import io.spirula.common.encoding.MalformedInput;
+import io.spirula.common.types.ObjectId;
+import io.spirula.common.types.ShardPgId;
+import io.spirula.osd.store.CollectionId;
+import io.spirula.osd.store.CollectionRange;
+import io.spirula.osd.store.CollectionRanges;
+import io.spirula.osd.store.ObjectStore;
+import io.spirula.osd.store.StoreException;
+import io.spirula.osd.store.Transaction;
+import io.spirula.osd.store.WeightLimit;
+import io.spirula.osd.store.kv.Batch;
+import io.spirula.osd.store.kv.Family;
+import io.spirula.osd.store.kv.KeyValueDatabase;
+import io.spirula.osd.store.kv.ReactorReads;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The catalog of an {@link ExtentStore}: its collections, the ranges of removed collections, the allocation of object
+ * numbers, and a cache of object records.
+ */
+public final class Catalog {
+    private static final int NUMBERS_AT_ONCE = 1 << 20;
+    private static final byte[] NUMBERS_KEY = {'n'};
+    /** The first byte of a collection's key. The value is the collection's number of bits. */
+    private static final char RANGE = 'r';
+
+    /** The first byte of a removed range's key. The value is the range's limit. */
+    private static final char REMOVED = 'd';
+    /** The first byte of the key for an object of the OSD's own. The value is the object's number. */
+    private static final char OWN = 'o';
+
+    /** An object of a shard, as its key in the database identifies it. */
+    public record Ref(int shard, ObjectId object) implements Comparable<Ref> {
+        /** Keeps hash tables fast when a client gives many objects the same hash. */
+        @Override
+        public int compareTo(Ref other) {
+            return shard != other.shard ? Integer.compare(shard, other.shard) : object.compareTo(other.object);
+        }
+
+        // Explicit, because the record's own methods are slower and each transaction calls these many times.
+
+        @Override
+        public boolean equals(Object o) {
+            return o instanceof Ref other && shard == other.shard && object.equals(other.object);
+        }
+
+        @Override
+        public int hashCode() {
+            return 31 * object.hashCode() + shard;
+        }
+
+        public byte[] key() {
+            return ObjectKeys.key(shard, object);
+        }
+
+        public static Ref of(byte[] key) {
+            return new Ref(ObjectKeys.shard(key), ObjectKeys.object(key));
+        }
+    }
+
+    private static final int SMALL_RECORD_BYTES = 2048;
+    private static final int LARGE_RECORDS_BYTES_MAX = 24 << 20;
+
+    private final WeightLimit<Ref> large = new WeightLimit<>(LARGE_RECORDS_BYTES_MAX);
+    private final ReactorReads reads;
+    private final Pending pending;
+    private final LinkedHashMap<Ref, Onode> cache;
+    private CollectionRanges ranges = new CollectionRanges();
+    private RemovedRanges removed = new RemovedRanges();
+    /**
+     * The numbers of the OSD's own objects, such as those with the logs of placement groups. Such an object has an omap
+     * and nothing else, so its number is enough to replace a damaged record.
+     */
+    private final Map<Ref, Long> own = new HashMap<>();
+    /**
+     * The last object that was looked up and does not exist. In most cases, it is looked up again at once and then
+     * created.
+     */
+    private @Nullable Ref absent;
+
+    private long hits;
+    private long misses;
+    private long nextObject;
+    private long reserved;
+
+    /** Reads the catalog of a database that no store has open. */
+    public Catalog(KeyValueDatabase db) {
+        this(new ReactorReads(db), new Pending(), 1);
+    }
+
+    Catalog(ReactorReads reads, Pending pending, int cachedObjects) {
+        this.reads = reads;
+        this.pending = pending;
+        cache = new LinkedHashMap<>(1024, 0.75f, true) {
+            @Override
+            protected boolean removeEldestEntry(Map.Entry<Ref, Onode> eldest) {
+                return size() > cachedObjects;
+            }
+        };
+        load(RANGE, (key, value) -> ranges.apply(new Transaction.CreateCollection(collection(key), value[0])));
+        load(
+                REMOVED,
+                (key, value) -> removed.add(new CollectionRange(collection(key), key[key.length - 1]), number(value)));
+        load(OWN, (key, value) -> own.put(Ref.of(Arrays.copyOfRange(key, 1, key.length)), number(value)));
+        byte[] stored = reads.database().find(Family.COLLECTIONS, NUMBERS_KEY);
+        reserved = stored == null ? 1 : number(stored);
+        nextObject = reserved;
+    }
+
+    private void load(char prefix, BiConsumer<byte[], byte[]> action) {
+        reads.database()
+                .forEach(Family.COLLECTIONS, new byte[] {(byte) prefix}, new byte[] {(byte) (prefix + 1)}, action);
+    }
+
+    private static long number(byte[] value) {
+        return ByteBuffer.wrap(value).getLong();
+    }
+
+    public CollectionRanges ranges() {
+        return ranges;
+    }
+
+    RemovedRanges removed() {
+        return removed;
+    }
+
+    /** Returns the numbers of the OSD's own objects. */
+    public Map<Ref, Long> own() {
+        return Collections.unmodifiableMap(own);
+    }
+
+    /** A state of the catalog for {@link #restore}. */
+    record Checkpoint(CollectionRanges ranges, RemovedRanges removed) {}
+
+    Checkpoint checkpoint() {
+        return new Checkpoint(ranges.copy(), removed.copy());
+    }
+
+    void restore(Checkpoint checkpoint) {
+        ranges = checkpoint.ranges;
+        removed = checkpoint.removed;
+    }
+
+    /**
+     * Applies a change of collections. Objects of removed collections disappear at once. Their records are deleted
+     * later.
+     */
+    void apply(Transaction.CollectionOp op, Batch batch) {
+        CollectionRange before = ranges.find(op.collection());
+        List<CollectionRange> gone = ranges.apply(op);
+        switch (op) {
+            case Transaction.CreateCollection o -> put(o.collection(), batch);
+            case Transaction.RemoveCollection o -> delete(o.collection(), batch);
+            case Transaction.SplitCollection o -> {
+                put(o.collection(), batch);
+                put(o.child(), batch);
+            }
+            case Transaction.ResizeCollection o -> {
+                if (!ranges.range(o.collection()).equals(before)) {
+                    put(o.collection(), batch);
+                }
+                o.merged().forEach(id -> delete(id, batch));
+            }
+        }
+        for (CollectionRange range : gone) {
+            removed.add(range, nextObject);
+            putNumber(removedKey(range), nextObject, batch);
+            cache.keySet().removeIf(ref -> RemovedRanges.has(range, ref));
+        }
+    }
+
+    private void put(CollectionId id, Batch batch) {
+        CollectionRange range = ranges.range(id);
+        byte[] key = key(RANGE, range.collection()).toBytes().toArray();
+        batch.put(Family.COLLECTIONS, key, Bytes.wrap(new byte[] {(byte) range.bits()}));
+    }
+
+    private static void putNumber(byte[] key, long number, Batch batch) {
+        byte[] value = ByteBuffer.allocate(Long.BYTES).putLong(number).array();
+        batch.put(Family.COLLECTIONS, key, Bytes.wrap(value));
+    }
+
+    private static void delete(CollectionId id, Batch batch) {
+        batch.delete(Family.COLLECTIONS, key(RANGE, id).toBytes().toArray());
+    }
+
+    /** Drops a removed range when the database has no more records of its objects. */
+    void emptied(CollectionRange range, Batch batch) {
+        removed.remove(range);
+        batch.delete(Family.COLLECTIONS, removedKey(range));
+    }
+
+    /** Returns a number that no object has or had, for an object or for the pages of its omap. */
+    long newNumber(ObjectId object, Batch batch) {
+        if (nextObject == reserved) {
+            reserved += NUMBERS_AT_ONCE;
+            putNumber(NUMBERS_KEY, reserved, batch);
+        }
+        return Onode.firstNumber(PoolTotals.poolOf(object)) + nextObject++;
+    }
+
+    /**
+     * Makes the next new object reserve numbers again, because the batch with the last reservation may never be
+     * written.
+     */
+    void forgetReservation() {
+        reserved = nextObject;
+    }
+
+    /**
+     * Returns the first {@linkplain Onode#serial serial number} that is not reserved. All objects have smaller ones.
+     */
+    long firstUnreserved() {
+        return reserved;
+    }
+
+    /** Returns an object's record, or null if the collection or the object does not exist. */
+    @Nullable
+    Onode find(CollectionId id, ObjectId object) {
+        CollectionRange range = ranges.find(id);
+        return range != null && range.contains(object) ? find(new Ref(range.shard(), object)) : null;
+    }
+
+    @Nullable
+    Onode find(Ref ref) {
+        Onode cached = cache.get(ref);
+        if (cached != null) {
+            hits++;
+            return cached;
+        }
+        if (ref.equals(absent)) {
+            return null;
+        }
+        misses++;
+        Onode onode = stored(ref);
+        if (onode == null || removed.contain(ref, onode.number)) {
+            absent = ref;
+            return null;
+        }
+        cache.put(ref, onode);
+        weigh(ref, onode);
+        return onode;
+    }
+
+    ObjectStore.CacheUse cacheUse() {
+        return new ObjectStore.CacheUse(cache.size(), hits, misses);
+    }
+
+    void forgetCached() {
+        cache.clear();
+    }
+
+    /** Returns the record of a removed object that still has the key of a new object, or null if there is none. */
+    @Nullable
+    Onode leftover(Ref ref) {
+        Onode onode = removed.isEmpty() ? null : stored(ref);
+        return onode != null && removed.contain(ref, onode.number) ? onode : null;
+    }
+
+    private @Nullable Onode stored(Ref ref) {
+        if (pending.has(ref)) {
+            return pending.object(ref);
+        }
+        try {
+            Bytes stored = reads.findRecord(ref.key(), ref.object);
+            return stored == null ? null : decode(stored, ref.object);
+        } catch (StoreException e) {
+            Long number = own.get(ref);
+            if (number == null || e.kind() != StoreException.Kind.DAMAGED) {
+                throw e;
+            }
+            Onode onode = new Onode(number);
+            onode.hasOmap = true;
+            return onode;
+        }
+    }
+
+    /**
+     * Adds the number of an object of the OSD's own to {@code batch} if it has changed. Does nothing for other objects.
+     */
+    void noteOwn(Ref ref, @Nullable Onode onode, Batch batch) {
+        if (!isOwn(ref.object)) {
+            return;
+        }
+        Long number = onode != null && onode.isOmapOnly() ? onode.number : null;
+        Long before = number == null ? own.remove(ref) : own.put(ref, number);
+        if (number != null && !number.equals(before)) {
+            putNumber(ownKey(ref), number, batch);
+        } else if (number == null && before != null) {
+            batch.delete(Family.COLLECTIONS, ownKey(ref));
+        }
+    }
+
+    /** Returns whether an object is the OSD's own, and not a client's. */
+    static boolean isOwn(ObjectId object) {
+        return object.pool() == -1 || object.name().isEmpty();
+    }
+
+    private static byte[] ownKey(Ref ref) {
+        byte[] key = ref.key();
+        return ByteBuffer.allocate(1 + key.length).put((byte) OWN).put(key).array();
+    }
+
+    static Onode decode(Bytes stored, ObjectId object) {
+        try {
+            return Onode.decode(stored);
+        } catch (MalformedInput e) {
+            throw StoreException.damaged("the record of " + object + " is damaged: " + e.getMessage(), e);
+        }
+    }
+
+    void remember(Ref ref, @Nullable Onode onode) {
+        absent = null;
+        if (onode == null) {
+            cache.remove(ref);
+        } else {
+            // Most new objects are not used again soon, and their records would only burden the garbage collector.
+            if (cache.replace(ref, onode) != null) {
+                weigh(ref, onode);
+            }
+        }
+    }
+
+    private void weigh(Ref ref, Onode onode) {
+        long weight = onode.weight() + ref.object.nameBytes();
+        if (weight > SMALL_RECORD_BYTES) {
+            large.add(ref, weight, old -> {
+                cache.remove(old);
+                return true;
+            });
+        }
+    }
+
+    private static byte[] removedKey(CollectionRange range) {
+        return key(REMOVED, range.collection()).u8(range.bits()).toBytes().toArray();
+    }
+
+    private static Encoder key(char prefix, CollectionId id) {
+        Encoder out = new Encoder().u8(prefix).bool(id.pg() != null);
+        return id.pg() == null ? out : out.put(ShardPgId.CODEC, id.pg());
+    }
+
+    private static CollectionId collection(byte[] key) {
+        Decoder in = new Decoder(Bytes.wrap(key, 1, key.length - 1));
+        return in.bool() ? CollectionId.of(in.get(ShardPgId.CODEC)) : CollectionId.META;
+    }
+}

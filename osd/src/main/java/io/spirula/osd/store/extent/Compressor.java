@@ -1,0 +1,60 @@
+package io.spirula.osd.store.extent;
+
+import com.github.luben.zstd.Zstd;
+import io.spirula.common.encoding.Bytes;
+import io.spirula.osd.store.Compression;
+import io.spirula.osd.store.StoreException;
+import io.spirula.osd.store.disk.BlockFile;
+import java.nio.ByteBuffer;
+import java.util.Objects;
+import net.jpountz.lz4.LZ4Factory;
+
+/** Compresses and decompresses the data of extents, with the libraries of lz4 and zstd. Any thread may call it. */
+final class Compressor {
+    /** Ceph: compressor_zstd_level. */
+    private static final int ZSTD_LEVEL = 1;
+
+    /** Is loaded only when a pool uses lz4. Its Java code checks all bounds, and needs no native library. */
+    private static final class Lz4 {
+        static final LZ4Factory FACTORY = LZ4Factory.safeInstance();
+    }
+
+    private Compressor() {}
+
+    /** Returns the compressed data, or no bytes if it would take too many blocks to be worth it. */
+    static Bytes compress(Compression how, Bytes data) {
+        byte[] plain = data.toReadOnlyArray();
+        byte[] packed = switch (how.algorithm()) {
+            case LZ4 -> Lz4.FACTORY.fastCompressor().compress(plain);
+            case ZSTD -> Zstd.compress(plain, ZSTD_LEVEL);
+        };
+        int onDevice = BlockFile.aligned(packed.length);
+        return onDevice < plain.length && onDevice <= how.requiredRatio() * plain.length
+                ? Bytes.wrap(packed)
+                : Bytes.EMPTY;
+    }
+
+    /**
+     * Returns the blocks of a compressed extent.
+     *
+     * @param stored the extent's blocks on the device, whose checksums have been verified
+     */
+    static Bytes decompress(BlockExtent extent, ByteBuffer stored) {
+        byte[] packed = new byte[extent.compressedBytes()];
+        stored.get(stored.position(), packed);
+        byte[] plain = new byte[extent.blocks() * BlockFile.BLOCK];
+        long length;
+        try {
+            length = switch (Objects.requireNonNull(extent.algorithm())) {
+                case LZ4 -> Lz4.FACTORY.safeDecompressor().decompress(packed, plain);
+                case ZSTD -> Zstd.decompress(plain, packed);
+            };
+        } catch (RuntimeException e) {
+            throw StoreException.damaged("block " + extent.address() + " cannot be decompressed: " + e.getMessage(), e);
+        }
+        if (length != plain.length) {
+            throw StoreException.damaged("block " + extent.address() + " decompresses to " + length + " bytes");
+        }
+        return Bytes.wrap(plain);
+    }
+}

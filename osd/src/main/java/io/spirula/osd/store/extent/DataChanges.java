@@ -1,0 +1,201 @@
+package io.spirula.osd.store.extent;
+
+import io.spirula.common.encoding.Bytes;
+import io.spirula.osd.store.Compression;
+import io.spirula.osd.store.NotInMemory;
+import io.spirula.osd.store.ObjectStore;
+import io.spirula.osd.store.PoolUsage;
+import io.spirula.osd.store.StoreException;
+import io.spirula.osd.store.disk.BlockFile;
+import io.spirula.osd.store.disk.BlockRange;
+import io.spirula.osd.store.disk.BlockWrite;
+import io.spirula.osd.store.journal.BlockChanges;
+import io.spirula.osd.store.kv.Batch;
+import io.spirula.osd.store.kv.Family;
+import io.spirula.osd.store.space.SpaceChanges;
+import java.nio.IntBuffer;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * One transaction's changes of extent maps, reference counts and blocks. Later changes of the transaction see the
+ * earlier ones. Nobody else sees them before {@link #commit}.
+ */
+final class DataChanges {
+    private static final Logger LOG = LoggerFactory.getLogger(DataChanges.class);
+
+    final SpaceChanges space;
+    private final StoreParts store;
+    private final ObjectStore.Staged staged;
+    private final List<StagedData.Part> usedStaged = new ArrayList<>(0);
+
+    /** The changed shards that have or had keys of their own; empty ones are deleted. */
+    private final Map<ExtentShard.Key, ExtentShard> shards = new LinkedHashMap<>(2);
+
+    private final List<BlockWrite> direct = new ArrayList<>(0);
+    private final Map<Long, BlockWrite> deferred = new LinkedHashMap<>(2);
+    private final Map<Long, PoolUsage> growth = new HashMap<>(0);
+
+    /** The number of the transaction's change that is being applied. */
+    int step;
+
+    DataChanges(StoreParts store, ObjectStore.Staged staged) {
+        this.store = store;
+        this.staged = staged;
+        space = store.space().begin();
+    }
+
+    /**
+     * Returns a shard of an object. If it is damaged, all of its blocks count as lost, and stay allocated until the
+     * references are counted anew.
+     */
+    ExtentShard shard(Onode onode, int index) {
+        ExtentShard.Key key = new ExtentShard.Key(onode.number, index);
+        ExtentShard own = onode.hasShardKey(index) ? shards.get(key) : null;
+        try {
+            return own != null ? own : store.reader().shard(onode, index);
+        } catch (StoreException e) {
+            e.requireDamage();
+            LOG.error("{}; 'ceph-objectstore-tool --op repair' frees its blocks", e.getMessage());
+            int first = index * ExtentShard.BLOCKS;
+            int blocks = Math.clamp(Math.ceilDiv(onode.size, BlockFile.BLOCK) - first, 1, ExtentShard.BLOCKS);
+            ExtentShard lost = new ExtentShard(List.of(BlockExtent.lost(first, blocks)));
+            shards.put(key, lost);
+            return lost;
+        }
+    }
+
+    /** Replaces a shard. The first one stays in the object's record as long as there is no other. */
+    void shard(Onode onode, int index, ExtentShard shard) {
+        if (!onode.hasShardKeys() && index == 0) {
+            onode.inline = shard;
+            return;
+        }
+        if (!onode.inline.isEmpty()) {
+            shards.put(new ExtentShard.Key(onode.number, 0), onode.inline);
+            onode.shardKey(0, true);
+            onode.inline = ExtentShard.EMPTY;
+        }
+        shards.put(new ExtentShard.Key(onode.number, index), shard);
+        onode.shardKey(index, !shard.isEmpty());
+    }
+
+    /** Returns the extents of some shards, and reads their reference counts. Waits for all missing data at once. */
+    List<BlockExtent> load(Onode onode, List<Integer> indexes) {
+        List<BlockExtent> all = new ArrayList<>();
+        NotInMemory.readAll(indexes, index -> all.addAll(shard(onode, index).extents()));
+        if (all.size() > 1) {
+            space.load(all.stream().map(BlockExtent::onDevice).toList());
+        }
+        return all;
+    }
+
+    /** Returns the data of one plain block, or of a compressed extent. Returns null if it is damaged. */
+    @Nullable
+    Bytes read(BlockExtent extent) {
+        try {
+            ReadPlan plan =
+                    new ReadPlan((long) extent.first() * BlockFile.BLOCK, extent.blocks() * BlockFile.BLOCK, true);
+            plan.add(extent, this::unwritten);
+            Bytes data = plan.executeAtOnce(store.io());
+            List<Object> key = List.of(extent.address(), IntBuffer.wrap(extent.sums()));
+            return data != null ? data : (Bytes) store.reads().fromDisk(key, () -> plan.execute(store.io()));
+        } catch (StoreException e) {
+            e.requireDamage();
+            return null;
+        }
+    }
+
+    /** @param blocks one block, or those of one write */
+    private List<BlockWrite> unwritten(long address, int blocks) {
+        BlockWrite small = deferred.get(address);
+        if (small != null) {
+            return List.of(small);
+        }
+        for (BlockWrite write : direct) {
+            if (write.address() <= address && address < write.end()) {
+                int from = (int) (address - write.address()) * BlockFile.BLOCK;
+                return List.of(new BlockWrite(address, write.data().slice(from, blocks * BlockFile.BLOCK)));
+            }
+        }
+        return store.reader().unwritten(address, blocks);
+    }
+
+    /** Returns the result of {@link Compressor#compress} for each unit. Another thread compresses several units. */
+    List<Bytes> compress(Compression how, List<NewBlocks> units) {
+        record Compressed(List<Bytes> units) {}
+        Supplier<@Nullable Object> work = () -> new Compressed(units.stream()
+                .map(unit -> Compressor.compress(how, unit.detached()))
+                .toList());
+        Object key = List.of(step, units.getFirst().first(), units.getLast().end(), how);
+        Object result = units.size() == 1 ? work.get() : store.reads().fromDisk(key, work);
+        return ((Compressed) Objects.requireNonNull(result)).units;
+    }
+
+    /** Writes blocks to their new places, before the transaction's record. */
+    void writeDirectly(NewBlocks blocks, List<BlockRange> places) {
+        addWrites(blocks, places, direct);
+    }
+
+    static void addWrites(NewBlocks blocks, List<BlockRange> places, List<BlockWrite> writes) {
+        int at = blocks.first();
+        for (BlockRange place : places) {
+            long address = place.address();
+            for (Bytes part : blocks.slice(at, at + place.blocks()).parts()) {
+                writes.add(new BlockWrite(address, part));
+                address += part.size() / BlockFile.BLOCK;
+            }
+            at += place.blocks();
+        }
+    }
+
+    /** Writes one block through the journal, and returns its checksum. */
+    int defer(long address, NewBlocks block) {
+        Bytes data = block.detached();
+        deferred.put(address, new BlockWrite(address, data));
+        return data.crc32c(-1);
+    }
+
+    /** Takes the part of a write that was staged, or returns null if there is none. */
+    StagedData.@Nullable Part takeStaged(long offset, Bytes data) {
+        StagedData.Part part = staged instanceof StagedData some ? some.find(offset, data) : null;
+        if (part == null || usedStaged.stream().anyMatch(other -> other == part)) {
+            return null;
+        }
+        usedStaged.add(part);
+        part.places().forEach(space::adopt);
+        return part;
+    }
+
+    void account(long pool, PoolUsage more) {
+        if (!more.equals(PoolUsage.NONE)) {
+            growth.merge(pool, more, PoolUsage::plus);
+        }
+    }
+
+    /** Adds the changes to the transaction's batch, and makes them visible. */
+    BlockChanges commit(Batch batch, long number) {
+        for (Map.Entry<ExtentShard.Key, ExtentShard> one : shards.entrySet()) {
+            if (one.getValue().isEmpty()) {
+                batch.delete(Family.EXTENTS, one.getKey().toArray());
+            } else {
+                batch.putChecked(
+                        Family.EXTENTS, one.getKey().toArray(), one.getValue().encode());
+                store.reader().shards.changed(one.getKey(), one.getValue(), number);
+            }
+        }
+        growth.forEach((pool, more) -> store.pools().add(pool, more, batch));
+        if (staged instanceof StagedData some) {
+            usedStaged.forEach(some::used);
+        }
+        return new BlockChanges(direct, List.copyOf(deferred.values()), space.commit(batch, number));
+    }
+}

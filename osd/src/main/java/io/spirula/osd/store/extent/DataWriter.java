@@ -1,0 +1,215 @@
+package io.spirula.osd.store.extent;
+
+import io.spirula.common.encoding.Bytes;
+import io.spirula.common.encoding.LentBuffer;
+import io.spirula.common.types.IntervalSet;
+import io.spirula.osd.store.Compression;
+import io.spirula.osd.store.PoolUsage;
+import io.spirula.osd.store.disk.BlockFile;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Translates writes, zeros and truncations of one object, which may begin and end at any byte, into changes of whole
+ * blocks. A block's bytes that are holes, or lie behind the object's end, are zeros.
+ */
+record DataWriter(DataChanges changes, Onode onode, ExtentWriter extents) {
+    private static final int BLOCK = BlockFile.BLOCK;
+    private static final long END = 4L << 30;
+
+    static DataWriter of(DataChanges changes, Onode onode, long pool, Compression compression) {
+        return new DataWriter(changes, onode, new ExtentWriter(changes, onode, pool, compression));
+    }
+
+    void write(long offset, Bytes data) {
+        long end = checkedEnd(offset, data.size());
+        if (end > offset) {
+            accounted(() -> {
+                onode.size = Math.max(onode.size, end);
+                writeBytes(offset, data);
+            });
+        }
+    }
+
+    void zero(long offset, long length) {
+        long end = checkedEnd(offset, length);
+        accounted(() -> clear(offset, end < onode.size ? end : END));
+        onode.size = Math.max(onode.size, end);
+    }
+
+    void truncate(long size) {
+        checkedEnd(0, size);
+        if (size < onode.size) {
+            accounted(() -> clear(size, END));
+        }
+        onode.size = size;
+    }
+
+    /** Returns the record of a clone, which shares all blocks. The omap is the caller's matter. */
+    Onode cloneAs(long number) {
+        Onode clone = onode.copy(number);
+        extents.shareWith(clone);
+        changes.account(extents.pool(), PoolUsage.of(clone.small.size(), clone.storedBytes(), 0));
+        return clone;
+    }
+
+    private static long checkedEnd(long offset, long length) {
+        if (offset < 0 || length < 0 || length > END || offset > END - length) {
+            throw new IllegalArgumentException("an object cannot be larger than 4 GiB");
+        }
+        return offset + length;
+    }
+
+    private void accounted(Runnable change) {
+        long small = onode.small.size();
+        long stored = onode.storedBytes();
+        change.run();
+        changes.account(extents.pool(), PoolUsage.of(onode.small.size() - small, onode.storedBytes() - stored, 0));
+    }
+
+    private boolean hasData(int block) {
+        return onode.small.isEmpty() ? extents.at(block) != null : block == 0;
+    }
+
+    private void writeBytes(long offset, Bytes data) {
+        long end = offset + data.size();
+        IntervalSet holes = onode.holes();
+        if (offset % BLOCK != 0 && !hasData((int) (offset / BLOCK))) {
+            holes = holes.plus(offset - offset % BLOCK, BLOCK);
+        }
+        if (end % BLOCK != 0 && !hasData((int) (end / BLOCK))) {
+            holes = holes.plus(end - end % BLOCK, BLOCK);
+        }
+        store(offset, data);
+        onode.holes(holes.isEmpty() ? holes : holes.minus(offset, data.size()));
+    }
+
+    /** Stores data without a change of the holes. */
+    private void store(long offset, Bytes data) {
+        long end = offset + data.size();
+        if (onode.blocks == 0 && end <= Onode.SMALL_BYTES) {
+            onode.small = patched(onode.small, (int) Math.max(end, onode.small.size()), offset, data);
+            return;
+        }
+        if (!onode.small.isEmpty()) {
+            Bytes first = patched(onode.small, BLOCK, 0, Bytes.EMPTY);
+            onode.small = Bytes.EMPTY;
+            extents.put(NewBlocks.of(0, List.of(first)));
+        }
+        StagedData.Part staged = changes.takeStaged(offset, data);
+        if (staged == null) {
+            storeInBlocks(offset, data);
+            return;
+        }
+        int before = (int) ((long) staged.blocks().first() * BLOCK - offset);
+        int behind = before + staged.blocks().count() * BLOCK;
+        extents.unmap(staged.blocks().first(), staged.blocks().end());
+        extents.mapAll(staged.blocks(), staged.places());
+        storeInBlocks(offset, data.slice(0, before));
+        storeInBlocks(offset + behind, data.slice(behind, data.size() - behind));
+    }
+
+    /** Returns so many bytes that begin with {@code old}, with the part of {@code data} over them that fits. */
+    private static Bytes patched(Bytes old, int length, long at, Bytes data) {
+        ByteBuffer all = ByteBuffer.allocate(length).put(LentBuffer.view(old));
+        int skipped = (int) Math.max(0, -at);
+        int count = (int) Math.min(data.size(), length - at) - skipped;
+        return Bytes.wrap(all.put((int) at + skipped, LentBuffer.view(data), skipped, count)
+                .array());
+    }
+
+    /**
+     * The blocks at one end of a write that it covers only in part: one block, or a compressed extent.
+     *
+     * @param data the new data of these blocks, or null if their old data is damaged
+     */
+    private record Edge(BlockExtent extent, @Nullable Bytes data) {}
+
+    private void storeInBlocks(long offset, Bytes data) {
+        long end = offset + data.size();
+        if (data.isEmpty()) {
+            return;
+        }
+        Edge head = edge(offset, offset, data);
+        boolean isWithinHead = head != null && end <= (long) head.extent.end() * BLOCK;
+        Edge tail = isWithinHead ? null : edge(end, offset, data);
+        int from = head == null ? (int) (offset / BLOCK) : head.extent.end();
+        int to = tail == null ? (int) (end / BLOCK) : tail.extent.first();
+        List<Bytes> parts = new ArrayList<>(3);
+        int first = from;
+        if (head != null && head.data != null) {
+            parts.add(head.data);
+            first = head.extent.first();
+        }
+        if (from < to) {
+            parts.add(data.slice((int) ((long) from * BLOCK - offset), (to - from) * BLOCK));
+        }
+        if (tail != null && tail.data != null) {
+            parts.add(tail.data);
+        }
+        extents.put(NewBlocks.of(first, parts));
+    }
+
+    /** Returns the edge of a write at its start or its end, or null if no old data has to be kept there. */
+    private @Nullable Edge edge(long position, long offset, Bytes data) {
+        int block = (int) (position / BLOCK);
+        boolean isAligned = position % BLOCK == 0;
+        if (isAligned && block % ExtentWriter.UNIT == 0) {
+            return null;
+        }
+        BlockExtent old = extents.at(block);
+        boolean isInCompressed = old != null && old.isCompressed() && (long) old.first() * BLOCK < position;
+        if (isAligned && !isInCompressed) {
+            return null;
+        }
+        BlockExtent extent =
+                old == null ? BlockExtent.lost(block, 1) : old.isCompressed() ? old : old.clip(block, block + 1);
+        long start = (long) extent.first() * BLOCK;
+        long stop = (long) extent.end() * BLOCK;
+        boolean keepsNothing = old == null || isZeros(start, offset) && isZeros(offset + data.size(), stop);
+        Bytes kept = keepsNothing ? Bytes.EMPTY : changes.read(extent);
+        if (kept != null) {
+            return new Edge(extent, patched(kept, extent.blocks() * BLOCK, offset - start, data));
+        }
+        extents.lose(extent);
+        return isInCompressed ? edge(position, offset, data) : new Edge(extent, null);
+    }
+
+    /** Returns whether the bytes {@code from} to {@code to} of a block are known to be zeros. */
+    private boolean isZeros(long from, long to) {
+        return from >= Math.min(to, onode.size) || onode.holes().contains(from, to - from);
+    }
+
+    /** Turns a range into a hole. */
+    private void clear(long offset, long end) {
+        int from = (int) Math.ceilDiv(offset, BLOCK);
+        int to = (int) (end / BLOCK);
+        long headEnd = Math.min(end, (long) from * BLOCK);
+        if (from < to) {
+            if (from == 0) {
+                onode.small = Bytes.EMPTY;
+            }
+            extents.unmap(from, to);
+            if (!onode.holes().isEmpty()) {
+                onode.holes(onode.holes().minus((long) from * BLOCK, (long) (to - from) * BLOCK));
+            }
+        }
+        clearWithinBlock(offset, headEnd);
+        clearWithinBlock(Math.max(headEnd, (long) to * BLOCK), end);
+    }
+
+    private void clearWithinBlock(long from, long to) {
+        if (from >= to || !hasData((int) (from / BLOCK))) {
+            return;
+        }
+        if (!onode.small.isEmpty() && from > 0 && to >= onode.small.size()) {
+            onode.small = onode.small.slice(0, (int) Math.min(from, onode.small.size()));
+        } else if (!isZeros(from, to)) {
+            long stop = onode.small.isEmpty() ? to : Math.min(to, onode.small.size());
+            store(from, Bytes.zeros((int) (stop - from)));
+        }
+        onode.holes(onode.holes().plus(from, to - from));
+    }
+}

@@ -1,0 +1,59 @@
+package io.spirula.osd.store.extent;
+
+import io.spirula.osd.store.StoreException;
+import io.spirula.osd.store.disk.BlockFile;
+import io.spirula.osd.store.journal.JournalFiles;
+import io.spirula.osd.store.kv.KeyValueDatabase;
+import org.jspecify.annotations.Nullable;
+
+/** The devices on which an {@link ExtentStore} lives: real ones, or simulated ones. The store closes them. */
+public interface Devices extends AutoCloseable {
+    KeyValueDatabase database();
+
+    /** Returns the device for the data of objects. */
+    BlockFile data();
+
+    /**
+     * Returns the number of blocks of the data device that may be allocated. Sparse files offer twice their room, so
+     * that neither short free runs nor a discard in progress get in a write's way.
+     */
+    long blocks();
+
+    /** Returns the number of pages in a region of the free space. It must never change for a store. */
+    int regionPages();
+
+    JournalFiles journal();
+
+    /** Returns a random number that no client can guess. */
+    long newIdentifier();
+
+    /**
+     * Measures the space, and keeps the reserve that lets a full store start, delete and compact. May wait for the
+     * disks. One thread at a time calls it.
+     *
+     * @throws StoreException if the space cannot be measured
+     */
+    Space measure();
+
+    @Override
+    void close();
+
+    /**
+     * The space of a store in bytes.
+     *
+     * @param dataRoom the space that the data may take, including the space that it takes now, and without the reserve
+     * @param files the state of the data's files, or null if the data has a device of its own
+     * @param metadata the space that database and journal take
+     * @param metadataRoom the further space that they may take, or -1 if they share the data's room
+     */
+    record Space(long dataRoom, @Nullable DataFileSpace files, long metadata, long metadataRoom) {}
+
+    /**
+     * The space of data files in bytes.
+     *
+     * @param length the position up to which the files may have space in their file system
+     * @param allocated the space that they take there, which includes free blocks that were not discarded
+     * @param usable the free space of the file system that they can take without harm to the database
+     */
+    record DataFileSpace(long length, long allocated, long usable) {}
+}

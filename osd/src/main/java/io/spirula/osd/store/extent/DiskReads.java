@@ -1,0 +1,279 @@
+package io.spirula.osd.store.extent;
+
+import io.spirula.common.encoding.Bytes;
+import io.spirula.common.env.Reactor;
+import io.spirula.osd.store.Attempt;
+import io.spirula.osd.store.CollectionId;
+import io.spirula.osd.store.NotInMemory;
+import io.spirula.osd.store.ObjectChange;
+import io.spirula.osd.store.ObjectStore;
+import io.spirula.osd.store.StoreException;
+import io.spirula.osd.store.Transaction;
+import io.spirula.osd.store.disk.DiskOperations;
+import io.spirula.osd.store.disk.PageWaits;
+import io.spirula.osd.store.disk.Workers;
+import io.spirula.osd.store.extent.Catalog.Ref;
+import io.spirula.osd.store.kv.Family;
+import io.spirula.osd.store.kv.KeyValueDatabase;
+import io.spirula.osd.store.kv.OmapListings;
+import io.spirula.osd.store.kv.OmapPages;
+import io.spirula.osd.store.kv.ReactorReads;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.Executor;
+import java.util.function.BiPredicate;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs reads of the disk on other threads, and passes their results to the reactor. Small reads of the data device need
+ * no thread where the system offers {@link PageWaits}. Only the reactor may call the methods.
+ */
+final class DiskReads {
+    /** A read of an object's data whose extents have to be read first. */
+    private record Unplanned(Ref ref, long offset, long length, ObjectStore.ReadDone done) {}
+
+    private final StoreParts store;
+    private final Workers workers;
+    private final Executor reactor;
+    private final OmapListings listings;
+    private final Runnable planned;
+    private final List<Unplanned> unplanned = new ArrayList<>();
+
+    /** The reactor for which {@link #pageWaits} is opened. Null once the first small read has done that. */
+    private @Nullable Reactor withoutWaits;
+
+    private @Nullable PageWaits pageWaits;
+    private boolean closed;
+
+    /** @param planned runs when a read no longer {@linkplain #precedes precedes} transactions */
+    DiskReads(StoreParts store, Workers workers, Reactor owner, Executor reactor, Runnable planned) {
+        this.store = store;
+        this.workers = workers;
+        this.reactor = reactor;
+        this.planned = planned;
+        withoutWaits = owner;
+        listings = new OmapListings(this::runReader);
+    }
+
+    /** Drops the results of all reads that have not completed. */
+    void close() {
+        closed = true;
+        unplanned.clear();
+        if (pageWaits != null) {
+            pageWaits.close();
+        }
+    }
+
+    private void runReader(Runnable task) {
+        workers.read(() -> {
+            try (var _ = store.io().operations.begin()) {
+                task.run();
+            } catch (RuntimeException | OutOfMemoryError mistake) {
+                reactor.execute(() -> {
+                    throw mistake; // the reactor's handler ends the daemon
+                });
+            }
+        });
+    }
+
+    /** Does the reads that an attempt was missing, and passes their results to {@code then}. */
+    void read(NotInMemory e, Consumer<Map<Object, @Nullable Object>> then) {
+        runReader(() -> {
+            Map<Object, @Nullable Object> results = Attempt.read(e.missing);
+            reactor.execute(() -> {
+                if (!closed) {
+                    then.accept(results);
+                }
+            });
+        });
+    }
+
+    /** Visits an omap from a key on, like {@link ReactorReads#each}. The database must have all its changes. */
+    void visitOmap(Family family, Onode onode, Bytes first, BiPredicate<Bytes, Bytes> visitor) {
+        OmapPages pages = onode.pages;
+        KeyValueDatabase db = store.reads().database();
+        listings.visit(
+                onode.number,
+                first,
+                (from, pairs) -> pages.visit(store.reads().omaps(family), onode.number, from, pairs),
+                (from, pairs) -> {
+                    try {
+                        pages.visit(
+                                (start, end, entries) -> db.each(family, start, end, entries),
+                                onode.number,
+                                from,
+                                pairs);
+                    } catch (StoreException e) {
+                        // The read of the page meets the error again.
+                    }
+                },
+                visitor);
+    }
+
+    /** Must be called when a change of the omap of the object with this number is submitted. */
+    void omapChanges(long object) {
+        listings.changes(object);
+    }
+
+    /** Implements {@link ObjectStore#read} for an object that exists. */
+    void read(Ref ref, Onode onode, long offset, long length, ObjectStore.ReadDone done) {
+        ReadPlan plan;
+        Attempt before = store.reads().enter(Attempt.FIRST);
+        try {
+            plan = store.reader().plan(onode, offset, length, done.isForClient());
+        } catch (NotInMemory e) {
+            Unplanned read = new Unplanned(ref, offset, length, done);
+            unplanned.add(read);
+            planLater(read, Attempt.FIRST, e);
+            return;
+        } catch (StoreException e) {
+            store.reads().enter(before);
+            done.failed(e);
+            return;
+        } finally {
+            store.reads().enter(before);
+        }
+        execute(plan, done);
+    }
+
+    private void planLater(Unplanned read, Attempt attempt, NotInMemory missing) {
+        read(missing, results -> {
+            if (unplanned.stream().anyMatch(other -> other == read)) {
+                Attempt next = attempt.with(results);
+                try {
+                    plan(read, next).run();
+                    planned.run();
+                } catch (NotInMemory e) {
+                    planLater(read, next, e);
+                }
+            }
+        });
+    }
+
+    /** Plans a read, and returns the task that executes it. */
+    private Runnable plan(Unplanned read, @Nullable Attempt attempt) {
+        Runnable rest;
+        Attempt before = store.reads().enter(attempt);
+        try {
+            Onode onode = Objects.requireNonNull(store.catalog().find(read.ref));
+            ReadPlan plan = store.reader().plan(onode, read.offset, read.length, read.done.isForClient());
+            long seen = store.writeBack().readBegins();
+            rest = () -> {
+                execute(plan, read.done);
+                store.writeBack().readEnded(seen);
+            };
+        } catch (StoreException e) {
+            rest = () -> read.done.failed(e);
+        } finally {
+            store.reads().enter(before);
+        }
+        unplanned.removeIf(other -> other == read);
+        return rest;
+    }
+
+    /** Returns whether a transaction changes an object whose earlier read does not know its extents yet. */
+    boolean precedes(Transaction transaction) {
+        for (Unplanned read : unplanned) {
+            for (Transaction.Op op : transaction.ops()) {
+                if (!(op instanceof Transaction.Change(CollectionId _, ObjectChange change))
+                        || read.ref.object().equals(change.object())
+                        || read.ref.object().equals(change.changed())) {
+                    return true;
+                }
+            }
+        }
+        return false;
+    }
+
+    /** Plans all reads, and waits for the disk where they need it. */
+    void planAll() {
+        for (Unplanned read : List.copyOf(unplanned)) {
+            Runnable rest = plan(read, null);
+            reactor.execute(() -> {
+                if (!closed) {
+                    rest.run();
+                }
+            });
+        }
+    }
+
+    private void execute(ReadPlan plan, ObjectStore.ReadDone done) {
+        Bytes data;
+        try {
+            data = plan.executeAtOnce(store.io());
+        } catch (StoreException e) {
+            done.failed(e);
+            return;
+        }
+        if (data != null) {
+            done.done(data);
+            return;
+        }
+        long seen = store.writeBack().readBegins();
+        if (!plan.usesCache() || !awaitPage(plan, seen, done)) {
+            readElsewhere(plan, seen, done);
+        }
+    }
+
+    /** Executes a small plan on the reactor once the page cache has its data. Returns false if that is not possible. */
+    private boolean awaitPage(ReadPlan plan, long seen, ObjectStore.ReadDone done) {
+        if (pageWaits == null) {
+            openPageWaits();
+            return false;
+        }
+        DiskOperations.Operation operation = store.io().operations.begin();
+        boolean waits = store.io().file.awaitCached(pageWaits, plan.lastPosition(), () -> {
+            operation.close();
+            Bytes data = StoreException.unlessFailed(() -> plan.executeAtOnce(store.io()))
+                    .orElse(null);
+            if (data == null) {
+                readElsewhere(plan, seen, done);
+            } else {
+                finish(seen, () -> done.done(data));
+            }
+        });
+        if (!waits) {
+            operation.close();
+        }
+        return waits;
+    }
+
+    private void openPageWaits() {
+        Reactor owner = withoutWaits;
+        withoutWaits = null;
+        if (owner != null) {
+            runReader(() -> {
+                PageWaits opened = workers.openWaits(owner);
+                reactor.execute(() -> {
+                    pageWaits = opened;
+                    if (closed) {
+                        close();
+                    }
+                });
+            });
+        }
+    }
+
+    private void readElsewhere(ReadPlan plan, long seen, ObjectStore.ReadDone done) {
+        boolean mayLend = done.isForClient();
+        runReader(() -> {
+            try {
+                Bytes lent = mayLend ? plan.lend(store.io()) : null;
+                Bytes data = lent != null ? lent : plan.execute(store.io());
+                reactor.execute(() -> finish(seen, () -> done.done(data)));
+            } catch (StoreException e) {
+                reactor.execute(() -> finish(seen, () -> done.failed(e)));
+            }
+        });
+    }
+
+    private void finish(long seen, Runnable tell) {
+        if (!closed) {
+            store.writeBack().readEnded(seen);
+            tell.run();
+        }
+    }
+}

@@ -1,0 +1,151 @@
+package io.spirula.osd.store.extent;
+
+import io.spirula.common.encoding.Bytes;
+import io.spirula.common.encoding.Decoder;
+import io.spirula.common.encoding.Encoder;
+import io.spirula.osd.store.StoreException;
+import io.spirula.osd.store.kv.CheckedValues;
+import io.spirula.osd.store.kv.Family;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The extents of 256 KiB of an object, with their checksums, in ascending order. Blocks without an extent read as
+ * zeros. A small write stores only the shard that it changes, which has about 300 bytes. Immutable. Ceph: a shard of
+ * BlueStore's ExtentMap.
+ */
+record ExtentShard(List<BlockExtent> extents) {
+    /** The number of the object's blocks that a shard covers. */
+    static final int BLOCKS = 64;
+
+    static final ExtentShard EMPTY = new ExtentShard(List.of());
+
+    /** The key of a shard in the family {@link Family#EXTENTS}. */
+    record Key(long number, int index) {
+        // Explicit, because the record's own hash is the same for many shards of objects with adjacent numbers.
+        @Override
+        public boolean equals(Object o) {
+            return o instanceof Key other && number == other.number && index == other.index;
+        }
+
+        @Override
+        public int hashCode() {
+            return Long.hashCode(number) * 0x9e3779b1 + index;
+        }
+
+        byte[] toArray() {
+            return ByteBuffer.allocate(Long.BYTES + Short.BYTES)
+                    .putLong(number)
+                    .putShort((short) index)
+                    .array();
+        }
+
+        @Override
+        public String toString() {
+            return "shard " + index + " of the extents of stored object " + Long.toHexString(number);
+        }
+    }
+
+    boolean isEmpty() {
+        return extents.isEmpty();
+    }
+
+    /** Returns the extent that has a block of the object, or null if the block has none. */
+    @Nullable
+    BlockExtent at(int block) {
+        for (BlockExtent extent : extents) {
+            if (block < extent.end()) {
+                return block >= extent.first() ? extent : null;
+            }
+        }
+        return null;
+    }
+
+    /** Returns the shard without the blocks {@code from} to {@code to}. */
+    ExtentShard without(int from, int to) {
+        List<BlockExtent> rest = new ArrayList<>(extents.size() + 1);
+        for (BlockExtent extent : extents) {
+            if (extent.first() < from) {
+                rest.add(extent.clip(0, from));
+            }
+            if (extent.end() > to) {
+                rest.add(extent.clip(to, Integer.MAX_VALUE));
+            }
+        }
+        return new ExtentShard(rest);
+    }
+
+    /** Returns the shard with an extent for blocks that have none. */
+    ExtentShard with(BlockExtent added) {
+        List<BlockExtent> all = new ArrayList<>(extents);
+        int at = 0;
+        while (at < all.size() && all.get(at).first() < added.first()) {
+            at++;
+        }
+        all.add(at, added);
+        joinWithNext(all, at);
+        joinWithNext(all, at - 1);
+        return new ExtentShard(all);
+    }
+
+    private static void joinWithNext(List<BlockExtent> all, int at) {
+        BlockExtent joined = at < 0 || at + 1 == all.size() ? null : all.get(at).join(all.get(at + 1));
+        if (joined != null) {
+            all.set(at, joined);
+            all.remove(at + 1);
+        }
+    }
+
+    /** Returns the shard with another checksum for a block of a plain extent. */
+    ExtentShard withSum(int block, int sum) {
+        List<BlockExtent> all = new ArrayList<>(extents);
+        all.replaceAll(extent -> {
+            if (block < extent.first() || block >= extent.end()) {
+                return extent;
+            }
+            int[] sums = extent.sums().clone();
+            sums[block - extent.first()] = sum;
+            return BlockExtent.plain(extent.first(), extent.address(), sums);
+        });
+        return new ExtentShard(all);
+    }
+
+    /** Returns about the memory in bytes, with that of a cache's entry. */
+    int weight() {
+        return 128 + Integer.BYTES * BLOCKS + 64 * extents.size();
+    }
+
+    void encode(Encoder out) {
+        out.u8(extents.size());
+        for (BlockExtent extent : extents) {
+            extent.encode(out);
+        }
+    }
+
+    Bytes encode() {
+        Encoder out = new Encoder(1 + Integer.BYTES * BLOCKS + 13 * extents.size());
+        encode(out);
+        return out.toBytes();
+    }
+
+    static ExtentShard decode(Decoder in, int index) {
+        BlockExtent[] extents = new BlockExtent[in.u8()];
+        Arrays.setAll(extents, _ -> BlockExtent.decode(in, index));
+        return new ExtentShard(Arrays.asList(extents));
+    }
+
+    /**
+     * Decodes a value of the database.
+     *
+     * @throws StoreException of kind DAMAGED if it is null or its checksum is wrong
+     */
+    static ExtentShard decode(byte @Nullable [] value, Key key) {
+        if (value == null) {
+            throw StoreException.damaged(key + " is missing");
+        }
+        return decode(new Decoder(CheckedValues.checked(value, key)), key.index);
+    }
+}

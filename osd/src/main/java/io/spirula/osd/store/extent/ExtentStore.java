@@ -1,0 +1,616 @@
+package io.spirula.osd.store.extent;
+
+import io.spirula.common.encoding.Bytes;
+import io.spirula.common.env.Reactor;
+import io.spirula.common.types.IntervalSet;
+import io.spirula.common.types.ObjectId;
+import io.spirula.osd.store.Attempt;
+import io.spirula.osd.store.Backlog;
+import io.spirula.osd.store.CollectionId;
+import io.spirula.osd.store.CollectionRange;
+import io.spirula.osd.store.Compression;
+import io.spirula.osd.store.NotInMemory;
+import io.spirula.osd.store.ObjectChange;
+import io.spirula.osd.store.ObjectStore;
+import io.spirula.osd.store.PoolUsage;
+import io.spirula.osd.store.StoreException;
+import io.spirula.osd.store.Transaction;
+import io.spirula.osd.store.disk.BlockIo;
+import io.spirula.osd.store.disk.BlockRange;
+import io.spirula.osd.store.disk.BlockWrite;
+import io.spirula.osd.store.disk.Workers;
+import io.spirula.osd.store.extent.Catalog.Ref;
+import io.spirula.osd.store.journal.CommitPacing;
+import io.spirula.osd.store.journal.Committer;
+import io.spirula.osd.store.journal.JournalReplay;
+import io.spirula.osd.store.journal.JournalWriter;
+import io.spirula.osd.store.journal.WriteBack;
+import io.spirula.osd.store.kv.DirectReads;
+import io.spirula.osd.store.kv.Family;
+import io.spirula.osd.store.kv.KeyValueDatabase;
+import io.spirula.osd.store.kv.OverlayDatabase;
+import io.spirula.osd.store.kv.ReactorReads;
+import io.spirula.osd.store.space.BlockSpace;
+import io.spirula.osd.store.space.DamagedCounts;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.function.BiPredicate;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.LongFunction;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An object store with its data in extents of a device, and all else in a key-value database. Every block of 4 KiB and
+ * every record has a CRC32C, which every read verifies. Memory and the time of a start do not depend on the amount of
+ * data. docs/store.md explains the design.
+ *
+ * <p>The reactor turns each transaction into a batch for the database and writes for the device. The {@link Committer}
+ * makes large writes durable in free blocks, and then the batch and the small writes in the journal. Later the database
+ * gets the batch, and the {@link WriteBack} puts the small writes into their places. Until then, reads find both in
+ * memory. The store has no threads, clock or files of its own, so the simulator runs it as it is.
+ */
+public final class ExtentStore implements ObjectStore {
+    private static final Duration TICK = Duration.ofSeconds(1);
+
+    /** Thrown by a look-up that needs an object which a transaction in the backlog changes. */
+    private final NotInMemory behindBacklog = new NotInMemory(List.of());
+
+    private final Devices devices;
+    private final Workers workers;
+    private final Reactor owner;
+    private final Executor reactor;
+    private final FailureHandler onFailure;
+    private final boolean isReadOnly;
+    private final ReactorReads reads;
+    private final Catalog catalog;
+    private final Pending pending = new Pending();
+    private final StoreParts parts;
+    private final RemovedRecords removed;
+    private final Capacity capacity;
+    private final Compactions compactions;
+    private final DiskReads diskReads;
+    private final Submitter submitter;
+    private Reactor.@Nullable Timer timer;
+    private boolean failed;
+    private boolean closed;
+
+    /** Turns an empty database into an empty store. */
+    public static void format(KeyValueDatabase db, long identifier) {
+        JournalReplay.format(db, identifier);
+    }
+
+    /**
+     * Opens a store, and replays its journal. The store closes the devices and the workers, also if this fails.
+     *
+     * @throws StoreException if the store is damaged, or cannot be read or written
+     */
+    public static ExtentStore open(
+            Devices devices, Workers workers, StoreOptions options, Reactor reactor, FailureHandler onFailure) {
+        return open(devices, workers, options, reactor, onFailure, false);
+    }
+
+    /**
+     * Opens a store without writing to its devices. The journal is replayed into memory, as far as it can be read.
+     * Transactions are refused.
+     *
+     * @param warnings gets a line for each loss or damage that the store goes past
+     */
+    public static ExtentStore openReadOnly(
+            Devices devices, Workers workers, StoreOptions options, Reactor reactor, Consumer<String> warnings) {
+        return open(devices, workers, options, reactor, why -> warnings.accept(String.valueOf(why.getMessage())), true);
+    }
+
+    private static ExtentStore open(
+            Devices devices,
+            Workers workers,
+            StoreOptions options,
+            Reactor reactor,
+            FailureHandler onFailure,
+            boolean isReadOnly) {
+        try {
+            return new ExtentStore(devices, workers, options, reactor, onFailure, isReadOnly);
+        } catch (RuntimeException e) {
+            workers.close();
+            devices.close();
+            throw e instanceof DamagedCounts counts ? counts.toFailure() : e;
+        }
+    }
+
+    private ExtentStore(
+            Devices devices,
+            Workers workers,
+            StoreOptions options,
+            Reactor owner,
+            FailureHandler onFailure,
+            boolean isReadOnly) {
+        this.devices = devices;
+        this.workers = workers;
+        this.owner = owner;
+        this.onFailure = onFailure;
+        this.isReadOnly = isReadOnly;
+        reactor = task -> {
+            try {
+                owner.execute(task);
+            } catch (RejectedExecutionException e) {
+                // A daemon that fails stops its reactor without waiting for the store's threads.
+            }
+        };
+        KeyValueDatabase db = isReadOnly ? new OverlayDatabase(devices.database()) : devices.database();
+        JournalReplay replay = isReadOnly
+                ? JournalReplay.run(devices.journal(), db, onFailure)
+                : JournalReplay.run(devices.journal(), db);
+        Events events = new Events();
+        BlockIo io = new BlockIo(devices.data(), workers::nanoTime);
+        WriteBack writeBack = new WriteBack(io, workers, reactor, options.writeBackBytes(), events);
+        JournalWriter journal = isReadOnly ? replay.keepIn(writeBack) : replay.finish(io, devices.newIdentifier());
+        reads = new ReactorReads(db, new DirectReads(workers::nanoTime, workers::diskReads));
+        catalog = new Catalog(reads, pending, options.cachedObjects());
+        BlockSpace space = isReadOnly
+                ? BlockSpace.none(reads)
+                : BlockSpace.open(reads, devices.blocks(), devices.regionPages(), options.countCacheBytes());
+        CommitPacing pacing = new CommitPacing(options.commitDelayNanos());
+        Committer committer = new Committer(journal, io, workers, options.unappliedBytes(), pacing, reactor, events);
+        DataReader reader = new DataReader(reads, writeBack::unwritten, options.shardCacheBytes());
+        parts = new StoreParts(reads, catalog, pending, reader, space, new PoolTotals(db), io, committer, writeBack);
+        removed = new RemovedRecords(reads, catalog, pending);
+        capacity = new Capacity(devices, parts, options.blockBytes(), workers, reactor, events);
+        compactions = new Compactions(db, committer, workers, reactor);
+        diskReads = new DiskReads(parts, workers, owner, reactor, events::eased);
+        submitter = new Submitter(parts, diskReads, capacity, reactor, this::fail);
+        if (!isReadOnly) {
+            db.startCompactions(e -> reactor.execute(() -> fail(e)));
+            timer = owner.schedule(TICK, this::tick);
+        }
+    }
+
+    /** Passes the progress of the store's parts on to the others. */
+    private final class Events implements Committer.Listener, WriteBack.Listener, Capacity.Listener {
+        @Override
+        public void applied(long transaction) {
+            pending.removeUpTo(transaction);
+            parts.reader().shards.applied(transaction);
+            parts.space().applied(transaction);
+        }
+
+        @Override
+        public void journalSwitched() {
+            parts.writeBack().demand();
+        }
+
+        @Override
+        public void reusable(BlockRange range) {
+            parts.space().release(range);
+        }
+
+        @Override
+        public void writtenBack(long transaction) {
+            parts.committer().writtenBack(transaction);
+        }
+
+        @Override
+        public <T> void lookUp(Supplier<T> reading, Consumer<? super T> done) {
+            ExtentStore.this.lookUp(reading, done);
+        }
+
+        @Override
+        public void eased() {
+            submitter.resume();
+        }
+
+        @Override
+        public void failed(StoreException why) {
+            fail(why);
+        }
+    }
+
+    private void tick() {
+        if (isWritable()) {
+            timer = owner.schedule(TICK, this::tick);
+            parts.writeBack().demand();
+            capacity.tick();
+            compactions.tick(capacity.isTight());
+        }
+    }
+
+    @Override
+    public void submit(Transaction transaction, Runnable committed) {
+        if (closed || isReadOnly) {
+            throw new IllegalStateException(closed ? "the store is closed" : "the store is read-only");
+        }
+        if (!failed) {
+            submitter.submit(transaction, committed);
+        }
+    }
+
+    private boolean isWritable() {
+        return !closed && !failed && !isReadOnly;
+    }
+
+    @Override
+    public void stage(List<ObjectChange.Write> writes, Consumer<Staged> ready) {
+        List<ObjectChange.Write> plain = writes.stream()
+                .filter(write -> submitter
+                                .compression
+                                .apply(PoolTotals.poolOf(write.object()))
+                                .mode()
+                        == Compression.Mode.NONE)
+                .toList();
+        long bytes = plain.stream().mapToLong(write -> write.data().size()).sum();
+        if (!isWritable() || bytes == 0 || capacity.delays(bytes)) {
+            ready.accept(Staged.NONE);
+            return;
+        }
+        lookUp(() -> Optional.ofNullable(StagedData.allocate(parts.space(), plain)), staged -> {
+            if (staged.isEmpty()) {
+                ready.accept(Staged.NONE);
+            } else {
+                capacity.submitted(bytes, true);
+                write(staged.get(), ready);
+            }
+        });
+    }
+
+    private void write(StagedData staged, Consumer<Staged> ready) {
+        List<BlockWrite> data = staged.writes();
+        workers.write(() -> {
+            try {
+                parts.io().write(data);
+                parts.io().sync();
+            } catch (RuntimeException | OutOfMemoryError e) {
+                reactor.execute(() ->
+                        fail(e instanceof StoreException why ? why : StoreException.failed("write the block file", e)));
+                return;
+            }
+            reactor.execute(() -> {
+                if (isWritable()) {
+                    ready.accept(staged);
+                }
+            });
+        });
+    }
+
+    @Override
+    public <T> void lookUp(Supplier<T> reading, Consumer<? super T> done) {
+        lookUp(reading, done, Attempt.FIRST);
+    }
+
+    private <T> void lookUp(Supplier<T> reading, Consumer<? super T> done, Attempt attempt) {
+        T result;
+        Attempt before = reads.enter(attempt);
+        try {
+            result = reading.get();
+        } catch (NotInMemory e) {
+            if (e == behindBacklog) {
+                submitter.onProgress(() -> {
+                    if (!closed) {
+                        lookUp(reading, done, attempt);
+                    }
+                });
+            } else {
+                diskReads.read(e, results -> lookUp(reading, done, attempt.with(results)));
+            }
+            return;
+        } catch (DamagedCounts e) {
+            fail(e.toFailure());
+            return;
+        } finally {
+            reads.enter(before);
+        }
+        done.accept(result);
+    }
+
+    /** Returns an object's record as all submitted transactions have left it, or null if the object does not exist. */
+    private @Nullable Onode find(CollectionId collection, ObjectId object) {
+        Backlog backlog = submitter.backlog;
+        if (!backlog.isEmpty() && backlog.changes(collection, object)) {
+            awaitBacklog();
+        }
+        return catalog.find(collection, object);
+    }
+
+    private void awaitBacklog() {
+        if (!reads.mayWait()) {
+            throw behindBacklog;
+        }
+        submitter.finishBacklog();
+    }
+
+    @Override
+    public boolean reclaim(int most, Runnable done) {
+        if (!isWritable() || catalog.removed().isEmpty()) {
+            return false;
+        }
+        submitOwn(
+                writer -> {
+                    RemovedRecords.Found found = removed.find(most);
+                    TransactionWriter.Built built = writer.reclaim(found);
+                    removed.deleted(found);
+                    return built;
+                },
+                done,
+                Committer.Visible.FIRST);
+        return true;
+    }
+
+    /** Submits a change that the store makes by itself, once the data that it needs is in memory. */
+    private void submitOwn(
+            Function<TransactionWriter, TransactionWriter.Built> build, Runnable done, Committer.Visible visible) {
+        lookUp(
+                () -> {
+                    submitter.submitOwn(build, done, visible);
+                    return true;
+                },
+                _ -> {});
+    }
+
+    private void fail(StoreException why) {
+        if (isReadOnly) {
+            onFailure.accept(why);
+        } else if (isWritable()) {
+            failed = true;
+            submitter.end();
+            parts.writeBack().stop();
+            capacity.stop();
+            parts.committer().halt(why);
+            onFailure.accept(why);
+        }
+    }
+
+    @Override
+    public List<CollectionId> collections() {
+        return catalog.ranges().ids();
+    }
+
+    @Override
+    public boolean exists(CollectionId collection) {
+        return catalog.ranges().contains(collection);
+    }
+
+    @Override
+    public long size(CollectionId collection, ObjectId object) {
+        Onode onode = find(collection, object);
+        return onode == null ? -1 : onode.size;
+    }
+
+    @Override
+    public void read(CollectionId collection, ObjectId object, long offset, long length, ReadDone done) {
+        Onode onode;
+        try {
+            onode = find(collection, object);
+            if (onode == null) {
+                throw new StoreException(StoreException.Kind.NO_SUCH_OBJECT, object + " is not in " + collection);
+            }
+        } catch (StoreException e) {
+            done.failed(e);
+            return;
+        }
+        diskReads.read(refOf(collection, object), onode, offset, length, done);
+    }
+
+    private Ref refOf(CollectionId collection, ObjectId object) {
+        return new Ref(catalog.ranges().range(collection).shard(), object);
+    }
+
+    @Override
+    public @Nullable Bytes attribute(CollectionId collection, ObjectId object, Bytes name) {
+        Onode onode = find(collection, object);
+        return onode == null ? null : onode.attributes.get(name);
+    }
+
+    @Override
+    public SortedMap<Bytes, Bytes> attributes(CollectionId collection, ObjectId object) {
+        Onode onode = find(collection, object);
+        return onode == null ? Collections.emptySortedMap() : new TreeMap<>(onode.attributes);
+    }
+
+    @Override
+    public long recordBytes(CollectionId collection, ObjectId object) {
+        Onode onode = find(collection, object);
+        return onode == null ? 0 : onode.weight();
+    }
+
+    @Override
+    public Bytes omapHeader(CollectionId collection, ObjectId object) {
+        Onode onode = find(collection, object);
+        return onode == null ? Bytes.EMPTY : onode.omapHeader;
+    }
+
+    @Override
+    public void visitOmap(CollectionId collection, ObjectId object, Bytes first, BiPredicate<Bytes, Bytes> visitor) {
+        Onode onode = find(collection, object);
+        if (onode == null || !onode.hasOmap) {
+            return;
+        }
+        prepareOmap(object, onode);
+        diskReads.visitOmap(OmapWriter.family(object), onode, first, visitor);
+    }
+
+    @Override
+    public SortedMap<Bytes, Bytes> omapValues(CollectionId collection, ObjectId object, Iterable<Bytes> keys) {
+        return omapValues(collection, object, keys, Long.MAX_VALUE);
+    }
+
+    @Override
+    public SortedMap<Bytes, Bytes> omapValues(
+            CollectionId collection, ObjectId object, Iterable<Bytes> keys, long maxBytes) {
+        Onode onode = find(collection, object);
+        if (onode == null || !onode.hasOmap) {
+            return Collections.emptySortedMap();
+        }
+        prepareOmap(object, onode);
+        TreeMap<Bytes, Bytes> values = new TreeMap<>();
+        long[] bytes = {0};
+        NotInMemory.readAll(keys, key -> {
+            Bytes value = bytes[0] > maxBytes ? null : omapValue(OmapWriter.family(object), onode, key);
+            if (value != null && values.put(key, value) == null) {
+                bytes[0] += value.size();
+            }
+        });
+        return values;
+    }
+
+    private @Nullable Bytes omapValue(Family family, Onode onode, Bytes key) {
+        Bytes inPage = reads.lookups.find(onode.pages, key);
+        if (inPage != null) {
+            return inPage;
+        }
+        byte[] single = reads.find(family, OmapWriter.key(onode, key));
+        return single == null ? null : Bytes.wrap(single);
+    }
+
+    /** Waits until the database has an object's whole omap. Throws StoreException if the omap is known as damaged. */
+    private void prepareOmap(ObjectId object, Onode onode) {
+        if (onode.isOmapDamaged) {
+            throw StoreException.damaged("the omap of " + object + " has lost pairs to damage");
+        }
+        parts.settleOmap(onode.number);
+    }
+
+    @Override
+    public List<ObjectId> list(CollectionId collection, ObjectId from, ObjectId to, int max) {
+        CollectionRange range = rangeToList(collection);
+        if (range == null) {
+            return List.of();
+        }
+        List<ObjectId> all = new ArrayList<>();
+        for (CollectionRange.Span part : range.spans(from, to)) {
+            if (all.size() < max) {
+                all.addAll(list(range, part, max - all.size()));
+            }
+        }
+        return all;
+    }
+
+    /** Returns a collection's range once no transaction of the backlog changes it, or null if it does not exist. */
+    private @Nullable CollectionRange rangeToList(CollectionId collection) {
+        if (exists(collection) && submitter.backlog.changes(collection)) {
+            awaitBacklog();
+        }
+        return catalog.ranges().find(collection);
+    }
+
+    private List<ObjectId> list(CollectionRange range, CollectionRange.Span part, int max) {
+        int shard = range.shard();
+        boolean hasRemoved = catalog.removed().overlap(range);
+        TreeSet<ObjectId> some = new TreeSet<>();
+        long enough = (long) max + pending.gone(shard, part.first(), part.end());
+        byte[] first = ObjectKeys.key(shard, part.first());
+        try {
+            reads.eachRecord(first, ObjectKeys.key(shard, part.end()), (key, value) -> {
+                ObjectId object = ObjectKeys.object(key);
+                if (!hasRemoved || !catalog.removed().contain(new Ref(shard, object), value)) {
+                    some.add(object);
+                }
+                return some.size() < enough;
+            });
+        } catch (StoreException e) {
+            fail(e); // the store no longer knows which objects exist
+            throw e;
+        }
+        pending.amend(shard, part.first(), part.end(), catalog.removed(), some);
+        return some.stream().limit(max).toList();
+    }
+
+    @Override
+    public List<ObjectId> withSnapshot(CollectionId collection, long snapshot, ObjectId from, int max) {
+        CollectionRange range = rangeToList(collection);
+        if (range == null) {
+            return List.of();
+        }
+        boolean hasRemoved = catalog.removed().overlap(range);
+        return SnapshotIndex.find(
+                parts, range, snapshot, from, max, object -> !hasRemoved || exists(collection, object));
+    }
+
+    @Override
+    public List<Extent> extents(CollectionId collection, ObjectId object) {
+        Onode onode = find(collection, object);
+        return onode == null ? List.of() : parts.reader().written(onode);
+    }
+
+    @Override
+    public void share(CollectionId collection, ObjectId one, ObjectId other, IntervalSet equal) {
+        if (isWritable()) {
+            submitOwn(
+                    writer -> hasBlocks(collection, one) && hasBlocks(collection, other)
+                            ? writer.share(refOf(collection, one), refOf(collection, other), equal)
+                            : writer.build(),
+                    () -> {},
+                    Committer.Visible.LATER);
+        }
+    }
+
+    private boolean hasBlocks(CollectionId collection, ObjectId object) {
+        return StoreException.unlessFailed(() -> find(collection, object))
+                .filter(onode -> onode.blocks > 0)
+                .isPresent();
+    }
+
+    @Override
+    public Usage usage() {
+        return capacity.usage();
+    }
+
+    @Override
+    public SortedMap<Long, PoolUsage> poolUsage() {
+        return capacity.poolUsage();
+    }
+
+    @Override
+    public void compress(LongFunction<Compression> ofPool) {
+        submitter.compression = ofPool;
+    }
+
+    @Override
+    public Duration oldestOperationAge() {
+        return parts.io().operations.oldestAge();
+    }
+
+    @Override
+    public boolean compact(Consumer<@Nullable StoreException> done) {
+        return !closed && compactions.compact(done);
+    }
+
+    @Override
+    public CacheUse cacheUse() {
+        return catalog.cacheUse();
+    }
+
+    @Override
+    public void forgetCached() {
+        catalog.forgetCached();
+        parts.reader().shards.forget();
+        parts.space().forgetCached();
+    }
+
+    /** Small writes may be left in the journal. The next start puts them into their places. */
+    @Override
+    public void close() {
+        if (closed) {
+            return;
+        }
+        closed = true;
+        if (timer != null) {
+            timer.cancel();
+        }
+        capacity.stop();
+        parts.writeBack().stop();
+        diskReads.close();
+        submitter.finishBacklog();
+        submitter.end();
+        parts.committer().close();
+        compactions.stop();
+        workers.close();
+        devices.close();
+    }
+}

@@ -1,0 +1,277 @@
+package io.spirula.osd.store.extent;
+
+import io.spirula.common.encoding.Bytes;
+import io.spirula.common.types.IntervalSet;
+import io.spirula.osd.store.Compression;
+import io.spirula.osd.store.PoolUsage;
+import io.spirula.osd.store.disk.BlockFile;
+import io.spirula.osd.store.disk.BlockRange;
+import io.spirula.osd.store.space.BlockSpace;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Changes whole blocks of one object, and decides where they go. A small overwrite keeps its place, so that objects
+ * stay contiguous however they age. Other data goes to free blocks: directly if it is large, and otherwise through the
+ * journal, next to its neighbors.
+ */
+record ExtentWriter(DataChanges changes, Onode onode, long pool, Compression compression) {
+    /**
+     * The number of blocks in an aligned unit of 64 KiB. An overwrite moves only whole units to free blocks, so no
+     * object falls into smaller pieces. Units are also compressed one by one.
+     */
+    static final int UNIT = 16;
+
+    /** The number of new blocks from which they are written directly, which costs another sync. */
+    private static final int DIRECT_BLOCKS = 8;
+
+    /** The number of a shard's places next to which a free block is sought. Each try may need a read. */
+    private static final int MAX_NEIGHBORS = 3;
+
+    private static final int BLOCK = BlockFile.BLOCK;
+    private static final int SHARD = ExtentShard.BLOCKS;
+
+    /** Returns the extent that has a block, or null if the block has none. */
+    @Nullable
+    BlockExtent at(int block) {
+        return changes.shard(onode, block / SHARD).at(block);
+    }
+
+    void put(NewBlocks blocks) {
+        int unplaced = blocks.first();
+        for (int block = blocks.first(); block < blocks.end(); block++) {
+            if (block % UNIT == 0 && block + UNIT <= blocks.end()) {
+                block += UNIT - 1;
+            } else if (overwrite(blocks.slice(block, block + 1))) {
+                place(blocks.slice(unplaced, block));
+                unplaced = block + 1;
+            }
+        }
+        place(blocks.slice(unplaced, blocks.end()));
+    }
+
+    /** Writes a block in its place. Returns false if it has none, or shares it with a clone. */
+    private boolean overwrite(NewBlocks one) {
+        int block = one.first();
+        ExtentShard shard = changes.shard(onode, block / SHARD);
+        BlockExtent old = shard.at(block);
+        if (old == null || !old.isPlain() || onode.isCloned && changes.space.count(old.addressOf(block)) > 1) {
+            return false;
+        }
+        changes.shard(onode, block / SHARD, shard.withSum(block, changes.defer(old.addressOf(block), one)));
+        return true;
+    }
+
+    private void place(NewBlocks blocks) {
+        if (blocks.count() == 0) {
+            return;
+        }
+        unmap(blocks.first(), blocks.end());
+        int unplaced = blocks.first();
+        if (blocks.count() > 1 && compression.appliesTo(onode.allocHintFlags)) {
+            List<NewBlocks> units = new ArrayList<>();
+            for (int at = blocks.first();
+                    at < blocks.end();
+                    at = units.getLast().end()) {
+                units.add(blocks.slice(at, Math.min(blocks.end(), (at / UNIT + 1) * UNIT)));
+            }
+            List<Bytes> packed = changes.compress(compression, units);
+            for (int i = 0; i < units.size(); i++) {
+                if (placeCompressed(units.get(i), packed.get(i))) {
+                    placePlain(blocks.slice(unplaced, units.get(i).first()));
+                    unplaced = units.get(i).end();
+                }
+            }
+        }
+        placePlain(blocks.slice(unplaced, blocks.end()));
+    }
+
+    /** Returns false if there is no compressed data, or if the device has no run that is long enough. */
+    private boolean placeCompressed(NewBlocks unit, Bytes packed) {
+        int count = Math.ceilDiv(packed.size(), BLOCK);
+        BlockRange place = count == 0 ? null : changes.space.allocateWhole(count);
+        if (place == null) {
+            return false;
+        }
+        NewBlocks padded = NewBlocks.of(0, List.of(Bytes.wrap(Arrays.copyOf(packed.toReadOnlyArray(), count * BLOCK))));
+        changes.writeDirectly(padded, List.of(place));
+        BlockExtent extent = new BlockExtent(
+                unit.first(), unit.count(), place.address(), padded.sums(), compression.algorithm(), packed.size());
+        map(extent);
+        changes.account(pool, usageOf(extent, count));
+        return true;
+    }
+
+    private void placePlain(NewBlocks blocks) {
+        if (blocks.count() >= DIRECT_BLOCKS) {
+            List<BlockRange> places = changes.space.allocateAll(blocks.count());
+            changes.writeDirectly(blocks, places);
+            mapAll(blocks, places);
+            return;
+        }
+        for (int block = blocks.first(); block < blocks.end(); ) {
+            BlockRange place = allocateNear(block, blocks.end() - block);
+            int[] sums = new int[place.blocks()];
+            for (int i = 0; i < sums.length; i++) {
+                sums[i] = changes.defer(place.address() + i, blocks.slice(block + i, block + i + 1));
+            }
+            mapNew(BlockExtent.plain(block, place.address(), sums));
+            block += place.blocks();
+        }
+    }
+
+    /**
+     * Allocates up to {@code wanted} blocks for a small write. In a large object, that is the block which continues one
+     * of its neighbors on the device, or else one in a new home, where later neighbors find room. So an image that
+     * small writes fill, or that they overwrite after a snapshot, can still be read with few requests.
+     */
+    private BlockRange allocateNear(int block, int wanted) {
+        long[] candidates = changes.shard(onode, block / SHARD).extents().stream()
+                .filter(BlockExtent::isPlain)
+                .sorted(Comparator.comparingInt(other -> Math.max(other.first() - block, block + 1 - other.end())))
+                .mapToLong(other -> other.addressOf(block))
+                .distinct()
+                .limit(MAX_NEIGHBORS)
+                .toArray();
+        for (long address : candidates) {
+            BlockRange place = changes.space.allocateAt(address);
+            if (place != null) {
+                return place;
+            }
+        }
+        BlockRange home = onode.size > UNIT * BLOCK ? changes.space.allocateHome(block % BlockSpace.HOME_BLOCKS) : null;
+        return home != null ? home : changes.space.allocate(wanted);
+    }
+
+    /** Gives blocks that have no extent the places that have their data. */
+    void mapAll(NewBlocks blocks, List<BlockRange> places) {
+        int[] sums = blocks.sums();
+        int block = blocks.first();
+        for (BlockRange place : places) {
+            for (int done = 0; done < place.blocks(); ) {
+                int count = Math.min(place.blocks() - done, SHARD - block % SHARD);
+                int from = block - blocks.first();
+                mapNew(BlockExtent.plain(block, place.address() + done, Arrays.copyOfRange(sums, from, from + count)));
+                block += count;
+                done += count;
+            }
+        }
+    }
+
+    private void mapNew(BlockExtent extent) {
+        map(extent);
+        changes.account(pool, usageOf(extent, extent.blocks()));
+    }
+
+    /** Adds an extent within one shard, for blocks that have none. */
+    void map(BlockExtent extent) {
+        int index = extent.first() / SHARD;
+        changes.shard(onode, index, changes.shard(onode, index).with(extent));
+        onode.blocks += extent.blocks();
+    }
+
+    /** Returns the change of a pool's space if so many of an extent's blocks on the device come, or go if negative. */
+    static PoolUsage usageOf(BlockExtent extent, int blocks) {
+        long bytes = (long) blocks * BLOCK;
+        long sign = extent.isCompressed() ? Integer.signum(blocks) : 0;
+        return new PoolUsage(
+                bytes, 0, 0, sign * extent.compressedBytes(), sign == 0 ? 0 : bytes, sign * extent.blocks() * BLOCK);
+    }
+
+    /** Removes the extents of the blocks {@code from} to {@code to}. */
+    void unmap(int from, int to) {
+        if (from >= to || onode.shardsWithin(from, to).isEmpty()) {
+            return;
+        }
+        splitCompressed(from);
+        splitCompressed(to);
+        drop(from, to);
+    }
+
+    private void drop(int from, int to) {
+        List<Integer> indexes = onode.shardsWithin(from, to);
+        for (BlockExtent extent : changes.load(onode, indexes)) {
+            if (extent.first() < to && extent.end() > from) {
+                BlockExtent part = extent.clip(from, to);
+                changes.account(pool, usageOf(part, -changes.space.removeReference(part.onDevice())));
+                onode.blocks -= part.blocks();
+            }
+        }
+        for (int index : indexes) {
+            changes.shard(onode, index, changes.shard(onode, index).without(from, to));
+        }
+        boolean hasNone = !onode.hasShardKeys() && onode.inline.isEmpty();
+        onode.blocks = hasNone ? 0 : Math.max(1, onode.blocks); // The loss of a shard makes the count inexact.
+    }
+
+    /** Stores a compressed extent anew as two, if it reaches across the start of a block. */
+    private void splitCompressed(int block) {
+        BlockExtent extent = block % UNIT == 0 ? null : at(block);
+        if (extent == null || !extent.isCompressed() || extent.first() == block) {
+            return;
+        }
+        Bytes data = changes.read(extent);
+        if (data == null) {
+            lose(extent);
+            return;
+        }
+        drop(extent.first(), extent.end());
+        NewBlocks all = NewBlocks.of(extent.first(), List.of(data));
+        place(all.slice(extent.first(), block));
+        place(all.slice(block, extent.end()));
+    }
+
+    /** Marks the blocks of a damaged extent as lost, so that a write to a part of them does not hide the damage. */
+    void lose(BlockExtent extent) {
+        drop(extent.first(), extent.end());
+        map(BlockExtent.lost(extent.first(), extent.blocks()));
+    }
+
+    /** Adds a reference to each block of the object, for a clone that has a copy of its record. */
+    void shareWith(Onode clone) {
+        List<Integer> indexes = onode.shardsWithin(0, Integer.MAX_VALUE);
+        for (BlockExtent extent : changes.load(onode, indexes)) {
+            changes.space.addReference(extent.onDevice());
+        }
+        for (int index : indexes) {
+            changes.shard(clone, index, changes.shard(onode, index));
+        }
+    }
+
+    /** Uses the blocks of another object in the place of its own where they have equal data. Returns whether it did. */
+    boolean useBlocksOf(Onode source, IntervalSet equal) {
+        boolean hasChanged = false;
+        long size = Math.max(source.size, onode.size);
+        changes.load(onode, onode.shardsWithin(0, Integer.MAX_VALUE));
+        for (BlockExtent extent : changes.load(source, source.shardsWithin(0, Integer.MAX_VALUE))) {
+            int step = extent.isCompressed() ? extent.blocks() : 1;
+            int from = extent.first();
+            for (int block = from; block <= extent.end(); block += step) {
+                if (block == extent.end() || !isCopy(extent.clip(block, block + step), equal, size)) {
+                    if (from < block) {
+                        drop(from, block);
+                        changes.space.addReference(extent.clip(from, block).onDevice());
+                        map(extent.clip(from, block));
+                        hasChanged = true;
+                    }
+                    from = block + step;
+                }
+            }
+        }
+        return hasChanged;
+    }
+
+    /** Returns whether this object has the data of one block, or of a compressed extent, in another place. */
+    private boolean isCopy(BlockExtent other, IntervalSet equal, long size) {
+        BlockExtent found = at(other.first());
+        BlockExtent own = found == null || found.isCompressed() ? found : found.clip(other.first(), other.end());
+        long start = (long) other.first() * BLOCK;
+        return own != null
+                && own.address() != other.address()
+                && other.hasSameData(own)
+                && equal.contains(start, Math.min((long) other.blocks() * BLOCK, size - start));
+    }
+}

@@ -1,0 +1,241 @@
+package io.spirula.osd.store.extent;
+
+import io.spirula.common.encoding.Bytes;
+import io.spirula.common.types.ObjectId;
+import io.spirula.osd.store.CollectionId;
+import io.spirula.osd.store.ObjectChange;
+import io.spirula.osd.store.OmapPairs;
+import io.spirula.osd.store.StoreException;
+import io.spirula.osd.store.Transaction;
+import io.spirula.osd.store.extent.Catalog.Ref;
+import io.spirula.osd.store.kv.Batch;
+import io.spirula.osd.store.kv.Family;
+import io.spirula.osd.store.kv.OmapPages;
+import io.spirula.osd.store.kv.PageChanges;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Adds one transaction's changes of omaps to its write batch. */
+public final class OmapWriter {
+    private static final Logger LOG = LoggerFactory.getLogger(OmapWriter.class);
+
+    private final StoreParts store;
+    private final Batch batch;
+    private final TransactionWriter records;
+    /**
+     * The current omaps of objects whose omap this transaction has changed, by object number, for later clones of these
+     * objects.
+     */
+    private final Map<Long, TreeMap<Bytes, Bytes>> omaps = new HashMap<>();
+    /** The numbers of the objects whose entry in {@link #omaps} is incomplete, because the omap is damaged. */
+    private final Set<Long> damagedOmaps = new HashSet<>(0);
+
+    private final Set<Long> changedOmaps = new HashSet<>(2);
+    private boolean changesClients;
+
+    /** The changes of omaps' pages, by the number of the pages. */
+    private final Map<Long, PageChanges> pageChanges = new HashMap<>(0);
+    /** The objects whose omaps this transaction may still copy, and how often. */
+    private final Map<ObjectId, Integer> cloned;
+
+    OmapWriter(StoreParts store, Batch batch, TransactionWriter records, Transaction transaction) {
+        this.store = store;
+        this.batch = batch;
+        this.records = records;
+        cloned = cloned(transaction);
+    }
+
+    /** Returns the sources of a transaction's clones, and the objects that may be renamed to them. */
+    private static Map<ObjectId, Integer> cloned(Transaction transaction) {
+        boolean clones = false;
+        Map<ObjectId, Integer> sources = new HashMap<>(0);
+        for (Transaction.Op op : transaction.ops()) {
+            if (op instanceof Transaction.Change(CollectionId _, ObjectChange change)
+                    && (change instanceof ObjectChange.Clone || change instanceof ObjectChange.Rename)) {
+                clones |= change instanceof ObjectChange.Clone;
+                sources.merge(change.object(), 1, Integer::sum);
+            }
+        }
+        return clones ? sources : Map.of();
+    }
+
+    /** Returns the numbers of the objects whose omap has changed, and of the pages that have changed. */
+    Set<Long> changed() {
+        return changedOmaps;
+    }
+
+    private void changed(ObjectId object, long number) {
+        changedOmaps.add(number);
+        changesClients |= family(object) == Family.OMAP;
+    }
+
+    boolean changesClients() {
+        return changesClients;
+    }
+
+    public static Family family(ObjectId object) {
+        return object.name().isEmpty() ? Family.PGLOG : Family.OMAP;
+    }
+
+    static byte[] key(Onode onode, Bytes key) {
+        return OmapPages.key(onode.number, key);
+    }
+
+    void set(Ref ref, OmapPairs pairs) {
+        Onode known = records.look(ref);
+        Onode onode = known != null && known.hasOmap ? known : records.make(ref);
+        onode.hasOmap |= !pairs.isEmpty();
+        if (cloned.containsKey(ref.object())) {
+            pairs.forEach(omapNow(onode, ref.object())::put);
+        }
+        changed(ref.object(), onode.number);
+        Family family = family(ref.object());
+        boolean mayAppend = PageChanges.suits(pairs) && !Catalog.isOwn(ref.object());
+        if (mayAppend && changePages(ref, pages -> pages.append(pairs))) {
+            return;
+        }
+        if (onode.pages.count() > 0) {
+            changePages(ref, pages -> pages.free(pairs.keys()));
+        }
+        batch.expect(pairs.count(), pairs.size());
+        pairs.forEach((k, v) -> batch.put(family, onode.number, k, v));
+    }
+
+    void remove(Ref ref, List<Bytes> keys) {
+        Onode onode = records.look(ref);
+        if (onode == null || !onode.hasOmap) {
+            return;
+        }
+        if (cloned.containsKey(ref.object())) {
+            keys.forEach(omapNow(onode, ref.object())::remove);
+        }
+        changed(ref.object(), onode.number);
+        if (onode.pages.count() > 0) {
+            changePages(ref, pages -> pages.free(keys));
+        }
+        Family family = family(ref.object());
+        keys.forEach(k -> batch.delete(family, key(onode, k)));
+    }
+
+    void removeRange(Ref ref, Bytes first, Bytes end) {
+        Onode onode = records.look(ref);
+        if (onode == null || !onode.hasOmap || first.compareTo(end) >= 0) {
+            return;
+        }
+        if (cloned.containsKey(ref.object())) {
+            omapNow(onode, ref.object()).subMap(first, end).clear();
+        }
+        changed(ref.object(), onode.number);
+        if (onode.pages.count() > 0) {
+            changePages(ref, pages -> pages.free(first, end));
+        }
+        batch.deleteRange(family(ref.object()), key(onode, first), key(onode, end));
+    }
+
+    void clear(Ref ref) {
+        Onode onode = records.change(ref);
+        if (onode == null) {
+            return;
+        }
+        if (onode.hasOmap) {
+            omaps.put(onode.number, new TreeMap<>());
+        }
+        delete(ref.object(), onode);
+        onode.pages = OmapPages.NONE;
+        onode.hasOmap = false;
+        onode.isOmapDamaged = false;
+        damagedOmaps.remove(onode.number);
+        onode.omapHeader = Bytes.EMPTY;
+    }
+
+    /** Deletes the pairs and pages of an omap from the database. */
+    void delete(ObjectId object, Onode onode) {
+        for (long number : onode.omapNumbers()) {
+            changed(object, number);
+            batch.deleteAll(family(object), number);
+        }
+    }
+
+    /** Gives a new clone the omap of its source. */
+    void copy(Ref from, Onode source, Ref to, Onode copy) {
+        cloned.computeIfPresent(from.object(), (_, left) -> left > 1 ? left - 1 : null);
+        BiConsumer<Bytes, Bytes> put = (k, v) -> batch.put(family(to.object()), copy.number, k, v);
+        if (cloned.containsKey(to.object())) {
+            omaps.put(copy.number, new TreeMap<>(omapNow(source, from.object())));
+        }
+        TreeMap<Bytes, Bytes> known = omaps.get(source.number);
+        if (known == null) {
+            visitStored(source, from.object(), put);
+        } else {
+            known.forEach(put);
+        }
+        copy.isOmapDamaged = source.isOmapDamaged || damagedOmaps.contains(source.number);
+        changed(to.object(), copy.number);
+    }
+
+    /** Returns an object's omap with the changes that this transaction has made so far. */
+    private TreeMap<Bytes, Bytes> omapNow(Onode onode, ObjectId object) {
+        return omaps.computeIfAbsent(onode.number, _ -> {
+            TreeMap<Bytes, Bytes> all = new TreeMap<>();
+            visitStored(onode, object, all::put);
+            return all;
+        });
+    }
+
+    private void visitStored(Onode onode, ObjectId object, BiConsumer<Bytes, Bytes> visitor) {
+        store.settleOmap(onode.number);
+        try {
+            onode.pages.visit(store.reads().omaps(family(object)), onode.number, Bytes.EMPTY, (key, value) -> {
+                visitor.accept(key, value);
+                return true;
+            });
+        } catch (StoreException e) {
+            e.requireDamage();
+            damagedOmaps.add(onode.number); // the clone is damaged too, and is repaired like its source
+        }
+    }
+
+    /**
+     * Changes the pages of an existing object's omap, and returns whether any has changed. If a page cannot be read,
+     * the omap counts as damaged.
+     */
+    private boolean changePages(Ref ref, Consumer<PageChanges> change) {
+        Onode onode = Objects.requireNonNull(records.change(ref));
+        if (onode.isOmapDamaged) {
+            return false;
+        }
+        OmapPages before = onode.pages.number() == 0
+                ? new OmapPages(store.catalog().newNumber(ref.object(), batch), 0, Bytes.EMPTY)
+                : onode.pages;
+        PageChanges pages = pageChanges.computeIfAbsent(before.number(), number -> {
+            OmapPages.Database settled = (first, end, visitor) -> {
+                store.settleOmap(number);
+                store.reads().pages().each(first, end, visitor);
+            };
+            return new PageChanges(settled, batch, Family.OMAP, onode.number, before);
+        });
+        int count = batch.count();
+        try {
+            change.accept(pages);
+        } catch (StoreException e) {
+            e.requireDamage();
+            LOG.error("the omap of {} is damaged: {}", ref.object(), e.getMessage());
+            onode.isOmapDamaged = true;
+        }
+        onode.pages = pages.pages();
+        boolean hasChanged = batch.count() > count;
+        if (hasChanged) {
+            changedOmaps.add(before.number());
+        }
+        return hasChanged;
+    }
+}

@@ -1,0 +1,290 @@
+package io.spirula.osd.store.extent;
+
+import io.spirula.common.encoding.Bytes;
+import io.spirula.common.encoding.Decoder;
+import io.spirula.common.encoding.Encoder;
+import io.spirula.common.encoding.MalformedInput;
+import io.spirula.common.types.IntervalSet;
+import io.spirula.osd.store.ObjectStore;
+import io.spirula.osd.store.StoreException;
+import io.spirula.osd.store.disk.BlockFile;
+import io.spirula.osd.store.kv.CheckedValues;
+import io.spirula.osd.store.kv.OmapPages;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.LongStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The record of an object: its size and attributes, and its number, which begins the keys of its omap and extents. Its
+ * data is in one of three places: the record itself has up to {@link #SMALL_BYTES} of it, or the extents of the first
+ * 256 KiB, or it lists the {@linkplain ExtentShard shards} that have keys of their own.
+ */
+public final class Onode {
+    /** The length up to which data stays in the record, because a block would be mostly empty. */
+    static final int SMALL_BYTES = BlockFile.BLOCK / 2;
+
+    /**
+     * The low bits of an object's number count the objects in the order of their creation. The others name the pool, so
+     * that the omaps of a pool are a range of keys whose size the database can estimate.
+     */
+    private static final int SERIAL_BITS = 42;
+
+    private static final long POOL_MASK = (1 << 21) - 1;
+
+    // The flags of the encoding, most of which say that an optional field follows.
+    private static final int OMAP = 1;
+    private static final int DAMAGED_OMAP = 1 << 1;
+    private static final int CLONED = 1 << 2;
+    private static final int PAGES = 1 << 3;
+    private static final int HINT = 1 << 4;
+    private static final int SMALL = 1 << 5;
+    private static final int INLINE = 1 << 6;
+    private static final int SHARDS = 1 << 7;
+    private static final int HOLES = 1 << 8;
+
+    /** The largest number of holes in a record, so that scattered small writes do not make it long. */
+    private static final int MAX_HOLES = 64;
+
+    /** The largest record whose decoded attributes are slices. A slice keeps the whole record in memory. */
+    private static final int SLICED_BYTES_MAX = 4096;
+
+    private static final BitSet NO_SHARDS = new BitSet(0);
+
+    public final long number;
+    public final TreeMap<Bytes, Bytes> attributes = new TreeMap<>();
+    long size;
+    public boolean hasOmap;
+
+    /** Whether the omap is an incomplete copy of a damaged one. Reads of it fail until it is cleared. */
+    public boolean isOmapDamaged;
+
+    Bytes omapHeader = Bytes.EMPTY;
+    OmapPages pages = OmapPages.NONE;
+    int allocHintFlags;
+
+    /** Whether blocks may be shared with other objects. Only then does an overwrite need their reference counts. */
+    boolean isCloned;
+
+    /** The number of blocks that have an extent. */
+    int blocks;
+
+    /** The start of the first block, if the object has no extents. The rest of the block is zeros. */
+    Bytes small = Bytes.EMPTY;
+
+    /** The first shard, while no shard has a key of its own. */
+    ExtentShard inline = ExtentShard.EMPTY;
+
+    /** The shards that have keys of their own. Copies of the record share the set, so it is never modified. */
+    private BitSet shards = NO_SHARDS;
+
+    /** The bytes of blocks with data that were never written, or were zeroed, also behind the object's end. */
+    private IntervalSet holes = IntervalSet.EMPTY;
+
+    public Onode(long number) {
+        this.number = number;
+    }
+
+    /** Returns the first number of a pool's objects. Temporary objects count for the pool that they will be in. */
+    static long firstNumber(long pool) {
+        return (pool + 1 & POOL_MASK) << SERIAL_BITS;
+    }
+
+    static long endNumber(long pool) {
+        return firstNumber(pool) + (1L << SERIAL_BITS) - 1;
+    }
+
+    /** Returns the part of an object's number that increases with each new object. */
+    static long serial(long number) {
+        return number & (1L << SERIAL_BITS) - 1;
+    }
+
+    /** Returns the numbers that begin the keys of this object's shards and omap pairs. */
+    public LongStream numbers() {
+        return pages.number() == 0 ? LongStream.of(number) : LongStream.of(number, pages.number());
+    }
+
+    /** Returns the numbers that begin the keys of the omap's single pairs and of its pages. */
+    public long[] omapNumbers() {
+        return hasOmap ? numbers().toArray() : new long[0];
+    }
+
+    boolean hasShardKeys() {
+        return !shards.isEmpty();
+    }
+
+    boolean hasShardKey(int index) {
+        return shards.get(index);
+    }
+
+    void shardKey(int index, boolean exists) {
+        if (shards.get(index) != exists) {
+            shards = (BitSet) shards.clone();
+            shards.set(index, exists);
+        }
+    }
+
+    /**
+     * Returns the indexes of the shards that have extents within the blocks {@code from} to {@code to}, or may have.
+     */
+    List<Integer> shardsWithin(int from, int to) {
+        if (!hasShardKeys()) {
+            return from < Math.min(to, ExtentShard.BLOCKS) && !inline.isEmpty() ? List.of(0) : List.of();
+        }
+        List<Integer> some = new ArrayList<>();
+        for (int index = shards.nextSetBit(from / ExtentShard.BLOCKS);
+                index >= 0 && from < to && index * ExtentShard.BLOCKS < to;
+                index = shards.nextSetBit(index + 1)) {
+            some.add(index);
+        }
+        return some;
+    }
+
+    IntervalSet holes() {
+        return holes;
+    }
+
+    /** Sets the holes within blocks. Drops the shortest ones if there are too many: these count as data then. */
+    void holes(IntervalSet all) {
+        IntervalSet some = all;
+        while (some.ranges().size() > MAX_HOLES) {
+            Map.Entry<Long, Long> shortest = Collections.min(some.ranges().entrySet(), Map.Entry.comparingByValue());
+            some = some.minus(shortest.getKey(), shortest.getValue());
+        }
+        holes = some;
+    }
+
+    /** Returns the number of bytes that were written and not zeroed since. */
+    long storedBytes() {
+        return (small.isEmpty() ? blocks : 1L) * BlockFile.BLOCK - (holes.isEmpty() ? 0 : holes.size());
+    }
+
+    /** Returns whether the object has an omap and nothing else. */
+    boolean isOmapOnly() {
+        return hasOmap && size == 0 && attributes.isEmpty() && omapHeader.isEmpty();
+    }
+
+    /** Returns a copy that can be changed without an effect on this record. */
+    Onode copy(long newNumber) {
+        Onode copy = new Onode(newNumber);
+        copy.attributes.putAll(attributes);
+        copy.size = size;
+        copy.hasOmap = hasOmap;
+        copy.isOmapDamaged = isOmapDamaged;
+        copy.omapHeader = omapHeader;
+        copy.pages = pages;
+        copy.allocHintFlags = allocHintFlags;
+        copy.isCloned = isCloned;
+        copy.blocks = blocks;
+        copy.small = small;
+        copy.inline = inline;
+        copy.shards = shards;
+        copy.holes = holes;
+        return copy;
+    }
+
+    private int flags() {
+        return (hasOmap ? OMAP : 0)
+                | (isOmapDamaged ? DAMAGED_OMAP : 0)
+                | (isCloned ? CLONED : 0)
+                | (pages.number() != 0 ? PAGES : 0)
+                | (allocHintFlags != 0 ? HINT : 0)
+                | (!small.isEmpty() ? SMALL : 0)
+                | (!inline.isEmpty() ? INLINE : 0)
+                | (hasShardKeys() ? SHARDS : 0)
+                | (!holes.isEmpty() ? HOLES : 0);
+    }
+
+    public Bytes encode() {
+        int flags = flags();
+        Encoder out = new Encoder(64 + attributeBytes() + small.size() + (inline.isEmpty() ? 0 : 4 * blocks));
+        out.u64(number).u64(size).u32(blocks).u16(flags).bytes(omapHeader).u32(attributes.size());
+        for (Map.Entry<Bytes, Bytes> e : attributes.entrySet()) {
+            out.bytes(e.getKey()).bytes(e.getValue());
+        }
+        if ((flags & PAGES) != 0) {
+            pages.encode(out);
+        }
+        if ((flags & HINT) != 0) {
+            out.u32(allocHintFlags);
+        }
+        if ((flags & SMALL) != 0) {
+            out.bytes(small);
+        }
+        if ((flags & INLINE) != 0) {
+            inline.encode(out);
+        }
+        if ((flags & SHARDS) != 0) {
+            out.bytes(Bytes.wrap(shards.toByteArray()));
+        }
+        if ((flags & HOLES) != 0) {
+            out.u8(holes.ranges().size());
+            holes.ranges().forEach((from, length) -> out.u32((int) (long) from).u32((int) (long) length));
+        }
+        return out.toBytes();
+    }
+
+    /** Returns the object's number from an encoded record. */
+    static long number(Bytes record) {
+        return new Decoder(record).u64();
+    }
+
+    /** Decodes a value of the database, which ends with its checksum. Returns null if it is damaged. */
+    public static @Nullable Onode unlessDamaged(byte[] record) {
+        try {
+            return decode(CheckedValues.checked(record, "a record"));
+        } catch (StoreException | MalformedInput e) {
+            return null;
+        }
+    }
+
+    private static Bytes part(Decoder in, boolean copies) {
+        return copies ? in.name() : in.bytes();
+    }
+
+    static Onode decode(Bytes bytes) {
+        Decoder in = new Decoder(bytes);
+        boolean copies = bytes.size() > SLICED_BYTES_MAX;
+        Onode onode = new Onode(in.u64());
+        onode.size = in.u64();
+        onode.blocks = in.i32();
+        int flags = in.u16();
+        onode.hasOmap = (flags & OMAP) != 0;
+        onode.isOmapDamaged = (flags & DAMAGED_OMAP) != 0;
+        onode.isCloned = (flags & CLONED) != 0;
+        onode.omapHeader = part(in, copies);
+        for (int left = in.count(8); left > 0; left--) {
+            onode.attributes.put(part(in, copies), part(in, copies));
+        }
+        onode.pages = (flags & PAGES) != 0 ? OmapPages.decode(in) : OmapPages.NONE;
+        onode.allocHintFlags = (flags & HINT) != 0 ? in.i32() : 0;
+        onode.small = (flags & SMALL) != 0 ? part(in, copies) : Bytes.EMPTY;
+        onode.inline = (flags & INLINE) != 0 ? ExtentShard.decode(in, 0) : ExtentShard.EMPTY;
+        onode.shards = (flags & SHARDS) != 0 ? BitSet.valueOf(in.bytes().toArray()) : NO_SHARDS;
+        for (int left = (flags & HOLES) != 0 ? in.u8() : 0; left > 0; left--) {
+            onode.holes = onode.holes.plus(in.u32(), in.u32());
+        }
+        return onode;
+    }
+
+    /** Returns about the memory of the parts that clients can make large. */
+    long weight() {
+        return ObjectStore.weight(attributes)
+                + omapHeader.size()
+                + small.size()
+                + 64L * (inline.extents().size() + holes.ranges().size())
+                + shards.length() / Byte.SIZE;
+    }
+
+    int attributeBytes() {
+        int total = omapHeader.size();
+        for (Map.Entry<Bytes, Bytes> e : attributes.entrySet()) {
+            total += e.getKey().size() + e.getValue().size() + 8;
+        }
+        return total;
+    }
+}

@@ -1,0 +1,119 @@
+package io.spirula.osd.store.extent;
+
+import io.spirula.common.types.ObjectId;
+import io.spirula.osd.store.CollectionRange;
+import io.spirula.osd.store.extent.Catalog.Ref;
+import io.spirula.osd.store.journal.Committer;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The records of submitted transactions that the database does not have yet. Reads look here first. Omap pairs are not
+ * kept here: a read of an omap with such changes waits until the database has them. Clients' reads seldom wait for
+ * that, because they start only when the changes that they would see are durable.
+ */
+public final class Pending {
+    /**
+     * The changes of one transaction.
+     *
+     * @param objects the records; null for removed objects
+     * @param omaps the numbers of the objects whose omap changes, and of the pages that change
+     */
+    record Changes(Map<Ref, @Nullable Onode> objects, Set<Long> omaps) {}
+
+    /** @param number the number of the transaction that has stored the value */
+    private record Latest<T>(long number, @Nullable T value) {}
+
+    // The maps are linked, so that a pass over one takes no longer after it has once been large.
+    private final Map<Ref, Latest<Onode>> objects = new LinkedHashMap<>();
+    private final Map<Long, Long> omaps = new LinkedHashMap<>();
+
+    private long newest;
+
+    /** @param number the transaction's number in the {@link Committer} */
+    void add(Changes changes, long number) {
+        newest = number;
+        for (Map.Entry<Ref, @Nullable Onode> record : changes.objects.entrySet()) {
+            objects.put(record.getKey(), new Latest<>(number, record.getValue()));
+        }
+        for (Long object : changes.omaps) {
+            omaps.put(object, number);
+        }
+    }
+
+    /** Removes the changes of the transactions up to this number, when the database has them. */
+    void removeUpTo(long number) {
+        objects.values().removeIf(latest -> latest.number <= number);
+        omaps.values().removeIf(latest -> latest <= number);
+    }
+
+    /** Returns the number of the last transaction that was added, or 0 if there was none. */
+    long newest() {
+        return newest;
+    }
+
+    boolean has(Ref ref) {
+        return objects.containsKey(ref);
+    }
+
+    /** Returns the latest record of an object that {@linkplain #has has changed}, or null if the object was removed. */
+    @Nullable
+    Onode object(Ref ref) {
+        Latest<Onode> latest = objects.get(ref);
+        return latest == null ? null : latest.value;
+    }
+
+    /** Returns the number of the last transaction here that changes the object's omap, or 0 if there is none. */
+    long omapChange(long object) {
+        return omaps.getOrDefault(object, 0L);
+    }
+
+    /**
+     * Returns the number of objects from {@code first} (inclusive) to {@code end} (exclusive) that were removed and
+     * that the database may still list.
+     */
+    int gone(int shard, ObjectId first, ObjectId end) {
+        int count = 0;
+        for (Map.Entry<Ref, Latest<Onode>> e : objects.entrySet()) {
+            count += e.getValue().value == null && isBetween(e.getKey(), shard, first, end) ? 1 : 0;
+        }
+        return count;
+    }
+
+    /**
+     * Applies these changes to a list of the objects from {@code first} (inclusive) to {@code end} (exclusive) that the
+     * database has returned.
+     */
+    void amend(int shard, ObjectId first, ObjectId end, RemovedRanges removed, NavigableSet<ObjectId> list) {
+        objects.forEach((ref, latest) -> {
+            if (!isBetween(ref, shard, first, end)) {
+                return;
+            }
+            if (latest.value == null || removed.contain(ref, latest.value.number)) {
+                list.remove(ref.object());
+            } else {
+                list.add(ref.object());
+            }
+        });
+    }
+
+    private static boolean isBetween(Ref ref, int shard, ObjectId first, ObjectId end) {
+        return ref.shard() == shard
+                && first.compareTo(ref.object()) <= 0
+                && ref.object().compareTo(end) < 0;
+    }
+
+    /**
+     * Returns whether the database still lacks the record of an object in {@code range} with a number below
+     * {@code limit}.
+     */
+    boolean hasBelow(CollectionRange range, long limit) {
+        return objects.entrySet().stream()
+                .anyMatch(e -> e.getValue().value != null
+                        && RemovedRanges.has(range, e.getKey())
+                        && Onode.serial(e.getValue().value.number) < limit);
+    }
+}

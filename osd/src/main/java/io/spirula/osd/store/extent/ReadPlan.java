@@ -1,0 +1,417 @@
+package io.spirula.osd.store.extent;
+
+import io.spirula.common.encoding.Bytes;
+import io.spirula.common.encoding.LentBuffer;
+import io.spirula.osd.store.StoreException;
+import io.spirula.osd.store.disk.BlockFile;
+import io.spirula.osd.store.disk.BlockIo;
+import io.spirula.osd.store.disk.BlockWrite;
+import java.io.IOException;
+import java.lang.foreign.MemorySegment;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The sources of a range of an object's bytes: data in memory, and pieces of the data device with their checksums.
+ * Bytes without a source are zeros. The reactor builds a plan, and any thread may execute it. Executions throw
+ * {@link StoreException} if data is damaged.
+ */
+final class ReadPlan {
+    private static final int BLOCK = BlockFile.BLOCK;
+
+    /** The largest read in bytes that a client gets from the operating system's cache, even the first time. */
+    private static final int MAX_CACHED_READ = 32 << 10;
+
+    /** The longest gap in blocks between two pieces that are read together. Another request would cost more. */
+    private static final int MAX_GAP = 16;
+
+    /** So many bytes stay in the processor's cache between their copy and the check of their checksums. */
+    private static final int CHECKED_AT_ONCE = 256 << 10;
+
+    /** Finds the data of a range of the device that the device may lack. */
+    interface Unwritten {
+        List<BlockWrite> within(long address, int blocks);
+    }
+
+    /**
+     * Adjacent blocks of the device.
+     *
+     * @param first the object's block for which the first one stands
+     * @param compressed the extent if the piece is a compressed one
+     */
+    private record Piece(
+            long address, int blocks, int first, @Nullable BlockExtent compressed) {
+        long end() {
+            return address + blocks;
+        }
+    }
+
+    /** @param offset the position of the data in the object */
+    private record InMemory(long offset, Bytes data) {}
+
+    private final long offset;
+    private final int length;
+    private final boolean mayUseCache;
+    private final int firstBlock;
+
+    /** The checksums of the object's blocks from {@link #firstBlock} on, as far as they are plain. */
+    private final int[] sums;
+
+    private int plainBlocks;
+    private final List<Piece> pieces = new ArrayList<>(1);
+    private final List<InMemory> inMemory = new ArrayList<>(0);
+
+    /** @param mayUseCache whether the operating system's cache may serve the read. Scrubs have to verify the disk */
+    ReadPlan(long offset, int length, boolean mayUseCache) {
+        this.offset = offset;
+        this.length = length;
+        this.mayUseCache = mayUseCache;
+        firstBlock = (int) (offset / BLOCK);
+        sums = new int[length == 0 ? 0 : (int) (Math.ceilDiv(offset + length, BLOCK) - firstBlock)];
+    }
+
+    int firstBlock() {
+        return firstBlock;
+    }
+
+    int endBlock() {
+        return firstBlock + sums.length;
+    }
+
+    /** Adds data that is in memory. The part outside of the range is ignored. */
+    void add(long position, Bytes data) {
+        if (!data.isEmpty() && position < offset + length && position + data.size() > offset) {
+            inMemory.add(new InMemory(position, data));
+        }
+    }
+
+    /** Adds the part of an extent that is in the range. Extents come in ascending order. */
+    void add(BlockExtent extent, Unwritten unwritten) {
+        int from = Math.max(firstBlock, extent.first());
+        int to = Math.min(endBlock(), extent.end());
+        if (from >= to) {
+            return;
+        }
+        if (extent.isLost()) {
+            throw StoreException.damaged("the data at offset " + (long) from * BLOCK + " was lost to damage");
+        }
+        if (extent.isCompressed()) {
+            addCompressed(extent, unwritten.within(extent.address(), extent.sums().length));
+            return;
+        }
+        System.arraycopy(extent.sums(), from - extent.first(), sums, from - firstBlock, to - from);
+        plainBlocks += to - from;
+        int next = from;
+        for (BlockWrite recent : unwritten.within(extent.addressOf(from), to - from)) {
+            int block = (int) (recent.address() - extent.address()) + extent.first();
+            addPlain(extent.addressOf(next), next, block - next);
+            if (recent.blocks() == 1) { // A damaged journal may have left an outdated block.
+                verify(new Piece(recent.address(), 1, block, null), LentBuffer.view(recent.data()));
+            }
+            add((long) block * BLOCK, recent.data());
+            next = block + recent.blocks();
+        }
+        addPlain(extent.addressOf(next), next, to - next);
+    }
+
+    private void addCompressed(BlockExtent extent, List<BlockWrite> unwritten) {
+        if (unwritten.isEmpty()) {
+            pieces.add(new Piece(extent.address(), extent.sums().length, extent.first(), extent));
+        } else {
+            ByteBuffer stored = LentBuffer.view(unwritten.getFirst().data());
+            add((long) extent.first() * BLOCK, Compressor.decompress(extent, stored));
+        }
+    }
+
+    private void addPlain(long address, int first, int blocks) {
+        Piece last = pieces.isEmpty() ? null : pieces.getLast();
+        if (last != null
+                && last.compressed == null
+                && last.end() == address
+                && last.first + last.blocks == first
+                && last.blocks + blocks <= BlockIo.LARGE_BUFFER / BLOCK) {
+            pieces.set(pieces.size() - 1, new Piece(last.address, last.blocks + blocks, last.first, null));
+        } else if (blocks > 0) {
+            pieces.add(new Piece(address, blocks, first, null));
+        }
+    }
+
+    boolean isInMemory() {
+        return pieces.isEmpty();
+    }
+
+    /** Returns whether the plan is read through the operating system's cache. */
+    boolean usesCache() {
+        return mayUseCache && length <= MAX_CACHED_READ;
+    }
+
+    /** Returns the position on the device of the last byte that is read. */
+    long lastPosition() {
+        return pieces.getLast().end() * BLOCK - 1;
+    }
+
+    /** Returns the bytes. Waits for the disk if some of them are not in memory. */
+    Bytes execute(BlockIo io) {
+        if (isInMemory() && inMemory.size() == 1) {
+            InMemory only = inMemory.getFirst();
+            if (only.offset <= offset && only.offset + only.data.size() >= offset + length) {
+                return only.data.slice((int) (offset - only.offset), length);
+            }
+        }
+        ByteBuffer out = ByteBuffer.allocate(length);
+        if (!isInMemory() && !(usesCache() && readCached(io, out, true))) {
+            readDirect(io, pieces, out);
+        }
+        return complete(out);
+    }
+
+    /** Returns the bytes if no wait for the disk is needed, and otherwise null. */
+    @Nullable
+    Bytes executeAtOnce(BlockIo io) {
+        if (isInMemory()) {
+            return execute(io);
+        }
+        ByteBuffer out = usesCache() ? ByteBuffer.allocate(length) : null;
+        return out != null && readCached(io, out, false) ? complete(out) : null;
+    }
+
+    private Bytes complete(ByteBuffer out) {
+        int[] known = addFromMemory(out);
+        return known == null ? Bytes.wrap(out.array()) : Bytes.wrap(out.array(), known);
+    }
+
+    /** Adds the data in memory to the result. Returns the result's {@linkplain Bytes#sums checksums}, if known. */
+    private int @Nullable [] addFromMemory(ByteBuffer out) {
+        for (InMemory one : inMemory) {
+            copy(one.offset, LentBuffer.view(one.data), out);
+        }
+        if (plainBlocks < sums.length || offset % BLOCK != 0 || length == 0) {
+            return null;
+        }
+        int rest = length % BLOCK;
+        if (rest == 0) {
+            return sums;
+        }
+        int[] shorter = sums.clone();
+        shorter[sums.length - 1] = checksum(out.slice(length - rest, rest));
+        return shorter;
+    }
+
+    /** Copies the part of data that is in the range to the result. */
+    private void copy(long position, ByteBuffer data, ByteBuffer out) {
+        long from = Math.max(offset, position);
+        long to = Math.min(offset + length, position + data.remaining());
+        out.put((int) (from - offset), data, data.position() + (int) (from - position), (int) (to - from));
+    }
+
+    /**
+     * Executes a large plan into a buffer that is {@linkplain LentBuffer#wrap lent} to the caller. Returns null,
+     * without any effect, if the plan is too short or too long for that, or if all buffers are lent.
+     */
+    @Nullable
+    Bytes lend(BlockIo io) {
+        boolean suits = length > BlockIo.SMALL_BUFFER && sums.length <= BlockIo.LARGE_BUFFER / BLOCK && !isInMemory();
+        BlockIo.Loan loan = suits ? io.lend() : null;
+        if (loan == null) {
+            return null;
+        }
+        try {
+            ByteBuffer out = loan.buffer().slice((int) (offset % BLOCK), length);
+            if (plainBlocks < sums.length) {
+                MemorySegment.ofBuffer(out).fill((byte) 0);
+            }
+            // Only data that is read again uses the cache, which costs other data a copy and evicts some.
+            boolean isRepeated = mayUseCache && io.isRepeated(pieces.getFirst().address);
+            List<Piece> copied = new ArrayList<>(0);
+            List<Piece> inPlace = new ArrayList<>();
+            for (List<Piece> group : groups(pieces)) {
+                (group.size() == 1 && group.getFirst().compressed == null ? inPlace : copied).addAll(group);
+            }
+            if (isRepeated) {
+                inPlace.removeIf(piece -> readCached(io, piece, placeOf(piece, loan.buffer())));
+            }
+            readInPlace(io, inPlace, loan.buffer());
+            readDirect(io, copied, out);
+            return LentBuffer.wrap(out, addFromMemory(out), loan.giveBack());
+        } catch (RuntimeException e) {
+            loan.giveBack().run();
+            throw e;
+        }
+    }
+
+    private ByteBuffer placeOf(Piece piece, ByteBuffer blocks) {
+        return blocks.slice((piece.first - firstBlock) * BLOCK, piece.blocks * BLOCK);
+    }
+
+    private void readInPlace(BlockIo io, List<Piece> some, ByteBuffer blocks) {
+        List<BlockFile.Transfer> transfers = new ArrayList<>(some.size());
+        some.forEach(piece -> transfers.add(new BlockFile.Transfer(piece.address * BLOCK, placeOf(piece, blocks))));
+        read(io, transfers);
+        some.forEach(piece -> verify(piece, placeOf(piece, blocks)));
+    }
+
+    /** Reads a large piece through the cache. Returns false if that fails or a checksum is wrong. */
+    private boolean readCached(BlockIo io, Piece piece, ByteBuffer target) {
+        for (int done = 0; done < piece.blocks; ) {
+            int count = Math.min(piece.blocks - done, CHECKED_AT_ONCE / BLOCK);
+            long position = (piece.address + done) * BLOCK;
+            if (!io.file.readCached(position, target.slice(done * BLOCK, count * BLOCK), false)) {
+                count = piece.blocks - done; // The disk is faster with one large read.
+                if (!io.file.readCached(position, target.slice(done * BLOCK, count * BLOCK), true)) {
+                    return false;
+                }
+            }
+            Piece part = new Piece(piece.address + done, count, piece.first + done, null);
+            if (firstWrong(part, target.slice(done * BLOCK, count * BLOCK)) >= 0) {
+                return false;
+            }
+            done += count;
+        }
+        return true;
+    }
+
+    /**
+     * Reads a small plan through the cache. Returns false if that fails, also for a wrong checksum, because only the
+     * disk can tell whether a block is damaged.
+     */
+    private boolean readCached(BlockIo io, ByteBuffer out, boolean wait) {
+        ByteBuffer buffer = io.take(BlockIo.SMALL_BUFFER);
+        try {
+            for (Piece piece : pieces) {
+                buffer.limit(piece.blocks * BLOCK);
+                if (!io.file.readCached(piece.address * BLOCK, buffer, wait) || firstWrong(piece, buffer) >= 0) {
+                    return false;
+                }
+                deliver(piece, buffer, out);
+            }
+            return true;
+        } finally {
+            io.giveBack(buffer);
+        }
+    }
+
+    /** Splits pieces into groups that are close to each other on the device, and fit into one buffer. */
+    private static List<List<Piece>> groups(List<Piece> some) {
+        List<Piece> sorted = new ArrayList<>(some);
+        sorted.sort(Comparator.comparingLong(Piece::address));
+        List<List<Piece>> groups = new ArrayList<>();
+        for (int from = 0, to = 1; from < sorted.size(); from = to++) {
+            while (to < sorted.size()
+                    && sorted.get(to).address >= sorted.get(to - 1).end()
+                    && sorted.get(to).address <= sorted.get(to - 1).end() + MAX_GAP
+                    && sorted.get(to).end() - sorted.get(from).address <= BlockIo.LARGE_BUFFER / BLOCK) {
+                to++;
+            }
+            groups.add(sorted.subList(from, to));
+        }
+        return groups;
+    }
+
+    private static int bytesOf(List<Piece> group) {
+        return (int) (group.getLast().end() - group.getFirst().address) * BLOCK;
+    }
+
+    /** Reads pieces from the disk into a buffer, as many at a time as fit, and copies them to the result. */
+    private void readDirect(BlockIo io, List<Piece> some, ByteBuffer out) {
+        List<List<Piece>> groups = groups(some);
+        ByteBuffer buffer = io.take(groups.stream().mapToLong(ReadPlan::bytesOf).sum());
+        try {
+            for (int from = 0; from < groups.size(); buffer.clear()) {
+                List<BlockFile.Transfer> transfers = new ArrayList<>();
+                for (int i = from; i < groups.size() && bytesOf(groups.get(i)) <= buffer.remaining(); i++) {
+                    ByteBuffer part = buffer.slice(buffer.position(), bytesOf(groups.get(i)));
+                    transfers.add(new BlockFile.Transfer(groups.get(i).getFirst().address * BLOCK, part));
+                    buffer.position(buffer.position() + part.capacity());
+                }
+                if (!tryToRead(io, transfers)) {
+                    readWithoutGaps(io, groups.subList(from, from + transfers.size()), transfers);
+                }
+                for (BlockFile.Transfer one : transfers) {
+                    for (Piece piece : groups.get(from)) {
+                        ByteBuffer stored = partOf(one, piece);
+                        verify(piece, stored);
+                        deliver(piece, stored, out);
+                    }
+                    from++;
+                }
+            }
+        } finally {
+            io.giveBack(buffer);
+        }
+    }
+
+    private static ByteBuffer partOf(BlockFile.Transfer transfer, Piece piece) {
+        return transfer.buffer()
+                .clear()
+                .slice((int) (piece.address * BLOCK - transfer.position()), piece.blocks * BLOCK);
+    }
+
+    private static boolean tryToRead(BlockIo io, List<BlockFile.Transfer> transfers) {
+        try {
+            io.file.readAll(transfers);
+            return true;
+        } catch (IOException e) {
+            return false; // The next read reports the error, unless it was in a gap.
+        }
+    }
+
+    private static void readWithoutGaps(BlockIo io, List<List<Piece>> groups, List<BlockFile.Transfer> transfers) {
+        List<BlockFile.Transfer> exact = new ArrayList<>();
+        for (int i = 0; i < groups.size(); i++) {
+            for (Piece piece : groups.get(i)) {
+                exact.add(new BlockFile.Transfer(piece.address * BLOCK, partOf(transfers.get(i), piece)));
+            }
+        }
+        read(io, exact);
+    }
+
+    private static void read(BlockIo io, List<BlockFile.Transfer> transfers) {
+        try {
+            io.file.readAll(transfers);
+        } catch (IOException e) {
+            throw StoreException.damaged(
+                    "cannot read the block file from " + transfers.getFirst().position() + " on: " + e.getMessage(), e);
+        }
+    }
+
+    private void deliver(Piece piece, ByteBuffer stored, ByteBuffer out) {
+        ByteBuffer blocks =
+                piece.compressed == null ? stored : LentBuffer.view(Compressor.decompress(piece.compressed, stored));
+        copy((long) piece.first * BLOCK, blocks, out);
+    }
+
+    private void verify(Piece piece, ByteBuffer stored) {
+        int wrong = firstWrong(piece, stored);
+        if (wrong >= 0) {
+            long position = (piece.address + wrong) * BLOCK;
+            throw StoreException.damaged(
+                    "the checksum of the block file's bytes " + position + " to " + (position + BLOCK) + " is wrong");
+        }
+    }
+
+    /** Returns the index of a piece's first block with a wrong checksum, or -1 if there is none. */
+    private int firstWrong(Piece piece, ByteBuffer stored) {
+        int[] expected = piece.compressed == null ? sums : piece.compressed.sums();
+        int skipped = piece.compressed == null ? piece.first - firstBlock : 0;
+        ByteBuffer block = stored.slice();
+        CRC32C crc = new CRC32C();
+        for (int i = 0; i < piece.blocks; i++) {
+            crc.reset();
+            crc.update(block.limit((i + 1) * BLOCK));
+            if (~(int) crc.getValue() != expected[skipped + i]) {
+                return i;
+            }
+        }
+        return -1;
+    }
+
+    private static int checksum(ByteBuffer bytes) {
+        CRC32C crc = new CRC32C();
+        crc.update(bytes);
+        return ~(int) crc.getValue();
+    }
+}

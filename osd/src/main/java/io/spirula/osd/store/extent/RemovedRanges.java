@@ -1,0 +1,69 @@
+package io.spirula.osd.store.extent;
+
+import io.spirula.common.encoding.Bytes;
+import io.spirula.osd.store.CollectionRange;
+import io.spirula.osd.store.extent.Catalog.Ref;
+import io.spirula.osd.store.kv.CheckedValues;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The ranges of removed collections whose objects still have records in the database. Objects are numbered in the order
+ * of their creation. So a record in such a range belongs to a removed object if its number is below the range's limit,
+ * and otherwise to an object of a newer collection.
+ */
+public final class RemovedRanges {
+    private final LinkedHashMap<CollectionRange, Long> limits = new LinkedHashMap<>();
+
+    public boolean isEmpty() {
+        return limits.isEmpty();
+    }
+
+    /** @param limit the number of the next object to be created */
+    public void add(CollectionRange range, long limit) {
+        limits.put(range, limit);
+    }
+
+    public void remove(CollectionRange range) {
+        limits.remove(range);
+    }
+
+    /** Returns the range that was removed first, with its limit, or null if there is none. */
+    public Map.@Nullable Entry<CollectionRange, Long> first() {
+        return limits.firstEntry();
+    }
+
+    /** Returns whether the database may have records of removed objects in a collection's range. */
+    public boolean overlap(CollectionRange range) {
+        return limits.keySet().stream().anyMatch(range::overlaps);
+    }
+
+    /** Returns whether the object with this number was removed with its collection. */
+    boolean contain(Ref ref, long number) {
+        for (Map.Entry<CollectionRange, Long> e : limits.entrySet()) {
+            if (Onode.serial(number) < e.getValue() && has(e.getKey(), ref)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /**
+     * Returns whether a stored record belongs to an object that was removed with its collection. Returns false if the
+     * record is damaged, because its object number is unknown.
+     */
+    boolean contain(Ref ref, byte[] record) {
+        return CheckedValues.hasRightChecksum(record) && contain(ref, Onode.number(Bytes.wrap(record)));
+    }
+
+    public static boolean has(CollectionRange range, Ref ref) {
+        return range.shard() == ref.shard() && range.contains(ref.object());
+    }
+
+    public RemovedRanges copy() {
+        RemovedRanges copy = new RemovedRanges();
+        copy.limits.putAll(limits);
+        return copy;
+    }
+}

@@ -1,0 +1,101 @@
+package io.spirula.osd.store.extent;
+
+import io.spirula.osd.store.CollectionRange;
+import io.spirula.osd.store.CollectionRange.Span;
+import io.spirula.osd.store.extent.Catalog.Ref;
+import io.spirula.osd.store.kv.KeyValueDatabase;
+import io.spirula.osd.store.kv.ReactorReads;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds the records of objects that were removed with their collection, a few at a time. The same range of keys may
+ * have records of newer objects.
+ */
+final class RemovedRecords {
+    /** The largest number of records that one call reads for each record that it may return. */
+    private static final int MAX_READS = 16;
+
+    /**
+     * Records to delete.
+     *
+     * @param emptied the range that has no other records of removed objects, or null if it may have some
+     * @param next the key at which the next search starts
+     */
+    @SuppressWarnings("ArrayRecordComponent")
+    record Found(List<Ref> records, @Nullable CollectionRange emptied, byte[] next) {}
+
+    private final ReactorReads reads;
+    private final Catalog catalog;
+    private final Pending pending;
+    private @Nullable CollectionRange range;
+    private long limit;
+    /** The key at which the next search starts. */
+    private byte[] next = ObjectKeys.FIRST;
+    /**
+     * Whether the database had all records of the range when the search started at the first key. If not, a record may
+     * have been written to a part that was already searched.
+     */
+    private boolean complete;
+
+    RemovedRecords(ReactorReads reads, Catalog catalog, Pending pending) {
+        this.reads = reads;
+        this.catalog = catalog;
+        this.pending = pending;
+    }
+
+    /** Returns up to {@code most} records to delete. Returns them again until {@link #deleted} is called. */
+    Found find(int most) {
+        Map.Entry<CollectionRange, Long> first = catalog.removed().first();
+        if (first == null) {
+            return new Found(List.of(), null, ObjectKeys.FIRST);
+        }
+        CollectionRange current = first.getKey();
+        if (!current.equals(range) || limit != first.getValue()) { // the range may have been removed again
+            range = current;
+            limit = first.getValue();
+            next = ObjectKeys.FIRST;
+        }
+        if (next == ObjectKeys.FIRST) {
+            complete = !pending.hasBelow(current, limit);
+        }
+        List<Ref> found = new ArrayList<>();
+        int[] looks = {0};
+        byte[][] reached = {next};
+        for (Span span : current.spans()) {
+            byte[] start = ObjectKeys.key(current.shard(), span.first());
+            byte[] end = ObjectKeys.key(current.shard(), span.end());
+            byte[] from = Arrays.compareUnsigned(reached[0], start) > 0 ? reached[0] : start;
+            if (looks[0] < most * MAX_READS && found.size() < most && Arrays.compareUnsigned(from, end) < 0) {
+                reads.eachRecord(from, end, (key, value) -> {
+                    Ref ref = Ref.of(key);
+                    if (isRemoved(ref, value)) {
+                        found.add(ref);
+                    }
+                    reached[0] = KeyValueDatabase.after(key);
+                    return ++looks[0] < most * MAX_READS && found.size() < most;
+                });
+            }
+        }
+        return looks[0] >= most * MAX_READS || found.size() >= most
+                ? new Found(found, null, reached[0])
+                : new Found(found, complete ? current : null, ObjectKeys.FIRST);
+    }
+
+    /** Notes that the deletion of records has been submitted. */
+    void deleted(Found found) {
+        next = found.next;
+    }
+
+    /**
+     * Returns whether to delete a record. A damaged record is deleted if no collection has its key in its range. A
+     * record is kept if the database does not have its latest version yet.
+     */
+    private boolean isRemoved(Ref ref, byte[] record) {
+        return !pending.has(ref)
+                && (catalog.removed().contain(ref, record) || !catalog.ranges().contains(ref.shard(), ref.object()));
+    }
+}

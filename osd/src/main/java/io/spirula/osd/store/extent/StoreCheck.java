@@ -1,0 +1,135 @@
+package io.spirula.osd.store.extent;
+
+import io.spirula.osd.store.StoreException;
+import io.spirula.osd.store.disk.BlockFile;
+import io.spirula.osd.store.disk.BlockIo;
+import io.spirula.osd.store.disk.BlockWrite;
+import io.spirula.osd.store.extent.Catalog.Ref;
+import io.spirula.osd.store.journal.JournalReplay;
+import io.spirula.osd.store.kv.Family;
+import io.spirula.osd.store.kv.KeyValueDatabase;
+import io.spirula.osd.store.kv.OverlayDatabase;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.List;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.stream.LongStream;
+
+/**
+ * Checks a store that no process uses, like BlueStore's fsck, without writing to it. It verifies the checksums of all
+ * records and blocks, the reference counts of the blocks, and that all extents and omap pairs belong to an object. It
+ * reports one line for each problem.
+ */
+public final class StoreCheck {
+    private static final byte[] LAST = {-1};
+
+    /** The number of objects, blocks and bytes that were checked, and of problems that were found. */
+    public record Result(long objects, long blocks, long bytes, long problems) {}
+
+    private final KeyValueDatabase db;
+    private final BlockIo io;
+    private final Consumer<String> report;
+    private final Catalog catalog;
+    private final TreeMap<Long, BlockWrite> unwritten = new TreeMap<>();
+
+    // The numbers that begin the keys of omaps and of shards.
+    private final LongStream.Builder omaps = LongStream.builder();
+    private final LongStream.Builder sharded = LongStream.builder();
+
+    private final LongStream.Builder numbers = LongStream.builder();
+    private long objects;
+    private long blocks;
+    private long bytes;
+    private long problems;
+
+    private StoreCheck(Devices devices, Consumer<String> report) {
+        this.report = report;
+        db = new OverlayDatabase(devices.database());
+        io = new BlockIo(devices.data(), () -> 0);
+        JournalReplay.run(devices.journal(), db, why -> problem(String.valueOf(why.getMessage())))
+                .unwritten()
+                .forEach(block -> unwritten.put(block.address(), block));
+        catalog = new Catalog(db);
+    }
+
+    /**
+     * Checks a store. {@code report} gets a line for each problem.
+     *
+     * @throws StoreException if the store's database cannot be read
+     */
+    public static Result run(Devices devices, Consumer<String> report) {
+        StoreCheck check = new StoreCheck(devices, report);
+        new StoredObjects(check.db).forEach(check::object, check::problem);
+        check.numbers();
+        Recount.compare(check.db, devices.regionPages(), check::problem);
+        return new Result(check.objects, check.blocks, check.bytes, check.problems);
+    }
+
+    private void problem(String line) {
+        problems++;
+        report.accept(line);
+    }
+
+    private void object(StoredObjects.Stored stored) {
+        Ref ref = stored.ref();
+        Onode onode = stored.onode();
+        String name = "object " + ref.object();
+        objects++;
+        numbers.add(onode.number);
+        LongStream.of(onode.omapNumbers()).forEach(omaps);
+        if (onode.hasShardKeys()) {
+            sharded.add(onode.number);
+        }
+        if (!catalog.removed().contain(ref, onode.number) && !catalog.ranges().contains(ref.shard(), ref.object())) {
+            problem(name + " is in no collection");
+        }
+        if (Onode.serial(onode.number) >= catalog.firstUnreserved()) {
+            problem(name + " has a number that was never allocated");
+        }
+        if (onode.isOmapDamaged) {
+            problem(name + ": its omap has lost pairs to damage");
+        }
+        stored.damage().forEach(line -> problem(name + ": " + line));
+        bytes += onode.small.size();
+        for (BlockExtent extent : stored.extents()) {
+            blocks += extent.sums().length;
+            bytes += (long) extent.sums().length * BlockFile.BLOCK;
+            try {
+                ReadPlan plan =
+                        new ReadPlan((long) extent.first() * BlockFile.BLOCK, extent.blocks() * BlockFile.BLOCK, false);
+                plan.add(
+                        extent,
+                        (at, count) ->
+                                List.copyOf(unwritten.subMap(at, at + count).values()));
+                plan.execute(io);
+            } catch (StoreException e) {
+                problem(name + ": " + e.getMessage());
+            }
+        }
+    }
+
+    private void numbers() {
+        long[] all = numbers.build().sorted().toArray();
+        for (int i = 1; i < all.length; i++) {
+            if (all[i] == all[i - 1]) {
+                problem("two objects have the number " + Long.toHexString(all[i]));
+            }
+        }
+        long[] withOmap = omaps.build().sorted().toArray();
+        orphans(Family.OMAP, withOmap, "an omap");
+        orphans(Family.PGLOG, withOmap, "an omap");
+        orphans(Family.EXTENTS, sharded.build().sorted().toArray(), "an extent map");
+    }
+
+    private void orphans(Family family, long[] used, String what) {
+        long[] reported = {-1};
+        db.forEach(family, ObjectKeys.FIRST, LAST, (key, value) -> {
+            long number = key.length < Long.BYTES ? 0 : ByteBuffer.wrap(key).getLong();
+            if (number != reported[0] && Arrays.binarySearch(used, number) < 0) {
+                reported[0] = number;
+                problem(what + " with the number " + Long.toHexString(number) + " belongs to no object");
+            }
+        });
+    }
+}

@@ -1,0 +1,76 @@
+package io.spirula.osd.store.extent;
+
+import static io.spirula.common.config.OsdConf.OSD_COMMIT_DELAY_MAX;
+
+import io.spirula.osd.store.disk.MemoryTarget;
+
+/**
+ * The limits of an {@link ExtentStore}.
+ *
+ * @param memtableBytes the size of all memtables together, which have recent writes until these are written to files
+ * @param blockCacheBytes the size of the database's cache for records, omaps and indexes
+ * @param journalBytes the size of both files of the journal together, which limits the time of a restart
+ * @param cachedObjects the number of decoded object records in memory
+ * @param blockBytes the capacity of the store; Long.MAX_VALUE for its whole device or file system. Ceph:
+ *     bluestore_block_size
+ * @param commitDelayNanos the longest time for which a commit waits for more transactions: osd_commit_delay_max
+ */
+public record StoreOptions(
+        long memtableBytes,
+        long blockCacheBytes,
+        long journalBytes,
+        int cachedObjects,
+        long blockBytes,
+        long commitDelayNanos) {
+    private static final long COMMIT_DELAY_NANOS = Math.round(OSD_COMMIT_DELAY_MAX.defaultValue() * 1e9);
+
+    public static final StoreOptions DEFAULT = of(new MemoryTarget(0));
+
+    /** Creates limits with the default delay of commits. */
+    public StoreOptions(
+            long memtableBytes, long blockCacheBytes, long journalBytes, int cachedObjects, long blockBytes) {
+        this(memtableBytes, blockCacheBytes, journalBytes, cachedObjects, blockBytes, COMMIT_DELAY_NANOS);
+    }
+
+    /** Returns the limits of a store that may fill its device. */
+    public static StoreOptions of(MemoryTarget memory) {
+        int objects = (int) Math.min(1 << 17, memory.cacheBytes() / 4096);
+        return new StoreOptions(
+                memory.journalBytes() / 4 * 3, memory.cacheBytes(), memory.journalBytes(), objects, Long.MAX_VALUE);
+    }
+
+    /** Returns the memory in bytes for decoded shards of extent maps. */
+    long shardCacheBytes() {
+        return 1024L * cachedObjects;
+    }
+
+    /** Returns the memory in bytes for decoded reference counts. */
+    long countCacheBytes() {
+        return 256L * cachedObjects;
+    }
+
+    /** Returns the memory in bytes for small writes that are not in their places yet. */
+    long writeBackBytes() {
+        return Math.min(journalBytes / 8, 16 << 20);
+    }
+
+    /** Returns the size in bytes of the metadata that the database gets at once. */
+    long unappliedBytes() {
+        return Math.min(memtableBytes / 16, 256 << 10);
+    }
+
+    public StoreOptions withBlockBytes(long bytes) {
+        return new StoreOptions(memtableBytes, blockCacheBytes, journalBytes, cachedObjects, bytes, commitDelayNanos);
+    }
+
+    public StoreOptions withCommitDelayNanos(long nanos) {
+        return new StoreOptions(memtableBytes, blockCacheBytes, journalBytes, cachedObjects, blockBytes, nanos);
+    }
+
+    /** Returns the limits for journal and database on a disk of so many bytes. The journal takes a 32nd at most. */
+    public StoreOptions fittedTo(long diskBytes) {
+        long journal = Math.min(journalBytes, Math.max(2 << 20, diskBytes / 32));
+        long memtables = Math.min(memtableBytes, Math.max(4 << 20, journal / 4 * 3));
+        return new StoreOptions(memtables, blockCacheBytes, journal, cachedObjects, blockBytes, commitDelayNanos);
+    }
+}

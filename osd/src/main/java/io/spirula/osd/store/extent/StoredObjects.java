@@ -1,0 +1,55 @@
+package io.spirula.osd.store.extent;
+
+import io.spirula.common.encoding.MalformedInput;
+import io.spirula.osd.store.StoreException;
+import io.spirula.osd.store.extent.Catalog.Ref;
+import io.spirula.osd.store.kv.CheckedValues;
+import io.spirula.osd.store.kv.Family;
+import io.spirula.osd.store.kv.KeyValueDatabase;
+import io.spirula.osd.store.kv.ReactorReads;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+
+/** Walks over all objects in the database of a store that is not open, with their extents. */
+record StoredObjects(KeyValueDatabase db) {
+    /**
+     * An object with a readable record.
+     *
+     * @param extents the extents of all shards that are not damaged
+     * @param damage a line for each damaged shard
+     */
+    record Stored(Ref ref, Onode onode, List<BlockExtent> extents, List<String> damage) {}
+
+    /** @param unreadable gets a line for each record that cannot be read */
+    void forEach(Consumer<Stored> visitor, Consumer<String> unreadable) {
+        new ReactorReads(db).eachRecord(ObjectKeys.FIRST, ObjectKeys.END, (key, value) -> {
+            Ref ref;
+            Onode onode;
+            try {
+                ref = Ref.of(key);
+                onode = Catalog.decode(CheckedValues.checked(value, ref.object()), ref.object());
+            } catch (MalformedInput | StoreException e) {
+                unreadable.accept("an object's record cannot be read: " + e.getMessage());
+                return true;
+            }
+            visitor.accept(withExtents(ref, onode));
+            return true;
+        });
+    }
+
+    private Stored withExtents(Ref ref, Onode onode) {
+        Stored stored = new Stored(ref, onode, new ArrayList<>(onode.inline.extents()), new ArrayList<>(0));
+        for (int index : onode.hasShardKeys() ? onode.shardsWithin(0, Integer.MAX_VALUE) : List.<Integer>of()) {
+            ExtentShard.Key key = new ExtentShard.Key(onode.number, index);
+            try {
+                stored.extents.addAll(ExtentShard.decode(db.find(Family.EXTENTS, key.toArray()), key)
+                        .extents());
+            } catch (StoreException e) {
+                e.requireDamage();
+                stored.damage.add(String.valueOf(e.getMessage()));
+            }
+        }
+        return stored;
+    }
+}

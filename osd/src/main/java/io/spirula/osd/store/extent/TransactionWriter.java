@@ -1,0 +1,394 @@
+package io.spirula.osd.store.extent;
+
+import io.spirula.common.encoding.Bytes;
+import io.spirula.common.pg.SnapSet;
+import io.spirula.common.types.IntervalSet;
+import io.spirula.common.types.ObjectId;
+import io.spirula.osd.store.CollectionId;
+import io.spirula.osd.store.Compression;
+import io.spirula.osd.store.NotInMemory;
+import io.spirula.osd.store.ObjectChange;
+import io.spirula.osd.store.StoreException;
+import io.spirula.osd.store.Transaction;
+import io.spirula.osd.store.extent.Catalog.Ref;
+import io.spirula.osd.store.journal.BlockChanges;
+import io.spirula.osd.store.kv.Batch;
+import io.spirula.osd.store.kv.Family;
+import io.spirula.osd.store.kv.OmapPages;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Consumer;
+import java.util.function.LongFunction;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Builds the write batch of one transaction. Each changed object's record is written once, at the end, however often
+ * the transaction has changed it. Reads for later changes of the transaction see the blocks that earlier ones have
+ * written.
+ */
+final class TransactionWriter {
+    private static final Logger LOG = LoggerFactory.getLogger(TransactionWriter.class);
+
+    /** Recovery rewrites the records of all clones of an object at once, so large ones keep their own blocks. */
+    private static final int SHARING_ATTRIBUTE_BYTES_MAX = 8 << 10;
+
+    private final StoreParts store;
+    private final Catalog catalog;
+    private final LongFunction<Compression> compression;
+    private final Transaction transaction;
+    private final Batch batch;
+    private final DataChanges data;
+    private final OmapWriter omaps;
+    private final LinkedHashMap<Ref, @Nullable Onode> dirty = new LinkedHashMap<>(2);
+    private boolean skipsDamaged;
+
+    /** The result of building a transaction besides its batch. */
+    record Built(Pending.Changes changes, BlockChanges blocks) {}
+
+    /** @param batch is cleared, and then receives the records of the transaction */
+    TransactionWriter(StoreParts store, LongFunction<Compression> compression, Batch batch, Transaction transaction) {
+        this.store = store;
+        this.compression = compression;
+        this.batch = batch;
+        this.transaction = transaction;
+        catalog = store.catalog();
+        batch.clear();
+        data = new DataChanges(store, transaction.staged());
+        omaps = new OmapWriter(store, batch, this, transaction);
+    }
+
+    /**
+     * Leaves out changes of objects with damaged records. For a transaction whose submitter has been told that it can
+     * be applied: the object stays damaged, and is repaired from another copy when it is read, written or scrubbed.
+     */
+    void skipDamaged() {
+        skipsDamaged = true;
+    }
+
+    /**
+     * Looks up all records that the transaction needs, before anything is changed. Throws one NotInMemory for all
+     * records that are not in memory.
+     */
+    void findRecords() {
+        List<NotInMemory.Missing> missing = new ArrayList<>(0);
+        ObjectId last = ObjectId.MAX;
+        for (Transaction.Op op : transaction.ops()) {
+            if (op instanceof Transaction.Change(CollectionId collection, ObjectChange change)
+                    && !change.object().equals(last)) {
+                last = change.object();
+                try {
+                    catalog.find(collection, last);
+                } catch (NotInMemory e) {
+                    missing.addAll(e.missing);
+                } catch (StoreException e) {
+                    // the change of this object throws it again
+                }
+            }
+        }
+        if (!missing.isEmpty()) {
+            throw new NotInMemory(missing);
+        }
+    }
+
+    /**
+     * Builds the transaction's batch. From then on, the catalog has the transaction's changes. If this method throws,
+     * nothing has changed.
+     */
+    Built build() {
+        return build(() -> {
+            for (Transaction.Op op : transaction.ops()) {
+                apply(op);
+                data.step++;
+            }
+        });
+    }
+
+    private Built build(Runnable changes) {
+        Catalog.Checkpoint checkpoint = transaction.changesCollections() ? catalog.checkpoint() : null;
+        try {
+            changes.run();
+        } catch (RuntimeException e) {
+            if (checkpoint != null) {
+                catalog.restore(checkpoint);
+            }
+            data.space.abort();
+            catalog.forgetReservation();
+            throw e;
+        }
+        for (Map.Entry<Ref, @Nullable Onode> record : dirty.entrySet()) {
+            Ref ref = record.getKey();
+            Onode onode = record.getValue();
+            if (onode == null) {
+                batch.delete(Family.OBJECTS, ref.key());
+            } else {
+                batch.putChecked(Family.OBJECTS, ref.key(), onode.encode());
+            }
+            catalog.noteOwn(ref, onode, batch);
+            catalog.remember(ref, onode);
+        }
+        BlockChanges blocks = data.commit(batch, store.committer().nextNumber());
+        return new Built(new Pending.Changes(dirty, omaps.changed()), blocks);
+    }
+
+    /** Builds a batch that deletes the records of removed objects, instead of a transaction. */
+    Built reclaim(RemovedRecords.Found found) {
+        return build(() -> {
+            NotInMemory.readAll(found.records(), ref -> {
+                try {
+                    clearLeftover(ref);
+                } catch (StoreException e) {
+                    e.requireDamage();
+                }
+                dirty.put(ref, null);
+            });
+            if (found.emptied() != null) {
+                catalog.emptied(found.emptied(), batch);
+            }
+        });
+    }
+
+    /** Builds a batch that lets an object use the blocks of another one, instead of a transaction. */
+    Built share(Ref from, Ref to, IntervalSet equal) {
+        return build(() -> {
+            Onode source = look(from);
+            Onode old = look(to);
+            if (source == null || old == null || old.attributeBytes() > SHARING_ATTRIBUTE_BYTES_MAX) {
+                return;
+            }
+            Onode target = old.copy(old.number);
+            if (dataOf(to, target).extents().useBlocksOf(source, equal)) {
+                target.isCloned = true;
+                dirty.put(to, target);
+                markCloned(from, source);
+            }
+        });
+    }
+
+    private DataWriter dataOf(Ref ref, Onode onode) {
+        long pool = PoolTotals.poolOf(ref.object());
+        return DataWriter.of(data, onode, pool, compression.apply(pool));
+    }
+
+    /** Returns whether the transaction has changed an omap other than that of a placement group's log. */
+    boolean changesClientsOmap() {
+        return omaps.changesClients();
+    }
+
+    private void apply(Transaction.Op op) {
+        switch (op) {
+            case Transaction.CollectionOp o -> apply(o);
+            case Transaction.Change(CollectionId collection, ObjectChange change) ->
+                apply(new Ref(catalog.ranges().range(collection).shard(), change.object()), change);
+        }
+    }
+
+    private boolean isDamaged(Ref ref) {
+        try {
+            look(ref);
+            return false;
+        } catch (StoreException e) {
+            e.requireDamage();
+            LOG.error("a write to {} is left out, because its record is damaged: {}", ref.object(), e.getMessage());
+            return true;
+        }
+    }
+
+    private void apply(Ref ref, ObjectChange change) {
+        if (skipsDamaged && !(change instanceof ObjectChange.Remove) && isDamaged(ref)) {
+            return;
+        }
+        switch (change) {
+            case ObjectChange.Touch _ -> make(ref);
+            case ObjectChange.SetAllocHint o -> make(ref).allocHintFlags = o.flags();
+            case ObjectChange.Write o -> dataOf(ref, make(ref)).write(o.offset(), o.data());
+            case ObjectChange.Xor o ->
+                throw new IllegalArgumentException("the old data of " + o.object() + " is needed");
+            case ObjectChange.Zero o -> dataOf(ref, make(ref)).zero(o.offset(), o.length());
+            case ObjectChange.Truncate o -> dataOf(ref, make(ref)).truncate(o.size());
+            case ObjectChange.Remove _ -> remove(ref);
+            case ObjectChange.SetAttributes o -> {
+                Onode onode = make(ref);
+                Bytes snaps = onode.attributes.get(SnapSet.ATTRIBUTE);
+                for (Map.Entry<Bytes, Bytes> one : o.attributes().entrySet()) {
+                    onode.attributes.put(one.getKey().compact(), one.getValue().compact());
+                }
+                index(ref, snaps, onode);
+            }
+            case ObjectChange.RemoveAttribute o -> removeAttributes(ref, all -> all.remove(o.name()));
+            case ObjectChange.RemoveAttributes _ -> removeAttributes(ref, Map::clear);
+            case ObjectChange.Clone o -> clone(ref, new Ref(ref.shard(), o.target()));
+            case ObjectChange.Rename o -> rename(ref, new Ref(ref.shard(), o.target()));
+            case ObjectChange.OmapSet o -> omaps.set(ref, o.pairs());
+            case ObjectChange.OmapRemove o -> omaps.remove(ref, o.keys());
+            case ObjectChange.OmapRemoveRange o -> omaps.removeRange(ref, o.first(), o.last());
+            case ObjectChange.OmapClear _ -> omaps.clear(ref);
+            case ObjectChange.OmapSetHeader o ->
+                make(ref).omapHeader = o.header().compact();
+        }
+    }
+
+    private void removeAttributes(Ref ref, Consumer<Map<Bytes, Bytes>> removal) {
+        Onode onode = change(ref);
+        if (onode != null) {
+            Bytes snaps = onode.attributes.get(SnapSet.ATTRIBUTE);
+            removal.accept(onode.attributes);
+            index(ref, snaps, onode);
+        }
+    }
+
+    /**
+     * Updates the index of snapshots.
+     *
+     * @param before the object's encoded snap set before the change, or null if it had none
+     * @param onode the record after the change, or null if the object was removed
+     */
+    private void index(Ref ref, @Nullable Bytes before, @Nullable Onode onode) {
+        Bytes after = onode == null ? null : onode.attributes.get(SnapSet.ATTRIBUTE);
+        if (before != after) {
+            SnapshotIndex.update(batch, ref, before, after);
+        }
+    }
+
+    // Objects
+
+    /** Returns an object's record, which must not be changed, or null if the object does not exist. */
+    @Nullable
+    Onode look(Ref ref) {
+        return dirty.containsKey(ref) ? dirty.get(ref) : catalog.find(ref);
+    }
+
+    /**
+     * Returns the transaction's own copy of an object's record, or null if the object does not exist. The catalog's
+     * record stays as it is until the transaction has been built.
+     */
+    @Nullable
+    Onode change(Ref ref) {
+        if (dirty.containsKey(ref)) {
+            return dirty.get(ref);
+        }
+        Onode onode = catalog.find(ref);
+        if (onode == null) {
+            return null;
+        }
+        Onode copy = onode.copy(onode.number);
+        dirty.put(ref, copy);
+        return copy;
+    }
+
+    /** Returns a record like {@link #change}, and creates the object if it does not exist. */
+    Onode make(Ref ref) {
+        Onode onode = change(ref);
+        return onode == null ? create(ref) : onode;
+    }
+
+    private Onode create(Ref ref) {
+        return add(ref, new Onode(catalog.newNumber(ref.object(), batch)));
+    }
+
+    /** Stores a record under the key of an object that does not exist. */
+    private Onode add(Ref ref, Onode onode) {
+        if (!dirty.containsKey(ref)) {
+            clearLeftover(ref);
+        }
+        dirty.put(ref, onode);
+        return onode;
+    }
+
+    private void clearLeftover(Ref ref) {
+        Onode leftover = catalog.leftover(ref);
+        if (leftover != null) {
+            clear(
+                    ref,
+                    leftover.copy(
+                            leftover.number)); // Pending may have the record, and a further attempt needs it unchanged.
+        }
+    }
+
+    /**
+     * Removes an object. If its record is damaged, its blocks and omap pairs stay until the store is repaired, because
+     * nothing tells which they are.
+     */
+    private void remove(Ref ref) {
+        Onode onode;
+        try {
+            onode = change(ref);
+        } catch (StoreException e) {
+            e.requireDamage();
+            dirty.put(ref, null);
+            return;
+        }
+        if (onode != null) {
+            dirty.put(ref, null);
+            clear(ref, onode);
+        }
+    }
+
+    private void clear(Ref ref, Onode onode) {
+        index(ref, onode.attributes.get(SnapSet.ATTRIBUTE), null);
+        dataOf(ref, onode).truncate(0);
+        omaps.delete(ref.object(), onode);
+    }
+
+    private void clone(Ref from, Ref target) {
+        if (from.equals(target)) {
+            return;
+        }
+        Onode source = look(from);
+        remove(target);
+        if (source == null) {
+            return;
+        }
+        source = markCloned(from, source);
+        Onode copy = add(target, dataOf(from, source).cloneAs(catalog.newNumber(target.object(), batch)));
+        copy.pages = OmapPages.NONE;
+        index(target, null, copy);
+        if (source.hasOmap) {
+            omaps.copy(from, source, target, copy);
+        }
+    }
+
+    /** Notes that an object shares its blocks, if it has any. Returns its record. */
+    private Onode markCloned(Ref ref, Onode onode) {
+        if (onode.isCloned || onode.blocks == 0) {
+            return onode;
+        }
+        Onode changed = Objects.requireNonNull(change(ref));
+        changed.isCloned = true;
+        return changed;
+    }
+
+    /**
+     * Stores the object's record under another key. Its blocks and omap pairs stay, because their keys begin with its
+     * number.
+     */
+    private void rename(Ref source, Ref target) {
+        if (source.equals(target)) {
+            return;
+        }
+        Onode onode = change(source);
+        remove(target);
+        if (onode != null) {
+            add(target, onode);
+            dirty.put(source, null);
+            index(source, onode.attributes.get(SnapSet.ATTRIBUTE), null);
+            index(target, null, onode);
+        }
+    }
+
+    // Collections
+
+    private void apply(Transaction.CollectionOp op) {
+        catalog.apply(op, batch);
+        for (Ref ref : List.copyOf(dirty.keySet())) {
+            Onode onode = dirty.get(ref);
+            if (onode != null && catalog.removed().contain(ref, onode.number)) {
+                remove(ref);
+            }
+        }
+    }
+}

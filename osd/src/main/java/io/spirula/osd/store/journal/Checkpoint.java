@@ -1,0 +1,37 @@
+package io.spirula.osd.store.journal;
+
+import io.spirula.common.encoding.Bytes;
+import io.spirula.common.encoding.Decoder;
+import io.spirula.common.encoding.Encoder;
+import io.spirula.osd.store.kv.Batch;
+import io.spirula.osd.store.kv.Family;
+import io.spirula.osd.store.kv.KeyValueDatabase;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The database's note of its relation to the journal. Each write to the database includes it, so a crash leaves the one
+ * that belongs to the database's contents.
+ *
+ * @param replayFrom the position before the first record whose small writes may not be durable in their places
+ * @param applied the sequence number of the last record whose metadata the database has
+ */
+record Checkpoint(Journal.Position replayFrom, long applied) {
+    private static final byte[] KEY = {'j'};
+
+    void addTo(Batch batch) {
+        batch.put(
+                Family.COLLECTIONS,
+                KEY,
+                new Encoder().raw(replayFrom.encode()).u64(applied).toBytes());
+    }
+
+    /** Returns the checkpoint in the database's files, or null if there is none. */
+    static @Nullable Checkpoint flushed(KeyValueDatabase db) {
+        byte[] stored = db.findFlushed(Family.COLLECTIONS, KEY);
+        if (stored == null || stored.length != Journal.Position.BYTES + Long.BYTES) {
+            return null;
+        }
+        Decoder in = new Decoder(Bytes.wrap(stored));
+        return new Checkpoint(Journal.Position.decode(in.raw(Journal.Position.BYTES)), in.u64());
+    }
+}

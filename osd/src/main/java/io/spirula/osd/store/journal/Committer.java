@@ -1,0 +1,357 @@
+package io.spirula.osd.store.journal;
+
+import io.spirula.osd.store.StoreException;
+import io.spirula.osd.store.disk.BlockIo;
+import io.spirula.osd.store.disk.BlockWrite;
+import io.spirula.osd.store.disk.Workers;
+import io.spirula.osd.store.kv.Batch;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The commit thread. It makes all transactions submitted so far durable with one record of the journal, and runs their
+ * completions on the reactor, in the order of submission. Large data is made durable first, so a record never refers to
+ * data that a crash could lose.
+ *
+ * <p>The database gets many records at once, when enough have gathered or a read needs them. That costs less, and is no
+ * part of a write's latency.
+ */
+public final class Committer {
+    /** The size in bytes from which further transactions go to the next record of the journal. */
+    private static final int RECORD_BYTES = 1 << 20;
+
+    /** A transaction counts as one more for each so many bytes, because large ones gain nothing from waiting. */
+    private static final int WEIGHT_BYTES = 128 << 10;
+
+    /**
+     * A transaction with this many bytes of large data is written at once, by another thread. The data of smaller ones
+     * is written together, which joins adjacent blocks.
+     */
+    private static final int WRITTEN_ALONE_BYTES = 512 << 10;
+
+    private static final int AWAKE = Integer.MAX_VALUE;
+
+    /** The weight of a group that takes no more transactions, and so has nothing to wait for. */
+    private static final int FULL = AWAKE - 1;
+
+    /**
+     * The number of keys from which completions do not wait for {@link Visible#SOON}. Inserting so many takes longer
+     * than a second hand-over to the reactor.
+     */
+    private static final int MANY_KEYS = 512;
+
+    /** The time by which the database has to get a transaction, from the weakest demand to the strongest. */
+    public enum Visible {
+        /** At any time, because reads find the changes in memory, or are rare. */
+        LATER,
+        /** As soon as it is durable, because a read that waits for it will probably follow. */
+        SOON,
+        /** Before its completion, which starts work that reads the database alone. */
+        FIRST
+    }
+
+    /** Is told about the progress, on the reactor. */
+    public interface Listener {
+        /** The database has all transactions up to this number. */
+        void applied(long transaction);
+
+        /** A file of the journal is full. It is needed until the small writes that are durable now are written back. */
+        void journalSwitched();
+
+        void failed(StoreException why);
+    }
+
+    /** The transactions of one record of the journal. */
+    private static final class Group {
+        final JournalRecord record;
+        final List<Runnable> completions = new ArrayList<>();
+
+        /** The large data that the commit thread writes. */
+        final List<BlockWrite> data = new ArrayList<>(0);
+
+        /** The number of transactions whose large data other threads are writing. */
+        final AtomicInteger writing = new AtomicInteger();
+
+        boolean needsSync;
+        Visible visible = Visible.LATER;
+
+        /** The number of transactions, of which large ones count several times. */
+        int weight;
+
+        Group(JournalRecord record) {
+            this.record = record;
+        }
+    }
+
+    private final JournalWriter journal;
+    private final BlockIo io;
+    private final Workers workers;
+    private final long maxUnappliedBytes;
+    private final CommitPacing pacing;
+    private final Executor reactor;
+    private final Listener listener;
+    private final Workers.Loop loop;
+
+    /** Is also the lock for {@link #spare} and {@link #wakesAt}. */
+    private final ArrayDeque<Group> waiting = new ArrayDeque<>();
+
+    /** The buffers of earlier groups. Two suffice: the reactor fills one while the other is written. */
+    private final ArrayDeque<JournalRecord> spare = new ArrayDeque<>();
+
+    /** The {@linkplain Group#weight weight} of the waiting transactions at which the thread has to be woken. */
+    private int wakesAt = 1;
+
+    // The numbers of the last transaction that was added, is durable, is in the database, that a read waits for, and
+    // whose small writes are in their places.
+    private long added;
+    private long durable;
+    private volatile long applied;
+    private final AtomicLong wanted = new AtomicLong();
+    private volatile long writtenBack;
+
+    private volatile boolean isOverfull;
+    private final AtomicReference<@Nullable StoreException> failure = new AtomicReference<>();
+
+    /** @param maxUnappliedBytes the length of the metadata that the database gets at once */
+    public Committer(
+            JournalWriter journal,
+            BlockIo io,
+            Workers workers,
+            long maxUnappliedBytes,
+            CommitPacing pacing,
+            Executor reactor,
+            Listener listener) {
+        this.journal = journal;
+        this.io = io;
+        this.workers = workers;
+        this.maxUnappliedBytes = maxUnappliedBytes;
+        this.pacing = pacing;
+        this.reactor = reactor;
+        this.listener = listener;
+        loop = workers.loop(this::step);
+    }
+
+    /** Returns the number that the next transaction gets. Numbers start at 1. Must be called on the reactor. */
+    public long nextNumber() {
+        return added + 1;
+    }
+
+    /**
+     * Queues a transaction, with a copy of its batch. Must be called on the reactor.
+     *
+     * @param committed runs when the transaction is durable
+     */
+    public void add(Batch batch, BlockChanges blocks, Visible visible, Runnable committed) {
+        added++;
+        long directBytes = blocks.directBytes();
+        synchronized (waiting) {
+            Group group = waiting.peekLast();
+            if (group == null || group.weight == FULL) {
+                group = new Group(spare.isEmpty() ? new JournalRecord() : spare.pop());
+                waiting.add(group);
+            }
+            group.record.add(batch, blocks);
+            group.completions.add(committed);
+            group.weight += 1 + (int) ((batch.size() + directBytes) / WEIGHT_BYTES);
+            if (group.record.size() >= RECORD_BYTES) {
+                group.weight = FULL;
+            }
+            group.needsSync |= directBytes > 0;
+            if (directBytes >= WRITTEN_ALONE_BYTES) {
+                writeElsewhere(blocks.direct(), group.writing);
+            } else if (directBytes > 0) {
+                group.data.addAll(blocks.direct());
+            }
+            if (visible.compareTo(group.visible) > 0) {
+                group.visible = visible;
+            }
+            if (group.weight >= wakesAt) {
+                // The thread is woken after the reactor has read its sockets, so that these requests share one sync.
+                wakesAt = AWAKE;
+                reactor.execute(loop::wake);
+            }
+        }
+    }
+
+    private void writeElsewhere(List<BlockWrite> data, AtomicInteger writing) {
+        writing.incrementAndGet();
+        workers.write(() -> {
+            try {
+                if (failure.get() == null) {
+                    io.write(data);
+                }
+            } catch (RuntimeException | OutOfMemoryError e) {
+                end(e);
+            }
+            writing.decrementAndGet();
+            workers.signal();
+        });
+    }
+
+    /** Notes that the small writes of all transactions up to this number are durable in their places. */
+    public void writtenBack(long transaction) {
+        writtenBack = transaction;
+    }
+
+    /** Returns whether the journal has outgrown its size, because the write-back is late. */
+    public boolean isOverfull() {
+        return isOverfull;
+    }
+
+    /** Returns whether the transaction with this number can be read from the database. */
+    public boolean hasApplied(long number) {
+        return applied >= number;
+    }
+
+    /**
+     * Has the transaction with this number written to the database, and waits for that. Any thread may call this.
+     *
+     * @throws StoreException if the store has failed, or the wait takes too long
+     */
+    public void awaitApplied(long number) {
+        if (hasApplied(number)) {
+            return;
+        }
+        wanted.accumulateAndGet(number, Math::max);
+        loop.wake();
+        workers.await(() -> applied >= number || failure.get() != null);
+        StoreException why = failure.get();
+        if (applied < number && why != null) {
+            throw why;
+        }
+    }
+
+    /** Stops committing after a failure of the store. No completion runs after this call. */
+    public void halt(StoreException why) {
+        failure.compareAndSet(null, why);
+        workers.signal();
+    }
+
+    /** Commits all queued transactions, unless the store fails. No completion runs. Must be called on the reactor. */
+    public void close() {
+        try {
+            awaitApplied(added);
+            halt(StoreException.io("the store is closed"));
+        } catch (StoreException e) {
+            halt(e);
+        }
+    }
+
+    private long step() {
+        try {
+            return failure.get() == null ? commitNext() : Workers.IDLE;
+        } catch (RuntimeException | Error e) {
+            // Without this thread, nothing is acknowledged. The JVM may report a fault of the mapped sync mark late.
+            end(e);
+            return Workers.IDLE;
+        }
+    }
+
+    private void end(Throwable cause) {
+        StoreException why =
+                cause instanceof StoreException e ? e : StoreException.io("cannot commit: " + cause, cause);
+        halt(why);
+        reactor.execute(() -> listener.failed(why));
+    }
+
+    /** Commits the next group if it is due. Returns the time until the next step in nanoseconds. */
+    private long commitNext() {
+        Group group;
+        long now = workers.nanoTime();
+        long delay = wanted.get() > durable ? 0 : pacing.remainingNanos(now);
+        int awaited = delay == 0 ? 1 : pacing.awaited();
+        synchronized (waiting) {
+            group = waiting.isEmpty() || waiting.peek().weight < awaited ? null : waiting.poll();
+            wakesAt = group == null ? awaited : AWAKE;
+        }
+        if (group != null) {
+            commit(group, now);
+        } else if (isWanted()) {
+            apply(List.of());
+        } else {
+            return delay > 0 ? delay : Workers.IDLE;
+        }
+        return 0;
+    }
+
+    private boolean isWanted() {
+        return applied < Math.min(wanted.get(), durable);
+    }
+
+    private void commit(Group group, long startNanos) {
+        if (group.needsSync) {
+            io.write(group.data);
+            workers.await(() -> group.writing.get() == 0);
+            io.sync();
+        }
+        if (failure.get() != null) {
+            return;
+        }
+        if (!group.record.isEmpty()) {
+            append(group.record, durable + group.completions.size());
+        }
+        pacing.committed(group.completions.size() + countWaiting(), startNanos, workers.nanoTime());
+        durable += group.completions.size();
+        if (group.visible == Visible.FIRST
+                || group.visible == Visible.SOON && group.record.metadata.count() < MANY_KEYS) {
+            apply(group.completions);
+        } else {
+            reactor.execute(() -> complete(group.completions));
+            if (group.visible == Visible.SOON || journal.unappliedBytes() >= maxUnappliedBytes || isWanted()) {
+                apply(List.of());
+            }
+        }
+        group.record.clear();
+        synchronized (waiting) {
+            if (spare.size() < 2) {
+                spare.push(group.record);
+            }
+        }
+    }
+
+    private void append(JournalRecord record, long transaction) {
+        try (var _ = io.operations.begin()) {
+            journal.writtenBack(writtenBack);
+            if (journal.switchIfFull()) {
+                reactor.execute(listener::journalSwitched);
+                journal.writtenBack(writtenBack);
+            }
+            journal.append(record, transaction);
+        }
+        isOverfull = journal.isOverfull();
+    }
+
+    private int countWaiting() {
+        synchronized (waiting) {
+            return waiting.isEmpty() ? 0 : waiting.peek().completions.size();
+        }
+    }
+
+    /** Writes all durable transactions to the database, and then has {@code completions} run. */
+    private void apply(List<Runnable> completions) {
+        long last = durable;
+        try (var _ = io.operations.begin()) {
+            journal.apply();
+        }
+        applied = last;
+        workers.signal();
+        reactor.execute(() -> {
+            listener.applied(last);
+            complete(completions);
+        });
+    }
+
+    private void complete(List<Runnable> completions) {
+        for (Runnable committed : completions) {
+            if (failure.get() == null) {
+                committed.run();
+            }
+        }
+    }
+}

@@ -1,0 +1,108 @@
+package io.spirula.osd.store.journal;
+
+import io.spirula.common.encoding.Bytes;
+import io.spirula.common.encoding.Decoder;
+import io.spirula.common.encoding.Encoder;
+import io.spirula.common.encoding.MalformedInput;
+import io.spirula.osd.store.disk.BlockFile;
+import io.spirula.osd.store.disk.BlockRange;
+import io.spirula.osd.store.disk.BlockWrite;
+import io.spirula.osd.store.kv.Batch;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * The contents of one record of the journal: the changes of some transactions, in three segments like a frame of the
+ * messenger. The data is a segment of its own without any address, so it is the same on all replicas.
+ *
+ * <pre>
+ * header    u64 the record up to which all small writes are durable in their places, u32 length of each next segment
+ * metadata  the changes of the database, as one {@link Batch}
+ * steps     u8 kind, u64 address, u32 blocks: a small write, which takes the next data, or blocks that became free
+ * data      the blocks of the small writes
+ * </pre>
+ */
+public final class JournalRecord {
+    private static final int WRITE = 1;
+    private static final int FREE = 2;
+
+    /** Receives the contents of a record, in the order of the methods. */
+    interface Reader {
+        void writtenBack(long sequence);
+
+        void metadata(Bytes batch);
+
+        void write(BlockWrite write);
+
+        void free(BlockRange range);
+    }
+
+    final Batch metadata = new Batch(64 << 10);
+    private Encoder steps = new Encoder();
+    private final List<Bytes> data = new ArrayList<>();
+    private int dataBytes;
+
+    /** Adds a copy of a transaction's batch, and references to its data. */
+    void add(Batch batch, BlockChanges blocks) {
+        metadata.addAll(batch);
+        for (BlockWrite write : blocks.deferred()) {
+            steps.u8(WRITE).u64(write.address()).u32(write.blocks());
+            data.add(write.data());
+            dataBytes += write.data().size();
+        }
+        for (BlockRange range : blocks.freed()) {
+            steps.u8(FREE).u64(range.address()).u32(range.blocks());
+        }
+    }
+
+    boolean isEmpty() {
+        return metadata.isEmpty() && steps.size() == 0;
+    }
+
+    boolean hasData() {
+        return dataBytes > 0;
+    }
+
+    int size() {
+        return metadata.size() + steps.size() + dataBytes;
+    }
+
+    /** Returns the parts of the record. They are valid until it changes. */
+    List<Bytes> encode(long writtenBack) {
+        List<Bytes> parts = new ArrayList<>(3 + data.size());
+        parts.add(new Encoder(16)
+                .u64(writtenBack)
+                .u32(metadata.size())
+                .u32(steps.size())
+                .toBytes());
+        parts.add(metadata.bytes());
+        parts.add(steps.toBytes());
+        parts.addAll(data);
+        return parts;
+    }
+
+    /** Empties the record, so that its buffer serves another one. */
+    void clear() {
+        metadata.clear();
+        steps = new Encoder();
+        data.clear();
+        dataBytes = 0;
+    }
+
+    static void read(Bytes encoded, Reader reader) {
+        Decoder in = new Decoder(encoded);
+        reader.writtenBack(in.u64());
+        int metadataBytes = in.i32();
+        int stepsBytes = in.i32();
+        reader.metadata(in.raw(metadataBytes));
+        for (Decoder steps = new Decoder(in.raw(stepsBytes)); steps.hasRemaining(); ) {
+            int kind = steps.u8();
+            BlockRange range = new BlockRange(steps.u64(), steps.i32());
+            switch (kind) {
+                case WRITE -> reader.write(new BlockWrite(range.address(), in.raw(range.blocks() * BlockFile.BLOCK)));
+                case FREE -> reader.free(range);
+                default -> throw new MalformedInput("a record of the journal has a step of the unknown kind " + kind);
+            }
+        }
+    }
+}

@@ -1,0 +1,158 @@
+package io.spirula.osd.store.journal;
+
+import io.spirula.common.encoding.Bytes;
+import io.spirula.osd.store.StoreException;
+import io.spirula.osd.store.disk.BlockFile;
+import io.spirula.osd.store.disk.BlockIo;
+import io.spirula.osd.store.disk.BlockRange;
+import io.spirula.osd.store.disk.BlockWrite;
+import io.spirula.osd.store.kv.Batch;
+import io.spirula.osd.store.kv.KeyValueDatabase;
+import java.io.IOException;
+import java.util.List;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+
+/**
+ * Reads the journal when a store is opened. It gives the database the metadata that it lacks, and collects the small
+ * writes that may not be in their places. Writing these again heals the blocks that a power failure has torn.
+ *
+ * <p>A small write is dropped if its block became free later, because a large write may have used the block since.
+ */
+public final class JournalReplay implements JournalRecord.Reader {
+    /** @param sequence the number of the record with the write */
+    private record Written(long sequence, Bytes data) {}
+
+    private final JournalFiles files;
+    private final KeyValueDatabase db;
+    private final Checkpoint checkpoint;
+    private final Journal journal;
+    private final Batch batch = new Batch(64 << 10);
+    private final TreeMap<Long, Written> blocks = new TreeMap<>();
+    private long writtenBack;
+
+    private JournalReplay(JournalFiles files, KeyValueDatabase db, Checkpoint checkpoint) {
+        this.files = files;
+        this.db = db;
+        this.checkpoint = checkpoint;
+        journal = new Journal(files.files(), checkpoint.replayFrom());
+    }
+
+    /** Gives a new database an empty journal. */
+    public static void format(KeyValueDatabase db, long identifier) {
+        Batch batch = new Batch(128);
+        new Checkpoint(new Journal.Position(identifier, 0, 0, 0), 0).addTo(batch);
+        db.write(batch);
+        db.flush(true);
+    }
+
+    /**
+     * Replays the whole journal. Does not flush the database.
+     *
+     * @throws StoreException if the journal lacks records that were durable, or if it or the database cannot be read
+     */
+    public static JournalReplay run(JournalFiles files, KeyValueDatabase db) {
+        try {
+            // A killed process may have left a record that is not durable yet, and that a power failure could still
+            // take back after its small writes have replaced the old data.
+            for (BlockFile file : files.files()) {
+                file.sync();
+            }
+        } catch (IOException e) {
+            throw StoreException.failed("sync the journal of " + files.name(), e);
+        }
+        return run(files, db, why -> {
+            throw why;
+        });
+    }
+
+    /**
+     * Replays the journal as far as it can be read.
+     *
+     * @param onLoss is told if the journal lacks records that were durable
+     */
+    public static JournalReplay run(JournalFiles files, KeyValueDatabase db, Consumer<StoreException> onLoss) {
+        Checkpoint checkpoint = Checkpoint.flushed(db);
+        if (checkpoint == null) {
+            throw files.damaged("the database does not say where it begins");
+        }
+        JournalReplay replay = new JournalReplay(files, db, checkpoint);
+        try {
+            replay.journal.replay(record -> JournalRecord.read(record, replay));
+        } catch (IOException e) {
+            onLoss.accept(StoreException.failed("read the journal of " + files.name(), e));
+        }
+        long durable = Math.max(files.mark().sequence(), checkpoint.applied());
+        if (replay.sequence() < durable) {
+            onLoss.accept(files.damaged(
+                    "it ends at change " + replay.sequence() + ", but " + durable + " changes were durable"));
+        }
+        return replay;
+    }
+
+    private long sequence() {
+        return journal.end().sequence();
+    }
+
+    @Override
+    public void writtenBack(long sequence) {
+        if (sequence > writtenBack) {
+            writtenBack = sequence;
+            blocks.values().removeIf(written -> written.sequence <= sequence);
+        }
+    }
+
+    @Override
+    public void metadata(Bytes changes) {
+        if (sequence() > checkpoint.applied()) {
+            batch.addAll(changes);
+            new Checkpoint(checkpoint.replayFrom(), sequence()).addTo(batch);
+            db.write(batch);
+            batch.clear();
+        }
+    }
+
+    @Override
+    public void write(BlockWrite write) {
+        for (int i = 0; i < write.blocks(); i++) {
+            Bytes block = write.data().slice(i * BlockFile.BLOCK, BlockFile.BLOCK);
+            blocks.put(write.address() + i, new Written(sequence(), block.compact()));
+        }
+    }
+
+    @Override
+    public void free(BlockRange range) {
+        blocks.subMap(range.address(), range.end()).clear();
+    }
+
+    /** Returns the small writes that may not be in their places, one block each, in the order of addresses. */
+    public List<BlockWrite> unwritten() {
+        return blocks.entrySet().stream()
+                .map(block -> new BlockWrite(block.getKey(), block.getValue().data))
+                .toList();
+    }
+
+    /** Leaves the small writes in memory, for a store that is read-only. The result must never be used to write. */
+    public JournalWriter keepIn(WriteBack writeBack) {
+        writeBack.keep(unwritten());
+        return new JournalWriter(files, journal, db);
+    }
+
+    /**
+     * Makes all replayed changes durable in their places, so that no record that exists now is replayed again.
+     *
+     * @param identifier a random number for the later records
+     */
+    public JournalWriter finish(BlockIo io, long identifier) {
+        if (!blocks.isEmpty()) {
+            io.write(unwritten());
+            io.sync();
+            blocks.clear();
+        }
+        journal.identifyAs(identifier);
+        JournalWriter writer = new JournalWriter(files, journal, db);
+        writer.apply();
+        db.flush(true);
+        return writer;
+    }
+}

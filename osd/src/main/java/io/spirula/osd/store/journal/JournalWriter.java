@@ -1,0 +1,112 @@
+package io.spirula.osd.store.journal;
+
+import io.spirula.osd.store.StoreException;
+import io.spirula.osd.store.kv.Batch;
+import io.spirula.osd.store.kv.KeyValueDatabase;
+import java.io.IOException;
+import java.util.ArrayDeque;
+
+/**
+ * Appends records to the journal, passes their metadata on to the database, and reuses the journal's two files. One
+ * thread at a time may call the methods, which report errors as {@link StoreException}.
+ *
+ * <p>A file is overwritten only when no replay needs it any more: the small writes of its records are durable in their
+ * places, and after that the database has been flushed with a later {@link Checkpoint}. If the write-back is late, the
+ * other file grows instead, so a commit never waits for the reactor.
+ */
+public final class JournalWriter {
+    /** A record with small writes that may not be in their places, and the number of its last transaction. */
+    private record Unwritten(Journal.Position start, long transaction) {}
+
+    private final JournalFiles files;
+    private final Journal journal;
+    private final KeyValueDatabase db;
+
+    /** The metadata that the journal has and the database lacks. */
+    private final Batch unapplied = new Batch(1 << 16);
+
+    private final ArrayDeque<Unwritten> unwritten = new ArrayDeque<>();
+
+    /** The number of the last record in the file that is not being written. */
+    private long lastInOtherFile;
+
+    /** Whether the flush has begun after which the other file is not needed. */
+    private boolean isOtherFileFlushing = true;
+
+    JournalWriter(JournalFiles files, Journal journal, KeyValueDatabase db) {
+        this.files = files;
+        this.journal = journal;
+        this.db = db;
+    }
+
+    /** Notes that the small writes of all transactions up to this number are durable in their places. */
+    void writtenBack(long transaction) {
+        while (!unwritten.isEmpty() && unwritten.peek().transaction <= transaction) {
+            unwritten.remove();
+        }
+        if (!isOtherFileFlushing && replayFrom().sequence() >= lastInOtherFile) {
+            isOtherFileFlushing = true;
+            apply();
+            db.flush(false);
+        }
+    }
+
+    private Journal.Position replayFrom() {
+        return unwritten.isEmpty() ? journal.end() : unwritten.peek().start;
+    }
+
+    /**
+     * Continues in the other file if this one is full and that one is not needed, and returns whether it did. Waits if
+     * the flush that frees the other file has not ended.
+     */
+    boolean switchIfFull() {
+        if (journal.end().offset() < files.fileBytes() || !isOtherFileFlushing) {
+            return false;
+        }
+        Checkpoint flushed = Checkpoint.flushed(db);
+        if (flushed == null || flushed.replayFrom().sequence() < lastInOtherFile) {
+            db.flush(true);
+        }
+        lastInOtherFile = journal.end().sequence();
+        isOtherFileFlushing = false;
+        journal.switchFiles();
+        return true;
+    }
+
+    /** Returns whether the journal has outgrown its size, because the write-back is late. */
+    boolean isOverfull() {
+        return !isOtherFileFlushing && journal.end().offset() >= files.fileBytes();
+    }
+
+    /**
+     * Makes a record durable. Reads of the database do not see it before {@link #apply}.
+     *
+     * @param transaction the number of the record's last transaction
+     */
+    void append(JournalRecord record, long transaction) {
+        Journal.Position start = journal.end();
+        try {
+            journal.append(record.encode(replayFrom().sequence()));
+            files.mark().writer().note(journal.end().sequence());
+        } catch (IOException e) {
+            throw StoreException.failed("write the store's journal", e);
+        }
+        if (record.hasData()) {
+            unwritten.add(new Unwritten(start, transaction));
+        }
+        unapplied.addAll(record.metadata);
+    }
+
+    /** Returns the length in bytes of the metadata that the database lacks. */
+    int unappliedBytes() {
+        return unapplied.size();
+    }
+
+    /** Writes the metadata of all records to the database. */
+    void apply() {
+        unapplied.dropOverwritten();
+        new Checkpoint(replayFrom(), journal.end().sequence()).addTo(unapplied);
+        db.write(unapplied);
+        unapplied.clear();
+    }
+}

@@ -1,0 +1,274 @@
+package io.spirula.osd.store.journal;
+
+import io.spirula.common.encoding.Bytes;
+import io.spirula.common.encoding.LentBuffer;
+import io.spirula.osd.store.StoreException;
+import io.spirula.osd.store.disk.BlockFile;
+import io.spirula.osd.store.disk.BlockIo;
+import io.spirula.osd.store.disk.BlockRange;
+import io.spirula.osd.store.disk.BlockWrite;
+import io.spirula.osd.store.disk.Workers;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.Executor;
+
+/**
+ * Keeps data in memory until it is in its place on the data device, writes small writes there, and decides when freed
+ * blocks may be used again. Only the reactor may call the methods.
+ *
+ * <p>A transaction may harm the device's old contents, by a write in place or by the reuse of its freed blocks, only
+ * once it has <i>settled</i>: it is durable, so no crash returns to the old contents, and all reads that began before
+ * it have ended. Transactions settle in their order.
+ */
+public final class WriteBack {
+    /** The number of blocks that are worth a write-back. A slow disk gets more at a time, and so shorter seeks. */
+    private static final int BATCH_BLOCKS = 256;
+
+    /** Is told about the progress. */
+    public interface Listener {
+        /** The blocks may be allocated again. */
+        void reusable(BlockRange range);
+
+        /** The small writes of all transactions up to this number are durable in their places. */
+        void writtenBack(long transaction);
+
+        /** Memory or blocks have become free. */
+        void eased();
+
+        void failed(StoreException why);
+    }
+
+    private record Durable(long number, BlockChanges changes) {}
+
+    private final BlockIo io;
+    private final Workers workers;
+    private final Executor reactor;
+    private final Listener listener;
+    private final int maxBlocks;
+
+    /** The latest small write to each block that may lack it, by address. */
+    private final TreeMap<Long, BlockWrite> small = new TreeMap<>();
+
+    /** The large writes of the transactions that are not durable yet, by their first address. */
+    private final TreeMap<Long, Bytes> large = new TreeMap<>();
+
+    private final ArrayDeque<Durable> unsettled = new ArrayDeque<>();
+
+    /** The small writes of settled transactions, by address. */
+    private final TreeMap<Long, BlockWrite> ready = new TreeMap<>();
+
+    /** The number of reads in progress, by the number of the last transaction that they see. */
+    private final TreeMap<Long, Integer> reads = new TreeMap<>();
+
+    // The numbers of the last transaction that was submitted, is durable, has settled, and has to be written soon.
+    private long submitted;
+    private long durable;
+    private long settled;
+    private long demanded;
+
+    /** The number of the last transaction whose small writes are all in their places. */
+    private long written;
+
+    /** The number of small writes of the transactions that have not settled. */
+    private int unsettledBlocks;
+
+    private long largeBytes;
+    private int writingBlocks;
+    private boolean stopped;
+
+    /** @param maxBytes the memory for small writes from which the store takes no more of them */
+    public WriteBack(BlockIo io, Workers workers, Executor reactor, long maxBytes, Listener listener) {
+        this.io = io;
+        this.workers = workers;
+        this.reactor = reactor;
+        this.listener = listener;
+        maxBlocks = (int) Math.max(2, maxBytes / BlockFile.BLOCK);
+    }
+
+    /** Lets reads find blocks that are never written, for a store that is read-only. */
+    void keep(List<BlockWrite> blocks) {
+        blocks.forEach(block -> small.put(block.address(), block));
+    }
+
+    public void submitted(long number, BlockChanges changes) {
+        submitted = number;
+        for (BlockWrite write : changes.direct()) {
+            LentBuffer.retain(write.data());
+            large.put(write.address(), write.data());
+            largeBytes += write.data().size();
+        }
+        for (BlockWrite write : changes.deferred()) {
+            small.put(write.address(), write);
+        }
+        unsettledBlocks += changes.deferred().size();
+    }
+
+    public void durable(long number, BlockChanges changes) {
+        durable = number;
+        for (BlockWrite write : changes.direct()) {
+            large.remove(write.address());
+            largeBytes -= write.data().size();
+            LentBuffer.release(write.data());
+        }
+        if (!changes.deferred().isEmpty() || !changes.freed().isEmpty()) {
+            unsettled.add(new Durable(number, new BlockChanges(List.of(), changes.deferred(), changes.freed())));
+        }
+        proceed();
+    }
+
+    /** Returns the bytes of large writes that are not durable yet. */
+    public long largeBytes() {
+        return largeBytes;
+    }
+
+    /** Returns whether small writes take all of their memory. */
+    public boolean isFull() {
+        return unsettledBlocks + ready.size() + writingBlocks >= maxBlocks;
+    }
+
+    /** Returns whether some transactions have not settled, which may free blocks. */
+    public boolean hasUnsettled() {
+        return settled < submitted;
+    }
+
+    /** Returns whether transactions that {@link #demand} has named are not written back yet. */
+    public boolean isBehind() {
+        return written < demanded;
+    }
+
+    /** Returns the data of a range that the device may lack, in the order of addresses and without overlap. */
+    public List<BlockWrite> unwritten(long address, int blocks) {
+        if (small.isEmpty() && large.isEmpty()) {
+            return List.of();
+        }
+        List<BlockWrite> found = new ArrayList<>(0);
+        long end = address + blocks;
+        for (long at = address; at < end; ) {
+            Map.Entry<Long, BlockWrite> next = small.ceilingEntry(at);
+            long until = next == null ? end : Math.min(end, next.getKey());
+            addLarge(at, until, found);
+            if (next != null && until < end) {
+                found.add(next.getValue());
+            }
+            at = until + 1;
+        }
+        return found;
+    }
+
+    private void addLarge(long address, long end, List<BlockWrite> found) {
+        if (large.isEmpty()) {
+            return;
+        }
+        Long before = large.floorKey(address);
+        large.subMap(before == null ? address : before, end).forEach((start, data) -> {
+            long from = Math.max(address, start);
+            long to = Math.min(end, start + data.size() / BlockFile.BLOCK);
+            if (from < to) {
+                Bytes part = data.slice((int) (from - start) * BlockFile.BLOCK, (int) (to - from) * BlockFile.BLOCK);
+                found.add(new BlockWrite(from, LentBuffer.keep(part)));
+            }
+        });
+    }
+
+    /** Keeps later transactions from the device's contents, until the result is passed to {@link #readEnded}. */
+    public long readBegins() {
+        reads.merge(submitted, 1, Integer::sum);
+        return submitted;
+    }
+
+    public void readEnded(long seen) {
+        if (reads.computeIfPresent(seen, (_, count) -> count == 1 ? null : count - 1) == null && seen < durable) {
+            proceed();
+        }
+    }
+
+    /** Has the small writes of all durable transactions written back, however few they are. */
+    public void demand() {
+        demanded = durable;
+        proceed();
+    }
+
+    /** Starts no more writes, and tells the listener nothing more. */
+    public void stop() {
+        stopped = true;
+    }
+
+    /** Nothing settles during a write-back, so no block becomes free while it is being written. */
+    private void proceed() {
+        if (writingBlocks > 0 || stopped) {
+            return;
+        }
+        boolean eased = isFull() | settle();
+        if (ready.isEmpty()) {
+            eased |= isBehind();
+            noteWritten();
+        } else if (isBehind() || ready.size() >= Math.min(BATCH_BLOCKS, maxBlocks / 2)) {
+            write();
+        }
+        if (eased) {
+            listener.eased();
+        }
+    }
+
+    /** Settles all transactions that may. Returns whether blocks have become free. */
+    private boolean settle() {
+        settled = Math.max(settled, reads.isEmpty() ? durable : Math.min(durable, reads.firstKey()));
+        boolean hasFreed = false;
+        while (!unsettled.isEmpty() && unsettled.peek().number <= settled) {
+            BlockChanges changes = unsettled.remove().changes;
+            unsettledBlocks -= changes.deferred().size();
+            for (BlockWrite write : changes.deferred()) {
+                ready.put(write.address(), write);
+            }
+            for (BlockRange range : changes.freed()) {
+                ready.subMap(range.address(), range.end()).clear();
+                small.subMap(range.address(), range.end()).clear();
+                listener.reusable(range);
+                hasFreed = true;
+            }
+        }
+        return hasFreed;
+    }
+
+    private void noteWritten() {
+        if (written < settled) {
+            written = settled;
+            listener.writtenBack(written);
+        }
+    }
+
+    private void write() {
+        List<BlockWrite> batch = List.copyOf(ready.values());
+        ready.clear();
+        writingBlocks = batch.size();
+        workers.write(() -> {
+            try {
+                io.write(batch);
+                io.sync();
+                reactor.execute(() -> wrote(batch));
+            } catch (StoreException e) {
+                reactor.execute(() -> listener.failed(e));
+            } catch (RuntimeException | OutOfMemoryError e) {
+                reactor.execute(() -> listener.failed(StoreException.failed("write the block file", e)));
+            }
+        });
+    }
+
+    private void wrote(List<BlockWrite> batch) {
+        if (stopped) {
+            return;
+        }
+        for (BlockWrite write : batch) {
+            if (small.get(write.address()) == write) {
+                small.remove(write.address());
+            }
+        }
+        writingBlocks = 0;
+        noteWritten();
+        proceed();
+        listener.eased();
+    }
+}

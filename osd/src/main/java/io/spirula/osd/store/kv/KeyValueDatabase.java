@@ -1,0 +1,91 @@
+package io.spirula.osd.store.kv;
+
+import io.spirula.osd.store.StoreException;
+import java.util.Arrays;
+import java.util.function.BiConsumer;
+import java.util.function.BiPredicate;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An ordered key-value database without a log of its own. A write is visible at once, and durable after a flush. A
+ * crash leaves the state after some write, in all column families alike, but not before the last completed flush.
+ *
+ * <p>Any thread may read. One thread at a time may write. All methods report errors as {@link StoreException}.
+ */
+public interface KeyValueDatabase {
+    /** Stands for a value that is not in memory. Compared by identity. */
+    @SuppressWarnings("MutablePublicArray") // It has no elements.
+    byte[] ON_DISK = {};
+
+    /** Returns the smallest key that is greater than {@code key}. */
+    static byte[] after(byte[] key) {
+        return Arrays.copyOf(key, key.length + 1);
+    }
+
+    byte @Nullable [] find(Family family, byte[] key);
+
+    /** Returns a value that is in memory, null if there is none, or {@link #ON_DISK} if only the disk can tell. */
+    byte @Nullable [] findInMemory(Family family, byte[] key);
+
+    /** Returns the value that a crash would leave at least. */
+    byte @Nullable [] findFlushed(Family family, byte[] key);
+
+    /**
+     * Passes the pairs with keys from {@code first} (inclusive) to {@code end} (exclusive) to {@code visitor}, in the
+     * order of keys, until it returns false.
+     */
+    void each(Family family, byte[] first, byte[] end, BiPredicate<byte[], byte[]> visitor);
+
+    /** Passes all pairs of a range to {@code action}, like {@link #each}. */
+    default void forEach(Family family, byte[] first, byte[] end, BiConsumer<byte[], byte[]> action) {
+        each(family, first, end, (key, value) -> {
+            action.accept(key, value);
+            return true;
+        });
+    }
+
+    /**
+     * Visits pairs like {@link #each}, but stops at the first one that is not in memory. Returns the key at which to
+     * continue, or null if the range has ended.
+     */
+    byte @Nullable [] eachInMemory(Family family, byte[] first, byte[] end, BiPredicate<byte[], byte[]> visitor);
+
+    /**
+     * Visits the records of objects in a range where {@link #each} has reported damage, including the damaged ones.
+     * Returns false if it is uncertain which keys exist.
+     */
+    boolean eachDamagedRecord(byte[] first, byte[] end, BiPredicate<byte[], byte[]> visitor);
+
+    /** Applies all changes of a batch at once. */
+    void write(Batch batch);
+
+    /** Makes all writes durable. Without {@code wait}, only starts that. */
+    void flush(boolean wait);
+
+    /** Returns about the size of a family in bytes, including deleted pairs that still take space. */
+    long bytes(Family family);
+
+    /** Returns about the size of a range of keys in bytes, including deleted pairs that still take space. */
+    long bytes(Family family, byte[] first, byte[] end);
+
+    /** Rewrites all files, which drops deleted pairs. May take minutes, in which other threads can read and write. */
+    void compact();
+
+    /**
+     * Compacts the families in which deleted pairs take much space. The store calls this about once a second.
+     *
+     * @param isTight whether the store is nearly full, so that a little space is worth a compaction
+     */
+    void collectGarbage(boolean isTight);
+
+    /** Ends the running compactions early. Only reads may follow. */
+    void cancelCompactions();
+
+    /**
+     * Lets the database compact by itself, after the replay, which a compaction that finds damage would end.
+     *
+     * @param onError gets the error of a compaction, which ends all writes. It runs on any thread
+     */
+    void startCompactions(Consumer<StoreException> onError);
+}

@@ -1,0 +1,170 @@
+package io.spirula.osd.store.kv;
+
+import io.spirula.common.encoding.Bytes;
+import io.spirula.common.encoding.Decoder;
+import io.spirula.common.encoding.Encoder;
+import io.spirula.osd.store.ObjectStore;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.BiPredicate;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The pages of an omap. A page is one value in the database with many consecutive pairs, so that a large batch costs
+ * the database a few keys. The other pairs of the omap have a key each. Pages do not overlap each other. If a page and
+ * a single pair have the same key, the page has the newer value: {@link PageChanges} dissolves a page before a key in
+ * its range changes.
+ *
+ * @param number the number that begins the keys of the pages; the last key in a page follows it. 0 if the omap has
+ *     never had a page
+ * @param count the number of pages, or more
+ * @param last the greatest key that a page has had
+ */
+public record OmapPages(long number, int count, Bytes last) {
+    public static final OmapPages NONE = new OmapPages(0, 0, Bytes.EMPTY);
+
+    /** The number of pages that a long visit reads with one search. A search costs more than several pages do. */
+    private static final int MOST_AT_ONCE = 12;
+
+    /** The part of a database that has omaps. */
+    public interface Database {
+        /** Passes the entries from {@code first} up to {@code end} to a visitor, until that returns false. */
+        void each(byte[] first, byte[] end, BiPredicate<byte[], byte[]> visitor);
+    }
+
+    /** Pairs in ascending order, each in Ceph's encoding. */
+    record Page(Bytes last, Bytes pairs) {
+        Bytes first() {
+            return new Decoder(pairs).bytes();
+        }
+
+        /** Returns the value of a key, or null if this page does not have the key. */
+        @Nullable
+        Bytes find(Bytes key) {
+            Cursor at = new Cursor(List.of(this), key);
+            return Objects.equals(key, at.key) ? at.value : null;
+        }
+    }
+
+    /** Returns the key in the database of a pair or a page. */
+    public static byte[] key(long number, Bytes name) {
+        byte[] key = new byte[Long.BYTES + name.size()];
+        ByteBuffer.wrap(key).putLong(number);
+        name.copyTo(key, Long.BYTES);
+        return key;
+    }
+
+    /** Returns the smallest key in the database that begins with a number. */
+    public static byte[] start(long number) {
+        return key(number, Bytes.EMPTY);
+    }
+
+    private static Bytes name(byte[] key) {
+        return Bytes.wrap(key, Long.BYTES, key.length - Long.BYTES);
+    }
+
+    /** Returns whether a page may have this key, or a greater one. */
+    public boolean reach(Bytes key) {
+        return count > 0 && key.compareTo(last) <= 0;
+    }
+
+    /** Returns the first page that ends at or behind a key and whose last key is accepted, or null if there is none. */
+    @Nullable
+    Page next(Database db, Bytes key, Predicate<Bytes> accepts) {
+        List<Page> found = reach(key) ? read(db, key, 1, accepts) : List.of();
+        return found.isEmpty() ? null : found.getFirst();
+    }
+
+    /**
+     * Passes all pairs of the omap from a key on to a visitor, until that returns false.
+     *
+     * @param singles the number that begins the keys of the single pairs
+     */
+    public void visit(Database db, long singles, Bytes first, BiPredicate<Bytes, Bytes> visitor) {
+        Bytes from = first;
+        for (int wanted = 1; reach(from); wanted = Math.min(MOST_AT_ONCE, 4 * wanted)) {
+            List<Page> run = read(db, from, wanted, _ -> true);
+            if (run.isEmpty()) {
+                break;
+            }
+            Cursor at = new Cursor(run, from);
+            Bytes end = ObjectStore.keyAfter(run.getLast().last);
+            db.each(
+                    key(singles, from),
+                    key(singles, end),
+                    (key, value) -> at.merge(name(key), Bytes.wrap(value), visitor));
+            if (!at.visitBefore(end, visitor)) {
+                return;
+            }
+            from = end;
+        }
+        db.each(key(singles, from), start(singles + 1), (key, value) -> visitor.test(name(key), Bytes.wrap(value)));
+    }
+
+    /** Returns some pages with accepted last keys, from the first one that ends at or behind a key. */
+    private List<Page> read(Database db, Bytes key, int most, Predicate<Bytes> accepts) {
+        List<Page> run = new ArrayList<>(most);
+        db.each(
+                key(number, key),
+                start(number + 1),
+                (stored, pairs) -> !accepts.test(name(stored))
+                        || run.add(new Page(name(stored), Bytes.wrap(pairs))) && run.size() < most);
+        return run;
+    }
+
+    /** A position in consecutive pages. */
+    static final class Cursor {
+        private final Iterator<Page> pages;
+        private Decoder rest;
+
+        /** The key of the next pair; null behind the last one. */
+        private @Nullable Bytes key;
+
+        private Bytes value = Bytes.EMPTY;
+
+        /** False once a visitor has ended the visit. */
+        private boolean goesOn = true;
+
+        Cursor(List<Page> run, Bytes first) {
+            pages = run.iterator();
+            rest = new Decoder(pages.next().pairs);
+            advance();
+            visitBefore(first, (_, _) -> true);
+        }
+
+        private void advance() {
+            if (!rest.hasRemaining() && pages.hasNext()) {
+                rest = new Decoder(pages.next().pairs);
+            }
+            key = rest.remaining() > 0 ? rest.bytes() : null;
+            value = key != null ? rest.bytes() : Bytes.EMPTY;
+        }
+
+        /** Visits the next pairs with keys before {@code end}. Returns false if the visit has ended. */
+        boolean visitBefore(Bytes end, BiPredicate<Bytes, Bytes> visitor) {
+            while (goesOn && key != null && key.compareTo(end) < 0) {
+                goesOn = visitor.test(key, value);
+                advance();
+            }
+            return goesOn;
+        }
+
+        /** Visits the pairs before a single pair, and that one unless the page replaces it. */
+        private boolean merge(Bytes single, Bytes its, BiPredicate<Bytes, Bytes> visitor) {
+            goesOn = visitBefore(single, visitor) && (Objects.equals(single, key) || visitor.test(single, its));
+            return goesOn;
+        }
+    }
+
+    public void encode(Encoder out) {
+        out.u64(number).u32(count).bytes(last);
+    }
+
+    public static OmapPages decode(Decoder in) {
+        return new OmapPages(in.u64(), in.i32(), in.name());
+    }
+}

@@ -1,0 +1,176 @@
+package io.spirula.osd.store.kv;
+
+import io.spirula.common.encoding.Bytes;
+import io.spirula.osd.store.StoreException;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.BiPredicate;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A database that keeps all writes in memory, over another one that it only reads. A store that is opened read-only
+ * replays its journal into it. All writes must come before the first read of another thread.
+ */
+public final class OverlayDatabase implements KeyValueDatabase {
+    /** The changes of one family. */
+    private static final class Changes {
+        /** The values by key; null for a deleted key. */
+        final TreeMap<Bytes, @Nullable Bytes> pairs = new TreeMap<>();
+
+        /** The end of each deleted range by its first key. The ranges do not overlap. */
+        final TreeMap<Bytes, Bytes> deleted = new TreeMap<>();
+
+        void deleteRange(Bytes first, Bytes end) {
+            pairs.subMap(first, end).clear();
+            Bytes from = first;
+            Bytes to = end;
+            for (var other = deleted.floorEntry(end);
+                    other != null && other.getValue().compareTo(first) >= 0;
+                    other = deleted.floorEntry(end)) {
+                from = Collections.min(List.of(from, other.getKey()));
+                to = Collections.max(List.of(to, other.getValue()));
+                deleted.remove(other.getKey());
+            }
+            deleted.put(from, to);
+        }
+
+        /** Returns whether the database below has an outdated value for a key. */
+        boolean replace(Bytes key) {
+            Map.Entry<Bytes, Bytes> range = deleted.floorEntry(key);
+            return pairs.containsKey(key) || range != null && key.compareTo(range.getValue()) < 0;
+        }
+    }
+
+    private final KeyValueDatabase below;
+    private final List<Changes> families =
+            Stream.of(Family.values()).map(_ -> new Changes()).toList();
+
+    public OverlayDatabase(KeyValueDatabase below) {
+        this.below = below;
+    }
+
+    private Changes changes(Family family) {
+        return families.get(family.ordinal());
+    }
+
+    @Override
+    public void write(Batch batch) {
+        batch.forEach((kind, family, key, value) -> {
+            switch (kind) {
+                case PUT -> changes(family).pairs.put(copy(key), copy(value));
+                case DELETE -> changes(family).pairs.put(copy(key), null);
+                case DELETE_RANGE -> changes(family).deleteRange(copy(key), copy(value));
+            }
+        });
+    }
+
+    private static Bytes copy(Bytes bytes) {
+        return Bytes.wrap(bytes.toArray());
+    }
+
+    @Override
+    public byte @Nullable [] find(Family family, byte[] key) {
+        if (!changes(family).replace(Bytes.wrap(key))) {
+            return below.find(family, key);
+        }
+        Bytes value = changes(family).pairs.get(Bytes.wrap(key));
+        return value == null ? null : value.toArray();
+    }
+
+    @Override
+    public byte @Nullable [] findInMemory(Family family, byte[] key) {
+        return find(family, key);
+    }
+
+    @Override
+    public byte @Nullable [] findFlushed(Family family, byte[] key) {
+        return below.find(family, key);
+    }
+
+    @Override
+    public void each(Family family, byte[] first, byte[] end, BiPredicate<byte[], byte[]> visitor) {
+        Merge merge = new Merge(changes(family), first, visitor);
+        below.each(family, first, end, merge);
+        merge.visitBefore(Bytes.wrap(end));
+    }
+
+    @Override
+    public byte @Nullable [] eachInMemory(
+            Family family, byte[] first, byte[] end, BiPredicate<byte[], byte[]> visitor) {
+        each(family, first, end, visitor);
+        return null;
+    }
+
+    @Override
+    public boolean eachDamagedRecord(byte[] first, byte[] end, BiPredicate<byte[], byte[]> visitor) {
+        Merge merge = new Merge(changes(Family.OBJECTS), first, visitor);
+        boolean isCertain = below.eachDamagedRecord(first, end, merge);
+        if (isCertain) {
+            merge.visitBefore(Bytes.wrap(end));
+        }
+        return isCertain;
+    }
+
+    /** Gets the pairs of the database below, and passes them on together with the changes. */
+    private static final class Merge implements BiPredicate<byte[], byte[]> {
+        private final Changes changes;
+        private final BiPredicate<byte[], byte[]> visitor;
+        private Map.@Nullable Entry<Bytes, @Nullable Bytes> next;
+        private boolean goesOn = true;
+
+        Merge(Changes changes, byte[] first, BiPredicate<byte[], byte[]> visitor) {
+            this.changes = changes;
+            this.visitor = visitor;
+            next = changes.pairs.ceilingEntry(Bytes.wrap(first));
+        }
+
+        @Override
+        public boolean test(byte[] key, byte[] value) {
+            visitBefore(Bytes.wrap(key));
+            goesOn = goesOn && (changes.replace(Bytes.wrap(key)) || visitor.test(key, value));
+            return goesOn;
+        }
+
+        void visitBefore(Bytes end) {
+            while (goesOn && next != null && next.getKey().compareTo(end) < 0) {
+                Bytes key = next.getKey();
+                Bytes value = next.getValue();
+                goesOn = value == null || visitor.test(key.toArray(), value.toArray());
+                next = changes.pairs.higherEntry(key);
+            }
+        }
+    }
+
+    @Override
+    public void flush(boolean wait) {
+        throw new IllegalStateException("the database is read-only");
+    }
+
+    @Override
+    public long bytes(Family family) {
+        return below.bytes(family);
+    }
+
+    @Override
+    public long bytes(Family family, byte[] first, byte[] end) {
+        return below.bytes(family, first, end);
+    }
+
+    @Override
+    public void compact() {
+        throw StoreException.io("the database is read-only");
+    }
+
+    @Override
+    public void collectGarbage(boolean isTight) {}
+
+    @Override
+    public void cancelCompactions() {}
+
+    @Override
+    public void startCompactions(Consumer<StoreException> onError) {}
+}

@@ -1,0 +1,176 @@
+package io.spirula.osd.store.kv;
+
+import io.spirula.common.encoding.Bytes;
+import io.spirula.osd.store.Attempt;
+import io.spirula.osd.store.NotInMemory;
+import io.spirula.osd.store.StoreException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.BiPredicate;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The reads of a database on the reactor. Within an {@link Attempt}, they throw {@link NotInMemory} instead of waiting
+ * for the disk. Outside of one, they wait.
+ */
+public final class ReactorReads {
+    /** The key of a record, or the first key of a range of records. */
+    private record Where(Family family, Bytes key) {}
+
+    /** The number of bytes that are read at a time for a range. */
+    private static final long READ_AHEAD = 256 << 10;
+
+    private final KeyValueDatabase db;
+    private final DirectReads direct;
+    public final PageLookups lookups = new PageLookups(pages());
+    private @Nullable Attempt attempt;
+
+    public ReactorReads(KeyValueDatabase db, DirectReads direct) {
+        this.db = db;
+        this.direct = direct;
+    }
+
+    /** Creates the reads for a tool, which makes no attempts. */
+    public ReactorReads(KeyValueDatabase db) {
+        this(db, new DirectReads(() -> 0, () -> 0));
+    }
+
+    /** Returns the database, for reads on other threads. */
+    public KeyValueDatabase database() {
+        return db;
+    }
+
+    /**
+     * Starts an attempt, or work that may wait for the disk if {@code now} is null. Returns the attempt that was
+     * running, which the caller enters again afterwards.
+     */
+    public @Nullable Attempt enter(@Nullable Attempt now) {
+        Attempt before = attempt;
+        attempt = now;
+        return before;
+    }
+
+    /** Returns whether reads may wait for the disk. */
+    public boolean mayWait() {
+        return attempt == null;
+    }
+
+    public byte @Nullable [] find(Family family, byte[] key) {
+        Attempt now = attempt;
+        if (now == null) {
+            return db.find(family, key);
+        }
+        if (direct.areAllowed()) {
+            return direct.time(() -> db.find(family, key));
+        }
+        byte[] value = db.findInMemory(family, key);
+        if (value != KeyValueDatabase.ON_DISK) {
+            return value;
+        }
+        requireLoaded(now, family, key, () -> db.find(family, key));
+        return db.find(family, key);
+    }
+
+    /**
+     * Returns an object's record, or null if there is none. Throws StoreException if the record is damaged. If the
+     * database reports a damaged block of a file, records in that block whose own checksum is right can still be read,
+     * unless the block's keys are damaged.
+     */
+    public @Nullable Bytes findRecord(byte[] key, Object what) {
+        try {
+            byte[] value = find(Family.OBJECTS, key);
+            return value == null ? null : CheckedValues.checked(value, what);
+        } catch (StoreException e) {
+            e.requireDamage();
+            List<byte[]> found = new ArrayList<>();
+            if (!db.eachDamagedRecord(key, KeyValueDatabase.after(key), (_, value) -> found.add(value))
+                    || found.isEmpty()
+                    || !CheckedValues.hasRightChecksum(found.getFirst())) {
+                throw e;
+            }
+            return CheckedValues.checked(found.getFirst(), what);
+        }
+    }
+
+    /**
+     * Passes objects' records from the key {@code first} (inclusive) to {@code last} (exclusive) to {@code visitor},
+     * without verifying their checksums. Includes damaged ones, because a store must know which objects exist even if
+     * some records cannot be read. The database decides whether the keys in a damaged block can be trusted. Throws
+     * StoreException of kind DAMAGED if it is uncertain which objects exist.
+     */
+    public void eachRecord(byte[] first, byte[] last, BiPredicate<byte[], byte[]> visitor) {
+        byte[][] shown = {null};
+        try {
+            each(Family.OBJECTS, first, last, (key, value) -> {
+                shown[0] = key;
+                return visitor.test(key, value);
+            });
+        } catch (StoreException e) {
+            e.requireDamage();
+            byte[] rest = shown[0] == null ? first : KeyValueDatabase.after(shown[0]);
+            if (!db.eachDamagedRecord(rest, last, visitor)) {
+                throw e;
+            }
+        }
+    }
+
+    /**
+     * Passes the pairs with keys from {@code first} (inclusive) to {@code last} (exclusive) to {@code visitor}, in the
+     * order of keys.
+     */
+    public void each(Family family, byte[] first, byte[] last, BiPredicate<byte[], byte[]> visitor) {
+        each(family, first, last, READ_AHEAD, visitor);
+    }
+
+    private void each(Family family, byte[] first, byte[] last, long readAhead, BiPredicate<byte[], byte[]> visitor) {
+        Attempt now = attempt;
+        if (now == null) {
+            db.each(family, first, last, visitor);
+            return;
+        }
+        byte[] rest = db.eachInMemory(family, first, last, visitor);
+        if (rest == null) {
+            return;
+        }
+        requireLoaded(now, family, rest, () -> {
+            long[] left = {readAhead};
+            db.each(family, rest, last, (key, value) -> {
+                left[0] -= key.length + value.length;
+                return left[0] > 0;
+            });
+        });
+        db.each(family, rest, last, visitor);
+    }
+
+    /** Throws NotInMemory unless another thread has run {@code load}, which fills the database's cache. */
+    private void requireLoaded(Attempt now, Family family, byte[] key, Runnable load) {
+        Where where = new Where(family, Bytes.wrap(key));
+        if (!now.hasRead(where)) {
+            throw new NotInMemory(where, () -> {
+                LongSupplier waited = direct.startElsewhere();
+                load.run();
+                return waited.getAsLong();
+            });
+        }
+        if (now.take(where) instanceof Long nanos) {
+            direct.waited(nanos);
+        }
+    }
+
+    /** Returns a column family with omaps, which is read by {@link #each}. */
+    public OmapPages.Database omaps(Family family) {
+        return (first, end, visitor) -> each(family, first, end, visitor);
+    }
+
+    /** Returns the omaps for the look-up of single pages, which reads nothing ahead. */
+    public OmapPages.Database pages() {
+        return (first, end, visitor) -> each(Family.OMAP, first, end, 1, visitor);
+    }
+
+    /** Returns the result of {@code read}. Within an attempt, another thread runs {@code read}. */
+    public @Nullable Object fromDisk(Object key, Supplier<@Nullable Object> read) {
+        return attempt == null ? read.get() : attempt.fromDisk(key, read);
+    }
+}

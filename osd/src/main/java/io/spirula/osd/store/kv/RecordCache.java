@@ -1,0 +1,67 @@
+package io.spirula.osd.store.kv;
+
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.function.ToIntFunction;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The decoded values of one kind of key. A changed value stays until the database has it, so a key that is not here can
+ * be read from the database. Of the other values, the least recently used ones are dropped. Only one thread may use the
+ * cache.
+ */
+public final class RecordCache<K, V> {
+    /** @param number the number of the transaction that has stored the value */
+    private record Changed<V>(long number, V value) {}
+
+    private final long capacity;
+    private final ToIntFunction<V> weight;
+    private final Map<K, Changed<V>> changed = new LinkedHashMap<>();
+    private final LinkedHashMap<K, V> stored = new LinkedHashMap<>(16, 0.75f, true);
+    private long bytes;
+
+    /**
+     * @param capacity the memory in bytes for values that the database has
+     * @param weight returns about the memory of an entry in bytes
+     */
+    public RecordCache(long capacity, ToIntFunction<V> weight) {
+        this.capacity = capacity;
+        this.weight = weight;
+    }
+
+    public @Nullable V get(K key) {
+        Changed<V> latest = changed.get(key);
+        return latest != null ? latest.value : stored.get(key);
+    }
+
+    /** Adds a value that was read from the database. */
+    public void loaded(K key, V value) {
+        V replaced = stored.put(key, value);
+        bytes += weight.applyAsInt(value) - (replaced == null ? 0 : weight.applyAsInt(replaced));
+        while (bytes > capacity) {
+            bytes -= weight.applyAsInt(stored.pollFirstEntry().getValue());
+        }
+    }
+
+    /** Adds a value that the transaction with this number stores. */
+    public void changed(K key, V value, long number) {
+        changed.put(key, new Changed<>(number, value));
+    }
+
+    /** Notes that the database has all transactions up to this number. */
+    public void applied(long number) {
+        for (var all = changed.entrySet().iterator(); all.hasNext(); ) {
+            Map.Entry<K, Changed<V>> one = all.next();
+            if (one.getValue().number <= number) {
+                loaded(one.getKey(), one.getValue().value);
+                all.remove();
+            }
+        }
+    }
+
+    /** Drops the values that the database has. */
+    public void forget() {
+        stored.clear();
+        bytes = 0;
+    }
+}

@@ -1,0 +1,79 @@
+package io.spirula.osd.store.rocks;
+
+import io.spirula.common.encoding.Bytes;
+import io.spirula.osd.store.StoreException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+
+/**
+ * The first bytes of a raw data device, which name its store. They keep a store from another one's device, because the
+ * names of devices can change at each boot.
+ */
+final class DeviceLabel {
+    /** The space at the start of the device that has no data, in bytes. */
+    static final int BYTES = 1 << 20;
+
+    /** The size in bytes of the smallest device. */
+    private static final long LEAST = 16 << 20;
+
+    private static final String PREFIX = "spirula data device\n";
+
+    /** The first bytes of BlueStore's devices. */
+    private static final String BLUESTORE = "bluestore block device\n";
+
+    private DeviceLabel() {}
+
+    private static Bytes of(String id) {
+        return Bytes.of(PREFIX + id + "\n");
+    }
+
+    private static Bytes read(Path device) throws IOException {
+        if (Files.isDirectory(device) || !Files.exists(device)) {
+            Path name = Files.isSymbolicLink(device) ? Files.readSymbolicLink(device) : device;
+            String state = Files.exists(device) ? " is a directory" : " is missing";
+            throw new StoreException(StoreException.Kind.NOT_A_STORE, "the data device " + name + state);
+        }
+        try (InputStream in = Files.newInputStream(device)) {
+            return Bytes.wrap(in.readNBytes(BYTES));
+        }
+    }
+
+    /**
+     * Refuses a device whose start is not all zeros. File systems, partition tables, volume managers and encryption all
+     * have their marks there.
+     */
+    static void requireBlank(Path device, String id) throws IOException {
+        Bytes start = read(device);
+        try (FileChannel file = FileChannel.open(device)) {
+            if (file.size() < LEAST) {
+                throw StoreException.io(device + " has " + file.size() + " bytes, but a data device needs " + LEAST);
+            }
+        }
+        if (!start.equals(Bytes.zeros(BYTES)) && !start.startsWith(of(id))) {
+            boolean isOsd = start.startsWith(Bytes.of(PREFIX)) || start.startsWith(Bytes.of(BLUESTORE));
+            throw StoreException.io(device + " holds " + (isOsd ? "another OSD" : "a file system or other data")
+                    + ": if that is not needed any more, overwrite the first MiB of the device with zeros");
+        }
+    }
+
+    static void write(Path device, String id) throws IOException {
+        try (FileChannel file = FileChannel.open(device, StandardOpenOption.WRITE)) {
+            file.write(of(id).asReadOnlyBuffer(), 0);
+            file.force(true);
+        }
+    }
+
+    /** Refuses a device without the label of a store. */
+    static void require(Path link, String id) throws IOException {
+        if (!read(link).startsWith(of(id))) {
+            throw new StoreException(
+                    StoreException.Kind.NOT_A_STORE,
+                    Files.readSymbolicLink(link) + " is not the data device of the store in " + link.getParent()
+                            + ": has its name changed?");
+        }
+    }
+}

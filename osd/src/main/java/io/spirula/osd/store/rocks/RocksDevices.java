@@ -1,0 +1,231 @@
+package io.spirula.osd.store.rocks;
+
+import io.spirula.common.store.SyncMark;
+import io.spirula.osd.store.StoreException;
+import io.spirula.osd.store.disk.BlockFile;
+import io.spirula.osd.store.disk.DataFiles;
+import io.spirula.osd.store.disk.DirectFile;
+import io.spirula.osd.store.extent.Devices;
+import io.spirula.osd.store.extent.StoreOptions;
+import io.spirula.osd.store.journal.JournalFiles;
+import java.io.IOException;
+import java.lang.foreign.Arena;
+import java.nio.channels.FileChannel;
+import java.nio.file.FileStore;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The open files of a store on real disks: data, journal and RocksDB.
+ *
+ * <p>A part of the database's file system is a reserve, which counts neither as used nor as free. It has room for the
+ * rest of the journal, a flush, the largest compaction, and the {@link ReserveFile}. So a store that its clients have
+ * filled can always delete, compact and start.
+ */
+final class RocksDevices implements Devices {
+    /** A region of the free space has 256 MiB. */
+    static final int REGION_PAGES = 64;
+
+    /** The space in bytes that a start needs beside the flush of the journal's contents. */
+    private static final long START_BYTES = 4 << 20;
+
+    private final StoreDirectory directory;
+    private final boolean isWritable;
+    private final StoreOptions options;
+    private final FileStore metadataDisk;
+    private final long metadataDiskBytes;
+    private final ReserveFile reserve;
+    private final BlockFile data;
+    private final long dataBytes;
+
+    /** The file system of the data files; null for a raw device. */
+    private final @Nullable FileStore dataDisk;
+
+    private final boolean sharesDisk;
+    private final RocksDatabase db;
+    private final JournalFiles journal;
+
+    /** All that has to be closed, the last one first. */
+    private final ArrayDeque<AutoCloseable> opened;
+
+    static RocksDevices open(Path path, StoreOptions options, RocksDatabase.Mode mode) {
+        ArrayDeque<AutoCloseable> opened = new ArrayDeque<>();
+        try {
+            return new RocksDevices(path, options, mode, opened);
+        } catch (IOException e) {
+            closeAll(opened);
+            throw StoreException.failed("open the store in " + path, e);
+        } catch (RuntimeException e) {
+            closeAll(opened);
+            throw e;
+        }
+    }
+
+    private RocksDevices(Path path, StoreOptions wanted, RocksDatabase.Mode mode, ArrayDeque<AutoCloseable> opened)
+            throws IOException {
+        this.opened = opened;
+        isWritable = mode != RocksDatabase.Mode.READ;
+        directory = keep(StoreDirectory.open(path, isWritable));
+        metadataDisk = Files.getFileStore(directory.metadata);
+        Path device = directory.device();
+        if (device == null) {
+            if (!Files.exists(DataFiles.first(path))) {
+                throw StoreException.damaged("the store in " + path + " has lost its file " + DataFiles.first(path));
+            }
+            data = keep(new DataFiles(path, DataFiles.FILE_BYTES, isWritable));
+            dataDisk = Files.getFileStore(path);
+            dataBytes = Math.min(wanted.blockBytes(), dataDisk.getTotalSpace());
+        } else {
+            DeviceLabel.require(device, directory.id);
+            DirectFile raw = keep(DirectFile.open(device, isWritable, DeviceLabel.BYTES));
+            data = raw;
+            dataDisk = null;
+            dataBytes = raw.length();
+        }
+        sharesDisk = device == null
+                && Files.getAttribute(path, "unix:dev").equals(Files.getAttribute(directory.metadata, "unix:dev"));
+        metadataDiskBytes = sharesDisk ? dataBytes : metadataDisk.getTotalSpace();
+        options = wanted.fittedTo(metadataDiskBytes);
+        reserve = new ReserveFile(directory.metadata);
+        if (isWritable) {
+            reserve.adjust(startBytes(), metadataDisk.getUsableSpace());
+        }
+        Path folder = StoreRebuild.currentDatabase(directory, isWritable);
+        db = keep(RocksDatabase.open(folder, options, metadataDiskBytes, mode));
+        journal = new JournalFiles("the store in " + path, openJournal(), options.journalBytes() / 2, openMark());
+    }
+
+    private <T extends AutoCloseable> T keep(T resource) {
+        opened.push(resource);
+        return resource;
+    }
+
+    private List<BlockFile> openJournal() throws IOException {
+        List<BlockFile> files = new ArrayList<>();
+        for (String name : StoreDirectory.JOURNAL) {
+            Path file = directory.metadata.resolve(name);
+            if (Files.exists(file)) {
+                files.add(keep(DirectFile.open(file, isWritable)));
+            } else if (isWritable) {
+                throw StoreException.damaged("the journal of the store in " + directory.path + " is damaged: its file "
+                        + name + " is missing");
+            } else {
+                files.add(keep(DirectFile.open(Path.of("/dev/null"), false))); // The replay reports what is lost.
+            }
+        }
+        return files;
+    }
+
+    private JournalFiles.Mark openMark() throws IOException {
+        long sequence = SyncMark.read(directory.metadata);
+        if (!isWritable) {
+            return new JournalFiles.Mark(sequence, _ -> {});
+        }
+        Arena mapping = keep(Arena.ofShared());
+        SyncMark mark = keep(SyncMark.open(directory.metadata));
+        mark.map((file, length) ->
+                file.map(FileChannel.MapMode.READ_WRITE, 0, length, mapping).asByteBuffer());
+        return new JournalFiles.Mark(sequence, mark::note);
+    }
+
+    /** Returns the limits that suit these disks. */
+    StoreOptions options() {
+        return options;
+    }
+
+    StoreDirectory directory() {
+        return directory;
+    }
+
+    @Override
+    public RocksDatabase database() {
+        return db;
+    }
+
+    @Override
+    public BlockFile data() {
+        return data;
+    }
+
+    @Override
+    public long blocks() {
+        return (dataDisk == null ? 1 : 2) * (dataBytes / BlockFile.BLOCK);
+    }
+
+    @Override
+    public int regionPages() {
+        return REGION_PAGES;
+    }
+
+    @Override
+    public JournalFiles journal() {
+        return journal;
+    }
+
+    @Override
+    public long newIdentifier() {
+        return new SecureRandom().nextLong();
+    }
+
+    private long journalBytes() {
+        return StoreDirectory.JOURNAL.stream()
+                .mapToLong(name -> directory.metadata.resolve(name).toFile().length())
+                .sum();
+    }
+
+    /** Returns the space that a start may need, which flushes all metadata in the journal. */
+    private long startBytes() {
+        return START_BYTES + Math.min(options.journalBytes(), journalBytes() + START_BYTES - 1 & -START_BYTES);
+    }
+
+    @Override
+    public Space measure() {
+        try {
+            if (isWritable) {
+                reserve.adjust(startBytes(), metadataDisk.getUsableSpace());
+            }
+            long journalBytes = journalBytes();
+            long tables = db.fileBytes();
+            long usable = metadataDisk.getUsableSpace();
+            long forWrites = Math.max(0, options.journalBytes() - journalBytes) + options.memtableBytes();
+            db.limitCompactions(usable - options.memtableBytes() / 2);
+            long forCompaction = Math.min(tables, RocksTuning.largestCompaction(metadataDiskBytes));
+            long forStart = Math.max(0, START_BYTES + options.journalBytes() - reserve.bytes());
+            long room = usable - forWrites - forCompaction - forStart;
+            long metadata = tables + journalBytes;
+            if (!(data instanceof DataFiles files) || dataDisk == null) {
+                return new Space(dataBytes, null, metadata, Math.max(0, room));
+            }
+            long free = sharesDisk ? room : dataDisk.getUsableSpace() - dataBytes / 256;
+            long harmless = Math.max(0, sharesDisk ? usable - forWrites - startBytes() / 2 : free);
+            DataFileSpace state = new DataFileSpace(files.length(), files.allocatedBytes(), harmless);
+            return new Space(free + state.allocated(), state, metadata, sharesDisk ? -1 : Math.max(0, room));
+        } catch (IOException e) {
+            throw StoreException.failed("determine the free space in " + directory.path, e);
+        }
+    }
+
+    @Override
+    public void close() {
+        closeAll(opened);
+    }
+
+    private static void closeAll(ArrayDeque<AutoCloseable> opened) {
+        StoreException failure = null;
+        while (!opened.isEmpty()) {
+            try {
+                opened.pop().close();
+            } catch (Exception e) {
+                failure = StoreException.failed("close the store", e);
+            }
+        }
+        if (failure != null) {
+            throw failure;
+        }
+    }
+}

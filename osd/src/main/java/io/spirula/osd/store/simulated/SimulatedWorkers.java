@@ -1,0 +1,161 @@
+package io.spirula.osd.store.simulated;
+
+import io.spirula.common.env.Reactor;
+import io.spirula.osd.store.disk.PageWaits;
+import io.spirula.osd.store.disk.Workers;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs the tasks of a store's threads on its reactor, each after a delay, so that a seed decides their order. Where the
+ * reactor waits for a thread, the thread's work is done at once.
+ */
+public final class SimulatedWorkers implements Workers {
+    /** A task that has not run yet. */
+    private static final class Task {
+        final Runnable work;
+        final boolean writes;
+
+        Task(Runnable work, boolean writes) {
+            this.work = work;
+            this.writes = writes;
+        }
+    }
+
+    private final Reactor reactor;
+    private final Supplier<Duration> delay;
+    private final List<Task> tasks = new ArrayList<>();
+    private LongSupplier step = () -> IDLE;
+    private Reactor.@Nullable Timer nextStep;
+    private boolean isWoken;
+    private boolean isInStep;
+    private boolean isEnded;
+    private long diskReads;
+
+    /** @param delay returns the time until the next task has waited for the disk */
+    public SimulatedWorkers(Reactor reactor, Supplier<Duration> delay) {
+        this.reactor = reactor;
+        this.delay = delay;
+    }
+
+    @Override
+    public void read(Runnable task) {
+        add(new Task(task, false));
+    }
+
+    @Override
+    public void write(Runnable task) {
+        add(new Task(task, true));
+    }
+
+    private void add(Task task) {
+        if (!isEnded) {
+            tasks.add(task);
+            reactor.schedule(delay.get(), () -> run(task));
+        }
+    }
+
+    private void run(Task task) {
+        if (tasks.remove(task)) {
+            task.work.run();
+        }
+    }
+
+    @Override
+    public Loop loop(LongSupplier each) {
+        step = each;
+        return this::wake;
+    }
+
+    private void wake() {
+        if (!isWoken) {
+            stepAfter(delay.get());
+            isWoken = true;
+        }
+    }
+
+    private void stepAfter(Duration time) {
+        if (nextStep != null) {
+            nextStep.cancel();
+        }
+        nextStep = isEnded ? null : reactor.schedule(time, this::step);
+    }
+
+    /** Runs a step, and returns whether it had work. */
+    private boolean step() {
+        if (isEnded || isInStep) {
+            return false;
+        }
+        isWoken = false;
+        isInStep = true;
+        long nanos = step.getAsLong();
+        isInStep = false;
+        if (nanos == 0) {
+            wake();
+        } else if (nanos != IDLE) {
+            stepAfter(Duration.ofNanos(nanos));
+        }
+        return nanos == 0;
+    }
+
+    /** Runs the oldest write, or else a step. Returns whether there was any work. */
+    private boolean proceed() {
+        Optional<Task> write = tasks.stream().filter(task -> task.writes).findFirst();
+        write.ifPresent(this::run);
+        return write.isPresent() || step();
+    }
+
+    @Override
+    public void await(BooleanSupplier condition) {
+        while (!condition.getAsBoolean()) {
+            if (!proceed() && !condition.getAsBoolean()) {
+                throw new AssertionError("the store waits for work that no thread does");
+            }
+        }
+    }
+
+    @Override
+    public void signal() {}
+
+    @Override
+    public long nanoTime() {
+        return reactor.clock().nanoTime();
+    }
+
+    /** Each read counts as one of the disk, and takes no time. So the store sooner or later reads on its reactor. */
+    @Override
+    public long diskReads() {
+        return diskReads++;
+    }
+
+    @Override
+    public @Nullable PageWaits openWaits(Reactor unused) {
+        return null;
+    }
+
+    /**
+     * Ends the threads as the end of their process does. Before that, they go on with up to so many writes and steps,
+     * in the middle of which a {@link SimulatedDisk} may fail. The caller drops the tasks that these give the reactor.
+     */
+    public void kill(int steps) {
+        for (int left = steps; left > 0 && proceed(); left--) {
+            // The work is in the condition.
+        }
+        isEnded = true;
+        tasks.clear();
+    }
+
+    @Override
+    public void close() {
+        while (!tasks.isEmpty()) {
+            run(tasks.getFirst());
+        }
+        isEnded = true;
+    }
+}

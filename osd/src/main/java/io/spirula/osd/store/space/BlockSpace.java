@@ -1,0 +1,392 @@
+package io.spirula.osd.store.space;
+
+import io.spirula.osd.store.Attempt;
+import io.spirula.osd.store.NotInMemory;
+import io.spirula.osd.store.StoreException;
+import io.spirula.osd.store.disk.BlockRange;
+import io.spirula.osd.store.kv.Batch;
+import io.spirula.osd.store.kv.Family;
+import io.spirula.osd.store.kv.ReactorReads;
+import io.spirula.osd.store.kv.RecordCache;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.BitSet;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The free space of the data device, and the number of references to each used block, because clones share blocks. Only
+ * the reactor may call the methods. Within an {@link Attempt}, they throw {@link NotInMemory} instead of waiting.
+ *
+ * <p>The counts are in the database, in {@linkplain CountPage pages}, and change in the same batch as the objects that
+ * refer to the blocks. So no crash can leak a block, and no start has to count. A {@linkplain Regions region} is a run
+ * of pages. A search finds a region by its summary, and reads only the pages of that one.
+ *
+ * <p>A block without references may still be <i>withheld</i> from allocations: a transaction that is being built or
+ * staged has taken it, the transaction that freed it has not settled, or its space is being discarded.
+ */
+public final class BlockSpace {
+    /** The number of blocks in a {@linkplain #takeHome home}. */
+    public static final int HOME_BLOCKS = 64;
+
+    private static final int PAGE = CountPage.BLOCKS;
+
+    private final ReactorReads reads;
+    private final int regionPages;
+    private final long blocks;
+    private final Regions regions;
+    private final RecordCache<Long, CountPage> pages;
+    private final Map<Long, BitSet> withheld = new HashMap<>();
+    private long withheldBlocks;
+
+    /** The regions whose summary has been corrected since it was stored. */
+    private final SortedSet<Integer> corrected = new TreeSet<>();
+
+    /** The pages whose free blocks may take space in a file system. */
+    private final BitSet undiscarded = new BitSet();
+
+    // Regions without homes have no run of so many blocks below this page. The search for the next one starts there.
+    private int lastSought = Integer.MAX_VALUE;
+    private long lastPage;
+
+    /** The page at which the search for the next home starts, or -1. */
+    private long homePage = -1;
+
+    private BlockSpace(ReactorReads reads, long blocks, int regionPages, long cacheBytes, Regions regions) {
+        this.reads = reads;
+        this.blocks = blocks;
+        this.regionPages = regionPages;
+        this.regions = regions;
+        pages = new RecordCache<>(cacheBytes, CountPage::weight);
+    }
+
+    /**
+     * Reads the summaries of the regions.
+     *
+     * @param blocks the number of blocks that may be allocated
+     * @param cacheBytes the memory for pages
+     * @throws DamagedCounts if a summary cannot be read
+     */
+    public static BlockSpace open(ReactorReads reads, long blocks, int regionPages, long cacheBytes) {
+        Regions regions = new Regions(Math.toIntExact(Math.ceilDiv(blocks, (long) regionPages * PAGE)));
+        requireSound(() -> SpaceRecords.eachRegion(reads.database(), (region, summary) -> {
+            if (summary == null) {
+                throw StoreException.damaged("the checksum of region " + region + " is wrong");
+            }
+            regions.growTo(region + 1); // The store's size may have been reduced.
+            regions.set(region, summary);
+        }));
+        return new BlockSpace(reads, blocks, regionPages, cacheBytes, regions);
+    }
+
+    /** Returns a space without blocks, for a store that is read-only, and whose counts may be damaged. */
+    public static BlockSpace none(ReactorReads reads) {
+        return new BlockSpace(reads, 0, 1, 0, new Regions(0));
+    }
+
+    private static void requireSound(Runnable read) {
+        try {
+            read.run();
+        } catch (StoreException e) {
+            e.requireDamage();
+            throw new DamagedCounts(e);
+        }
+    }
+
+    /** Returns the number of blocks that have references. */
+    public long usedBlocks() {
+        return regions.usedBlocks();
+    }
+
+    /** Returns the number of blocks that have no references and are not available. */
+    public long withheldBlocks() {
+        return withheldBlocks;
+    }
+
+    /** Notes that the first blocks may have space in a file system, from an earlier start. */
+    public void assumeUndiscarded(long count) {
+        undiscarded.set(0, (int) Math.min(Math.ceilDiv(count, PAGE), firstPage(regions.count())));
+    }
+
+    /** Begins the changes of one transaction. */
+    public SpaceChanges begin() {
+        return new SpaceChanges(this);
+    }
+
+    /** Notes that the database has all transactions up to this number. */
+    public void applied(long number) {
+        pages.applied(number);
+    }
+
+    public void forgetCached() {
+        pages.forget();
+    }
+
+    private int regionOf(long page) {
+        return (int) (page / regionPages);
+    }
+
+    private long firstPage(int region) {
+        return (long) region * regionPages;
+    }
+
+    CountPage page(long page) {
+        if (regions.isEmpty(regionOf(page))) {
+            return CountPage.FREE;
+        }
+        CountPage cached = pages.get(page);
+        if (cached != null) {
+            return cached;
+        }
+        try {
+            CountPage stored = SpaceRecords.page(page, reads.find(Family.SPACE, SpaceRecords.pageKey(page)));
+            pages.loaded(page, stored);
+            return stored;
+        } catch (StoreException e) {
+            e.requireDamage();
+            throw new DamagedCounts(e);
+        }
+    }
+
+    /** Returns the pages from {@code first} to the end of its region. Reads those that are missing with one scan. */
+    private CountPage[] restOfRegion(long first) {
+        int region = regionOf(first);
+        CountPage[] rest = new CountPage[(int) (firstPage(region + 1) - first)];
+        Arrays.setAll(rest, i -> regions.isEmpty(region) ? CountPage.FREE : pages.get(first + i));
+        if (Arrays.asList(rest).contains(null)) {
+            byte[][] stored = new byte[rest.length][];
+            requireSound(() -> {
+                byte[] end = SpaceRecords.pageKey(first + rest.length);
+                reads.each(Family.SPACE, SpaceRecords.pageKey(first), end, (key, value) -> {
+                    stored[(int) (SpaceRecords.number(key) - first)] = value;
+                    return true;
+                });
+                for (int i = 0; i < rest.length; i++) {
+                    if (rest[i] == null) {
+                        rest[i] = SpaceRecords.page(first + i, stored[i]);
+                        pages.loaded(first + i, rest[i]);
+                    }
+                }
+            });
+        }
+        return rest;
+    }
+
+    /**
+     * Takes up to so many adjacent blocks, and withholds them. It prefers a run that is long enough to one at a lower
+     * address. Returns null if no block is available.
+     */
+    @Nullable
+    BlockRange take(int wanted) {
+        for (int sought = Math.min(wanted, Regions.LONGEST_SOUGHT); ; sought = Math.max(1, sought / 4)) {
+            long from = sought >= lastSought ? lastPage : 0;
+            BlockRange found = find(from, sought, wanted, false);
+            if (found != null) {
+                lastSought = sought;
+                lastPage = found.address() / PAGE;
+            } else {
+                found = find(0, sought, wanted, true);
+            }
+            if (found != null || sought == 1) {
+                return found == null ? null : withhold(found);
+            }
+        }
+    }
+
+    private @Nullable BlockRange find(long fromPage, int sought, int wanted, boolean withHomes) {
+        for (int region = regions.next(regionOf(fromPage), sought, withHomes);
+                region >= 0 && firstPage(region) * PAGE < blocks;
+                region = regions.next(region + 1, sought, withHomes)) {
+            long first = Math.max(fromPage, firstPage(region));
+            CountPage[] rest = restOfRegion(first);
+            for (int i = 0; i < rest.length; i++) {
+                if (rest[i].longestFree() >= sought) {
+                    BlockRange run = available(first + i, rest[i], range -> range.blocks() >= sought);
+                    if (run != null) {
+                        return new BlockRange(run.address(), Math.min(run.blocks(), wanted));
+                    }
+                }
+            }
+            correct(region);
+        }
+        return null;
+    }
+
+    /** Makes the summary of a region exact, after it has promised too long a run. */
+    private void correct(int region) {
+        SpaceRecords.Region old = regions.get(region);
+        SpaceRecords.Region exact = SpaceRecords.summarize(List.of(restOfRegion(firstPage(region))), old.hasHomes());
+        if (exact.used() != old.used()) {
+            throw new DamagedCounts(StoreException.damaged(
+                    "the pages of region " + region + " have " + exact.used() + " used blocks, not " + old.used()));
+        }
+        if (!exact.equals(old)) {
+            regions.set(region, exact);
+            corrected.add(region);
+        }
+    }
+
+    /** Returns the first of a page's runs of available blocks that {@code suits} accepts, or null if there is none. */
+    private @Nullable BlockRange available(long page, CountPage counts, Predicate<BlockRange> suits) {
+        BitSet held = withheld.get(page);
+        for (int run = 0; run < counts.runs(); run++) {
+            int end = counts.count(run) != 0 ? 0 : (int) Math.min(counts.end(run), Math.max(0, blocks - page * PAGE));
+            for (int from = counts.start(run); from < end; ) {
+                int next = held == null ? -1 : held.nextSetBit(from);
+                int to = next < 0 ? end : Math.min(end, next);
+                BlockRange range = new BlockRange(page * PAGE + from, to - from);
+                if (to > from && suits.test(range)) {
+                    return range;
+                }
+                from = held == null ? end : held.nextClearBit(to);
+            }
+        }
+        return null;
+    }
+
+    /** Takes one certain block, and withholds it. Returns null if it is not available. */
+    @Nullable
+    BlockRange takeAt(long address) {
+        if (address < 0 || address >= blocks) {
+            return null;
+        }
+        int block = (int) (address % PAGE);
+        BitSet held = withheld.get(address / PAGE);
+        CountPage counts = page(address / PAGE);
+        boolean isAvailable = counts.count(counts.runOf(block)) == 0 && (held == null || !held.get(block));
+        return isAvailable ? withhold(new BlockRange(address, 1)) : null;
+    }
+
+    /**
+     * Takes one block of a new home: an aligned run of {@link #HOME_BLOCKS} free blocks, whose other blocks stay free
+     * for the neighbors of this one. Homes have regions of their own, which other allocations use last. Returns null if
+     * there is no room for one.
+     *
+     * @param offset the index of the block within the home
+     */
+    @Nullable
+    BlockRange takeHome(int offset) {
+        BlockRange run = homePage < 0 ? null : findHome(homePage);
+        if (run == null) {
+            int region = nextHomeRegion();
+            homePage = region < 0 ? -1 : firstPage(region);
+            run = region < 0 ? null : findHome(homePage);
+        }
+        if (run == null) {
+            return null;
+        }
+        homePage = run.address() / PAGE;
+        return withhold(new BlockRange(homeIn(run) + offset, 1));
+    }
+
+    private static long homeIn(BlockRange run) {
+        return Math.ceilDiv(run.address(), HOME_BLOCKS) * HOME_BLOCKS;
+    }
+
+    private @Nullable BlockRange findHome(long first) {
+        if (!regions.get(regionOf(first)).hasHomes()) {
+            return null;
+        }
+        CountPage[] rest = restOfRegion(first);
+        for (int i = 0; i < rest.length; i++) {
+            BlockRange run = available(first + i, rest[i], range -> homeIn(range) + HOME_BLOCKS <= range.end());
+            if (run != null) {
+                return run;
+            }
+        }
+        correct(regionOf(first));
+        return null;
+    }
+
+    /** Returns the next region with homes that may have room, or else turns an unused one into such a region. */
+    private int nextHomeRegion() {
+        int later = regions.next(homePage < 0 ? 0 : regionOf(homePage) + 1, 2 * HOME_BLOCKS, true);
+        int spare = later >= 0 ? -1 : regions.spare();
+        if (spare >= 0) {
+            regions.set(spare, new SpaceRecords.Region(0, PAGE, true));
+        }
+        return Math.max(later, spare);
+    }
+
+    /** @param range blocks within one page */
+    BlockRange withhold(BlockRange range) {
+        int from = (int) (range.address() % PAGE);
+        withheld.computeIfAbsent(range.address() / PAGE, _ -> new BitSet()).set(from, from + range.blocks());
+        withheldBlocks += range.blocks();
+        return range;
+    }
+
+    /** Stops withholding blocks within one page, which have got references. */
+    void settle(BlockRange range) {
+        int from = (int) (range.address() % PAGE);
+        withheld.compute(range.address() / PAGE, (_, held) -> {
+            Objects.requireNonNull(held).clear(from, from + range.blocks());
+            return held.isEmpty() ? null : held;
+        });
+        withheldBlocks -= range.blocks();
+    }
+
+    /** Makes withheld blocks within one page available again. */
+    public void release(BlockRange range) {
+        discarded(range);
+        undiscarded.set((int) (range.address() / PAGE));
+    }
+
+    /**
+     * Withholds the available blocks of some pages, so that their space can be returned to the file system. The caller
+     * passes them to {@link #discarded} then. It begins with the highest addresses, which are used again last. Returns
+     * an empty list if these pages have none, and null if all pages have been discarded.
+     */
+    public @Nullable List<BlockRange> takeToDiscard() {
+        if (undiscarded.isEmpty()) {
+            return null;
+        }
+        int end = undiscarded.length();
+        int first = (int) firstPage(regionOf(end - 1));
+        List<BlockRange> ranges = new ArrayList<>();
+        CountPage[] counts = restOfRegion(first);
+        for (int page = undiscarded.nextSetBit(first); page >= 0; page = undiscarded.nextSetBit(page + 1)) {
+            available(page, counts[page - first], range -> !ranges.add(range));
+        }
+        undiscarded.clear(first, end);
+        ranges.forEach(this::withhold);
+        return ranges;
+    }
+
+    /** Makes blocks available again whose space has been returned to the file system. */
+    public void discarded(BlockRange range) {
+        settle(range);
+        lastPage = Math.min(lastPage, range.address() / PAGE);
+    }
+
+    /**
+     * Makes a transaction's pages the current ones, and adds them to its batch with their regions' summaries.
+     *
+     * @param growth the change of the number of used blocks in each changed page
+     */
+    void store(SortedMap<Long, CountPage> changed, Map<Long, Integer> growth, Batch batch, long number) {
+        for (Map.Entry<Long, CountPage> one : changed.entrySet()) {
+            long page = one.getKey();
+            SpaceRecords.put(page, one.getValue(), batch);
+            pages.changed(page, one.getValue(), number);
+            SpaceRecords.Region old = regions.get(regionOf(page));
+            int used = old.used() + growth.getOrDefault(page, 0);
+            int longest = Math.max(old.longestFree(), one.getValue().longestFree());
+            SpaceRecords.Region now = new SpaceRecords.Region(used, longest, old.hasHomes() && used > 0);
+            if (!now.equals(old)) {
+                regions.set(regionOf(page), now);
+                corrected.add(regionOf(page));
+                lastPage = old.hasHomes() == now.hasHomes() ? lastPage : 0;
+            }
+        }
+        corrected.forEach(region -> SpaceRecords.put(region, regions.get(region), batch));
+        corrected.clear();
+    }
+}

@@ -1,0 +1,157 @@
+package io.spirula.osd.store.space;
+
+import io.spirula.common.encoding.Bytes;
+import io.spirula.common.encoding.Decoder;
+import io.spirula.common.encoding.Encoder;
+import io.spirula.osd.store.StoreException;
+import java.util.Arrays;
+
+/**
+ * The reference counts of {@link #BLOCKS} adjacent blocks, as runs of equal counts. A block with the count 0 is free.
+ * Immutable. The encoding has the length and the count of each run, as varints.
+ */
+public final class CountPage {
+    /** The number of blocks in a page: 4 MiB of the device. */
+    public static final int BLOCKS = 1024;
+
+    public static final CountPage FREE = new CountPage(new int[] {BLOCKS, 0});
+
+    /** The end and the count of each run. */
+    private final int[] runs;
+
+    private final int used;
+    private final int longestFree;
+
+    private CountPage(int[] runs) {
+        this.runs = runs;
+        int free = 0;
+        int longest = 0;
+        for (int run = 0; run < runs(); run++) {
+            if (count(run) == 0) {
+                free += end(run) - start(run);
+                longest = Math.max(longest, end(run) - start(run));
+            }
+        }
+        used = BLOCKS - free;
+        longestFree = longest;
+    }
+
+    int runs() {
+        return runs.length / 2;
+    }
+
+    int start(int run) {
+        return run == 0 ? 0 : end(run - 1);
+    }
+
+    int end(int run) {
+        return runs[2 * run];
+    }
+
+    int count(int run) {
+        return runs[2 * run + 1];
+    }
+
+    /** Returns the index of the run that has a block. */
+    int runOf(int block) {
+        int low = 0;
+        for (int high = runs() - 1; low < high; ) {
+            int middle = (low + high) >>> 1;
+            if (end(middle) <= block) {
+                low = middle + 1;
+            } else {
+                high = middle;
+            }
+        }
+        return low;
+    }
+
+    /** Returns the number of blocks that have references. */
+    public int used() {
+        return used;
+    }
+
+    int longestFree() {
+        return longestFree;
+    }
+
+    /** Returns about the memory in bytes, with that of a cache's entry. */
+    int weight() {
+        return 128 + Integer.BYTES * runs.length;
+    }
+
+    /** Returns the page with {@code delta} added to the counts of the blocks {@code from} to {@code to}. */
+    public CountPage plus(int from, int to, int delta) {
+        int[] next = new int[runs.length + 4];
+        int size = 0;
+        for (int run = 0; run < runs(); run++) {
+            size = append(next, size, Math.clamp(from, start(run), end(run)), count(run));
+            size = append(next, size, Math.clamp(to, start(run), end(run)), count(run) + delta);
+            size = append(next, size, end(run), count(run));
+        }
+        return new CountPage(Arrays.copyOf(next, size));
+    }
+
+    private static int append(int[] runs, int size, int end, int count) {
+        if (end == (size == 0 ? 0 : runs[size - 2])) {
+            return size;
+        }
+        if (count < 0) {
+            throw new DamagedCounts(StoreException.damaged("a block that counts as free is in use"));
+        }
+        int at = size > 0 && runs[size - 1] == count ? size - 2 : size;
+        runs[at] = end;
+        runs[at + 1] = count;
+        return at + 2;
+    }
+
+    Bytes encode() {
+        Encoder out = new Encoder(2 * runs.length);
+        for (int run = 0; run < runs(); run++) {
+            varint(end(run) - start(run), out);
+            varint(count(run), out);
+        }
+        return out.toBytes();
+    }
+
+    private static void varint(int value, Encoder out) {
+        int rest = value;
+        for (; rest >= 0x80; rest >>>= 7) {
+            out.u8(rest & 0x7f | 0x80);
+        }
+        out.u8(rest);
+    }
+
+    /** Decodes a page whose checksum has been verified. */
+    static CountPage decode(Bytes encoded) {
+        int[] runs = new int[encoded.size()];
+        int size = 0;
+        Decoder in = new Decoder(encoded);
+        for (int end = 0; end < BLOCKS; ) {
+            end += varint(in);
+            size = append(runs, size, end, varint(in));
+        }
+        return new CountPage(Arrays.copyOf(runs, size));
+    }
+
+    private static int varint(Decoder in) {
+        int value = 0;
+        for (int shift = 0; ; shift += 7) {
+            int next = in.u8();
+            value |= (next & 0x7f) << shift;
+            if (next < 0x80) {
+                return value;
+            }
+        }
+    }
+
+    @Override
+    public boolean equals(Object o) {
+        return o instanceof CountPage other && Arrays.equals(runs, other.runs);
+    }
+
+    @Override
+    public int hashCode() {
+        return Arrays.hashCode(runs);
+    }
+}
