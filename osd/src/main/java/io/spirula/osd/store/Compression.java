@@ -26,10 +26,17 @@ public record Compression(Mode mode, Algorithm algorithm, double requiredRatio) 
         FORCE
     }
 
-    /** Stores record an algorithm by its ordinal. Ceph: compression_algorithm. */
+    /** Ceph: compression_algorithm. */
     public enum Algorithm {
-        LZ4,
-        ZSTD
+        LZ4(4),
+        ZSTD(3);
+
+        /** The number that stores record. Ceph: Compressor::CompressionAlgorithm. */
+        public final int code;
+
+        Algorithm(int code) {
+            this.code = code;
+        }
     }
 
     /** Returns whether an object with these {@linkplain ObjectChange.SetAllocHint flags} is compressed. */

@@ -81,8 +81,7 @@ public final class StoreRun {
         int reach = oneOf(100_000, 600_000, 5_000_000);
         pools = List.of(
                 new PoolModel(1, reach, simulation.newRandom()), new PoolModel(2, reach, simulation.newRandom()));
-        compression = new Compression(
-                anyOf(Compression.Mode.values()), anyOf(Compression.Algorithm.values()), 0.875);
+        compression = new Compression(anyOf(Compression.Mode.values()), anyOf(Compression.Algorithm.values()), 0.875);
         smallShare = oneOf(0, 50, 95) / 100.0;
         rots = random.nextInt(4) == 0;
         workers = newWorkers();

@@ -100,7 +100,7 @@ record BlockExtent(
     }
 
     void encode(Encoder out) {
-        out.u8(first % ExtentShard.BLOCKS).u8(blocks).u64(address).u8(algorithm == null ? 0 : 1 + algorithm.ordinal());
+        out.u8(first % ExtentShard.BLOCKS).u8(blocks).u64(address).u8(algorithm == null ? 0 : algorithm.code);
         if (isCompressed()) {
             out.u16(compressedBytes);
         }
@@ -116,7 +116,7 @@ record BlockExtent(
         int code = in.u8();
         Compression.Algorithm algorithm = code == 0
                 ? null
-                : Decoder.constant(Compression.Algorithm.values(), Enum::ordinal, code - 1, "compression algorithm");
+                : Decoder.constant(Compression.Algorithm.values(), one -> one.code, code, "compression algorithm");
         int compressedBytes = algorithm == null ? 0 : in.u16();
         int stored = algorithm == null ? blocks : Math.ceilDiv(compressedBytes, BlockFile.BLOCK);
         int[] sums = new int[address == LOST ? 0 : stored];

@@ -162,9 +162,9 @@ final class ReadPlan {
                 return only.data.slice((int) (offset - only.offset), length);
             }
         }
-        ByteBuffer out = ByteBuffer.allocate(length);
-        if (!isInMemory() && !(usesCache() && readCached(io, out, true))) {
-            readDirect(io, pieces, out);
+        byte[] out = new byte[length];
+        if (!isInMemory() && !(usesCache() && readCached(io, ByteBuffer.wrap(out), true))) {
+            readDirect(io, pieces, ByteBuffer.wrap(out));
         }
         return complete(out);
     }
@@ -175,13 +175,13 @@ final class ReadPlan {
         if (isInMemory()) {
             return execute(io);
         }
-        ByteBuffer out = usesCache() ? ByteBuffer.allocate(length) : null;
-        return out != null && readCached(io, out, false) ? complete(out) : null;
+        byte[] out = usesCache() ? new byte[length] : null;
+        return out != null && readCached(io, ByteBuffer.wrap(out), false) ? complete(out) : null;
     }
 
-    private Bytes complete(ByteBuffer out) {
-        int[] known = addFromMemory(out);
-        return known == null ? Bytes.wrap(out.array()) : Bytes.wrap(out.array(), known);
+    private Bytes complete(byte[] out) {
+        int[] known = addFromMemory(ByteBuffer.wrap(out));
+        return known == null ? Bytes.wrap(out) : Bytes.wrap(out, known);
     }
 
     /** Adds the data in memory to the result. Returns the result's {@linkplain Bytes#sums checksums}, if known. */

@@ -201,7 +201,8 @@ public final class WriteBack {
         if (writingBlocks > 0 || stopped) {
             return;
         }
-        boolean eased = isFull() | settle();
+        boolean eased = isFull();
+        eased |= settle();
         if (ready.isEmpty()) {
             eased |= isBehind();
             noteWritten();

@@ -246,7 +246,7 @@ public final class Batch {
     private void tag(int tag, Family family, int more) {
         room(more + 6);
         array[size++] = (byte) tag;
-        array[size++] = (byte) family.ordinal();
+        array[size++] = (byte) family.number();
         count++;
     }
 

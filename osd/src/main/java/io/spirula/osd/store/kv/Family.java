@@ -1,6 +1,6 @@
 package io.spirula.osd.store.kv;
 
-/** The column families of a store's database. The ordinals are RocksDB's numbers, and are part of the journal. */
+/** The column families of a store's database. Their order is part of the format. */
 public enum Family {
     /** RocksDB's default family, which stays empty. */
     DEFAULT,
@@ -18,7 +18,13 @@ public enum Family {
 
     private static final Family[] ALL = values();
 
-    static Family of(int ordinal) {
-        return ALL[ordinal];
+    /** Returns the number by which RocksDB and the journal know the family. */
+    @SuppressWarnings("EnumOrdinal")
+    public int number() {
+        return ordinal();
+    }
+
+    static Family of(int number) {
+        return ALL[number];
     }
 }

@@ -54,7 +54,7 @@ public final class OverlayDatabase implements KeyValueDatabase {
     }
 
     private Changes changes(Family family) {
-        return families.get(family.ordinal());
+        return families.get(family.number());
     }
 
     @Override

@@ -132,7 +132,7 @@ final class RocksDatabase implements KeyValueDatabase, AutoCloseable {
     }
 
     private ColumnFamilyHandle handle(Family family) {
-        return families.get(family.ordinal());
+        return families.get(family.number());
     }
 
     @Override

@@ -32,7 +32,7 @@ public final class SimulatedDatabase implements KeyValueDatabase {
                 Stream.of(Family.values()).map(_ -> new TreeMap<Bytes, Bytes>()).toList();
 
         TreeMap<Bytes, Bytes> of(Family family) {
-            return families.get(family.ordinal());
+            return families.get(family.number());
         }
 
         void apply(List<Change> changes) {

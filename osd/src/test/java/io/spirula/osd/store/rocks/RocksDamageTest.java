@@ -401,7 +401,9 @@ class RocksDamageTest {
         assertNothingIsAcknowledged();
         rebuild();
         for (int i = 0; i < 20; i++) {
-            commit(new Transaction().add(PG, new ObjectChange.Remove(FOO)).add(PG, new ObjectChange.Write(FOO, 0, TINY)));
+            commit(new Transaction()
+                    .add(PG, new ObjectChange.Remove(FOO))
+                    .add(PG, new ObjectChange.Write(FOO, 0, TINY)));
             restart();
         }
         assertThat(read(FOO)).isEqualTo(TINY);

@@ -52,7 +52,8 @@ final class StoreFiles {
         try {
             List<Path> markFirst = new ArrayList<>(files(directory));
             markFirst.removeIf(file -> file.endsWith("reserve"));
-            markFirst.sort(Comparator.comparing(file -> file.endsWith("synced") ? 0 : file.endsWith("block") ? 2 : 1));
+            markFirst.sort(
+                    Comparator.comparingInt(file -> file.endsWith("synced") ? 0 : file.endsWith("block") ? 2 : 1));
             for (Path file : markFirst) {
                 Path target = copy.resolve(directory.relativize(file));
                 Files.createDirectories(target.getParent());
