@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
@@ -19,11 +20,13 @@ record BlockDevice(SortedSet<String> disks, boolean rotational) {
     private static final Path DEVICES = Path.of("/sys/dev/block");
     private static final int MOST_LAYERS = 16;
 
-    /** Returns the device that holds a folder's files. */
+    /** Returns the device that holds the data of the OSD in a folder. */
     static BlockDevice under(Path folder) {
         try {
-            Path store = folder.resolve("store"); // may be a link to another file system
-            long number = (Long) Files.getAttribute(Files.exists(store) ? store : folder, "unix:dev");
+            Path data = folder.resolve("store/block"); // may be a link to a device, or to a file elsewhere
+            Path file = Files.exists(data) ? data : folder;
+            boolean isDevice = Files.readAttributes(file, BasicFileAttributes.class).isOther();
+            long number = (Long) Files.getAttribute(file, isDevice ? "unix:rdev" : "unix:dev");
             return of(DEVICES.resolve(major(number) + ":" + minor(number)));
         } catch (IOException | UnsupportedOperationException e) {
             return UNKNOWN;
