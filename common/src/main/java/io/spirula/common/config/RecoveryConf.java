@@ -32,7 +32,7 @@ public final class RecoveryConf {
             .seeAlso("osd_min_pg_log_entries", "osd_pg_log_dups_tracked", "osd_target_pg_log_entries_per_osd")
             .about("maximum number of log entries of a placement group");
     public static final Setting<Long> OSD_MAX_PUSH_COST =
-            ALL.integer("osd_max_push_cost", SIZE, 8L << 20).about("maximum cost of a recovery message, in bytes");
+            ALL.integer("osd_max_push_cost", SIZE, 4L << 20).about("maximum cost of a recovery message, in bytes");
     public static final Setting<Long> OSD_MAX_PUSH_OBJECTS =
             ALL.integer("osd_max_push_objects", UINT, 10).about("maximum number of objects in a recovery message");
     public static final Setting<Double> OSD_MCLOCK_COST_PER_BYTE_USEC = ALL.real("osd_mclock_cost_per_byte_usec", 0)
@@ -134,11 +134,18 @@ public final class RecoveryConf {
             .about("lowest number of entries that are trimmed from a PG's log at a time");
     public static final Setting<Long> OSD_PUSH_PER_OBJECT_COST = ALL.integer("osd_push_per_object_cost", SIZE, 1000)
             .about("bytes that each object adds to the cost of a recovery message");
+    public static final Setting<Duration> OSD_RECOVERY_CLIENT_DELAY = ALL.seconds(
+                    "osd_recovery_client_delay", FLOAT, 0.01)
+            .min("0")
+            .services("osd")
+            .flags("runtime")
+            .seeAlso("osd_recovery_pause_ratio")
+            .about("seconds by which requests may exceed twice their usual latency before recovery slows down");
     public static final Setting<Long> OSD_RECOVERY_MAX_ACTIVE = ALL.integer("osd_recovery_max_active", UINT, 0)
             .flags("runtime")
             .seeAlso("osd_recovery_max_active_hdd", "osd_recovery_max_active_ssd")
             .about("maximum number of objects that an OSD recovers at once; 0 for the value for its type of disk");
-    public static final Setting<Long> OSD_RECOVERY_MAX_ACTIVE_HDD = ALL.integer("osd_recovery_max_active_hdd", UINT, 3)
+    public static final Setting<Long> OSD_RECOVERY_MAX_ACTIVE_HDD = ALL.integer("osd_recovery_max_active_hdd", UINT, 10)
             .flags("runtime")
             .seeAlso("osd_recovery_max_active", "osd_recovery_max_active_ssd")
             .about("maximum number of objects that an OSD on a rotating disk recovers at once");
@@ -146,7 +153,7 @@ public final class RecoveryConf {
             .flags("runtime")
             .seeAlso("osd_recovery_max_active", "osd_recovery_max_active_hdd")
             .about("maximum number of objects that an OSD on a solid-state disk recovers at once");
-    public static final Setting<Long> OSD_RECOVERY_MAX_CHUNK = ALL.integer("osd_recovery_max_chunk", SIZE, 8L << 20)
+    public static final Setting<Long> OSD_RECOVERY_MAX_CHUNK = ALL.integer("osd_recovery_max_chunk", SIZE, 4L << 20)
             .about("bytes of an object that recovery sends at a time");
     public static final Setting<Long> OSD_RECOVERY_MAX_OMAP_ENTRIES_PER_CHUNK = ALL.integer(
                     "osd_recovery_max_omap_entries_per_chunk", UINT, 8096)
@@ -162,14 +169,14 @@ public final class RecoveryConf {
             .flags("runtime")
             .seeAlso("osd_recovery_sleep")
             .about("length of the pauses in recovery relative to its working time while clients are"
-                    + " active; 0 for no pauses");
+                    + " slow; 0 for no pauses");
     public static final Setting<Duration> OSD_RECOVERY_RETRY_INTERVAL = ALL.seconds(
                     "osd_recovery_retry_interval", FLOAT, 30)
             .about("seconds before a refused recovery is tried again");
     public static final Setting<Duration> OSD_RECOVERY_SLEEP = ALL.seconds("osd_recovery_sleep", FLOAT, 0)
             .flags("runtime")
             .about("seconds to pause between recovery operations");
-    public static final Setting<Duration> OSD_RECOVERY_SLEEP_HDD = ALL.seconds("osd_recovery_sleep_hdd", FLOAT, 0.1)
+    public static final Setting<Duration> OSD_RECOVERY_SLEEP_HDD = ALL.seconds("osd_recovery_sleep_hdd", FLOAT, 0)
             .flags("runtime")
             .about("seconds to pause between recovery operations on rotating disks");
     public static final Setting<Duration> OSD_RECOVERY_SLEEP_SSD = ALL.seconds("osd_recovery_sleep_ssd", FLOAT, 0)

@@ -2,6 +2,7 @@ package io.spirula.common.encoding;
 
 import java.lang.ref.Reference;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
@@ -42,6 +43,29 @@ public final class ScatteredBytes extends IndirectBytes {
     /** Returns the bytes of pieces whose lengths add up to {@code size}. */
     public static Bytes of(int size, List<Bytes> sources, Pieces pieces) {
         return size == 0 ? Bytes.EMPTY : new Bytes(new ScatteredBytes(size, sources, pieces), 0, size, null);
+    }
+
+    /** Returns the concatenation of any bytes, without a copy. */
+    public static Bytes join(List<Bytes> parts) {
+        if (parts.size() == 1) {
+            return parts.get(0);
+        }
+        List<Bytes> sources = new ArrayList<>();
+        List<Pieces> all = new ArrayList<>();
+        int size = 0;
+        for (Bytes part : parts) {
+            int first = sources.size();
+            if (part.indirect() instanceof ScatteredBytes scattered) {
+                sources.addAll(scattered.sources);
+                all.add(place ->
+                        scattered.pieces.tellAll((source, from, length) -> place.at(first + source, from, length)));
+            } else {
+                sources.add(part);
+                all.add(place -> place.at(first, 0, part.size()));
+            }
+            size = Math.addExact(size, part.size());
+        }
+        return of(size, sources, place -> all.forEach(pieces -> pieces.tellAll(place)));
     }
 
     /** Passes any bytes to a visitor: in their pieces if they are scattered, and otherwise as one piece. */

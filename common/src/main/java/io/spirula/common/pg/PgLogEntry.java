@@ -115,21 +115,27 @@ public record PgLogEntry(
 
     /** Returns this entry with the results that a repeated request gets. */
     public PgLogEntry withResults(int result, List<OpReturn> results) {
-        return with(snaps, rollback, result, results);
+        return with(snaps, rollback, cleanRegions, result, results);
     }
 
     /** Returns this entry for a clone that stands for {@code ids}, newest first. */
     public PgLogEntry withSnaps(List<Long> ids) {
         Encoder encoded = new Encoder(4 + 8 * ids.size()).list(ids, (id, o) -> o.u64(id));
-        return with(encoded.toBytes(), rollback, returnCode, opReturns);
+        return with(encoded.toBytes(), rollback, cleanRegions, returnCode, opReturns);
     }
 
     /** Returns this entry with another encoded ObjectModDesc. */
     public PgLogEntry withRollback(Bytes description) {
-        return with(snaps, description, returnCode, opReturns);
+        return with(snaps, description, cleanRegions, returnCode, opReturns);
     }
 
-    private PgLogEntry with(Bytes snaps, Bytes rollback, int returnCode, List<OpReturn> opReturns) {
+    /** Returns this entry with the regions of its object that its write leaves unchanged. */
+    public PgLogEntry withCleanRegions(CleanRegions clean) {
+        return with(snaps, rollback, clean, returnCode, opReturns);
+    }
+
+    private PgLogEntry with(
+            Bytes snaps, Bytes rollback, CleanRegions cleanRegions, int returnCode, List<OpReturn> opReturns) {
         return new PgLogEntry(
                 op,
                 object,
@@ -221,7 +227,6 @@ public record PgLogEntry(
         }
         CleanRegions clean = structVersion >= 13 ? in.get(CleanRegions.CODEC) : CleanRegions.DIRTY;
         // An OSD has some 100,000 entries in memory, so they share the usual values.
-        clean = clean.equals(CleanRegions.DIRTY) ? CleanRegions.DIRTY : clean;
         prior = prior.equals(EVersion.ZERO) ? EVersion.ZERO : prior;
         List<OpReturn> returns = List.of();
         if (structVersion >= 14) {

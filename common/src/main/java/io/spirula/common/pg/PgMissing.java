@@ -12,7 +12,11 @@ import java.util.TreeMap;
 
 /** The objects that an OSD lacks according to its log. Ceph: pg_missing_t. */
 public record PgMissing(SortedMap<ObjectId, Item> items, boolean mayIncludeDeletes) {
-    /** The version that is needed, and the version that the OSD has (zero if none). Ceph: pg_missing_item. */
+    /**
+     * The version that is needed, and the version that the OSD has (zero if none). Ceph: pg_missing_item.
+     *
+     * @param cleanRegions the regions in which both versions are equal
+     */
     public record Item(EVersion need, EVersion have, boolean delete, CleanRegions cleanRegions) {
         public static final Codec<Item> CODEC = Codec.of(Item::encode, Item::decode);
 

@@ -9,8 +9,14 @@ import io.spirula.common.types.EVersion;
 import io.spirula.common.types.IntervalSet;
 import io.spirula.common.types.ObjectId;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
-/** A part of an object, sent to an OSD that lacks the object. Ceph: PushOp. */
+/**
+ * A part of an object, sent to an OSD that lacks the object. Ceph: PushOp.
+ *
+ * @param base the receiver's object that has the regions which no piece includes; null if the pieces have the whole
+ *     object. Ceph lacks this field, and it is encoded only if it is set.
+ */
 public record PushOp(
         ObjectId object,
         EVersion version,
@@ -21,12 +27,29 @@ public record PushOp(
         Map<Bytes, Bytes> attributes,
         RecoveryInfo recoveryInfo,
         RecoveryProgress afterProgress,
-        RecoveryProgress beforeProgress) {
+        RecoveryProgress beforeProgress,
+        @Nullable RecoveryBase base) {
     public static final Codec<PushOp> CODEC = Codec.struct(1, 1, PushOp::encode, PushOp::decode);
 
     public PushOp {
         omapEntries = Sorted.copy(omapEntries);
         attributes = Sorted.copy(attributes);
+    }
+
+    /** Returns this push with other data for the same ranges. */
+    public PushOp withData(Bytes other) {
+        return new PushOp(
+                object,
+                version,
+                other,
+                dataIncluded,
+                omapHeader,
+                omapEntries,
+                attributes,
+                recoveryInfo,
+                afterProgress,
+                beforeProgress,
+                base);
     }
 
     private void encode(Encoder out) {
@@ -40,6 +63,9 @@ public record PushOp(
                 .put(RecoveryInfo.CODEC, recoveryInfo)
                 .put(RecoveryProgress.CODEC, afterProgress)
                 .put(RecoveryProgress.CODEC, beforeProgress);
+        if (base != null) {
+            out.put(RecoveryBase.CODEC, base);
+        }
     }
 
     private static PushOp decode(Decoder in) {
@@ -53,6 +79,7 @@ public record PushOp(
                 in.map(Decoder::name, Decoder::bytes),
                 in.get(RecoveryInfo.CODEC),
                 in.get(RecoveryProgress.CODEC),
-                in.get(RecoveryProgress.CODEC));
+                in.get(RecoveryProgress.CODEC),
+                in.hasRemaining() ? in.get(RecoveryBase.CODEC) : null);
     }
 }

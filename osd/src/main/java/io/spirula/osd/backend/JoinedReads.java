@@ -17,8 +17,22 @@ public final class JoinedReads {
 
     /** Returns the receiver for one more read, which passes the data to {@code arrived}. */
     public ObjectStore.ReadDone add(Consumer<Bytes> arrived) {
+        return add(false, arrived);
+    }
+
+    /** Like {@link #add}, for data that {@linkplain ObjectStore.ReadDone#mayLend may be lent}. */
+    public ObjectStore.ReadDone addLent(Consumer<Bytes> arrived) {
+        return add(true, arrived);
+    }
+
+    private ObjectStore.ReadDone add(boolean lent, Consumer<Bytes> arrived) {
         left++;
         return new ObjectStore.ReadDone() {
+            @Override
+            public boolean mayLend() {
+                return lent;
+            }
+
             @Override
             public void done(Bytes data) {
                 arrived.accept(data);

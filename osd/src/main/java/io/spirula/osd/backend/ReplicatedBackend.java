@@ -7,9 +7,11 @@ import io.spirula.common.types.EVersion;
 import io.spirula.common.types.ObjectId;
 import io.spirula.osd.op.LoggedChange;
 import io.spirula.osd.pgcore.PgContext;
+import io.spirula.osd.pglog.ChangedRegions;
 import io.spirula.osd.pglog.FastInfo;
 import io.spirula.osd.store.ObjectStore;
 import io.spirula.osd.store.Transaction;
+import java.util.ArrayList;
 import java.util.List;
 
 /** Keeps a copy of each object on every member. Ceph: ReplicatedBackend. */
@@ -22,7 +24,11 @@ record ReplicatedBackend(PgContext pg, WriteQueue queue, AppliedWrites applied) 
 
     @Override
     public void submit(List<LoggedChange> steps, Prepared prepared, FastInfo info, EVersion trimTo, Runnable durable) {
-        PgWrite write = PgWrite.of(steps, info);
+        List<LoggedChange> logged = new ArrayList<>(steps.size());
+        for (LoggedChange step : steps) {
+            logged.add(new LoggedChange(ChangedRegions.record(step.entry(), step.changes()), step.changes()));
+        }
+        PgWrite write = PgWrite.of(logged, info);
         long tid = queue.add(write, durable);
         OsdRepOp whole = null;
         for (PgShard other : queue.others()) {

@@ -287,6 +287,7 @@ final class GroupHost implements PgHost {
     public void answered(ClientOp op, OsdOpReply reply) {
         long nanos = clock().nanoTime() - op.sinceNanos();
         metrics.answered(op, reply, nanos);
+        recovery().throttle().clientAnswered(nanos);
         history.finished(new ListedOp(op), nanos);
         reports.images().answered(op, reply, nanos);
     }
@@ -294,6 +295,7 @@ final class GroupHost implements PgHost {
     @Override
     public void replicated(long bytes, long nanos) {
         metrics.replicated(bytes, nanos);
+        recovery().throttle().clientAnswered(nanos);
     }
 
     @Override

@@ -78,7 +78,12 @@ public final class MissingSet {
         PgMissing.Item old = items.get(entry.object());
         boolean fresh = entry.priorVersion().equals(EVersion.ZERO) || entry.isClone();
         EVersion have = old != null ? old.have() : fresh ? EVersion.ZERO : entry.priorVersion();
-        put(entry.object(), item(entry.version(), have));
+        CleanRegions clean = entry.cleanRegions();
+        if (old != null) {
+            // The regions of two steps add up only if the second step begins where the first one has ended.
+            clean = old.need().equals(entry.priorVersion()) ? old.cleanRegions().intersect(clean) : CleanRegions.DIRTY;
+        }
+        put(entry.object(), new PgMissing.Item(entry.version(), have, false, clean));
     }
 
     /** Notes the effect of an entry on a peer that gets it in its log only. */
@@ -98,6 +103,7 @@ public final class MissingSet {
         return PartialWrites.skips(entry, shard) && !contains(entry.object());
     }
 
+    /** Adds an object that has to be copied as a whole. */
     public void add(ObjectId object, EVersion need, EVersion have) {
         put(object, item(need, have));
     }

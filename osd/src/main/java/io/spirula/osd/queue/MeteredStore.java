@@ -138,6 +138,11 @@ public final class MeteredStore implements ObjectStore {
             return reader.isForClient();
         }
 
+        @Override
+        public boolean mayLend() {
+            return reader.mayLend();
+        }
+
         void end() {
             if (!ended) {
                 ended = true;

@@ -1,11 +1,14 @@
 package io.spirula.osd.recovery;
 
+import io.spirula.common.encoding.LentBuffer;
+import io.spirula.common.encoding.MalformedInput;
 import io.spirula.common.message.pg.OsdPgPush;
 import io.spirula.common.message.pg.OsdPgPushReply;
 import io.spirula.common.message.pg.PushReplyOp;
 import io.spirula.common.pg.PgMissing;
 import io.spirula.common.pg.PgShard;
 import io.spirula.common.pg.PushOp;
+import io.spirula.common.pg.RecoveryBase;
 import io.spirula.common.pg.RecoveryInfo;
 import io.spirula.common.types.EVersion;
 import io.spirula.common.types.ObjectId;
@@ -19,8 +22,10 @@ import io.spirula.osd.store.ObjectChange;
 import io.spirula.osd.store.ObjectStore;
 import io.spirula.osd.store.Transaction;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
-import java.util.function.Consumer;
+import java.util.Set;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -61,35 +66,95 @@ final class IncomingObjects {
      */
     void arrived(OsdPgPush message) {
         List<ObjectChange.Write> writes = new ArrayList<>();
-        message.pushes().forEach(push -> pg.requireOwn(push.object()));
+        message.pushes().forEach(this::requireValid);
         message.pushes().forEach(push -> writes.addAll(RecoveringObjects.writes(push, push.object())));
-        stage(writes, staged -> {
-            take(message, staged);
+        stage(message.pushes(), writes, (staged, bases) -> {
+            take(message, staged, bases);
             driver.proceed();
         });
     }
 
-    /** Runs {@link ObjectStore#stage}. {@code ready} does not run if the interval ends before. */
-    private void stage(List<ObjectChange.Write> writes, Consumer<ObjectStore.Staged> ready) {
-        int interval = pg.interval();
-        pg.store().stage(writes, staged -> {
-            try (staged) {
-                if (pg.isStillIn(interval)) {
-                    ready.accept(staged);
-                }
+    private void requireValid(PushOp push) {
+        pg.requireOwn(push.object());
+        RecoveryBase base = push.base();
+        if (base != null) {
+            boolean isRelative = base.object().withSnap(push.object().snap()).equals(push.object());
+            if (!isRelative || !members().areCopies() || push.recoveryInfo().size() < 0) {
+                throw new MalformedInput("a push of " + push.object() + " cannot be based on " + base.object());
             }
+        }
+    }
+
+    /**
+     * Runs {@link ObjectStore#stage}, and then finds out which bases of the pushes this OSD has. {@code ready} does not
+     * run if the interval ends before.
+     */
+    private void stage(
+            List<PushOp> pushes,
+            List<ObjectChange.Write> writes,
+            BiConsumer<ObjectStore.Staged, Set<RecoveryBase>> ready) {
+        int interval = pg.interval();
+        pushes.forEach(push -> LentBuffer.retain(push.data()));
+        pg.store()
+                .stage(
+                        writes,
+                        staged -> pg.store()
+                                .lookUp(
+                                        () -> pg.isStillIn(interval) ? basesHere(pushes) : Set.<RecoveryBase>of(),
+                                        bases -> {
+                                            try (staged) {
+                                                if (pg.isStillIn(interval)) {
+                                                    ready.accept(staged, bases);
+                                                }
+                                            } finally {
+                                                pushes.forEach(push -> LentBuffer.release(push.data()));
+                                            }
+                                        }));
+    }
+
+    private Set<RecoveryBase> basesHere(List<PushOp> pushes) {
+        RecoveryBases bases = new RecoveryBases(pg.store(), pg.collection());
+        Set<RecoveryBase> here = new HashSet<>();
+        for (PushOp push : pushes) {
+            RecoveryBase base = push.base();
+            if (base != null && bases.has(base, members().missing())) {
+                here.add(base);
+            }
+        }
+        return here;
+    }
+
+    /**
+     * Returns whether a first piece cannot be stored, because this OSD does not have its base.
+     *
+     * @param replaced the objects that earlier pushes of the same transaction have replaced
+     */
+    private static boolean lacksBase(PushOp push, Set<RecoveryBase> bases, List<ObjectId> replaced) {
+        RecoveryBase base = push.base();
+        return base != null
+                && push.beforeProgress().first()
+                && (!bases.contains(base) || replaced.contains(base.object()));
+    }
+
+    /** Submits the transaction of pushes, whose lent buffers stay retained until it is durable. */
+    private void submit(List<PushOp> pushes, Transaction transaction, Runnable durable) {
+        Runnable then = pg.inThisInterval(durable);
+        pushes.forEach(push -> LentBuffer.retain(push.data()));
+        pg.store().submit(transaction, () -> {
+            pushes.forEach(push -> LentBuffer.release(push.data()));
+            then.run();
         });
     }
 
-    private void take(OsdPgPush message, ObjectStore.Staged staged) {
+    private void take(OsdPgPush message, ObjectStore.Staged staged, Set<RecoveryBase> bases) {
         RecoveryPlan plan = driver.currentPlan();
         if (pg.isPrimary()) {
             if (plan != null) {
-                takePulled(plan, message, staged);
+                takePulled(plan, message, staged, bases);
             }
             return;
         }
-        takePushed(message, staged);
+        takePushed(message, staged, bases);
         if (message.repair()) {
             message.pushes().forEach(push -> repaired.run());
         }
@@ -106,13 +171,13 @@ final class IncomingObjects {
      * @param stored runs once the piece is durable
      */
     void restored(PushOp push, Runnable stored) {
-        stage(RecoveringObjects.writes(push, push.object()), staged -> {
+        stage(List.of(push), RecoveringObjects.writes(push, push.object()), (staged, _) -> {
             Transaction transaction = new Transaction();
             boolean isWhole = recovering.take(push, transaction) == RecoveringObjects.Result.WHOLE;
             if (isWhole) {
                 members().recoveredHere(push.object(), push.version(), transaction);
             }
-            pg.store().submit(transaction.use(staged), pg.inThisInterval(stored));
+            submit(List.of(push), transaction.use(staged), stored);
             if (isWhole) {
                 nowReadable(push.object());
             }
@@ -120,14 +185,18 @@ final class IncomingObjects {
     }
 
     /** Stores the objects that a replica receives from its primary. */
-    private void takePushed(OsdPgPush message, ObjectStore.Staged staged) {
+    private void takePushed(OsdPgPush message, ObjectStore.Staged staged, Set<RecoveryBase> bases) {
         Transaction transaction = new Transaction().use(staged);
         List<PushReplyOp> replies = new ArrayList<>();
         List<ObjectId> whole = new ArrayList<>();
         for (PushOp push : message.pushes()) {
+            if (lacksBase(push, bases, whole)) {
+                replies.add(new PushReplyOp(push.object(), true));
+                continue;
+            }
             RecoveringObjects.Result result = recovering.take(push, transaction);
             if (result != RecoveringObjects.Result.STRAY) {
-                replies.add(new PushReplyOp(push.object()));
+                replies.add(new PushReplyOp(push.object(), false));
             }
             if (result == RecoveringObjects.Result.WHOLE) {
                 members().recoveredHere(push.object(), push.version(), transaction);
@@ -135,29 +204,42 @@ final class IncomingObjects {
             }
         }
         if (!replies.isEmpty()) {
-            pg.store().submit(transaction, pg.inThisInterval(() -> {
+            submit(message.pushes(), transaction, () -> {
                 whole.forEach(sharing::arrived);
                 ShardPgId to = pg.id().at(message.from().shard());
                 pg.send(message.from(), new OsdPgPushReply(to, pg.epoch(), replies, 0, pg.self(), pg.interval()));
-            }));
+            });
         }
     }
 
     /** Stores the objects that the primary has pulled from a peer. */
-    private void takePulled(RecoveryPlan plan, OsdPgPush message, ObjectStore.Staged staged) {
+    private void takePulled(RecoveryPlan plan, OsdPgPush message, ObjectStore.Staged staged, Set<RecoveryBase> bases) {
         Transaction transaction = new Transaction().use(staged);
         List<ObjectId> whole = new ArrayList<>();
         List<Runnable> whenDurable = new ArrayList<>();
         for (PushOp push : message.pushes()) {
+            if (lacksBase(push, bases, whole)) {
+                pullWhole(plan, message.from(), push.object());
+                continue;
+            }
             Runnable then = takePulled(plan, message.from(), push, transaction, whole);
             if (then != null) {
                 whenDurable.add(then);
             }
         }
         if (!whenDurable.isEmpty()) {
-            pg.store().submit(transaction, pg.inThisInterval(() -> whenDurable.forEach(Runnable::run)));
+            submit(message.pushes(), transaction, () -> whenDurable.forEach(Runnable::run));
         }
         whole.forEach(this::nowReadable);
+    }
+
+    /** Repeats a pull, and requests the whole object. */
+    private void pullWhole(RecoveryPlan plan, PgShard from, ObjectId object) {
+        PgMissing.Item missing = members().missing().find(object);
+        if (missing != null && plan.isPulledFrom(from, object)) {
+            EVersion version = members().unfound().versionFrom(from, object, missing.need());
+            driver.pull(from, object, version, ObjectPush.Target.EMPTY);
+        }
     }
 
     /**
@@ -179,6 +261,7 @@ final class IncomingObjects {
             driver.awaited.sourceIsBad(object, missing.need());
             return null;
         }
+        long bytes = recovering.bytesWith(push);
         return switch (recovering.take(push, transaction)) {
             case WHOLE -> {
                 RecoveryInfo copied = push.recoveryInfo();
@@ -190,7 +273,7 @@ final class IncomingObjects {
                     members().countRepaired();
                 }
                 plan.pulled(object, goesBack ? missing.need() : push.version(), transaction);
-                members().countRecovered(copied.size(), push.omapEntries().size());
+                members().countRecovered(bytes, push.omapEntries().size());
                 whole.add(object);
                 yield () -> {
                     sharing.arrived(object);
@@ -200,7 +283,7 @@ final class IncomingObjects {
             case PIECE ->
                 () -> {
                     if (plan.isPulledFrom(from, object)) {
-                        driver.pull(from, object, wanted, push.afterProgress());
+                        driver.pull(from, object, wanted, ObjectPush.Target.after(push));
                     }
                 };
             case STRAY -> {

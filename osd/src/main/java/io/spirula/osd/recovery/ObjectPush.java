@@ -1,8 +1,11 @@
 package io.spirula.osd.recovery;
 
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.encoding.ScatteredBytes;
 import io.spirula.common.pg.ObjectInfo;
+import io.spirula.common.pg.PgMissing;
 import io.spirula.common.pg.PushOp;
+import io.spirula.common.pg.RecoveryBase;
 import io.spirula.common.pg.RecoveryInfo;
 import io.spirula.common.pg.RecoveryProgress;
 import io.spirula.common.pg.SnapSet;
@@ -24,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Reads objects as pushes, piece by piece, so that at most one piece of a large object is in memory. A missing object
  * is pushed with version zero, as in Ceph: that removes it at the target, or tells the requester that it is not
- * available here.
+ * available here. If the target has a {@link RecoveryBase}, the pieces leave out its clean regions.
  */
 public final class ObjectPush {
     private static final int OMAP_BYTES_MAX = 8 << 20;
@@ -35,10 +38,35 @@ public final class ObjectPush {
     public record Limits(int bytes, int omapEntries) {}
 
     /**
-     * Reads an object's next piece. The first piece also has the attributes.
+     * What the target has.
+     *
+     * @param reached the progress after the previous pieces
+     * @param missing for the first piece: the target's missing items, by which the base is chosen
+     * @param base for later pieces: the base of the first piece
+     */
+    public record Target(
+            RecoveryProgress reached,
+            PgMissing missing,
+            @Nullable RecoveryBase base) {
+        /** A target that needs the whole object. */
+        public static final Target EMPTY = before(PgMissing.EMPTY);
+
+        /** Returns a target that has no piece yet. */
+        public static Target before(PgMissing missing) {
+            return new Target(RecoveryProgress.START, missing, null);
+        }
+
+        /** Returns a target that has stored a piece. */
+        public static Target after(PushOp piece) {
+            return new Target(piece.afterProgress(), PgMissing.EMPTY, piece.base());
+        }
+    }
+
+    /**
+     * Reads an object's next piece. The first piece also has the attributes. The data may be in
+     * {@linkplain io.spirula.common.encoding.LentBuffer lent buffers}.
      *
      * @param version the oldest acceptable version
-     * @param from the progress after the previous pieces
      * @param failed gets the error of reading, instead of {@code done}
      */
     public static void read(
@@ -46,12 +74,12 @@ public final class ObjectPush {
             CollectionId collection,
             ObjectId object,
             EVersion version,
-            RecoveryProgress from,
+            Target target,
             Limits limits,
             Consumer<PushOp> done,
             Consumer<StoreException> failed) {
         store.lookUp(
-                () -> new Piece(object, from, done, failed).lookUp(store, collection, version, limits),
+                () -> new Piece(object, target, done, failed).lookUp(store, collection, version, limits),
                 piece -> piece.readData(store, collection));
     }
 
@@ -59,6 +87,7 @@ public final class ObjectPush {
     private static final class Piece {
         private final ObjectId object;
         private final RecoveryProgress from;
+        private final PgMissing missing;
         private final Consumer<PushOp> done;
         private final Consumer<StoreException> failed;
         private SortedMap<Bytes, Bytes> attributes = Collections.emptySortedMap();
@@ -71,11 +100,14 @@ public final class ObjectPush {
         private RecoveryProgress after;
         private List<ObjectStore.Extent> extents = List.of();
         private Bytes[] data = {};
+        private @Nullable RecoveryBase base;
         private @Nullable StoreException failure;
 
-        Piece(ObjectId object, RecoveryProgress from, Consumer<PushOp> done, Consumer<StoreException> failed) {
+        Piece(ObjectId object, Target target, Consumer<PushOp> done, Consumer<StoreException> failed) {
             this.object = object;
-            this.from = from;
+            from = target.reached();
+            missing = target.missing();
+            base = target.base();
             this.done = done;
             this.failed = failed;
             info = ObjectInfo.of(object);
@@ -88,7 +120,7 @@ public final class ObjectPush {
                 size = store.size(collection, object);
                 if (size >= 0) {
                     readProperties(store, collection, oldest, limits);
-                    findExtents(store.extents(collection, object), limits);
+                    findExtents(changed(store.extents(collection, object)), limits);
                 }
             } catch (StoreException e) {
                 failure = e;
@@ -110,7 +142,12 @@ public final class ObjectPush {
             for (int i = 0; i < extents.size(); i++) {
                 int index = i;
                 ObjectStore.Extent extent = extents.get(i);
-                store.read(collection, object, extent.offset(), extent.length(), reads.add(read -> data[index] = read));
+                store.read(
+                        collection,
+                        object,
+                        extent.offset(),
+                        extent.length(),
+                        reads.addLent(read -> data[index] = read));
             }
             reads.then(this::end, failed);
         }
@@ -126,12 +163,16 @@ public final class ObjectPush {
             if (stored != null && stored.size() != size) {
                 throw damaged("is " + size + " bytes long and not " + stored.size());
             }
+            if (from.first() && stored != null) {
+                base = new RecoveryBases(store, collection).choose(object, stored, missing);
+            }
+            boolean keepsOmap = base != null && base.clean().cleanOmap();
             if (from.first()) {
                 attributes = all;
-                omapHeader = store.omapHeader(collection, object);
+                omapHeader = keepsOmap ? Bytes.EMPTY : store.omapHeader(collection, object);
             }
             Bytes reached = from.omapRecoveredTo();
-            boolean omapComplete = from.omapComplete();
+            boolean omapComplete = from.omapComplete() || keepsOmap;
             if (!omapComplete) {
                 omap = store.omap(
                         collection, object, reached.isEmpty() ? null : reached, limits.omapEntries(), OMAP_BYTES_MAX);
@@ -155,6 +196,24 @@ public final class ObjectPush {
                     && data[0].size() == size
                     && info.hasFlag(ObjectInfo.FLAG_DATA_DIGEST)
                     && data[0].crc32c(-1) != info.dataDigest();
+        }
+
+        /** Returns the parts of extents that the base does not have. */
+        private List<ObjectStore.Extent> changed(List<ObjectStore.Extent> all) {
+            if (base == null) {
+                return all;
+            }
+            List<ObjectStore.Extent> changed = new ArrayList<>();
+            base.clean().dirtyOffsets(size).ranges().forEach((offset, length) -> {
+                for (ObjectStore.Extent extent : all) {
+                    long start = Math.max(offset, extent.offset());
+                    long end = Math.min(offset + length, extent.offset() + extent.length());
+                    if (start < end) {
+                        changed.add(new ObjectStore.Extent(start, end - start));
+                    }
+                }
+            });
+            return changed;
         }
 
         /** Finds the next extents to read: as much as the omap entries leave room for, but at least something. */
@@ -205,9 +264,9 @@ public final class ObjectPush {
                 included = included.plus(extents.get(i).offset(), data[i].size());
             }
             RecoveryInfo copied = new RecoveryInfo(object, version, size, info, snapSet, included, Map.of(), false);
-            Bytes joined = data.length == 1 ? data[0] : Bytes.concat(List.of(data));
-            done.accept(
-                    new PushOp(object, version, joined, included, omapHeader, omap, attributes, copied, after, from));
+            Bytes joined = ScatteredBytes.join(List.of(data));
+            done.accept(new PushOp(
+                    object, version, joined, included, omapHeader, omap, attributes, copied, after, from, base));
         }
     }
 
@@ -222,6 +281,16 @@ public final class ObjectPush {
     static PushOp withoutOmap(
             RecoveryInfo of, Bytes data, Map<Bytes, Bytes> attributes, RecoveryProgress from, RecoveryProgress after) {
         return new PushOp(
-                of.object(), of.version(), data, of.copySubset(), Bytes.EMPTY, Map.of(), attributes, of, after, from);
+                of.object(),
+                of.version(),
+                data,
+                of.copySubset(),
+                Bytes.EMPTY,
+                Map.of(),
+                attributes,
+                of,
+                after,
+                from,
+                null);
     }
 }

@@ -1,11 +1,11 @@
 package io.spirula.osd.recovery;
 
+import io.spirula.common.encoding.LentBuffer;
 import io.spirula.common.message.pg.OsdPgPull;
 import io.spirula.common.message.pg.OsdPgPushReply;
 import io.spirula.common.pg.PgShard;
 import io.spirula.common.pg.PullOp;
 import io.spirula.common.pg.PushOp;
-import io.spirula.common.pg.RecoveryProgress;
 import io.spirula.common.types.EVersion;
 import io.spirula.common.types.ObjectId;
 import io.spirula.osd.backend.ShardReads;
@@ -13,7 +13,9 @@ import io.spirula.osd.pgcore.PgContext;
 import io.spirula.osd.queue.WorkClass;
 import io.spirula.osd.store.StoreException;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
@@ -33,20 +35,22 @@ final class OutgoingObjects {
      * An object that is being pushed to a peer, and the progress that the peer has made once it has stored the last
      * piece.
      */
-    private record Outgoing(EVersion version, RecoveryProgress reached, long bytes, long keys, long sentNanos) {
-        static final Outgoing START = new Outgoing(EVersion.ZERO, RecoveryProgress.START, 0, 0, 0);
+    private record Outgoing(EVersion version, ObjectPush.Target target, long bytes, long keys, long sentNanos) {
+        static Outgoing start(ObjectPush.Target target) {
+            return new Outgoing(EVersion.ZERO, target, 0, 0, 0);
+        }
 
         Outgoing plus(PushOp piece, long nowNanos) {
             return new Outgoing(
                     piece.version(),
-                    piece.afterProgress(),
+                    ObjectPush.Target.after(piece),
                     bytes + piece.data().size(),
                     keys + piece.omapEntries().size(),
                     nowNanos);
         }
 
         boolean isWhole() {
-            return reached.dataComplete() && reached.omapComplete();
+            return target.reached().dataComplete() && target.reached().omapComplete();
         }
     }
 
@@ -67,9 +71,9 @@ final class OutgoingObjects {
         queued.clear();
     }
 
-    /** Pushes a whole object to peers. */
+    /** Pushes an object to peers. */
     void push(List<PgShard> to, ObjectId object, EVersion version) {
-        Runnable push = () -> push(to, object, version, Outgoing.START);
+        Runnable push = () -> begin(to, object, version);
         queued.computeIfAbsent(object, o -> new ArrayList<>(1)).add(push);
         enqueue(object, push);
     }
@@ -116,35 +120,54 @@ final class OutgoingObjects {
                 driver.resources.throttle().chunk(), driver.resources.settings().maxOmapEntries());
     }
 
+    /** Pushes the first piece of an object. It is read once for all peers that need the same regions. */
+    private void begin(List<PgShard> to, ObjectId object, EVersion version) {
+        Map<Outgoing, List<PgShard>> alike = new LinkedHashMap<>();
+        for (PgShard member : to) {
+            alike.computeIfAbsent(Outgoing.start(driver.targetAt(member, object)), _ -> new ArrayList<>())
+                    .add(member);
+        }
+        push(alike, object, version);
+    }
+
     /**
-     * Pushes the next piece of an object to peers that have the same progress. Shards are restored from the others, and
-     * may include this OSD's own.
+     * Pushes the next piece of an object to peers, which are grouped by their progress. Shards are restored from the
+     * others, and may include this OSD's own. The first failure of a read ends the push to all peers.
      */
-    private void push(List<PgShard> to, ObjectId object, EVersion version, Outgoing reached) {
+    private void push(Map<Outgoing, List<PgShard>> peers, ObjectId object, EVersion version) {
         int interval = pg.interval();
         ShardReads shards = driver.writes.backend().shards();
-        BiConsumer<PgShard, PushOp> read = (member, piece) -> {
-            if (interval == pg.interval()) {
-                send(member, object, piece, reached);
-            }
-        };
+        boolean[] hasFailed = {false};
         Consumer<StoreException> failed = why -> {
             LOG.error(
                     shards == null ? "{}: can't read {} to push it: {}" : "{}: can't restore {}: {}",
                     pg,
                     object,
                     why.getMessage());
-            if (interval == pg.interval()) {
+            if (interval == pg.interval() && !hasFailed[0]) {
+                hasFailed[0] = true;
                 underWay.remove(object);
                 driver.isUnreadable(object, version);
             }
         };
-        if (shards == null) {
-            Consumer<PushOp> toAll = piece -> to.forEach(member -> read.accept(member, piece));
-            ObjectPush.read(pg.store(), pg.collection(), object, version, reached.reached(), limits(), toAll, failed);
-        } else {
-            new ShardPush(shards, to, object, reached.reached(), limits().bytes(), read, failed).read();
-        }
+        peers.forEach((reached, to) -> {
+            BiConsumer<PgShard, PushOp> read = (member, piece) -> {
+                if (interval == pg.interval() && !hasFailed[0]) {
+                    send(member, object, piece, reached);
+                }
+            };
+            if (shards == null) {
+                Consumer<PushOp> toAll = piece -> {
+                    LentBuffer.retain(piece.data());
+                    to.forEach(member -> read.accept(member, piece));
+                    LentBuffer.release(piece.data());
+                };
+                ObjectPush.read(
+                        pg.store(), pg.collection(), object, version, reached.target(), limits(), toAll, failed);
+            } else {
+                new ShardPush(shards, to, object, reached.target().reached(), limits().bytes(), read, failed).read();
+            }
+        });
     }
 
     private void send(PgShard member, ObjectId object, PushOp piece, Outgoing reached) {
@@ -152,7 +175,7 @@ final class OutgoingObjects {
                 .put(member, reached.plus(piece, pg.osd().clock().nanoTime()));
         if (member.equals(pg.self())) {
             driver.incoming.restored(piece, () -> {
-                arrived(member, object);
+                arrived(member, object, false);
                 driver.proceed();
             });
         } else {
@@ -163,15 +186,20 @@ final class OutgoingObjects {
     /** Handles a peer's reply: the pushed objects, or pieces of objects, are on its disk. */
     void arrived(OsdPgPushReply message) {
         if (driver.currentPlan() != null) {
-            message.replies().forEach(reply -> arrived(message.from(), reply.object()));
+            message.replies().forEach(reply -> arrived(message.from(), reply.object(), reply.lacksBase()));
             driver.proceed();
         }
     }
 
-    private void arrived(PgShard from, ObjectId object) {
+    private void arrived(PgShard from, ObjectId object, boolean lacksBase) {
         TreeMap<PgShard, Outgoing> targets = underWay.get(object);
         Outgoing sent = targets == null ? null : targets.get(from);
         if (targets == null || sent == null) {
+            return;
+        }
+        if (lacksBase) {
+            LOG.debug("{}: osd.{} lacks the base of {}, and gets all of it", pg, from.osd(), object);
+            push(Map.of(Outgoing.start(ObjectPush.Target.EMPTY), List.of(from)), object, sent.version());
             return;
         }
         if (!sent.version().equals(EVersion.ZERO) && !sent.isWhole()) {
@@ -190,7 +218,7 @@ final class OutgoingObjects {
         Runnable next = pg.inThisInterval(() -> {
             TreeMap<PgShard, Outgoing> targets = underWay.get(object);
             if (targets != null && sent.equals(targets.get(to))) {
-                push(List.of(to), object, sent.version(), sent);
+                push(Map.of(sent, List.of(to)), object, sent.version());
             }
         });
         if (driver.awaited.contains(object)) {
@@ -214,7 +242,8 @@ final class OutgoingObjects {
         for (PullOp pull : message.pulls()) {
             ObjectId object = pull.object();
             EVersion need = pull.recoveryInfo().version();
-            ObjectPush.read(pg.store(), pg.collection(), object, need, pull.progress(), limits, reply, why -> {
+            ObjectPush.Target target = new ObjectPush.Target(pull.progress(), pull.missing(), pull.base());
+            ObjectPush.read(pg.store(), pg.collection(), object, need, target, limits, reply, why -> {
                 LOG.error("{}: can't read {} to push it to osd.{}: {}", pg, object, from.osd(), why.getMessage());
                 reply.accept(ObjectPush.nothing(object));
             });

@@ -3,6 +3,7 @@ package io.spirula.osd.recovery;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.MalformedInput;
 import io.spirula.common.pg.PushOp;
+import io.spirula.common.pg.RecoveryBase;
 import io.spirula.common.pg.RecoveryProgress;
 import io.spirula.common.types.EVersion;
 import io.spirula.common.types.ObjectId;
@@ -14,12 +15,17 @@ import io.spirula.osd.store.Transaction;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Stores pushed objects. An object that arrives in a single piece replaces the old one at once. Otherwise the pieces
  * are collected in a temporary object, which replaces the old one when it is complete. So readers see either the old
  * object or the new one, and a push that was interrupted leaves nothing behind.
+ *
+ * <p>The same holds for a push with a {@link RecoveryBase}. A single piece changes the old version in place, in one
+ * transaction with the new info. Several pieces go to a temporary object that begins as a clone of the base.
  */
 public final class RecoveringObjects {
     /** The effect of a piece. */
@@ -32,7 +38,17 @@ public final class RecoveringObjects {
         STRAY
     }
 
-    private record Part(EVersion version, RecoveryProgress reached) {}
+    private record Part(
+            EVersion version,
+            RecoveryProgress reached,
+            @Nullable RecoveryBase base,
+            long bytes) {
+        boolean isContinuedBy(PushOp push) {
+            return version.equals(push.version())
+                    && reached.equals(push.beforeProgress())
+                    && Objects.equals(base, push.base());
+        }
+    }
 
     private final CollectionId collection;
     private final TreeMap<ObjectId, Part> parts = new TreeMap<>();
@@ -41,9 +57,16 @@ public final class RecoveringObjects {
         this.collection = collection;
     }
 
+    /** Returns the number of data bytes of a piece that is about to be taken, and of the pieces before it. */
+    public long bytesWith(PushOp push) {
+        Part part = push.beforeProgress().first() ? null : parts.get(push.object());
+        return push.data().size() + (part == null ? 0 : part.bytes());
+    }
+
     /**
-     * Adds the changes that store a piece to {@code transaction}. Throws MalformedInput if the piece's data does not
-     * match its ranges.
+     * Adds the changes that store a piece to {@code transaction}. The caller has checked the base of a first piece.
+     *
+     * @throws MalformedInput if the piece's data does not match its ranges
      */
     public Result take(PushOp push, Transaction transaction) {
         ObjectId object = push.object();
@@ -55,13 +78,12 @@ public final class RecoveringObjects {
         boolean last =
                 push.afterProgress().dataComplete() && push.afterProgress().omapComplete();
         Part part = parts.get(object);
-        if (!first && !new Part(push.version(), push.beforeProgress()).equals(part)) {
+        if (!first && (part == null || !part.isContinuedBy(push))) {
             return Result.STRAY;
         }
         ObjectId at = first && last ? object : temporary(object);
         if (first) {
-            transaction.add(collection, new ObjectChange.Remove(at));
-            transaction.add(collection, new ObjectChange.Touch(at));
+            transaction.addAll(collection, begin(push, at));
             transaction.add(collection, new ObjectChange.SetAttributes(at, new TreeMap<>(push.attributes())));
             if (!push.omapHeader().isEmpty()) {
                 transaction.add(collection, new ObjectChange.OmapSetHeader(at, push.omapHeader()));
@@ -72,7 +94,7 @@ public final class RecoveringObjects {
             transaction.add(collection, new ObjectChange.OmapSet(at, OmapPairs.of(push.omapEntries())));
         }
         if (!last) {
-            parts.put(object, new Part(push.version(), push.afterProgress()));
+            parts.put(object, new Part(push.version(), push.afterProgress(), push.base(), bytesWith(push)));
             return Result.PIECE;
         }
         transaction.add(
@@ -82,6 +104,30 @@ public final class RecoveringObjects {
         }
         parts.remove(object);
         return Result.WHOLE;
+    }
+
+    /** Returns the changes after which the object {@code at} has the clean regions of the base, and nothing else. */
+    private static List<ObjectChange> begin(PushOp push, ObjectId at) {
+        RecoveryBase base = push.base();
+        if (base == null) {
+            return List.of(new ObjectChange.Remove(at), new ObjectChange.Touch(at));
+        }
+        List<ObjectChange> changes = new ArrayList<>();
+        if (!base.object().equals(at)) {
+            changes.add(new ObjectChange.Remove(at));
+            changes.add(new ObjectChange.Clone(base.object(), at));
+        }
+        changes.add(new ObjectChange.RemoveAttributes(at));
+        if (!base.clean().cleanOmap()) {
+            changes.add(new ObjectChange.OmapClear(at));
+        }
+        // Changed ranges that no piece includes are holes at the sender.
+        base.clean()
+                .dirtyOffsets(push.recoveryInfo().size())
+                .minus(push.dataIncluded())
+                .ranges()
+                .forEach((offset, length) -> changes.add(new ObjectChange.Zero(at, offset, length)));
+        return changes;
     }
 
     /**

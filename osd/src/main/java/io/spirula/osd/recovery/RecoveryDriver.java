@@ -13,11 +13,11 @@ import io.spirula.common.message.pg.OsdPgScan;
 import io.spirula.common.pg.ObjectInfo;
 import io.spirula.common.pg.ObjectStats;
 import io.spirula.common.pg.ObjectStats.Counter;
+import io.spirula.common.pg.PgMissing;
 import io.spirula.common.pg.PgShard;
 import io.spirula.common.pg.PgState;
 import io.spirula.common.pg.PullOp;
 import io.spirula.common.pg.RecoveryInfo;
-import io.spirula.common.pg.RecoveryProgress;
 import io.spirula.common.pg.SnapSet;
 import io.spirula.common.pg.stats.PgDump;
 import io.spirula.common.types.EVersion;
@@ -211,11 +211,22 @@ public final class RecoveryDriver implements RecoveryThrottle.Work {
             now.lookAgain();
             pg.handle(new RecoveryEvent.Unfound());
         }
-        return averageSize() * steps.stream().filter(RecoveryDriver::copies).count();
+        return steps.stream().mapToLong(this::estimatedBytes).sum();
     }
 
-    private static boolean copies(RecoveryStep step) {
-        return step instanceof RecoveryStep.Pull || step instanceof RecoveryStep.Push;
+    private long estimatedBytes(RecoveryStep step) {
+        return switch (step) {
+            case RecoveryStep.Pull s -> estimatedBytes(pg.self(), s.object());
+            case RecoveryStep.Push s -> estimatedBytes(s.to().getFirst(), s.object());
+            default -> 0;
+        };
+    }
+
+    private long estimatedBytes(PgShard to, ObjectId object) {
+        PgMissing.Item item = members().missingAt(to).find(object);
+        return item == null || item.have().equals(EVersion.ZERO)
+                ? averageSize()
+                : item.cleanRegions().dirtyOffsets(averageSize()).size();
     }
 
     /** Returns the average size of the group's objects, by which the bytes that a step copies are estimated. */
@@ -286,7 +297,7 @@ public final class RecoveryDriver implements RecoveryThrottle.Work {
                     reversion.begin(plan, s.object(), s.need());
                 }
             }
-            case RecoveryStep.Pull s -> pull(s.from(), s.object(), s.need(), RecoveryProgress.START);
+            case RecoveryStep.Pull s -> pull(s.from(), s.object(), s.need(), targetAt(pg.self(), s.object()));
             case RecoveryStep.Push s -> whenSettled(s.version(), () -> outgoing.push(s.to(), s.object(), s.version()));
             case RecoveryStep.Scan s -> messages.scan(s.target(), OsdPgScan.GET_DIGEST, s.from(), NO_OBJECTS);
             case RecoveryStep.Remove s ->
@@ -313,10 +324,20 @@ public final class RecoveryDriver implements RecoveryThrottle.Work {
         }
     }
 
-    void pull(PgShard from, ObjectId object, EVersion need, RecoveryProgress reached) {
+    /** Returns what a member has of an object, according to its missing set. */
+    ObjectPush.Target targetAt(PgShard member, ObjectId object) {
+        return members().areCopies()
+                ? ObjectPush.Target.before(RecoveryBases.describe(members().missingAt(member), object))
+                : ObjectPush.Target.EMPTY;
+    }
+
+    void pull(PgShard from, ObjectId object, EVersion need, ObjectPush.Target here) {
         RecoveryInfo wanted = new RecoveryInfo(
                 object, need, 0, ObjectInfo.of(object), SnapSet.EMPTY, IntervalSet.EMPTY, Map.of(), true);
-        messages.pull(from, new PullOp(object, wanted, reached), awaited.contains(object));
+        messages.pull(
+                from,
+                new PullOp(object, wanted, here.reached(), here.missing(), here.base()),
+                awaited.contains(object));
     }
 
     /**
@@ -359,6 +380,7 @@ public final class RecoveryDriver implements RecoveryThrottle.Work {
 
     /** Handles a recovery message that an OSD has sent in this interval. */
     public void received(int from, Message message) {
+        resources.throttle().peerRecovers();
         switch (message) {
             case OsdPgPull m -> outgoing.pulled(m);
             case OsdPgPush m -> incoming.arrived(m);

@@ -1,5 +1,6 @@
 package io.spirula.osd.recovery;
 
+import io.spirula.common.encoding.LentBuffer;
 import io.spirula.common.message.pg.OsdPgBackfill;
 import io.spirula.common.message.pg.OsdPgPull;
 import io.spirula.common.message.pg.OsdPgPush;
@@ -39,8 +40,13 @@ final class RecoveryMessages {
     /** Drops the messages that were not sent, because the interval has ended. */
     void reset() {
         pulls.clear();
-        pushes.clear();
+        clearPushes();
         scheduled = false;
+    }
+
+    private void clearPushes() {
+        pushes.values().forEach(all -> all.forEach(push -> LentBuffer.release(push.data())));
+        pushes.clear();
     }
 
     /**
@@ -67,6 +73,7 @@ final class RecoveryMessages {
             sendPushes(to, List.of(push), driver.resources.settings().clientPriority());
             return;
         }
+        LentBuffer.retain(push.data());
         pushes.computeIfAbsent(to, t -> new ArrayList<>()).add(push);
         soon();
     }
@@ -84,7 +91,7 @@ final class RecoveryMessages {
         pulls.forEach((from, all) -> inMessages(all, _ -> 0, some -> send(from, some, priority)));
         pulls.clear();
         pushes.forEach((to, all) -> inMessages(all, this::cost, some -> sendPushes(to, some, priority)));
-        pushes.clear();
+        clearPushes();
     }
 
     /** Cuts pulls or pushes into the parts that fit into one message each. */

@@ -47,6 +47,9 @@ public final class RecoveryPlan {
     private final Env env;
     private final Map<ObjectId, PgShard> pulling = new HashMap<>();
     private final Map<ObjectId, Map<PgShard, EVersion>> pushing = new HashMap<>();
+    /** The clones that are being copied, by their heads. */
+    private final Map<ObjectId, ObjectId> cloneByHead = new HashMap<>();
+
     private final Set<ObjectId> wanted = new LinkedHashSet<>();
     private final ArrayDeque<ObjectId> again = new ArrayDeque<>();
     /** The version up to which each member's missing set has been traversed. */
@@ -108,8 +111,9 @@ public final class RecoveryPlan {
     public List<RecoveryStep> next(int room, boolean backfill) {
         List<RecoveryStep> steps = new ArrayList<>();
         int most = active() + room;
+        cloneByHead.values().removeIf(clone -> !isUnderWay(clone));
         for (int i = again.size(); i > 0 && active() < most; i--) {
-            recover(again.remove(), steps);
+            recoverInTurn(again.remove(), steps);
         }
         goThrough(members.self(), most, steps);
         for (PgShard peer : members.others()) {
@@ -132,7 +136,7 @@ public final class RecoveryPlan {
                 return;
             }
             if (!e.getKey().equals(from)) {
-                recover(e.getValue(), steps);
+                recoverInTurn(e.getValue(), steps);
                 passed.put(whose, e.getKey());
             }
         }
@@ -158,6 +162,22 @@ public final class RecoveryPlan {
     /** Looks again for sources of objects that had none. */
     public void lookAgain() {
         passed.clear();
+    }
+
+    /**
+     * Recovers an object unless a clone with the same head is being copied. That clone may be the base of the object's
+     * push, or have the object's old version as its own base.
+     */
+    private void recoverInTurn(ObjectId object, List<RecoveryStep> steps) {
+        ObjectId head = object.withSnap(ObjectId.HEAD);
+        if (cloneByHead.containsKey(head) && !isUnderWay(object)) {
+            again.add(object);
+            return;
+        }
+        recover(object, steps);
+        if (members.areCopies() && object.snap() != ObjectId.HEAD && isUnderWay(object)) {
+            cloneByHead.put(head, object);
+        }
     }
 
     private void recover(ObjectId object, List<RecoveryStep> steps) {

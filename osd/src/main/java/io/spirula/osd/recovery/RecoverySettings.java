@@ -8,6 +8,7 @@ import static io.spirula.common.config.RecoveryConf.OSD_MAX_BACKFILLS;
 import static io.spirula.common.config.RecoveryConf.OSD_MAX_PUSH_COST;
 import static io.spirula.common.config.RecoveryConf.OSD_MAX_PUSH_OBJECTS;
 import static io.spirula.common.config.RecoveryConf.OSD_PUSH_PER_OBJECT_COST;
+import static io.spirula.common.config.RecoveryConf.OSD_RECOVERY_CLIENT_DELAY;
 import static io.spirula.common.config.RecoveryConf.OSD_RECOVERY_MAX_ACTIVE;
 import static io.spirula.common.config.RecoveryConf.OSD_RECOVERY_MAX_ACTIVE_HDD;
 import static io.spirula.common.config.RecoveryConf.OSD_RECOVERY_MAX_ACTIVE_SSD;
@@ -29,8 +30,9 @@ import java.time.Duration;
  *
  * @param maxActive the number of objects that an OSD recovers at a time
  * @param maxSingleStart the number of objects that a group starts in its turn
- * @param pauseRatio the length of the pauses of recovery while clients are served, relative to the time that the
- *     objects before took; 0 for no pauses
+ * @param clientDelay the time by which a request may exceed twice the usual latency without slowing recovery down
+ * @param pauseRatio the length of the pauses of recovery while clients are slow, relative to the time that the objects
+ *     before took; 0 for no pauses
  * @param priority the priority of recovery's messages that no client waits for
  * @param clientPriority the priority of recovery's messages that a client waits for
  * @param maxPushObjects the greatest number of objects in one message
@@ -45,6 +47,7 @@ public record RecoverySettings(
         int maxActive,
         int maxSingleStart,
         Duration sleep,
+        Duration clientDelay,
         double pauseRatio,
         int priority,
         int clientPriority,
@@ -71,6 +74,7 @@ public record RecoverySettings(
                         : config.count(rotating ? OSD_RECOVERY_MAX_ACTIVE_HDD : OSD_RECOVERY_MAX_ACTIVE_SSD),
                 Math.max(1, config.count(OSD_RECOVERY_MAX_SINGLE_START)),
                 sleep.isPositive() ? sleep : sleepByDisk,
+                config.get(OSD_RECOVERY_CLIENT_DELAY),
                 Math.max(0, config.get(OSD_RECOVERY_PAUSE_RATIO)),
                 config.count(OSD_RECOVERY_OP_PRIORITY),
                 config.count(OSD_CLIENT_OP_PRIORITY),

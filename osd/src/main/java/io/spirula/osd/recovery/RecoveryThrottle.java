@@ -12,9 +12,11 @@ import org.jspecify.annotations.Nullable;
  * an operator has prioritized goes first. Ceph: OSDService's recovery_ops_active, awaiting_throttle and
  * OSD::do_recovery.
  *
- * <p>While clients are served here, recovery takes about half of the time (see osd_recovery_pause_ratio). It runs in
- * rounds of as many objects as one message holds, and pauses after each round for as long as the round took. That
- * includes the whole way through both OSDs' processors and disks, so the pauses grow with the load on either of them.
+ * <p>Without clients, only osd_recovery_max_active limits recovery. While clients are served here, their latency limits
+ * the data that is being copied ({@link ClientLatency}). At the lowest limit, recovery takes about half of the time
+ * (see osd_recovery_pause_ratio). It then runs in rounds of as many objects as one message holds, and pauses after each
+ * round for as long as the round took. That includes the whole way through both OSDs' processors and disks, so the
+ * pauses grow with the load on either of them.
  */
 public final class RecoveryThrottle {
     /** A group that recovers objects. */
@@ -33,10 +35,13 @@ public final class RecoveryThrottle {
     private static final Duration RECENTLY = Duration.ofSeconds(1);
     /** The time after which an object that is still being copied does not delay the next round. */
     private static final Duration PATIENCE = Duration.ofSeconds(2);
+    /** The time for which a peer's recovery message keeps this OSD busy, as an estimate. */
+    private static final long PEER_WORK_NANOS = Duration.ofMillis(100).toNanos();
+
     /** The number of bytes from which on a round is full, however few objects it has. */
-    private static final int ROUND_BYTES = 1 << 20;
+    private static final long ROUND_BYTES = ClientLatency.LEAST_BYTES;
     /**
-     * The length of the pieces of large objects while clients are served. On each of the two reactors, a piece takes as
+     * The length of the pieces of large objects while recovery pauses. On each of the two reactors, a piece takes as
      * long as a few requests.
      */
     private static final int PIECE_BYTES = 512 << 10;
@@ -45,7 +50,13 @@ public final class RecoveryThrottle {
     private final Supplier<RecoverySettings> settings;
     private final ArrayDeque<Work> line = new ArrayDeque<>();
     private final IdentityHashMap<Work, Integer> counted = new IdentityHashMap<>();
+    private final ClientLatency latency = new ClientLatency();
     private int active;
+    /** The estimated size of the objects that were started last. */
+    private long objectBytes;
+    /** The time at which this OSD's last recovery work has ended. */
+    private long workEndedNanos;
+
     private long started;
     /** The number of objects being copied that no round waits for any more. */
     private int overdue;
@@ -57,7 +68,7 @@ public final class RecoveryThrottle {
     private long lastClientNanos;
     private @Nullable Round round;
 
-    /** A group of objects that are started together while clients are served. */
+    /** A group of objects that are started together while recovery pauses. */
     private static final class Round {
         private final long beganNanos;
         private final Reactor.Timer patience;
@@ -77,12 +88,30 @@ public final class RecoveryThrottle {
     RecoveryThrottle(Reactor reactor, Supplier<RecoverySettings> settings) {
         this.reactor = reactor;
         this.settings = settings;
+        workEndedNanos = reactor.clock().nanoTime();
     }
 
     /** Notes that a client's request has arrived, or a primary's write on behalf of a client. */
     public void clientServed() {
         clientsKnown = true;
         lastClientNanos = reactor.clock().nanoTime();
+    }
+
+    /** Notes the latency of a client's request, or of a primary's write on behalf of a client, that has ended now. */
+    public void clientAnswered(long latencyNanos) {
+        long now = reactor.clock().nanoTime();
+        if (active == 0 && now - latencyNanos - workEndedNanos >= 0) {
+            latency.undisturbed(latencyNanos);
+        }
+        latency.add(now, latencyNanos, settings.get().clientDelay());
+        schedule();
+    }
+
+    /** Notes a message of recovery from another OSD, whose work may delay clients here, too. */
+    void peerRecovers() {
+        if (active == 0) {
+            workEndedNanos = reactor.clock().nanoTime() + PEER_WORK_NANOS;
+        }
     }
 
     /** Queues a group that has more objects to recover. It is called when its turn comes. */
@@ -102,6 +131,9 @@ public final class RecoveryThrottle {
         int now = work.active();
         Integer before = now == 0 ? counted.remove(work) : counted.put(work, now);
         active += now - (before == null ? 0 : before);
+        if (active == 0 && before != null) {
+            workEndedNanos = reactor.clock().nanoTime();
+        }
         overdue = Math.min(overdue, active);
         if (active == overdue) {
             endRound();
@@ -158,12 +190,16 @@ public final class RecoveryThrottle {
         reactor.schedule(Duration.ofNanos(rest), task);
     }
 
+    private boolean hasClients() {
+        return clientsKnown && reactor.clock().nanoTime() - lastClientNanos < RECENTLY.toNanos();
+    }
+
     /** Returns whether recovery pauses for clients. */
     private boolean yields() {
-        return clientsKnown
+        return latency.limitBytes() == ClientLatency.LEAST_BYTES
                 && settings.get().pauseRatio() > 0
                 && !settings.get().sleep().isPositive()
-                && reactor.clock().nanoTime() - lastClientNanos < RECENTLY.toNanos();
+                && hasClients();
     }
 
     /** Returns how many more objects may be started. */
@@ -171,7 +207,11 @@ public final class RecoveryThrottle {
         int room = settings.get().maxActive() - active;
         Round now = round;
         if (now == null) {
-            return room;
+            // With pauses, the next round has its own limit, and objects that are overdue do not delay it.
+            boolean isLimited = hasClients() && !yields() && objectBytes > 0;
+            return isLimited
+                    ? (int) Math.min(room, Math.ceilDiv(latency.limitBytes(), objectBytes) - active + overdue)
+                    : room;
         }
         return now.bytesLeft > 0 ? Math.min(room, now.objectsLeft) : 0;
     }
@@ -192,6 +232,9 @@ public final class RecoveryThrottle {
             long bytes = next.start(Math.min(room(), settings.get().maxSingleStart()));
             count(next);
             started += Math.max(0, active - before);
+            if (active > before) {
+                objectBytes = bytes / (active - before);
+            }
             if (now != null) {
                 now.objectsLeft -= active - before;
                 now.bytesLeft -= bytes;

@@ -6,7 +6,6 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.spirula.common.command.Json;
 import io.spirula.common.command.Refusal;
 import io.spirula.common.encoding.Bytes;
-import io.spirula.common.pg.CleanRegions;
 import io.spirula.common.pg.PgMissing;
 import io.spirula.common.pg.stats.PgDump;
 import io.spirula.common.types.Errno;
@@ -48,7 +47,7 @@ public final class UnfoundListing {
                         .put("need", item.need().toString())
                         .put("have", item.have().toString())
                         .put("flags", item.delete() ? "delete" : "none")
-                        .put("clean_regions", text(item.cleanRegions()))
+                        .put("clean_regions", item.cleanRegions().toString())
                         .put("locations", List.of()));
             }
         }
@@ -61,11 +60,6 @@ public final class UnfoundListing {
                 .put("objects", objects)
                 .putAll(search)
                 .put("more", more);
-    }
-
-    private static String text(CleanRegions r) {
-        return "clean_offsets: " + r.cleanOffsets() + ", clean_omap: " + (r.cleanOmap() ? 1 : 0) + ", new_object: "
-                + (r.newObject() ? 1 : 0);
     }
 
     /** Parses an object's id. Throws Refusal if it is malformed. Ceph: hobject_t::decode(json_spirit::Value). */

@@ -308,6 +308,14 @@ public interface ObjectStore extends AutoCloseable {
         default boolean isForClient() {
             return false;
         }
+
+        /**
+         * Returns whether the data may be {@linkplain LentBuffer#wrap lent}. Recovery permits that without being
+         * {@linkplain #isForClient for a client}: it reads from the disk, and leaves caches as they are.
+         */
+        default boolean mayLend() {
+            return isForClient();
+        }
     }
 
     /** Called once, when the store can no longer write (EIO, ENOSPC). The OSD then logs the error and stops. */

@@ -15,6 +15,7 @@ import io.spirula.common.pg.PastIntervals;
 import io.spirula.common.pg.PgHistory;
 import io.spirula.common.pg.PgInfo;
 import io.spirula.common.pg.PgLogEntry;
+import io.spirula.common.pg.PgMissing;
 import io.spirula.common.pg.PgShard;
 import io.spirula.common.pg.PgStats;
 import io.spirula.common.pg.PushOp;
@@ -612,7 +613,7 @@ final class SimulatedOsd {
                 collection(),
                 object,
                 version,
-                from,
+                new ObjectPush.Target(from, PgMissing.EMPTY, null),
                 new ObjectPush.Limits(2, 1),
                 push -> postInInterval(to, osd -> osd.pushed(self, push, version, answer)),
                 why -> {

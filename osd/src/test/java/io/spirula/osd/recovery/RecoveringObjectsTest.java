@@ -3,6 +3,7 @@ package io.spirula.osd.recovery;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.pg.PgMissing;
 import io.spirula.common.pg.PushOp;
 import io.spirula.common.pg.RecoveryProgress;
 import io.spirula.common.types.EVersion;
@@ -66,9 +67,17 @@ class RecoveringObjectsTest {
 
     private PushOp piece(RecoveryProgress from) {
         List<PushOp> read = new ArrayList<>();
-        ObjectPush.read(source, pg, object, VERSION, from, LIMITS, read::add, why -> {
-            throw why;
-        });
+        ObjectPush.read(
+                source,
+                pg,
+                object,
+                VERSION,
+                new ObjectPush.Target(from, PgMissing.EMPTY, null),
+                LIMITS,
+                read::add,
+                why -> {
+                    throw why;
+                });
         return read.getFirst();
     }
 

@@ -258,7 +258,7 @@ final class DiskReads {
     }
 
     private void readElsewhere(ReadPlan plan, long seen, ObjectStore.ReadDone done) {
-        boolean mayLend = done.isForClient();
+        boolean mayLend = done.mayLend();
         runReader(() -> {
             try {
                 Bytes lent = mayLend ? plan.lend(store.io()) : null;
