@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * A part of an object, sent to an OSD that lacks the object. Ceph: PushOp.
  *
  * @param base the receiver's object that has the regions which no piece includes; null if the pieces have the whole
- *     object. Ceph lacks this field, and it is encoded only if it is set.
+ *     object. Ceph lacks this field.
  */
 public record PushOp(
         ObjectId object,
@@ -29,7 +29,18 @@ public record PushOp(
         RecoveryProgress afterProgress,
         RecoveryProgress beforeProgress,
         @Nullable RecoveryBase base) {
-    public static final Codec<PushOp> CODEC = Codec.struct(1, 1, PushOp::encode, PushOp::decode);
+    /**
+     * The version of the encoding of a push with a base. It is far from Ceph's versions, and a decoder that does not
+     * know it refuses the push and cannot mistake it for a whole object.
+     */
+    private static final int WITH_BASE = 128;
+
+    public static final Codec<PushOp> CODEC = Codec.of(
+            (push, out) -> {
+                int version = push.base == null ? 1 : WITH_BASE;
+                out.struct(version, version, push::encode);
+            },
+            in -> in.struct(WITH_BASE, PushOp::decode));
 
     public PushOp {
         omapEntries = Sorted.copy(omapEntries);
@@ -68,7 +79,7 @@ public record PushOp(
         }
     }
 
-    private static PushOp decode(Decoder in) {
+    private static PushOp decode(Decoder in, int structVersion) {
         return new PushOp(
                 in.get(ObjectId.CODEC),
                 in.get(EVersion.CODEC),
@@ -80,6 +91,6 @@ public record PushOp(
                 in.get(RecoveryInfo.CODEC),
                 in.get(RecoveryProgress.CODEC),
                 in.get(RecoveryProgress.CODEC),
-                in.hasRemaining() ? in.get(RecoveryBase.CODEC) : null);
+                structVersion >= WITH_BASE ? in.get(RecoveryBase.CODEC) : null);
     }
 }

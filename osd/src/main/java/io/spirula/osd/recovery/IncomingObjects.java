@@ -186,7 +186,7 @@ final class IncomingObjects {
 
     /** Stores the objects that a replica receives from its primary. */
     private void takePushed(OsdPgPush message, ObjectStore.Staged staged, Set<RecoveryBase> bases) {
-        Transaction transaction = new Transaction().use(staged);
+        Transaction transaction = new Transaction().use(staged).follow(pg.collection());
         List<PushReplyOp> replies = new ArrayList<>();
         List<ObjectId> whole = new ArrayList<>();
         for (PushOp push : message.pushes()) {

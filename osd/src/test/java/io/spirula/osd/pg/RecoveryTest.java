@@ -127,7 +127,11 @@ class RecoveryTest {
     }
 
     @Test
-    void aLargeObjectComesInSmallPiecesWhileClientsAreServed() {
+    void aLargeObjectComesInSmallPiecesWhileClientsAreSlow() {
+        for (int i = 0; i < 100; i++) {
+            cluster.pass(Duration.ofMillis(10));
+            primary().recovery().throttle().clientAnswered(Duration.ofSeconds(2).toNanos());
+        }
         cluster.setUp(false, List.of(acting().getLast()));
         write(1, Bytes.zeros(3 << 20));
         cluster.settle();

@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.PriorityQueue;
+import java.util.function.LongSupplier;
 import org.junit.jupiter.api.Test;
 
 /** Tests the throttle with groups whose objects take 10 ms each. Simulated time advances only when no task is due. */
@@ -134,10 +135,24 @@ class RecoveryThrottleTest {
         return group;
     }
 
-    /** Simulates a client's request every 100 ms, until the test ends. */
-    private void clientsAreServed() {
+    /** Simulates a client's request every 10 ms, until the test ends. */
+    private void clientsAreServed(LongSupplier latencyMillis) {
         throttle.clientServed();
-        time.schedule(Duration.ofMillis(100), this::clientsAreServed);
+        throttle.clientAnswered(latencyMillis.getAsLong() * 1_000_000);
+        time.schedule(Duration.ofMillis(10), () -> clientsAreServed(latencyMillis));
+    }
+
+    /** Simulates clients whose requests take far too long, and waits until the throttle has noticed that. */
+    private void clientsAreSlow() {
+        clientsAreServed(() -> 2000);
+        pass(Duration.ofSeconds(1));
+    }
+
+    private void pass(Duration span) {
+        long end = time.nanos + span.toNanos();
+        while (time.nanos < end) {
+            time.step();
+        }
     }
 
     /**
@@ -163,8 +178,48 @@ class RecoveryThrottleTest {
     }
 
     @Test
-    void whileClientsAreServedRecoveryPausesForHalfOfTheTime() {
-        clientsAreServed();
+    void aRotatingDiskHasTheSameDefaultsAndSleepsOnlyIfThatIsSet() {
+        assertThat(RecoverySettings.of(config, true)).isEqualTo(RecoverySettings.of(config, false));
+        config.set("osd_recovery_sleep_hdd", "0.1");
+        assertThat(RecoverySettings.of(config, true).sleep()).isEqualTo(Duration.ofMillis(100));
+    }
+
+    @Test
+    void clientsThatAreNotDelayedCauseNoPauses() {
+        clientsAreServed(() -> 2);
+        assertThat(millisFor(group("a", 800, 4 << 20))).isEqualTo(1000);
+        assertThat(mostAtOnce).isEqualTo(8);
+    }
+
+    @Test
+    void clientsThatAreAlwaysSlowCauseNoPauses() {
+        clientsAreServed(() -> 50);
+        pass(Duration.ofSeconds(10));
+        assertThat(millisFor(group("a", 800, 4 << 20))).isEqualTo(1000);
+    }
+
+    @Test
+    void recoveryFindsTheNumberOfObjectsThatClientsTolerate() {
+        int[] requests = {0, 0};
+        clientsAreServed(() -> {
+            requests[atOnce > 4 ? 1 : 0]++;
+            return atOnce > 4 ? 30 : 2;
+        });
+        long millis = millisFor(group("a", 10_000, 4 << 20));
+        assertThat(10_000 * OBJECT.toMillis() / (double) millis).isBetween(3.0, 4.5); // the objects at a time
+        assertThat(requests[1]).isLessThan(requests[0] / 3);
+    }
+
+    @Test
+    void theOptionSetsTheDelayThatClientsTolerate() {
+        config.set("osd_recovery_client_delay", "0.05");
+        clientsAreServed(() -> atOnce > 0 ? 30 : 2);
+        assertThat(millisFor(group("a", 800, 4 << 20))).isEqualTo(1000);
+    }
+
+    @Test
+    void whileClientsAreSlowRecoveryPausesForHalfOfTheTime() {
+        clientsAreSlow();
         assertThat(millisFor(group("a", 100, 4096))).isEqualTo(190);
         assertThat(mostAtOnce).isEqualTo(10);
     }
@@ -172,14 +227,14 @@ class RecoveryThrottleTest {
     @Test
     void aLowerLimitOfObjectsMakesRoundsSmaller() {
         config.set("osd_recovery_max_active", "2");
-        clientsAreServed();
+        clientsAreSlow();
         assertThat(millisFor(group("a", 20, 4096))).isEqualTo(190);
         assertThat(mostAtOnce).isEqualTo(2);
     }
 
     @Test
     void aLargeObjectIsARoundOfItsOwn() {
-        clientsAreServed();
+        clientsAreSlow();
         assertThat(millisFor(group("a", 10, 4 << 20))).isEqualTo(190);
         assertThat(mostAtOnce).isEqualTo(1);
     }
@@ -198,7 +253,7 @@ class RecoveryThrottleTest {
 
     @Test
     void recoveryPausesAfterEachPieceOfALargeObject() {
-        clientsAreServed();
+        clientsAreSlow();
         assertThat(throttle.chunk()).isEqualTo(512 << 10);
         Group large = group("a", 1, 4 << 20);
         large.neverArrive = 1;
@@ -213,7 +268,7 @@ class RecoveryThrottleTest {
 
     @Test
     void withoutClientsPiecesAreLargeAndFollowEachOtherWithoutPauses() {
-        assertThat(throttle.chunk()).isEqualTo(8 << 20);
+        assertThat(throttle.chunk()).isEqualTo(4 << 20);
         Group large = group("a", 1, 16 << 20);
         large.neverArrive = 1;
         while (large.active == 0) {
@@ -225,13 +280,17 @@ class RecoveryThrottleTest {
 
     @Test
     void recoveryStopsPausingWhenTheClientsAreGone() {
-        throttle.clientServed();
+        for (int i = 0; i < 100; i++) {
+            time.nanos += 10_000_000;
+            throttle.clientServed();
+            throttle.clientAnswered(2_000_000_000);
+        }
         assertThat(millisFor(group("a", 1000, 4096))).isEqualTo(1000 + 500);
     }
 
     @Test
     void theOptionSetsTheLengthOfThePauses() {
-        clientsAreServed();
+        clientsAreSlow();
         config.set("osd_recovery_pause_ratio", "3");
         assertThat(millisFor(group("a", 100, 4096))).isEqualTo(100 + 9 * 30);
         config.set("osd_recovery_pause_ratio", "0");
@@ -240,7 +299,7 @@ class RecoveryThrottleTest {
 
     @Test
     void anObjectThatDoesNotArriveDelaysOnlyOneRound() {
-        clientsAreServed();
+        clientsAreSlow();
         Group group = group("a", 41, 4096);
         group.neverArrive = 1;
         assertThat(millisUntil(group, 1)).isBetween(2000L, 2000L + 2000 + 200);
@@ -248,7 +307,7 @@ class RecoveryThrottleTest {
 
     @Test
     void osdRecoverySleepReplacesTheOtherPauses() {
-        clientsAreServed();
+        clientsAreSlow();
         config.set("osd_recovery_sleep", "0.1");
         assertThat(millisFor(group("a", 10, 4096))).isEqualTo(910);
         assertThat(mostAtOnce).isEqualTo(1);

@@ -94,6 +94,8 @@ final class Plan {
      * trimmed.
      */
     final int logEntries;
+    /** The most bytes in a piece of recovery; 0 for the default, with which each object of a run takes one piece. */
+    final int recoveryChunk;
     /** The numbers of missing objects above which an OSD does not act: a few, or the defaults, which no run reaches. */
     final ActingCosts actingCosts;
     /** The greatest delay of messages while there are no faults. */
@@ -106,6 +108,8 @@ final class Plan {
         Hosts places = Hosts.of(new SplittableRandom(seed ^ 0x4057), settings);
         hosts = places.count;
         erasure = settings.is(Setting.ERASURE, new SplittableRandom(seed ^ 0xe2a5).nextInt(3) == 0 && hosts == 0);
+        boolean inPieces = new SplittableRandom(seed ^ 0xc4a2c).nextInt(3) == 0;
+        recoveryChunk = inPieces && !erasure && settings.get(Setting.GATEWAYS, 0) == 0 ? 8 : 0;
         int usual = settings.get(Setting.OSDS, 3 + Math.max(0, random.nextInt(-2, 3)) + places.moreOsds);
         code = Code.of(new SplittableRandom(seed ^ 0xc0de), settings);
         int spare = settings.has(Setting.OSDS) ? 0 : Math.max(0, code.shards() - 4);

@@ -114,6 +114,9 @@ public final class Run implements Session.Board {
             options.put("osd max pg log entries", String.valueOf(plan.logEntries));
             options.put("osd pg log trim min", "1");
         }
+        if (plan.recoveryChunk > 0) {
+            options.put("osd recovery max chunk", String.valueOf(plan.recoveryChunk));
+        }
         ActingCosts costs = plan.actingCosts;
         options.put("osd force auth primary missing objects", String.valueOf(costs.primary()));
         options.put("osd async recovery min cost", String.valueOf(costs.member()));
