@@ -18,9 +18,17 @@ import tables
 
 ROOT = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
 BIN = os.path.join(ROOT, "tools/target/spirula/bin")
-# Many virtual machines call their disk rotational, and OSDs on such a disk rest 0.1 s after each recovered object.
-AS_SSD = {**os.environ, "CEPH_ARGS": "--osd_class=ssd"}
-NO_RECOVERY_SLEEP = "osd_recovery_sleep_hdd=0"
+# The environment of Spirula's daemons.
+ENVIRONMENT = {**os.environ, "CEPH_ARGS": ""}
+# Many virtual machines call their disk rotational. These options give Ceph's OSDs what they take on solid-state disks,
+# without a rest after each recovered object, and without the limits of mClock.
+AS_ON_SSD = """bluestore debug enforce settings = ssd
+osd op num shards = 8
+osd op num threads per shard = 2
+osd op queue = wpq
+osd recovery sleep hdd = 0
+osd recovery max active hdd = 10
+"""
 POOL = "bench"
 TITLES = {"spirula": "Spirula", "stock": "Ceph"}
 # The objects are as small as the writes, because load-gen writes at any offset where there is room.
@@ -104,7 +112,7 @@ def start_spirula(folder, port=None, programs=BIN, rgw=None, osds=3, store=None)
     where = ["--port", str(port)] if port else []
     where += ["--rgw", str(rgw)] if rgw else []
     where += ["--objectstore", store] if store else []
-    call(f"{programs}/vstart", "start", "--dir", folder, "--osds", str(osds), "--auth", "cephx", *where, env=AS_SSD)
+    call(f"{programs}/vstart", "start", "--dir", folder, "--osds", str(osds), "--auth", "cephx", *where, env=ENVIRONMENT)
 
 
 def stop_spirula(folder, programs=BIN):
@@ -118,7 +126,7 @@ def free_port():
         return min(s.getsockname()[1], 65000)
 
 
-def start_stock(folder, osds=3):
+def start_stock(folder, osds=3, osd_options=""):
     names = [f"osd.{i}" for i in range(osds)]
     for name in ("run", "log", "mon.a", "mgr.x", *names):
         os.makedirs(f"{folder}/{name}")
@@ -147,7 +155,7 @@ mon data avail crit = 1
 [osd]
 bluestore block size = 21474836480
 osd memory target = 2147483648
-""")
+{osd_options}""")
     conf, keyring = ["-c", f"{folder}/ceph.conf"], f"{folder}/keyring"
     every = ["--cap", "mon", "allow *", "--cap", "osd", "allow *", "--cap", "mgr", "allow *"]
     call("ceph-authtool", "--create-keyring", keyring, "--gen-key", "-n", "mon.", "--cap", "mon", "allow *")
@@ -318,7 +326,7 @@ def osd_command(folder, side, osd):
 
 def start_osd(folder, side, osd):
     if side == "spirula":
-        call(f"{BIN}/vstart", "start", "--dir", folder, f"osd.{osd}", env=AS_SSD)
+        call(f"{BIN}/vstart", "start", "--dir", folder, f"osd.{osd}", env=ENVIRONMENT)
     else:
         call(*osd_command(folder, side, osd))
 
@@ -355,7 +363,7 @@ class SteadyLoad(threading.Thread):
     def run(self):
         with self.cluster.open_ioctx(POOL) as ioctx:
             data, n, start, room = os.urandom(self.size), 0, time.monotonic(), threading.Semaphore(1000)
-            while not self.stopped.is_set():
+            while self.rate and not self.stopped.is_set():
                 due = start + n / self.rate
                 time.sleep(max(0, due - time.monotonic()))
                 room.acquire()
