@@ -112,7 +112,8 @@ def start_spirula(folder, port=None, programs=BIN, rgw=None, osds=3, store=None)
     where = ["--port", str(port)] if port else []
     where += ["--rgw", str(rgw)] if rgw else []
     where += ["--objectstore", store] if store else []
-    call(f"{programs}/vstart", "start", "--dir", folder, "--osds", str(osds), "--auth", "cephx", *where, env=ENVIRONMENT)
+    words = ["start", "--dir", folder, "--osds", str(osds), "--auth", "cephx", *where]
+    call(f"{programs}/vstart", *words, env=ENVIRONMENT)
 
 
 def stop_spirula(folder, programs=BIN):

@@ -58,7 +58,7 @@ public final class VstartCluster implements AutoCloseable {
 
     /**
      * Runs {@code vstart WORDS --dir D}, which must succeed. The OSDs treat their disk as a solid-state disk, whatever
-     * this host has, because recovery pauses between objects on other disks.
+     * this host has, so that their device class is the same everywhere.
      */
     public Shell.Result vstart(String... words) {
         List<String> command = new ArrayList<>(List.of(BIN.resolve("vstart").toString()));

@@ -26,6 +26,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.BiConsumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -95,21 +96,17 @@ final class IncomingObjects {
             BiConsumer<ObjectStore.Staged, Set<RecoveryBase>> ready) {
         int interval = pg.interval();
         pushes.forEach(push -> LentBuffer.retain(push.data()));
-        pg.store()
-                .stage(
-                        writes,
-                        staged -> pg.store()
-                                .lookUp(
-                                        () -> pg.isStillIn(interval) ? basesHere(pushes) : Set.<RecoveryBase>of(),
-                                        bases -> {
-                                            try (staged) {
-                                                if (pg.isStillIn(interval)) {
-                                                    ready.accept(staged, bases);
-                                                }
-                                            } finally {
-                                                pushes.forEach(push -> LentBuffer.release(push.data()));
-                                            }
-                                        }));
+        Supplier<Set<RecoveryBase>> check = () -> pg.isStillIn(interval) ? basesHere(pushes) : Set.of();
+        BiConsumer<ObjectStore.Staged, Set<RecoveryBase>> checked = (staged, bases) -> {
+            try (staged) {
+                if (pg.isStillIn(interval)) {
+                    ready.accept(staged, bases);
+                }
+            } finally {
+                pushes.forEach(push -> LentBuffer.release(push.data()));
+            }
+        };
+        pg.store().stage(writes, staged -> pg.store().lookUp(check, bases -> checked.accept(staged, bases)));
     }
 
     private Set<RecoveryBase> basesHere(List<PushOp> pushes) {

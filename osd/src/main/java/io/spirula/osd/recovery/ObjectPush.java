@@ -38,7 +38,7 @@ public final class ObjectPush {
     public record Limits(int bytes, int omapEntries) {}
 
     /**
-     * What the target has.
+     * The state of the OSD that gets a piece.
      *
      * @param reached the progress after the previous pieces
      * @param missing for the first piece: the target's missing items, by which the base is chosen
