@@ -25,7 +25,7 @@ class OptionCheckTest {
         "CLIENT, rgw_enable_ops_log, 1, 0",
         "CLIENT, rgw_s3_auth_use_rados, false, TRUE",
         "CLIENT, rgw_backend_store, dbstore, rados",
-        "OSD, bluestore_block_db_path, /dev/x, ''",
+        "OSD, bluestore_block_wal_path, /dev/x, ''",
         "MDS, cephx_require_signatures, yes, false"
     })
     void onlyAValueThatSpirulaKeepsLetsADaemonStart(EntityType type, String name, String refused, String kept) {

@@ -85,8 +85,8 @@ class CentralOptionsTest {
     }
 
     @Test
-    void anOsdIsNotCreatedBesideALinkToADevice() throws Exception {
-        Files.createSymbolicLink(directory.resolve("block"), Path.of("/dev/null"));
+    void anOsdIsNotCreatedBesideALinkToADeviceThatItWouldNotUse() throws Exception {
+        Files.createSymbolicLink(directory.resolve("block.wal"), Path.of("/dev/null"));
         try (DaemonRun mkfs =
                 DaemonRun.start("ceph-osd", "-c", "/dev/null", "-i", "0", "--mkfs", "--osd-data=" + directory)) {
             mkfs.endsSaying("would stay unused");

@@ -261,10 +261,9 @@ class BitRotTest {
     private void flip(VstartCluster cluster, int osd, int object) throws IOException {
         byte[] pattern = Arrays.copyOfRange(Files.readAllBytes(contents(object)), 0, 64);
         Path file = cluster.folder().resolve("osd." + osd + "/store/block");
-        int slot = 64 << 10;
         try (FileChannel block = FileChannel.open(file, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
             ByteBuffer head = ByteBuffer.allocate(pattern.length);
-            for (long at = 0; at < block.size(); at += slot) {
+            for (long at = 0; at < block.size(); at += 4096) {
                 head.clear();
                 block.read(head, at);
                 if (Arrays.equals(head.array(), pattern)) {

@@ -33,11 +33,10 @@ import org.junit.jupiter.api.io.TempDir;
 @SystemTier
 class DatabaseRotTest {
     /**
-     * The sizes of the objects by name. Small ones share a block of a file, larger ones are in separate files for
-     * values.
+     * The sizes of the objects by name. Up to 2 KiB are in the record, and more in the block file.
      */
     private static final Map<String, Integer> SIZES =
-            Map.of("tiny", 300, "small", 3000, "eight", 8192, "replica-small", 2000, "replica-eight", 8000, "one", 1);
+            Map.of("tiny", 300, "small", 3000, "eight", 8192, "replica-small", 2500, "replica-eight", 8000, "one", 1);
 
     private static final String PAIR = "a pair's value that is long enough to be found in a file";
     private static final String ANOTHER_ATTRIBUTE = "the value of another attribute, far from those of the first";
@@ -100,13 +99,13 @@ class DatabaseRotTest {
     /** Damages objects of the primary, which are then read. */
     private void readsOnTheirWay(Path database) throws IOException {
         flip(database, ".sst", Files.readAllBytes(contents("tiny")));
-        flip(database, ".blob", Files.readAllBytes(contents("small")));
-        flip(database, ".blob", Files.readAllBytes(contents("eight")));
+        flip(database.getParent(), "block", Files.readAllBytes(contents("small")));
+        flip(database.getParent(), "block", Files.readAllBytes(contents("eight")));
         flip(database, ".sst", PAIR.getBytes(StandardCharsets.US_ASCII));
         assertReadsRight();
         await(
                 "ceph log last 100 debug cluster",
-                log -> Stream.of("tiny", "small", "eight")
+                log -> Stream.of("small", "eight")
                         .allMatch(o -> log.contains(":::" + o + ":head, will try copies on")));
         assertThat(run("ceph", "osd", "stat")).contains("3 up");
         awaitClean();
@@ -114,8 +113,8 @@ class DatabaseRotTest {
 
     /** Damages objects of a replica, which a deep scrub then finds. */
     private void deepScrubAndRepair(Path database) throws IOException {
-        flip(database, ".blob", Files.readAllBytes(contents("replica-small")));
-        flip(database, ".blob", Files.readAllBytes(contents("replica-eight")));
+        flip(database.getParent(), "block", Files.readAllBytes(contents("replica-small")));
+        flip(database.getParent(), "block", Files.readAllBytes(contents("replica-eight")));
         deepScrub();
         await("ceph health detail", s -> s.contains("OSD_SCRUB_ERRORS"));
         assertThat(run("rados", "list-inconsistent-obj", pg))
@@ -162,6 +161,8 @@ class DatabaseRotTest {
         cluster.vstart("stop", "osd." + osd);
         flip(database(cluster, osd), ".sst", object.getBytes(StandardCharsets.US_ASCII));
         cluster.vstart("start", "osd." + osd);
+        awaitClean();
+        run("ceph", "pg", "scrub", pg); // lists the objects
         await("ceph log last 100 debug cluster", log -> log.contains("this copy needs backfill"));
         awaitClean();
         deepScrub();
