@@ -15,5 +15,5 @@ spirula_monitor: "{{ 'mons' in group_names }}"
 # Options for the monitors' configuration database, by section: {global: {cluster_network: 10.98.0.0/24}}
 spirula_config: "{{ ceph_conf_overrides | default({}) }}"
 
-# Further arguments of 'spirula upgrade', such as [--keep-format].
+# Further arguments of 'spirula upgrade', such as [--interrupt-clients].
 spirula_upgrade_options: []

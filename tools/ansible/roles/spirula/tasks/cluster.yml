@@ -40,7 +40,7 @@
   ansible.builtin.command:
     argv: "{{ ['spirula', 'upgrade', '/var/cache/spirula.deb'] + spirula_upgrade_options }}"
   register: spirula_upgrade
-  changed_when: "': install ' in spirula_upgrade.stdout or ': convert ' in spirula_upgrade.stdout"
+  changed_when: "': install ' in spirula_upgrade.stdout"
 
 - name: Add the hosts
   ansible.builtin.command:

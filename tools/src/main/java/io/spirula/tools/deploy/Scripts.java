@@ -1,7 +1,5 @@
 package io.spirula.tools.deploy;
 
-import java.util.Collection;
-
 /**
  * The shell scripts of all steps. Each script can be repeated, also after an interruption: a file {@code done} in a
  * daemon's folder marks a complete store, as with ceph-deploy.
@@ -236,7 +234,6 @@ final class Scripts {
     static String install(String file) {
         return """
             export DEBIAN_FRONTEND=noninteractive LC_ALL=C
-            rm -f /var/lib/ceph/osd/ceph-*/store/format.next # an unused permission to convert a store has expired
             for attempt in $(seq 120); do
               said=$(dpkg --force-confold --install %1$s 2>&1) && { rm %1$s; exit 0; }
               case $said in *'locked by another process'*) sleep 5 ;; *) break ;; esac
@@ -244,18 +241,5 @@ final class Scripts {
             echo "$said" >&2
             exit 1
             """.formatted(file);
-    }
-
-    /** Restarts OSDs with the permission to convert their stores to a format. */
-    static String convert(Collection<String> osds, int format) {
-        return """
-            set -e
-            for osd in %s; do
-              setpriv --reuid ceph --regid ceph --init-groups \\
-                  sh -c 'echo %d > "$0"' /var/lib/ceph/osd/ceph-$osd/store/format.next
-              systemctl reset-failed ceph-osd@$osd 2> /dev/null || true
-              systemctl try-restart ceph-osd@$osd
-            done
-            """.formatted(String.join(" ", osds), format);
     }
 }

@@ -6,10 +6,8 @@ import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -125,11 +123,9 @@ public final class Spirula {
 
     @Command(
             description = "Install a package on one host after the other, without interrupting clients.",
-            footer = "spirula upgrade ./spirula.deb --keep-format")
+            footer = "spirula upgrade ./spirula.deb")
     void upgrade(
             @Parameters(paramLabel = "PACKAGE.deb", description = "The package to install.") Path file,
-            @Option(names = "--keep-format", description = "Do not convert the stores, so that a downgrade works.")
-                    boolean keepsFormat,
             @Option(
                             names = "--wait",
                             paramLabel = "SECONDS",
@@ -141,18 +137,11 @@ public final class Spirula {
         if (waitSeconds < 0) {
             throw new DeployException("--wait needs a number of seconds");
         }
-        Set<Upgrade.Choice> choices = EnumSet.noneOf(Upgrade.Choice.class);
-        if (keepsFormat) {
-            choices.add(Upgrade.Choice.KEEP_FORMAT);
-        }
-        if (interruptsClients) {
-            choices.add(Upgrade.Choice.INTERRUPT_CLIENTS);
-        }
         Release release = Release.of(file, local);
         // Looking for a missing file opens all jars of this program, which its upgrade replaces. Open jars stay
         // readable.
         ClassLoader.getSystemResource("io/spirula/none");
-        new Upgrade(site, Duration.ofSeconds(waitSeconds), choices).run(release);
+        new Upgrade(site, Duration.ofSeconds(waitSeconds), interruptsClients).run(release);
     }
 
     @Command(description = "Report missing or dangerous settings of the hosts.", footer = "spirula doctor --here")

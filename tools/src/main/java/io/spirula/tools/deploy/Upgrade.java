@@ -12,26 +12,16 @@ import java.util.Set;
  * Installs a package on all hosts, one after the other. A host is in one failure domain, so never more than one is
  * affected. Each host waits until all data has all its copies again after the previous one.
  *
- * <p>OSDs keep the format of their stores until all hosts have the package, so that the previous one can be installed
- * again. Then they convert them, again one host after the other.
- *
  * @param patience how long to wait for a healthy cluster before and after each host
+ * @param interruptsClients whether daemons are stopped even if clients have to wait for them
  */
-record Upgrade(Site site, Duration patience, Set<Choice> choices) {
+record Upgrade(Site site, Duration patience, boolean interruptsClients) {
     private static final String COPY = "/var/cache/spirula-upgrade.deb"; // Only root may write this directory.
 
     /** The time after which a healthy cluster that cannot spare a host will not change its mind. */
     private static final Duration CONSENT = Duration.ofSeconds(20);
 
     private static final String NOOUT = "noout";
-
-    /** The operator's choices. */
-    enum Choice {
-        /** Daemons are stopped even if clients have to wait for them. */
-        INTERRUPT_CLIENTS,
-        /** The stores are not converted. */
-        KEEP_FORMAT
-    }
 
     void run(Release release) {
         Set<String> unfinished = site.unfinished().keySet();
@@ -47,10 +37,6 @@ record Upgrade(Site site, Duration patience, Set<Choice> choices) {
             }
         });
         site.out().println("all hosts have version " + release.version());
-        if (!release.formats().isEmpty()) {
-            hosts.forEach((name, installed) ->
-                    convert(name, installed, release.formats().getLast()));
-        }
     }
 
     /** Fails if a host runs none of its OSDs. The cluster may look healthy by now, because it has replaced them. */
@@ -78,8 +64,8 @@ record Upgrade(Site site, Duration patience, Set<Choice> choices) {
         installed.formats().forEach((osd, format) -> {
             if (!release.formats().isEmpty() && !release.formats().contains(format)) {
                 throw new DeployException("version " + release.version() + " can't open the store of osd." + osd
-                        + " on " + name + ", which has format " + format + ", so nothing was changed: choose "
-                        + (format > release.formats().getLast() ? "a newer package" : "a package in between first"));
+                        + " on " + name + ", which has format " + format + ", so nothing was changed: see"
+                        + " 'Going back' in docs/operations.md");
             }
         });
         return installed;
@@ -92,37 +78,18 @@ record Upgrade(Site site, Duration patience, Set<Choice> choices) {
         if (!copied.isOk()) {
             throw new DeployException("can't copy the package to " + name + ": " + copied.error());
         }
-        awaitConsent(name, true);
+        awaitConsent(name);
         change(name, () -> site.run(host, name, "install " + release.version(), Scripts.install(COPY)));
     }
 
-    private void convert(String name, Installation installed, int format) {
-        List<String> osds = installed.formats().keySet().stream()
-                .filter(osd -> installed.formats().getOrDefault(osd, format) < format)
-                .toList();
-        if (osds.isEmpty()) {
-            return;
-        }
-        if (choices.contains(Choice.KEEP_FORMAT)) {
-            site.out().println(name + ": the stores keep their format until an upgrade without --keep-format");
-            return;
-        }
-        awaitConsent(name, false);
-        String title = "convert the stores to format " + format;
-        change(name, () -> site.run(site.host(name), name, title, Scripts.convert(osds, format)));
-    }
-
-    /**
-     * Waits until the cluster can do without the OSDs of a host, and without its other daemons if they are stopped,
-     * too.
-     */
-    private void awaitConsent(String name, boolean stopsAll) {
+    /** Waits until the cluster can do without the daemons of a host. */
+    private void awaitConsent(String name) {
         // Daemons that an earlier run has left broken may need this very change.
         boolean isUnfinished = site.unfinished().containsKey(name);
         if (!isUnfinished) {
             awaitHealth("before " + name + " is upgraded");
         }
-        if (choices.contains(Choice.INTERRUPT_CLIENTS)) {
+        if (interruptsClients) {
             return;
         }
         List<String> osds = site.osdsOf(name);
@@ -131,11 +98,10 @@ record Upgrade(Site site, Duration patience, Set<Choice> choices) {
                 if (!osds.isEmpty()) {
                     site.cluster().run("osd ok-to-stop", Map.of("ids", osds));
                 }
-                if (stopsAll && site.hasMds(name)) {
+                if (site.hasMds(name)) {
                     site.cluster().run("mds ok-to-stop", Map.of("ids", List.of(Site.mdsName(name))));
                 }
-                if (stopsAll
-                        && site.monitors().contains(name)
+                if (site.monitors().contains(name)
                         && site.monitors().size() > 1) {
                     site.cluster().run("mon ok-to-stop", Map.of("ids", List.of(name)));
                 }

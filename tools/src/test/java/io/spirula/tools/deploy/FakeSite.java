@@ -99,8 +99,6 @@ final class FakeSite {
             if (script.contains("dpkg --force-confold --install")) {
                 changes.add("install on " + address);
                 afterInstallation.run();
-            } else if (script.contains("format.next")) {
-                changes.add("convert on " + address);
             }
             return new Result(0, output, "");
         }

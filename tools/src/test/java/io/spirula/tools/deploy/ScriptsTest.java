@@ -31,7 +31,6 @@ class ScriptsTest {
                 Scripts.prepare("/dev/sdb"),
                 Scripts.osd("1", "uuid", "/dev/sdb", "[osd.1]"),
                 Scripts.install("/root/spirula.deb"),
-                Scripts.convert(List.of("1", "2"), 4),
                 Installation.SCRIPT,
                 Doctor.script());
     }

@@ -16,7 +16,7 @@ class SpirulaTest {
         "replace-osd osd.3 disk, disk is not an absolute path",
         "add-osd h1 disk /srv/osd, disk is not an absolute path",
         "add-osd h1, DEVICE|DIR",
-        "upgrade none.deb --wait 5 --keep-format, there is no file none.deb",
+        "upgrade none.deb --wait 5, there is no file none.deb",
         "upgrade none.deb --wait -5, --wait needs a number",
         "add-hots, did you mean 'add-host'?"
     })

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 class UpgradeTest {
@@ -17,8 +16,8 @@ class UpgradeTest {
 
     private final FakeSite fake = new FakeSite();
 
-    private void upgrade(Release release, Upgrade.Choice... choices) {
-        new Upgrade(fake.site, Duration.ofSeconds(3), Set.of(choices)).run(release);
+    private void upgrade(Release release) {
+        new Upgrade(fake.site, Duration.ofSeconds(3), false).run(release);
     }
 
     private List<String> steps() {
@@ -51,13 +50,11 @@ class UpgradeTest {
     }
 
     @Test
-    void storesAreConvertedWhenAllHostsHaveThePackage() {
+    void theStoreOfARemovedOsdIsNoObstacle() {
         fake.installations.put("10.0.0.1", "1 installed\n0 3");
         fake.installations.put("10.0.0.2", "1 installed\n1 4\n7 1"); // osd.7 was removed
         upgrade(NEW);
-        assertThat(steps())
-                .containsExactly(
-                        "install on 10.0.0.1", "install on 10.0.0.2", "install on 10.0.0.3", "convert on 10.0.0.1");
+        assertThat(steps()).isEqualTo(ALL);
     }
 
     @Test
@@ -76,13 +73,6 @@ class UpgradeTest {
         fake.afterInstallation = () -> fake.answers.put("status", recovering + FakeSite.HEALTHY.substring(1));
         assertThatThrownBy(() -> upgrade(NEW)).hasMessageContaining("mds.h2 is up:replay");
         assertThat(steps()).containsExactly("install on 10.0.0.1");
-    }
-
-    @Test
-    void theOperatorMayKeepTheFormat() {
-        fake.installations.put("10.0.0.1", "1 installed\n0 3");
-        upgrade(NEW, Upgrade.Choice.KEEP_FORMAT);
-        assertThat(steps()).isEqualTo(ALL);
     }
 
     @Test
@@ -169,7 +159,7 @@ class UpgradeTest {
                 .hasMessageContaining("unsafe to stop")
                 .hasMessageContaining("--interrupt-clients");
         assertThat(fake.changes).isEmpty();
-        upgrade(NEW, Upgrade.Choice.INTERRUPT_CLIENTS);
+        new Upgrade(fake.site, Duration.ofSeconds(3), true).run(NEW);
         assertThat(steps()).isEqualTo(ALL);
     }
 }
