@@ -9,6 +9,12 @@ spirula_address: "{{ monitor_address | default(ansible_facts.default_ipv4.addres
 # Empty disks or folders. Each gets an OSD.
 spirula_devices: "{{ devices | default([]) if 'osds' in group_names or 'osds' not in groups else [] }}"
 
+# An empty, faster disk or a folder for the journals and databases of all of them; empty for none.
+spirula_db_device: "{{ (dedicated_devices | default([]) + ['']) | first }}"
+
+# Whether the data is on the disks without a file system. This needs spirula_db_device.
+spirula_raw: false
+
 # Whether this host gets a monitor. The first three hosts get one in any case.
 spirula_monitor: "{{ 'mons' in group_names }}"
 

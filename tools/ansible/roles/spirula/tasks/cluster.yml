@@ -53,7 +53,7 @@
 
 - name: Add the OSDs
   ansible.builtin.command:
-    argv: "{{ ['spirula', 'add-osd', item.name] + item.devices }}"
+    argv: "{{ ['spirula', 'add-osd', item.name] + item.devices + item.layout }}"
   loop: "{{ spirula_hosts | selectattr('devices') | list }}"
   loop_control:
     label: "{{ item.name }}"

@@ -28,6 +28,8 @@
       name: "{{ ansible_facts.hostname }}"
       address: "{{ spirula_address }}"
       devices: "{{ spirula_devices }}"
+      layout: >-
+        {{ (['--raw'] if spirula_raw | bool else []) + (['--block.db', spirula_db_device] if spirula_db_device else []) }}
       wants_monitor: "{{ spirula_monitor | bool }}"
       has_monitor: "{{ 'monitor' in spirula_state.stdout_lines }}"
       is_configured: "{{ 'configured' in spirula_state.stdout_lines }}"

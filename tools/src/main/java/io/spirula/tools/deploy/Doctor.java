@@ -42,10 +42,13 @@ final class Doctor {
             awk '/^MemTotal:/ { print "memory", $2 }' /proc/meminfo
             echo "daemons $(ls -d /var/lib/ceph/mon/ceph-* /var/lib/ceph/osd/ceph-* /var/lib/ceph/mds/ceph-* /var/lib/ceph/radosgw/ceph-* 2> /dev/null | wc -l)"
             if command -v timedatectl > /dev/null; then echo "synchronized $(timedatectl show --property NTPSynchronized --value 2> /dev/null)"; fi
-            for folder in / /var/log/ceph /var/lib/ceph /var/lib/ceph/mon/ceph-* /var/lib/ceph/osd/ceph-*; do
+            for folder in / /var/log/ceph /var/lib/ceph /var/lib/ceph/mon/ceph-* /var/lib/ceph/osd/ceph-* /var/lib/ceph/osd/ceph-*/block.db; do
               [ -d "$folder" ] || { [ -L "$folder" ] && echo "missing $folder"; continue; }
               df --output=pcent,ipcent "$folder" 2> /dev/null | awk -v folder="$folder" 'NR == 2 { print "disk", folder, $1 + 0, $2 + 0 }'
               findmnt --noheadings --output OPTIONS --target "$folder" | grep -qE '(^|,)ro(,|$)' && echo "readonly $folder"
+            done
+            for link in /var/lib/ceph/osd/ceph-*/block; do
+              if [ -L "$link" ] && ! [ -e "$link" ]; then echo "detached $link"; fi
             done
             awk '$2 ~ "^/var/lib/ceph/" { print $2 }' /etc/fstab 2> /dev/null | while read -r folder; do
               findmnt "$folder" > /dev/null || echo "unmounted $folder"
@@ -96,6 +99,8 @@ final class Doctor {
                     danger(value + " can't be written to: the disk may have failed, see 'dmesg' and"
                             + " 'spirula replace-osd'");
                 case "unmounted" -> danger("the disk of " + value + " is not mounted: 'mount " + value + "' says why");
+                case "detached" ->
+                    danger("the disk behind " + value + " is gone: see 'dmesg' and 'spirula replace-osd'");
                 case "missing" -> danger("the folder behind " + value + " is gone: is its disk mounted?");
                 case "failed" ->
                     danger(value + " has failed: 'journalctl -u " + value + "' says why; 'systemctl reset-failed "

@@ -1,7 +1,6 @@
 package io.spirula.tools.deploy;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -12,33 +11,25 @@ import org.jspecify.annotations.Nullable;
 record OsdCommands(Site site) {
     private static final Duration START = Duration.ofMinutes(2);
 
-    /** The folders that the unit ceph-osd@ hides or makes read-only, and the one whose mounts are replaced. */
-    private static final List<String> RESERVED =
-            List.of("/boot", "/etc", "/home", "/root", "/run/user", "/tmp", "/usr", "/var/lib/ceph/osd", "/var/tmp");
-
     /** Adds an OSD on a disk or in a folder, or completes an interrupted run. */
-    void add(String name, String path) {
+    void add(String name, OsdLayout layout) {
         Host host = site.host(name);
-        String uuid = prepare(host, name, path);
+        String uuid = prepare(host, name, layout);
         JsonNode owner = owner(uuid);
         if (owner != null && Site.isUp(owner)) {
             site.out()
-                    .println(name + ": " + path + " is osd." + owner.path("osd").asText() + " already");
+                    .println(name + ": " + layout.data() + " is osd."
+                            + owner.path("osd").asText() + " already");
         } else {
-            start(host, name, path, uuid, Map.of("uuid", uuid));
+            start(host, name, layout, uuid, Map.of("uuid", uuid));
         }
     }
 
-    /** Prepares a disk or folder, and returns its uuid. Throws DeployException if an OSD could not start there. */
-    private String prepare(Host host, String name, String path) {
-        for (String folder : RESERVED) {
-            if (Path.of(path).normalize().startsWith(folder)) {
-                throw new DeployException(
-                        "an OSD's folder can't be below " + folder + ": choose a folder such as /srv/osd");
-            }
-        }
-        String[] lines =
-                site.run(host, name, "prepare " + path, Scripts.prepare(path)).split("\n");
+    /** Prepares a disk or folder, and returns its uuid. Throws DeployException if it has other data. */
+    private String prepare(Host host, String name, OsdLayout layout) {
+        String path = layout.data();
+        String[] lines = site.run(host, name, "prepare " + path, OsdScripts.prepare(layout))
+                .split("\n");
         if (lines.length > 1 && owner(lines[0]) == null) {
             throw new DeployException(path + " has the data of a removed OSD, or of another cluster. If nobody needs"
                     + " it, empty the folder, or unmount the disk and run 'wipefs --all " + path + "'");
@@ -57,15 +48,15 @@ record OsdCommands(Site site) {
      * Gives an OSD a new disk or folder, on the same host. The OSD keeps its id and its place in the CRUSH map, so only
      * its own data moves.
      */
-    void replace(String id, String path) {
+    void replace(String id, OsdLayout layout) {
         JsonNode entry = entry(id);
         String name = hostOf(id);
         Host host = site.host(name);
-        String uuid = prepare(host, name, path);
+        String uuid = prepare(host, name, layout);
         JsonNode owner = owner(uuid);
         if (owner != null && !owner.path("osd").asText().equals(id)) {
-            throw new DeployException(
-                    path + " has the data of osd." + owner.path("osd").asText() + ": give an empty disk or folder");
+            throw new DeployException(layout.data() + " has the data of osd."
+                    + owner.path("osd").asText() + ": give an empty disk or folder");
         }
         if (!entry.path("uuid").asText().equals(uuid)
                 && !Site.texts(entry.path("state")).contains("destroyed")) {
@@ -80,17 +71,17 @@ record OsdCommands(Site site) {
                                 Map.of("id", Integer.parseInt(id), "force", true, "yes_i_really_mean_it", true));
             });
         }
-        start(host, name, path, uuid, Map.of("uuid", uuid, "id", Integer.parseInt(id)));
+        start(host, name, layout, uuid, Map.of("uuid", uuid, "id", Integer.parseInt(id)));
     }
 
-    private void start(Host host, String name, String path, String uuid, Map<String, Object> osd) {
+    private void start(Host host, String name, OsdLayout layout, String uuid, Map<String, Object> osd) {
         JsonNode created = site.cluster().run("osd new", new TreeMap<>(osd));
         String id = created.path("osdid").asText();
         List<String> caps = List.of("mon", "allow profile osd", "mgr", "allow profile osd", "osd", "allow *");
         String keyring = site.cluster()
                 .run("auth get-or-create", Map.of("entity", "osd." + id, "caps", caps, "format", "plain"))
                 .asText();
-        site.run(host, name, "start osd." + id, Scripts.osd(id, uuid, path, keyring));
+        site.run(host, name, "start osd." + id, OsdScripts.start(id, uuid, layout, keyring));
         site.await("osd." + id + " is up", START, () -> Site.isUp(entry(id)) ? null : "it is down");
     }
 

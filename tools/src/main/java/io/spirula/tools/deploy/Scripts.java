@@ -1,8 +1,8 @@
 package io.spirula.tools.deploy;
 
 /**
- * The shell scripts of all steps. Each script can be repeated, also after an interruption: a file {@code done} in a
- * daemon's folder marks a complete store, as with ceph-deploy.
+ * The shell scripts of all steps but those of {@link OsdScripts}. Each script can be repeated, also after an
+ * interruption: a file {@code done} in a daemon's folder marks a complete store, as with ceph-deploy.
  */
 final class Scripts {
     private Scripts() {}
@@ -130,86 +130,6 @@ final class Scripts {
 
     static String stop(String unit) {
         return "systemctl disable --now " + unit + "\n";
-    }
-
-    /**
-     * Prepares a disk or a folder for an OSD, and prints the OSD's uuid. A disk gets a file system with this uuid; a
-     * folder gets a file {@code osd_uuid}. Prints {@code used} on a second line if there is a complete store. Refuses
-     * anything that has other data.
-     */
-    static String prepare(String path) {
-        return """
-            set -e
-            path=%s
-            if [ -b "$path" ]; then
-              if [ "$(blkid -p -s LABEL -o value "$path")" != spirula-osd ]; then
-                if [ -n "$(wipefs --no-act --parsable "$path")" ] || [ "$(lsblk --noheadings --output NAME "$path" | wc -l)" != 1 ]; then
-                  echo "$path has data or partitions. If nobody needs them: wipefs --all $path" >&2
-                  exit 1
-                fi
-                mkfs.ext4 -q -m 0 -L spirula-osd "$path" >&2
-              fi
-              blkid -p -s UUID -o value "$path"
-              if debugfs -R 'ls -p /' "$path" 2> /dev/null | grep -q /done/; then echo used; fi
-            elif [ -e "$path" ] && ! [ -d "$path" ]; then
-              echo "$path is neither a disk nor a folder" >&2
-              exit 1
-            elif [ "${path#/dev/}" != "$path" ]; then
-              echo "there is no disk $path" >&2
-              exit 1
-            else
-              mkdir -p "$path"
-              if ! [ -s "$path/osd_uuid" ]; then
-                if [ -n "$(ls -A "$path" | grep -vxF -e lost+found -e osd_uuid)" ]; then
-                  echo "$path is not empty: give an empty folder" >&2
-                  exit 1
-                fi
-                cat /proc/sys/kernel/random/uuid > "$path/osd_uuid"
-                sync "$path/osd_uuid"
-              fi
-              cat "$path/osd_uuid"
-              if [ -e "$path/done" ]; then echo used; fi
-            fi
-            """.formatted(quoted(path));
-    }
-
-    /** Creates an OSD's store on a prepared disk or folder, unless it is complete, and starts the OSD. */
-    static String osd(String id, String uuid, String path, String keyring) {
-        return """
-            set -e
-            path=%3$s folder=/var/lib/ceph/osd/ceph-%1$s
-            if [ -b "$path" ]; then
-              if ! grep -q "^UUID=%2$s " /etc/fstab; then
-                sed -i "\\\\|[[:space:]]$folder[[:space:]]|d" /etc/fstab
-                echo "UUID=%2$s $folder ext4 noatime,nofail 0 2" >> /etc/fstab
-                systemctl daemon-reload # or systemd unmounts the folder, because the previous disk is gone
-              fi
-              [ -L $folder ] && rm $folder
-              mkdir -p $folder
-              if [ "$(findmnt --noheadings --output UUID $folder)" != %2$s ]; then
-                findmnt $folder > /dev/null && umount $folder
-                mount -o noatime "$path" $folder
-              fi
-            else
-              ! [ -L $folder ] && findmnt $folder > /dev/null && umount $folder # a link leads to the operator's disk
-              sed -i "\\\\|[[:space:]]$folder[[:space:]]|d" /etc/fstab 2> /dev/null || true
-              [ -d $folder ] && ! [ -L $folder ] && rmdir $folder
-              ln -sfn "$(readlink -f "$path")" $folder
-            fi
-            if ! [ -e $folder/done ]; then
-              rm -rf $folder/store
-              chown ceph:ceph $folder/
-              setpriv --reuid ceph --regid ceph --init-groups \\
-                sh -c 'umask 077; rm -f "$0"; cat > "$0"' $folder/keyring <<'END_OF_KEYRING'
-            %4$s
-            END_OF_KEYRING
-              setpriv --reuid ceph --regid ceph --init-groups \\
-                ceph-osd -i %1$s --mkfs --osd-uuid %2$s --log-file /dev/null
-              setpriv --reuid ceph --regid ceph --init-groups touch $folder/done
-            fi
-            systemctl reset-failed ceph-osd@%1$s 2> /dev/null || true # otherwise, it does not start if it has failed often
-            systemctl enable --now ceph-osd@%1$s
-            """.formatted(id, uuid, quoted(path), keyring.strip());
     }
 
     /** Stores a metadata server's key, and starts the daemon. */

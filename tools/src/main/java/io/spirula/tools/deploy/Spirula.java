@@ -9,7 +9,9 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -74,7 +76,7 @@ public final class Spirula {
     @Command(
             name = "add-osd",
             description = "Create an OSD on each disk or directory. Nothing is erased.",
-            footer = "spirula add-osd host2 /dev/sdb /dev/sdc")
+            footer = "spirula add-osd host2 /dev/sdb /dev/sdc --raw --block.db /dev/nvme0n1")
     void addOsd(
             @Parameters(index = "0", paramLabel = "HOST", description = "The host's name.") String host,
             @Parameters(
@@ -82,9 +84,10 @@ public final class Spirula {
                             arity = "1..*",
                             paramLabel = "DEVICE|DIR",
                             description = "Empty disks or directories.")
-                    List<String> paths) {
+                    List<String> paths,
+            @Mixin LayoutOptions layout) {
         OsdCommands osds = new OsdCommands(site);
-        paths.forEach(path -> osds.add(host, absolute(path)));
+        paths.stream().map(layout::with).toList().forEach(one -> osds.add(host, one));
     }
 
     @Command(
@@ -93,11 +96,12 @@ public final class Spirula {
             footer = "spirula replace-osd 3 /dev/sdd")
     void replaceOsd(
             @Parameters(paramLabel = "ID", description = "The OSD's number.") String id,
-            @Parameters(paramLabel = "DEVICE|DIR", description = "An empty disk or directory.") String path) {
+            @Parameters(paramLabel = "DEVICE|DIR", description = "An empty disk or directory.") String path,
+            @Mixin LayoutOptions layout) {
         if (!id.matches("(osd\\.)?[0-9]{1,9}")) {
             throw new DeployException(id + " is not the number of an OSD");
         }
-        new OsdCommands(site).replace(id.replace("osd.", ""), absolute(path));
+        new OsdCommands(site).replace(id.replace("osd.", ""), layout.with(path));
     }
 
     @Command(
@@ -157,10 +161,20 @@ public final class Spirula {
         return code;
     }
 
-    private static String absolute(String path) {
-        if (!path.matches("/[^'\\s]+")) {
-            throw new DeployException(path + " is not an absolute path without spaces and quotes");
+    /** The options that choose an OSD's layout. Their names are those of ceph-volume. */
+    static final class LayoutOptions {
+        @Option(names = "--raw", description = "Store the data on the disk without a file system. Needs --block.db.")
+        boolean isRaw;
+
+        @Option(
+                names = {"--block.db", "--db-devices"},
+                paramLabel = "DEVICE|DIR",
+                description = "A faster disk or a directory for the journal and the database. OSDs can share it.")
+        @Nullable
+        String database;
+
+        OsdLayout with(String data) {
+            return new OsdLayout(data, isRaw, database);
         }
-        return path;
     }
 }

@@ -101,8 +101,7 @@ record Upgrade(Site site, Duration patience, boolean interruptsClients) {
                 if (site.hasMds(name)) {
                     site.cluster().run("mds ok-to-stop", Map.of("ids", List.of(Site.mdsName(name))));
                 }
-                if (site.monitors().contains(name)
-                        && site.monitors().size() > 1) {
+                if (site.monitors().contains(name) && site.monitors().size() > 1) {
                     site.cluster().run("mon ok-to-stop", Map.of("ids", List.of(name)));
                 }
             });

@@ -9,6 +9,10 @@ class OsdCommandsTest {
     private final FakeSite fake = new FakeSite();
     private final OsdCommands osds = new OsdCommands(fake.site);
 
+    private static OsdLayout at(String path) {
+        return new OsdLayout(path, false, null);
+    }
+
     private void osd(String uuid, String state) {
         fake.answers.put(
                 "osd dump",
@@ -20,14 +24,14 @@ class OsdCommandsTest {
     @Test
     void aReplacedOsdIsDestroyedAndCreatedAgain() {
         osd("old", "up");
-        osds.replace("1", "/srv/new");
+        osds.replace("1", at("/srv/new"));
         assertThat(fake.changes).containsExactly("osd destroy", "osd new");
     }
 
     @Test
     void anInterruptedReplacementIsCompleted() {
         osd("old", "destroyed");
-        osds.replace("1", "/srv/new");
+        osds.replace("1", at("/srv/new"));
         assertThat(fake.changes).containsExactly("osd new");
     }
 
@@ -35,7 +39,7 @@ class OsdCommandsTest {
     void anOsdWithTheOnlyCopyIsNotReplaced() {
         osd("old", "up");
         fake.answers.put("osd ok-to-stop", "unsafe to stop");
-        assertThatThrownBy(() -> osds.replace("1", "/srv/new")).hasMessageContaining("unsafe to stop");
+        assertThatThrownBy(() -> osds.replace("1", at("/srv/new"))).hasMessageContaining("unsafe to stop");
         assertThat(fake.changes).isEmpty();
     }
 
@@ -43,34 +47,34 @@ class OsdCommandsTest {
     void theDiskOfAnotherOsdIsRefusedBeforeAnythingIsDestroyed() {
         // The fake host prints an empty uuid.
         fake.answers.put("osd dump", "{\"osds\": [{\"osd\": 1, \"uuid\": \"old\"}, {\"osd\": 2, \"uuid\": \"\"}]}");
-        assertThatThrownBy(() -> osds.replace("1", "/dev/sdb")).hasMessageContaining("has the data of osd.2");
+        assertThatThrownBy(() -> osds.replace("1", at("/dev/sdb"))).hasMessageContaining("has the data of osd.2");
         assertThat(fake.changes).isEmpty();
     }
 
     @Test
     void mistakesAreExplained() {
         osd("old", "up");
-        assertThatThrownBy(() -> osds.add("h9", "/srv/osd")).hasMessageContaining("it has h1, h2, h3");
-        assertThatThrownBy(() -> osds.replace("7", "/srv/osd")).hasMessageContaining("the cluster has no osd.7");
+        assertThatThrownBy(() -> osds.add("h9", at("/srv/osd"))).hasMessageContaining("it has h1, h2, h3");
+        assertThatThrownBy(() -> osds.replace("7", at("/srv/osd"))).hasMessageContaining("the cluster has no osd.7");
     }
 
     @Test
     void aDiskThatHasARunningOsdIsLeftAlone() {
         osd("known", "up");
         fake.output = "known\nused";
-        osds.add("h2", "/dev/disk/by-id/ata-1");
+        osds.add("h2", at("/dev/disk/by-id/ata-1"));
         assertThat(fake.changes).isEmpty();
     }
 
     @Test
     void placesWhereAnOsdCouldNotStartAreRefusedBeforeItIsCreated() {
         osd("known", "up");
-        assertThatThrownBy(() -> osds.add("h1", "/home/anna/osd")).hasMessageContaining("can't be below /home");
-        assertThatThrownBy(() -> osds.add("h1", "/var/lib/ceph/osd/ceph-0"))
+        assertThatThrownBy(() -> osds.add("h1", at("/home/anna/osd"))).hasMessageContaining("can't be below /home");
+        assertThatThrownBy(() -> osds.add("h1", at("/var/lib/ceph/osd/ceph-0")))
                 .hasMessageContaining("can't be below /var/lib/ceph/osd");
         fake.output = "foreign\nused";
-        assertThatThrownBy(() -> osds.add("h1", "/dev/sdb")).hasMessageContaining("of another cluster");
-        assertThatThrownBy(() -> osds.replace("1", "/dev/sdb")).hasMessageContaining("of another cluster");
+        assertThatThrownBy(() -> osds.add("h1", at("/dev/sdb"))).hasMessageContaining("of another cluster");
+        assertThatThrownBy(() -> osds.replace("1", at("/dev/sdb"))).hasMessageContaining("of another cluster");
         assertThat(fake.changes).isEmpty();
     }
 }

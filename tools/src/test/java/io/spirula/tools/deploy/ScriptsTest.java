@@ -17,6 +17,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Runs scripts in this machine's shell, as far as they need no root. */
 class ScriptsTest {
+    private static final OsdLayout SOME = new OsdLayout("/srv/some", false, null);
+
     private final Host local = SshHost.local();
 
     @TempDir
@@ -28,11 +30,15 @@ class ScriptsTest {
                 Scripts.configuration("[global]\nfsid = 1"),
                 HostCommands.firstMonitor("h1", "10.0.0.1", new SecureRandom(), Instant.EPOCH),
                 Scripts.monitor("h1", "10.0.0.1", "[mon.]"),
-                Scripts.prepare("/dev/sdb"),
-                Scripts.osd("1", "uuid", "/dev/sdb", "[osd.1]"),
+                OsdScripts.prepare(SOME),
+                OsdScripts.start("1", "uuid", SOME, "[osd.1]"),
                 Scripts.install("/root/spirula.deb"),
                 Installation.SCRIPT,
                 Doctor.script());
+    }
+
+    private static String prepare(String path) {
+        return OsdScripts.prepare(SOME).replace(SOME.data(), path);
     }
 
     @ParameterizedTest
@@ -60,15 +66,15 @@ class ScriptsTest {
     @Test
     void aFolderKeepsTheUuidOfItsFirstPreparation() {
         String path = folder.resolve("osd").toString();
-        Host.Result first = local.run(Scripts.prepare(path));
+        Host.Result first = local.run(prepare(path));
         assertThat(first.out()).hasSize(36);
-        assertThat(local.run(Scripts.prepare(path))).isEqualTo(first);
+        assertThat(local.run(prepare(path))).isEqualTo(first);
     }
 
     @Test
     void aFolderWithDataIsRefused() throws IOException {
         Files.writeString(folder.resolve("photo.jpg"), "x");
-        Host.Result result = local.run(Scripts.prepare(folder.toString()));
+        Host.Result result = local.run(prepare(folder.toString()));
         assertThat(result.code()).isEqualTo(1);
         assertThat(result.error()).contains("is not empty");
         assertThat(folder.resolve("osd_uuid")).doesNotExist();
@@ -86,9 +92,9 @@ class ScriptsTest {
 
     @Test
     void aFolderWithACompleteStoreIsReportedAsUsed() throws IOException {
-        String uuid = local.run(Scripts.prepare(folder.toString())).out();
+        String uuid = local.run(prepare(folder.toString())).out();
         Files.createFile(folder.resolve("done"));
-        assertThat(local.run(Scripts.prepare(folder.toString())).out()).isEqualTo(uuid + "\nused");
+        assertThat(local.run(prepare(folder.toString())).out()).isEqualTo(uuid + "\nused");
     }
 
     @Test
@@ -97,7 +103,9 @@ class ScriptsTest {
         Files.createFile(disk.resolve("done"));
         Path link = Files.createSymbolicLink(folder.resolve("ceph-1"), disk);
         String mounted = "findmnt() { true; }; umount() { echo unmounted; }; systemctl() { true; }\n";
-        String script = Scripts.osd("1", "uuid", disk.toString(), "[osd.1]")
+        String script = OsdScripts.start("1", "uuid", SOME, "[osd.1]")
+                .replace(SOME.data(), disk.toString())
+                .replace("/etc/systemd", folder.toString())
                 .replace("/var/lib/ceph/osd", folder.toString())
                 .replace("/etc/fstab", folder + "/fstab");
         assertThat(local.run(mounted + script)).isEqualTo(new Host.Result(0, "", ""));

@@ -1,0 +1,137 @@
+package io.spirula.tools.deploy;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Runs the scripts on loop devices, with stand-ins for systemd, udev and ceph-osd. Requires root. */
+class OsdScriptsTest {
+    private final Host local = SshHost.local();
+    private final List<String> disks = new ArrayList<>();
+
+    @TempDir
+    Path root;
+
+    @BeforeEach
+    void host() throws IOException {
+        assumeTrue(
+                local.run("set -e; [ $(id -u) = 0 ]; id ceph; which sfdisk systemd-escape; losetup --find")
+                        .isOk(),
+                "needs root, the user ceph, fdisk, systemd and loop devices");
+        ok("cd %s; chmod 755 .; mkdir -p bin by-partuuid ceph/osd; touch fstab".formatted(root));
+        Files.writeString(root.resolve("bin/ceph-osd"), """
+            #!/bin/sh -e
+            cd %s/ceph/osd/ceph-$2
+            mkdir store block.db/made
+            [ ! -L block ] || echo spirula 1<> block
+            """.formatted(root));
+        ok("chmod 755 %1$s/bin %1$s/bin/ceph-osd".formatted(root));
+    }
+
+    @AfterEach
+    void detach() {
+        disks.forEach(disk -> local.run("umount " + disk + "; losetup --detach " + disk));
+    }
+
+    private String disk() {
+        Path image = root.resolve("image" + disks.size());
+        disks.add(ok("truncate -s 64M %1$s && losetup --find --show --partscan %1$s".formatted(image)));
+        return disks.getLast();
+    }
+
+    private Host.Result run(String script) {
+        String standIns = """
+            PATH=%s/bin:$PATH
+            systemctl() { true; }
+            udevadm() { ln -s "$4p1" "$block"; }
+            """.formatted(root);
+        return local.run(standIns
+                + script.replace("/var/lib/ceph", root + "/ceph")
+                        .replace("/etc/", root + "/")
+                        .replace("/dev/disk/", root + "/")
+                        .replace("/srv/", root + "/"));
+    }
+
+    private String ok(String script) {
+        Host.Result result = run(script);
+        assertThat(result.code()).as(result.error()).isZero();
+        return result.out();
+    }
+
+    private String add(int id, OsdLayout layout) {
+        String uuid = ok(OsdScripts.prepare(layout)).lines().findFirst().orElseThrow();
+        ok(OsdScripts.start(Integer.toString(id), uuid, layout, "[osd]"));
+        return uuid;
+    }
+
+    private void assertIsRefused(OsdLayout layout, String reason) {
+        String sums = "sync; cksum " + root + "/image*";
+        String before = ok(sums);
+        Host.Result result = run(OsdScripts.prepare(layout));
+        assertThat(result.code()).isEqualTo(1);
+        assertThat(result.error()).contains(reason);
+        assertThat(ok(sums)).isEqualTo(before);
+    }
+
+    @Test
+    void osdsOfAllLayoutsShareADiskForTheirDatabases() throws IOException {
+        String fast = disk();
+        List<OsdLayout> layouts = List.of(
+                new OsdLayout(disk(), true, fast),
+                new OsdLayout(disk(), false, fast),
+                new OsdLayout("/srv/osd", false, fast));
+        for (int id = 0; id < layouts.size(); id++) {
+            String uuid = add(id, layouts.get(id));
+            assertThat(add(id, layouts.get(id))).isEqualTo(uuid);
+            assertThat(ok(OsdScripts.prepare(layouts.get(id)))).isEqualTo(uuid + "\nused");
+            Path database = Files.readSymbolicLink(root.resolve("ceph/osd/ceph-" + id + "/block.db"));
+            assertThat(ok("findmnt -no SOURCE --target " + database + "/made")).isEqualTo(fast);
+            assertThat(settings(id)).content().contains("RequiresMountsFor=" + database + "\n");
+        }
+        Path block = Files.readSymbolicLink(root.resolve("ceph/osd/ceph-0/block"));
+        assertThat(block).hasFileName(ok("blkid -p -s PART_ENTRY_UUID -o value " + disks.get(1) + "p1"));
+        assertThat(ok("head -c 7 " + block)).isEqualTo("spirula");
+        assertThat(settings(0)).content().contains("DeviceAllow=" + block + " rw");
+        assertThat(settings(1)).content().doesNotContain("Device");
+        assertThat(Files.readAllLines(root.resolve("fstab"))).hasSize(2).allMatch(line -> line.startsWith("UUID="));
+    }
+
+    private Path settings(int id) {
+        return root.resolve("systemd/system/ceph-osd@" + id + ".service.d/devices.conf");
+    }
+
+    @Test
+    void noDiskIsWrittenToIfOneHasData() {
+        String empty = disk();
+        String used = disk();
+        ok("mkfs.ext4 -q " + used);
+        for (boolean isRaw : List.of(true, false)) {
+            assertIsRefused(new OsdLayout(empty, isRaw, used), used + " has data");
+            assertIsRefused(new OsdLayout(used, isRaw, empty), used + " has data");
+        }
+        ok("ln -s " + empty + " /srv/alias");
+        assertIsRefused(new OsdLayout(empty, true, "/srv/alias"), "are the same");
+        assertIsRefused(new OsdLayout("/srv/osd", true, empty), "needs a whole disk");
+        ok("wipefs --all " + used + "; echo spirula > " + used);
+        assertIsRefused(new OsdLayout(used, false, null), "has the data of an OSD");
+    }
+
+    @Test
+    void aRawDiskIsUsedAgainOnlyAfterItWasErased() {
+        OsdLayout layout = new OsdLayout(disk(), true, "/srv/fast");
+        String first = add(0, layout);
+        assertIsRefused(new OsdLayout(layout.data(), true, "/srv/other"), "whose database is not in");
+        assertIsRefused(new OsdLayout(layout.data(), false, null), "has data or partitions");
+        ok("wipefs --all " + layout.data());
+        assertThat(add(0, layout)).isNotEqualTo(first);
+    }
+}
