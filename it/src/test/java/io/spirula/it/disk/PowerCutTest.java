@@ -4,84 +4,149 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.common.config.CephConf;
 import io.spirula.common.config.Config;
+import io.spirula.common.encoding.Bytes;
 import io.spirula.common.types.EntityName;
 import io.spirula.it.interop.VstartCluster;
 import io.spirula.it.tier.SystemTier;
 import io.spirula.librados.IoCtx;
 import io.spirula.librados.Rados;
 import io.spirula.librados.RadosInternals;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Random;
-import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
-/** Kills all daemons with SIGKILL during writes. All acknowledged writes must exist afterwards. */
+/**
+ * Cuts the power of a monitor's and an OSD's disk during writes. All acknowledged writes must exist afterwards, and a
+ * write in flight must exist as a whole or not at all. There is one daemon of each kind, so that no copy hides a loss.
+ * {@code -Dspirula.it.cuts=100} sets the number of cuts. Requires root to mount file systems.
+ */
 @SystemTier
 class PowerCutTest {
-    private static final String[] EVERY_DAEMON = {"mon.a", "osd.0", "osd.1", "osd.2"};
-    private static final int BEFORE_THE_CUT = 300;
+    private static final int CUTS = Integer.getInteger("spirula.it.cuts", 3);
+    private static final int WRITERS = 6;
+    private static final int OBJECTS_OF_A_WRITER = 6;
+
+    private final Random random = new Random(1);
+    private final List<List<KnownObject>> objects = IntStream.range(0, WRITERS)
+            .mapToObj(writer -> IntStream.range(0, OBJECTS_OF_A_WRITER)
+                    .mapToObj(i -> new KnownObject(writer + "." + i))
+                    .toList())
+            .toList();
+    /** The number of keys that the monitor has acknowledged. */
+    private int keys;
 
     @Test
-    void nothingAcknowledgedIsMissingAfterEveryDaemonWasKilled() throws Exception {
-        try (VstartCluster cluster = VstartCluster.start("--auth", "cephx")) {
+    void nothingAcknowledgedIsLost(@TempDir Path temp) throws Exception {
+        try (VstartCluster cluster = VstartCluster.start("--auth", "none", "--osds", "1")) {
+            for (String command : List.of("create P 4", "set P pg_autoscale_mode off")) {
+                cluster.shell().run(("ceph osd pool " + command).split(" ")).ok();
+            }
+            cluster.vstart("stop");
             Config config = Config.of(EntityName.client("admin"), CephConf.load(cluster.conf()));
-            for (int round = 0; round < 2; round++) {
-                List<String> acknowledged = writeUntilTheCut(cluster, config, "round" + round);
-                cluster.vstart("start");
-                try (Rados rados = RadosInternals.connect(config)) {
-                    IoCtx io = rados.ioCtx("P");
-                    for (String name : acknowledged) {
-                        assertThat(io.read(name)).as(name).isEqualTo(contents(name));
+            try (SmallDisk mon = disk(temp, cluster, "mon.a");
+                    SmallDisk osd = disk(temp, cluster, "osd.0")) {
+                for (int cut = 0; cut <= CUTS; cut++) {
+                    cluster.vstart("start");
+                    List<Thread> writers = List.of();
+                    try (Rados rados = RadosInternals.connect(config)) {
+                        verify(rados);
+                        System.out.println("nothing is lost after " + cut + " power cuts");
+                        if (cut < CUTS) {
+                            List<ProcessHandle> daemons = List.of(process(cluster, "osd.0"), process(cluster, "mon.a"));
+                            writers = writeUntilTheCut(rados, List.of(osd, mon));
+                            daemons.forEach(ProcessHandle::destroyForcibly); // unless they have ended at an I/O error
+                            daemons.forEach(daemon -> daemon.onExit().join());
+                        }
+                    } // The pending operations fail now.
+                    for (Thread writer : writers) {
+                        writer.join();
+                    }
+                    if (cut < CUTS) {
+                        mon.restorePower();
+                        osd.restorePower();
                     }
                 }
+                cluster.vstart("stop");
+                String tool = VstartCluster.BIN.resolve("ceph-objectstore-tool").toString();
+                cluster.shell()
+                        .run(tool, "--data-path", osd.folder().toString(), "--op", "fsck")
+                        .ok();
             }
         }
     }
 
-    private static List<String> writeUntilTheCut(VstartCluster cluster, Config config, String prefix) throws Exception {
-        List<String> acknowledged = Collections.synchronizedList(new ArrayList<>());
-        CountDownLatch enough = new CountDownLatch(BEFORE_THE_CUT);
-        AtomicBoolean stop = new AtomicBoolean();
-        List<Thread> writers = new ArrayList<>();
-        try (Rados rados = RadosInternals.connect(config)) {
-            if (!rados.pools().contains("P")) {
-                rados.createPool("P");
-            }
-            for (int w = 0; w < 8; w++) {
-                String name = prefix + "-" + w + "-";
-                writers.add(Thread.startVirtualThread(() -> {
+    private static ProcessHandle process(VstartCluster cluster, String daemon) throws IOException {
+        return ProcessHandle.of(Long.parseLong(cluster.pid(daemon))).orElseThrow();
+    }
+
+    private static SmallDisk disk(Path temp, VstartCluster cluster, String daemon) throws IOException {
+        Path own = Files.createDirectory(temp.resolve(daemon));
+        SmallDisk disk = SmallDisk.mount(own, cluster.folder().resolve(daemon), 4096);
+        disk.makeRoom();
+        disk.sync();
+        return disk;
+    }
+
+    private List<Thread> writeUntilTheCut(Rados rados, List<SmallDisk> disks) throws Exception {
+        // Some rounds are long enough for the stores to flush their databases and to reuse their journals.
+        AtomicInteger left = new AtomicInteger(random.nextInt(5) == 0 ? 4000 : 100 + random.nextInt(500));
+        CompletableFuture<Boolean> enough = new CompletableFuture<>();
+        AtomicBoolean isCut = new AtomicBoolean();
+        BooleanSupplier hasPower = () -> !isCut.get();
+        IoCtx io = rados.ioCtx("P");
+        List<Runnable> steps = new ArrayList<>();
+        for (List<KnownObject> own : objects) {
+            Random choices = new Random(random.nextLong());
+            steps.add(() -> {
+                own.get(choices.nextInt(own.size())).change(io, choices, hasPower);
+                if (left.decrementAndGet() == 0) {
+                    enough.complete(true);
+                }
+            });
+        }
+        steps.add(() -> {
+            rados.monCommand("""
+                {"prefix": "config-key set", "key": "cut/%d.", "val": "%s"}""".formatted(keys, "v".repeat(keys % 500))).orThrow();
+            keys += hasPower.getAsBoolean() ? 1 : 0;
+        });
+        List<Thread> writers = steps.stream()
+                .map(step -> Thread.startVirtualThread(() -> {
                     try {
-                        IoCtx io = rados.ioCtx("P");
-                        for (int i = 0; !stop.get(); i++) {
-                            io.writeFull(name + i, contents(name + i));
-                            acknowledged.add(name + i);
-                            enough.countDown();
+                        while (hasPower.getAsBoolean()) {
+                            step.run();
                         }
-                    } catch (RuntimeException e) {
-                        // The daemons were killed, and this write was not acknowledged.
+                    } catch (RuntimeException | AssertionError e) {
+                        enough.completeExceptionally(e); // no effect after the cut
                     }
-                }));
-            }
-            assertThat(enough.await(60, TimeUnit.SECONDS))
-                    .as("writes before the cut")
-                    .isTrue();
-            cluster.kill(EVERY_DAEMON);
-            stop.set(true);
-        } // The pending operations fail now.
-        for (Thread writer : writers) {
-            writer.join();
+                }))
+                .toList();
+        try {
+            enough.get(5, TimeUnit.MINUTES);
+        } finally {
+            isCut.set(true);
         }
-        return List.copyOf(acknowledged);
+        disks.forEach(SmallDisk::cutPower);
+        return writers;
     }
 
-    private static byte[] contents(String name) {
-        Random random = new Random(name.hashCode());
-        byte[] bytes = new byte[1 + random.nextInt(random.nextInt(4) == 0 ? 500_000 : 20_000)];
-        random.nextBytes(bytes);
-        return bytes;
+    private void verify(Rados rados) {
+        Bytes listed = rados.monCommand("{\"prefix\": \"config-key ls\"}").output();
+        assertThat(listed.utf8().split("\""))
+                .as("the monitor's keys")
+                .containsAll(
+                        IntStream.range(0, keys).mapToObj(i -> "cut/" + i + ".").toList());
+        IoCtx io = rados.ioCtx("P");
+        objects.forEach(own -> own.forEach(object -> object.verify(io)));
     }
 }

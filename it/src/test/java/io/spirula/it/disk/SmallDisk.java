@@ -1,8 +1,16 @@
 package io.spirula.it.disk;
 
+import static java.lang.foreign.ValueLayout.ADDRESS;
+import static java.lang.foreign.ValueLayout.JAVA_INT;
+import static java.lang.foreign.ValueLayout.JAVA_LONG;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.spirula.it.interop.Shell;
 import java.io.IOException;
 import java.io.RandomAccessFile;
+import java.lang.foreign.Arena;
+import java.lang.foreign.FunctionDescriptor;
+import java.lang.foreign.Linker;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
@@ -16,6 +24,8 @@ final class SmallDisk implements AutoCloseable {
     private static final int BALLAST_BYTES = 128 << 20;
 
     private static final long SPARE_BYTES = 7 << 20;
+    private static final long EXT4_IOC_SHUTDOWN = 0x8004587dL;
+    private static final int EXT4_GOING_FLAGS_NOLOGFLUSH = 2;
     private static final Shell SHELL = new Shell(Map.of());
     private final Path image;
     private final Path mounted;
@@ -93,6 +103,49 @@ final class SmallDisk implements AutoCloseable {
         SHELL.run("cp", "--sparse=always", image.toString(), copy.toString()).ok();
         SHELL.run("mount", "-o", "loop", copy.toString(), mountPoint.toString()).ok();
         return new SmallDisk(copy, mountPoint);
+    }
+
+    /**
+     * Stops the file system at one instant, while programs write to it: nothing reaches the disk any more, not even the
+     * file system's journal. {@link #afterPowerCut} cannot do that, because its copy takes time.
+     */
+    void cutPower() {
+        try (Arena arena = Arena.ofConfined()) {
+            int folder = call(
+                    "open",
+                    FunctionDescriptor.of(JAVA_INT, ADDRESS, JAVA_INT),
+                    arena.allocateFrom(mounted.toString()),
+                    0);
+            int result = call(
+                    "ioctl",
+                    FunctionDescriptor.of(JAVA_INT, JAVA_INT, JAVA_LONG, ADDRESS),
+                    folder,
+                    EXT4_IOC_SHUTDOWN,
+                    arena.allocateFrom(JAVA_INT, EXT4_GOING_FLAGS_NOLOGFLUSH));
+            call("close", FunctionDescriptor.of(JAVA_INT, JAVA_INT), folder);
+            assertThat(result).as("the shutdown of " + mounted).isZero();
+        }
+    }
+
+    @SuppressWarnings("restricted")
+    private static int call(String function, FunctionDescriptor type, Object... arguments) {
+        Linker linker = Linker.nativeLinker();
+        try {
+            return (int) linker.downcallHandle(linker.defaultLookup().findOrThrow(function), type)
+                    .invokeWithArguments(arguments);
+        } catch (Throwable e) {
+            throw new AssertionError(e);
+        }
+    }
+
+    /** Mounts the disk again, without all data that no program had synced. The daemon must not be running any more. */
+    void restorePower() {
+        SHELL.run("umount", mounted.toString()).ok();
+        SHELL.run("mount", "-o", "loop", image.toString(), mounted.toString()).ok();
+    }
+
+    void sync() {
+        SHELL.run("sync", "--file-system", mounted.toString()).ok();
     }
 
     Path folder() {
