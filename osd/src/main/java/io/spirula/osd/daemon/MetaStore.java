@@ -177,6 +177,11 @@ public final class MetaStore {
         }
     }
 
+    /** Returns the step that stores a single map outside the range of maps, at which an imported PG continues. */
+    public static Transaction.Op olderMap(int epoch, Bytes full) {
+        return put(FULL, key(epoch), full);
+    }
+
     /** Removes the maps older than {@code oldest}. */
     void trim(int oldest, Transaction transaction) {
         if (oldest <= superblock.oldestMap() || superblock.oldestMap() == 0) {

@@ -16,6 +16,7 @@ import io.spirula.common.types.EntityId;
 import io.spirula.common.types.EntityName;
 import io.spirula.common.types.EntityType;
 import io.spirula.osd.OsdException;
+import io.spirula.osd.peering.PgCompleteness;
 import io.spirula.osd.store.ObjectStore;
 import java.util.List;
 import java.util.function.Consumer;
@@ -83,6 +84,7 @@ final class OsdCore {
 
         meta = MetaStore.open(store);
         meta.check(null, whoami);
+        PgCompleteness.removeUnfinishedImports(store);
         meta.restoreLostMaps();
         meta.loadIncrements();
         OsdMap none = OsdMap.empty(meta.superblock().clusterFsid());

@@ -1,10 +1,12 @@
 package io.spirula.osd.peering;
 
+import io.spirula.common.encoding.Bytes;
 import io.spirula.common.pg.ObjectInfo;
 import io.spirula.common.pg.PgInfo;
 import io.spirula.common.types.EVersion;
 import io.spirula.common.types.ObjectId;
 import io.spirula.common.types.ShardPgId;
+import io.spirula.osd.pglog.MissingSet;
 import io.spirula.osd.pglog.PgLog;
 import io.spirula.osd.pglog.PgMeta;
 import io.spirula.osd.pglog.Rollbacks;
@@ -20,7 +22,67 @@ import java.util.function.Consumer;
 public final class PgCompleteness {
     private static final int LISTED_AT_ONCE = 1000;
 
+    /** The key in the pgmeta object of a copy whose import has not finished. Ceph has the same. */
+    private static final Bytes IMPORTING = Bytes.of("_remove");
+
     private PgCompleteness() {}
+
+    /** Adds the creation of an empty copy that {@link #isBeingImported} to a transaction. */
+    public static void beginImport(ShardPgId pg, int bits, Transaction transaction) {
+        PgMeta meta = new PgMeta(pg);
+        transaction.add(new Transaction.CreateCollection(meta.collection(), bits));
+        meta.put(IMPORTING, Bytes.EMPTY);
+        meta.writeTo(transaction);
+    }
+
+    /** Returns the transaction that makes an imported copy count. Throws StoreException if it has no history. */
+    public static Transaction finishImport(ObjectStore store, ShardPgId pg) {
+        PgMeta meta = new PgMeta(pg);
+        PgPeering.stored(store, pg);
+        return new Transaction().add(meta.collection(), new ObjectChange.OmapRemove(meta.object(), List.of(IMPORTING)));
+    }
+
+    /** Returns whether a copy is a part of an import, and must not be used. Returns false if that cannot be read. */
+    public static boolean isBeingImported(ObjectStore store, ShardPgId pg) {
+        PgMeta meta = new PgMeta(pg);
+        return StoreException.unlessFailed(() -> store.omapValues(meta.collection(), meta.object(), List.of(IMPORTING))
+                        .get(IMPORTING))
+                .isPresent();
+    }
+
+    /** Removes the copies that interrupted imports have left. */
+    public static void removeUnfinishedImports(ObjectStore store) {
+        for (CollectionId collection : store.collections()) {
+            ShardPgId pg = collection.pg();
+            if (pg != null && isBeingImported(store, pg)) {
+                store.submit(new Transaction().add(new Transaction.RemoveCollection(collection)), () -> {});
+            }
+        }
+    }
+
+    /** Returns the transaction that has a copy recover an object, which it had in a version and has lost. */
+    public static Transaction markMissing(ObjectStore store, ShardPgId pg, ObjectId object, EVersion version) {
+        PgPeering.Stored stored = PgPeering.stored(store, pg);
+        PgMeta meta = new PgMeta(pg);
+        MissingSet.addLost(store, meta, object, version);
+        PgInfo info = stored.info().toBuilder().lastComplete(EVersion.ZERO).build();
+        PgCore.putInfo(meta, info, stored.past(), stored.epoch());
+        Transaction transaction = new Transaction();
+        meta.writeTo(transaction);
+        return transaction;
+    }
+
+    /** Returns the changes after which a copy has this history and {@link #hasLoss}. */
+    public static List<ObjectChange> noteLoss(PgPeering.Stored stored) {
+        PgMeta meta = new PgMeta(stored.info().pg());
+        PgCore.putInfo(meta, stored.info(), stored.past(), stored.epoch());
+        meta.put(ObjectStore.INCOMPLETE, Bytes.EMPTY);
+        Transaction transaction = new Transaction();
+        meta.writeTo(transaction);
+        return transaction.ops().stream()
+                .map(op -> ((Transaction.Change) op).change())
+                .toList();
+    }
 
     /** Returns whether the store {@linkplain ObjectStore#INCOMPLETE reports} that the copy has lost something. */
     public static boolean hasLoss(ObjectStore store, ShardPgId pg) {

@@ -8,6 +8,7 @@ import io.spirula.common.pg.PgLogEntry;
 import io.spirula.common.pg.PgMissing;
 import io.spirula.common.types.EVersion;
 import io.spirula.common.types.ObjectId;
+import io.spirula.osd.store.ObjectStore;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -106,6 +107,14 @@ public final class MissingSet {
     /** Adds an object that has to be copied as a whole. */
     public void add(ObjectId object, EVersion need, EVersion have) {
         put(object, item(need, have));
+    }
+
+    /** Adds a lost version of an object to the set of a PG that is not loaded. A need for a later version stays. */
+    public static void addLost(ObjectStore store, PgMeta meta, ObjectId object, EVersion version) {
+        MissingSet set = new MissingSet(meta);
+        set.load(store.omapValues(meta.collection(), meta.object(), List.of(key(object))));
+        PgMissing.Item old = set.find(object);
+        set.add(object, old == null ? version : old.need(), EVersion.ZERO);
     }
 
     void reviseHave(ObjectId object, EVersion have) {

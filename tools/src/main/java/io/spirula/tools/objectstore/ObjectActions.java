@@ -43,7 +43,7 @@ record ObjectActions(
             case "removeall" -> removeAll();
             case "remove-clone-metadata" -> removeCloneMetadata(required(rest, verb));
             case "dump" -> dump();
-            case "get-bytes" -> write(next(rest), store.read(collection, object));
+            case "get-bytes" -> write(next(rest), store.read(collection, object, 0, 0));
             case "set-bytes" -> setBytes(read(next(rest)));
             case "list-attrs" ->
                 store.ask(s -> s.attributes(collection, object)).keySet().forEach(k -> out.println(k.utf8()));

@@ -21,8 +21,10 @@ import io.spirula.tools.CommandFailed;
 import io.spirula.tools.CommandLine;
 import io.spirula.tools.Tool;
 import io.spirula.tools.cli.Help;
+import java.io.Console;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -30,6 +32,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,18 +43,23 @@ import org.jspecify.annotations.Nullable;
 public final class ObjectstoreTool {
     private static final Help HELP = new Help("ceph-objectstore-tool", ObjectstoreTool.class);
     private static final int LISTED_AT_ONCE = 1000;
+    private static final Set<String> WITH_FILE = Set.of("export", "export-remove", "import");
 
     private @Nullable Path data;
     private @Nullable CollectionId group;
     private @Nullable String operation;
     private @Nullable Path monStore;
+    private @Nullable Path file;
+    private boolean isDryRun;
     private boolean force;
     private boolean headsOnly;
     private final List<String> words = new ArrayList<>();
     private final InputStream in;
     private final PrintStream out;
+    private final PrintStream err;
 
-    private ObjectstoreTool(InputStream in, PrintStream out) {
+    private ObjectstoreTool(InputStream in, PrintStream out, PrintStream err) {
+        this.err = err;
         this.in = in;
         this.out = out;
     }
@@ -64,7 +73,7 @@ public final class ObjectstoreTool {
         if (HELP.answer(args, Map.of(), out)) {
             return 0;
         }
-        ObjectstoreTool tool = new ObjectstoreTool(in, out);
+        ObjectstoreTool tool = new ObjectstoreTool(in, out, err);
         try {
             if (args.isEmpty() || Tool.wantsHelp(args)) {
                 out.print(HELP.table().overview());
@@ -73,8 +82,9 @@ public final class ObjectstoreTool {
             tool.parse(CommonOptions.parse(args, EntityType.OSD, CommonOptions.Kind.CLIENT, System.getenv())
                     .rest());
             return tool.run();
-        } catch (CommandFailed
-                | ConfigException
+        } catch (CommandFailed e) {
+            return e.report(err);
+        } catch (ConfigException
                 | StoreException
                 | StoreFailure
                 | OsdException
@@ -95,6 +105,11 @@ public final class ObjectstoreTool {
             String word = line.next();
             switch (line.name()) {
                 case "--force" -> force = true;
+                case "--dry-run" -> isDryRun = true;
+                case "--file" -> {
+                    String name = line.value();
+                    file = name.equals("-") ? null : Path.of(name);
+                }
                 case "--head" -> headsOnly = true;
                 case "--data-path" -> data = Path.of(line.value());
                 case "--pgid" -> group = StoredObjectName.collection(line.value());
@@ -120,6 +135,12 @@ public final class ObjectstoreTool {
         if (!Files.isDirectory(directory)) {
             throw new CommandFailed("data-path: " + data + " No such file or directory");
         }
+        if (file != null && !(operation != null && WITH_FILE.contains(operation))) {
+            throw new CommandFailed("--file option only applies to import, export and export-remove");
+        }
+        if (isDryRun && !(operation != null && (WITH_FILE.contains(operation) || operation.equals("remove")))) {
+            throw new CommandFailed("--dry-run option only applies to import, export, export-remove and remove");
+        }
         if ("fsck".equals(operation)) {
             return check(directory);
         }
@@ -129,6 +150,9 @@ public final class ObjectstoreTool {
             } else {
                 act(store);
             }
+        }
+        if (isDryRun) {
+            err.println("dry-run: Nothing changed");
         }
         return 0;
     }
@@ -151,12 +175,22 @@ public final class ObjectstoreTool {
             }
             case "remove" -> {
                 CollectionId id = required(store);
-                if (!force) {
+                if (!force && !isDryRun) {
                     throw new CommandFailed("Please use export-remove or you must use --force option");
                 }
-                store.submit(new Transaction().add(new Transaction.RemoveCollection(id)));
-                out.println("Remove successful");
+                remove(store, id);
             }
+            case "export" -> export(store);
+            case "export-remove" -> {
+                if (!isDryRun && (file == null || Files.exists(file) && !Files.isRegularFile(file))) {
+                    throw new CommandFailed("export-remove needs a regular --file, which it can make durable");
+                }
+                if (export(store).hasLosses()) {
+                    throw new CommandFailed("The PG was not removed, because the export lacks parts of it");
+                }
+                remove(store, required(store));
+            }
+            case "import" -> importPg(store);
             case "mark-complete" -> {
                 ShardPgId pg = Objects.requireNonNull(required(store).pg());
                 out.println("Marking complete ");
@@ -170,13 +204,55 @@ public final class ObjectstoreTool {
             }
             default ->
                 throw new CommandFailed(
-                        "Must provide --op (info, remove, fsck, list, list-pgs, mark-complete, update-mon-db)");
+                        "Must provide --op (info, remove, fsck, export, export-remove, import, list, list-pgs,"
+                                + " mark-complete, update-mon-db)");
         }
     }
 
+    private void remove(OfflineStore store, CollectionId id) {
+        if (!isDryRun) {
+            store.submit(new Transaction().add(new Transaction.RemoveCollection(id)));
+            out.println("Remove successful");
+        }
+    }
+
+    private PgExport export(OfflineStore store) throws IOException {
+        PgExport export =
+                new PgExport(store, Objects.requireNonNull(required(store).pg()), force, err);
+        if (isDryRun) {
+            export.writeTo(OutputStream.nullOutputStream());
+        } else if (file != null) {
+            export.writeTo(file);
+        } else if (Optional.ofNullable(System.console())
+                .filter(Console::isTerminal)
+                .isPresent()) {
+            throw new CommandFailed("stdout is a tty and no --file filename specified");
+        } else {
+            export.writeTo(out);
+            if (out.checkError()) {
+                throw new CommandFailed("can't write the export to standard output");
+            }
+        }
+        err.println("Export successful");
+        return export;
+    }
+
+    private void importPg(OfflineStore store) throws IOException {
+        if (!isDryRun) {
+            store.run(PgCompleteness::removeUnfinishedImports);
+            store.reclaim();
+        }
+        try (InputStream input = file == null ? in : Files.newInputStream(file)) {
+            new PgImport(store, force, isDryRun, out).run(input, group == null ? null : group.pg());
+        }
+    }
+
+    /** Returns the PGs, without the remains of interrupted imports. */
     private static List<CollectionId> groups(OfflineStore store) {
-        return store.ask(s ->
-                s.collections().stream().filter(c -> c.pg() != null).sorted().toList());
+        return store.ask(s -> s.collections().stream()
+                .filter(c -> c.pg() != null && !PgCompleteness.isBeingImported(s, c.pg()))
+                .sorted()
+                .toList());
     }
 
     private CollectionId required(OfflineStore store) {
@@ -187,7 +263,7 @@ public final class ObjectstoreTool {
     }
 
     private static CollectionId existing(OfflineStore store, CollectionId id) {
-        if (!store.ask(s -> s.exists(id))) {
+        if (!id.equals(CollectionId.META) && !groups(store).contains(id)) {
             throw new CommandFailed("PG '" + StoredObjectName.text(id) + "' not found");
         }
         return id;

@@ -13,12 +13,14 @@ import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
 /** The store of a stopped OSD, opened by a command. Every method waits until its operation is complete. */
 final class OfflineStore implements AutoCloseable {
     private static final long DEADLINE_MINUTES = 10;
+    private static final int RECLAIMED_AT_ONCE = 256;
 
     private final NettyReactor reactor;
     private final CompletableFuture<Void> broken = new CompletableFuture<>();
@@ -42,9 +44,12 @@ final class OfflineStore implements AutoCloseable {
 
     /** Waits for a result. Throws the exception of the task, or the failure of the store in the meantime. */
     private <T> T await(CompletableFuture<T> result) {
-        broken.whenComplete((nothing, why) -> result.completeExceptionally(why));
         try {
-            return result.orTimeout(DEADLINE_MINUTES, TimeUnit.MINUTES).join();
+            // Unlike a callback of the lasting future, anyOf lets go of the result.
+            CompletableFuture.anyOf(result, broken)
+                    .orTimeout(DEADLINE_MINUTES, TimeUnit.MINUTES)
+                    .join();
+            return result.join();
         } catch (CompletionException e) {
             throw e.getCause() instanceof RuntimeException cause ? cause : e;
         }
@@ -54,9 +59,14 @@ final class OfflineStore implements AutoCloseable {
         return onReactor(() -> question.apply(store));
     }
 
-    Bytes read(CollectionId collection, ObjectId object) {
+    void run(Consumer<ObjectStore> action) {
+        await(CompletableFuture.runAsync(() -> action.accept(store), reactor));
+    }
+
+    /** Reads a range of an object. A length of 0 reads up to the object's end. */
+    Bytes read(CollectionId collection, ObjectId object, long offset, long length) {
         CompletableFuture<Bytes> result = new CompletableFuture<>();
-        reactor.execute(() -> store.read(collection, object, 0, 0, new ObjectStore.ReadDone() {
+        reactor.execute(() -> store.read(collection, object, offset, length, new ObjectStore.ReadDone() {
             @Override
             public void done(Bytes data) {
                 result.complete(data);
@@ -73,8 +83,19 @@ final class OfflineStore implements AutoCloseable {
     /** Submits a transaction and waits until it is durable. */
     void submit(Transaction transaction) {
         CompletableFuture<Boolean> durable = new CompletableFuture<>();
-        await(CompletableFuture.runAsync(() -> store.submit(transaction, () -> durable.complete(true)), reactor));
+        run(s -> s.submit(transaction, () -> durable.complete(true)));
         await(durable);
+    }
+
+    /** Frees the space of all removed collections. */
+    void reclaim() {
+        while (true) {
+            CompletableFuture<Boolean> durable = new CompletableFuture<>();
+            if (!ask(s -> s.reclaim(RECLAIMED_AT_ONCE, () -> durable.complete(true)))) {
+                return;
+            }
+            await(durable);
+        }
     }
 
     @Override

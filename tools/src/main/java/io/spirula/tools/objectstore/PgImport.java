@@ -1,0 +1,217 @@
+package io.spirula.tools.objectstore;
+
+import io.spirula.common.encoding.Bytes;
+import io.spirula.common.encoding.MalformedInput;
+import io.spirula.common.maps.OsdMap;
+import io.spirula.common.maps.PgLineage;
+import io.spirula.common.maps.pool.PgPool;
+import io.spirula.common.pg.SnapSet;
+import io.spirula.common.types.ObjectId;
+import io.spirula.common.types.ShardPgId;
+import io.spirula.osd.daemon.MetaStore;
+import io.spirula.osd.peering.PgCompleteness;
+import io.spirula.osd.peering.PgPeering;
+import io.spirula.osd.pglog.PgMeta;
+import io.spirula.osd.store.CollectionId;
+import io.spirula.osd.store.CollectionRange;
+import io.spirula.osd.store.ObjectChange;
+import io.spirula.osd.store.ObjectStore;
+import io.spirula.osd.store.Transaction;
+import io.spirula.tools.CommandFailed;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.PrintStream;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Creates a PG from an {@link ExportFile}. The PG keeps its epoch, so the OSD takes it through all later maps, with
+ * their splits and merges, when it starts. Until the last transaction, the PG is
+ * {@linkplain PgCompleteness#isBeingImported marked}. Source of the refusals and their exit codes: do_import in
+ * tools/ceph_objectstore_tool.cc.
+ *
+ * @param force whether the PG is imported although the OSD lacks maps that the PG has not seen
+ * @param isDryRun whether the file is only verified
+ */
+record PgImport(OfflineStore store, boolean force, boolean isDryRun, PrintStream out) {
+    private static final int NO_POOL = 10;
+    private static final int SPLIT_OR_MERGE = 12;
+
+    /** @param expected the PG that the file must have, or null for any */
+    void run(InputStream in, @Nullable ShardPgId expected) throws IOException {
+        ExportFile.Reader file = new ExportFile.Reader(in);
+        if (!(file.next() instanceof ExportFile.Begin begin)) {
+            throw new MalformedInput("the export does not begin with its PG");
+        }
+        ShardPgId pg = begin.pg();
+        if (expected != null && !expected.equals(pg)) {
+            throw new CommandFailed("specified pgid " + expected + " does not match actual pgid " + pg);
+        }
+        Transaction first = new Transaction();
+        CollectionRange range = store.ask(s -> admit(s, begin, first));
+        out.println("Importing pgid " + pg);
+        submit(first);
+        try {
+            copy(file, pg, range);
+        } catch (IOException | MalformedInput | CommandFailed e) {
+            submit(new Transaction().add(new Transaction.RemoveCollection(range.collection())));
+            throw e;
+        }
+        if (!isDryRun) {
+            store.submit(store.ask(s -> PgCompleteness.finishImport(s, pg)));
+            out.println("Import successful");
+        }
+    }
+
+    private void submit(Transaction transaction) {
+        if (!isDryRun) {
+            store.submit(transaction);
+        }
+    }
+
+    /** Adds the creation of the PG to a transaction. Throws CommandFailed if the OSD could not start with the PG. */
+    private CollectionRange admit(ObjectStore objects, ExportFile.Begin begin, Transaction transaction) {
+        ShardPgId pg = begin.pg();
+        MetaStore meta = MetaStore.open(objects);
+        if (!begin.cluster().equals(meta.superblock().clusterFsid())) {
+            throw new CommandFailed("Export came from different cluster with fsid " + begin.cluster());
+        }
+        if (begin.newestEpoch() > meta.newest()) {
+            throw new CommandFailed("Export PG's map_epoch " + begin.newestEpoch() + " > OSD's epoch " + meta.newest()
+                    + ": use another OSD, or start this one first, so that it gets the newer maps");
+        }
+        if (pgNum(meta.full(meta.newest()), pg) == 0) {
+            throw new CommandFailed(NO_POOL, "Pool " + pg.pg().pool() + " no longer exists");
+        }
+        List<ShardPgId> others = objects.collections().stream()
+                .map(CollectionId::pg)
+                .filter(Objects::nonNull)
+                .filter(other -> other.pg().pool() == pg.pg().pool() && other.shard() == pg.shard())
+                .filter(other -> !PgCompleteness.isBeingImported(objects, other))
+                .toList();
+        if (others.contains(pg)) {
+            throw new CommandFailed("pgid " + pg + " already exists");
+        }
+        Bytes own = meta.full(begin.epoch());
+        int pgNum = pgNum(own == null ? begin.map() : own, pg);
+        if (Integer.compareUnsigned(pg.pg().seed(), pgNum) >= 0) {
+            throw new CommandFailed("neither the export nor this OSD has a map of epoch " + begin.epoch() + " with PG "
+                    + pg + ": use an OSD that has older maps");
+        }
+        NavigableMap<Integer, Integer> pgNums = pgNums(meta, pg);
+        boolean hasAllMaps = pgNums.tailMap(begin.epoch(), false).size() == meta.newest() - begin.epoch();
+        if (!hasAllMaps && !force) {
+            throw new CommandFailed(
+                    "this OSD lacks maps since the export's epoch " + begin.epoch() + ", so the PG would"
+                            + " not know who has served it since. Use an older OSD, or pass --force if no newer copy exists");
+        }
+        pgNums.put(begin.epoch(), pgNum);
+        for (ShardPgId other : others) {
+            int since = Math.min(begin.epoch(), PgPeering.stored(objects, other).epoch());
+            for (int count : pgNums.tailMap(since).values()) {
+                if (PgLineage.parent(other.pg().seed(), count)
+                        == PgLineage.parent(pg.pg().seed(), count)) {
+                    throw new CommandFailed(
+                            SPLIT_OR_MERGE,
+                            "pgid " + pg + " splits to or merges with " + other + ", which exists: use another OSD");
+                }
+            }
+        }
+        if (own == null) {
+            transaction.add(MetaStore.olderMap(begin.epoch(), begin.map()));
+        }
+        int bits = PgLineage.bits(pg.pg().seed(), pgNum);
+        PgCompleteness.beginImport(pg, bits, transaction);
+        return new CollectionRange(CollectionId.of(pg), bits);
+    }
+
+    /** Returns the number of PGs in the pool, by the epochs of all stored maps that have the pool. */
+    private static NavigableMap<Integer, Integer> pgNums(MetaStore meta, ShardPgId pg) {
+        NavigableMap<Integer, Integer> counts = new TreeMap<>();
+        for (int epoch = Math.max(1, meta.oldest()); epoch <= meta.newest(); epoch++) {
+            int count = pgNum(meta.full(epoch), pg);
+            if (count > 0) {
+                counts.put(epoch, count);
+            }
+        }
+        return counts;
+    }
+
+    /** Returns the number of PGs in the pool, or 0 without the map or the pool. */
+    private static int pgNum(@Nullable Bytes map, ShardPgId pg) {
+        PgPool pool = map == null || map.isEmpty()
+                ? null
+                : OsdMap.CODEC.fromBytes(map).pool(pg.pg().pool());
+        return pool == null ? 0 : pool.pgNum();
+    }
+
+    private void copy(ExportFile.Reader file, ShardPgId pg, CollectionRange range) throws IOException {
+        while (true) {
+            switch (file.next()) {
+                case ExportFile.Changes(List<ObjectChange> changes) -> {
+                    changes.forEach(change -> check(change, pg, range));
+                    if (!isDryRun) {
+                        apply(range.collection(), changes);
+                    }
+                }
+                case ExportFile.Missing missing -> {
+                    out.println("Missing " + new StoredObjectName(range.collection(), missing.object()));
+                    if (!isDryRun) {
+                        store.submit(
+                                store.ask(s -> PgCompleteness.markMissing(s, pg, missing.object(), missing.version())));
+                    }
+                }
+                case ExportFile.Begin _ -> throw new MalformedInput("the export has a second PG");
+                case ExportFile.End _ -> {
+                    return;
+                }
+            }
+        }
+    }
+
+    /** Refuses changes that could remove the mark of the import, or that the store does not accept. */
+    private static void check(ObjectChange change, ShardPgId pg, CollectionRange range) {
+        boolean isExpected = switch (change) {
+            case ObjectChange.Touch _,
+                    ObjectChange.SetAllocHint _,
+                    ObjectChange.Write _,
+                    ObjectChange.Truncate _,
+                    ObjectChange.SetAttributes _,
+                    ObjectChange.OmapSetHeader _,
+                    ObjectChange.OmapSet _ -> true;
+            case ObjectChange.Remove(ObjectId object) -> !object.equals(PgMeta.objectOf(pg));
+            default -> false;
+        };
+        if (!isExpected || !range.contains(change.object())) {
+            throw new MalformedInput("the export has a change of " + change.object() + " that is not one of PG " + pg);
+        }
+    }
+
+    private void apply(CollectionId collection, List<ObjectChange> changes) {
+        Transaction transaction = new Transaction().addAll(collection, changes);
+        if (store.ask(ObjectStore::usage).availableBytes() <= 2 * transaction.dataBytes()) {
+            throw new CommandFailed("this OSD has no room for the PG");
+        }
+        store.submit(transaction);
+        for (ObjectChange change : changes) {
+            // An object's attributes follow its data, and a head follows its clones.
+            if (change instanceof ObjectChange.SetAttributes set) {
+                shareClones(
+                        collection, set.object(), SnapSet.read(set.attributes().get(SnapSet.ATTRIBUTE)));
+            }
+        }
+    }
+
+    /** Lets an object's clones share equal data again, which the export has once for each of them. */
+    private void shareClones(CollectionId collection, ObjectId head, SnapSet snapSet) {
+        List<Long> clones = snapSet.clones();
+        for (int i = clones.size() - 1; i >= 0; i--) {
+            long clone = clones.get(i);
+            ObjectId newer = i + 1 < clones.size() ? head.withSnap(clones.get(i + 1)) : head;
+            store.run(s -> s.share(collection, newer, head.withSnap(clone), snapSet.overlapOf(clone)));
+        }
+    }
+}
