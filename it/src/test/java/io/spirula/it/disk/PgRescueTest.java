@@ -16,6 +16,7 @@ import io.spirula.librados.IoCtx;
 import io.spirula.librados.Rados;
 import io.spirula.librados.RadosInternals;
 import io.spirula.tools.objectstore.ObjectstoreTool;
+import io.spirula.tools.vstart.Folders;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -194,6 +195,59 @@ class PgRescueTest {
         cluster.vstart("start", "osd." + other);
         verify();
         assertThat(ceph("pg " + pg + " list_unfound")).contains("rotten");
+    }
+
+    @Test
+    void aStoreWithABadJournalOnAFullDiskIsExportedToANewOsd() throws IOException {
+        int dead = startWithOneCopy();
+        int other = 1 - dead;
+        io().setXattr(Bytes.of("late"), "name", Bytes.of("the last record"));
+        cluster.kill("osd." + dead);
+        assertThat(damage(dead, "the last record")).isPositive();
+        try (SmallDisk disk = SmallDisk.mount(temp, folder(dead), 1024)) {
+            cluster.shell().run("sh", "-c", "cd $0; fallocate -l 2G rest; cat /dev/zero > last", disk.folder().toString());
+            assertThat(Files.getFileStore(disk.folder()).getUsableSpace()).isZero();
+            String state = "find " + disk.folder() + " -printf '%p %s %T@\\n'";
+            String before = cluster.shell().run("sh", "-c", state).ok().out();
+            assertThat(tool(dead, "list").ok().out()).contains("\"o1\"");
+            assertThat(tool(dead, "export", "--pgid", pg, "--file", export.toString()).ok().err()).contains("warning: ");
+            assertThat(tool(dead, "fsck").code()).isEqualTo(1);
+            assertThat(cluster.shell().run("sh", "-c", state).ok().out()).isEqualTo(before);
+        }
+
+        giveUp(dead);
+        ceph("osd pool set P pg_num 2");
+        Await.that("split", () -> ceph("osd pool ls detail"), text -> text.contains("pg_num 2 "));
+        cluster.vstart("stop", "osd." + other);
+        ceph("osd down " + other);
+        ceph("osd destroy " + other + " --yes-i-really-mean-it");
+        Folders.delete(folder(other).resolve("store"));
+        cluster.shell().run(VstartCluster.BIN.resolve("ceph-osd").toString(), "-i", "" + other, "--mkfs").ok();
+        cluster.vstart("start", "osd." + other);
+        cluster.vstart("stop", "osd." + other);
+        assertThat(load(other).err()).contains("lacks maps");
+        tool(other, "import", "--file", export.toString(), "--force").ok();
+        cluster.vstart("start", "osd." + other);
+        verify();
+    }
+
+    @Test
+    void aForcedExportGoesOnBehindDamagedRecordsAndIsIncomplete() throws IOException {
+        int dead = startWithOneCopy();
+        int other = 1 - dead;
+        IntStream.range(0, 400).forEach(i -> io().setXattr(Bytes.of("r" + i), "name", Bytes.of("record " + i + ".")));
+        cluster.vstart("restart", "osd." + dead); // writes all records to table files
+        cluster.vstart("stop", "osd." + dead);
+        assertThat(damage(dead, "record 200.")).isPositive();
+        assertThat(tool(dead, "export", "--pgid", pg, "--dry-run").err()).contains("--force");
+        assertThat(tool(dead, "export", "--pgid", pg, "--file", export.toString(), "--force").ok().err()).contains("incomplete");
+
+        giveUp(dead);
+        cluster.vstart("stop", "osd." + other);
+        load(other).ok();
+        tool(other, "mark-complete", "--pgid", pg).ok();
+        cluster.vstart("start", "osd." + other);
+        assertThat(io().objects().count()).isBetween(300L, 400L + OBJECTS - 1);
     }
 
     /** Changes the first byte of a text in all files of a store. Returns the number of files that have it. */

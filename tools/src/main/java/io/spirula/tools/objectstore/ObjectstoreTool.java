@@ -43,6 +43,10 @@ import org.jspecify.annotations.Nullable;
 public final class ObjectstoreTool {
     private static final Help HELP = new Help("ceph-objectstore-tool", ObjectstoreTool.class);
     private static final int LISTED_AT_ONCE = 1000;
+
+    /** The operations and actions that change the store. All others open it read-only. */
+    private static final Set<String> WRITING = Set.of("import", "export-remove", "remove", "mark-complete", "removeall", "remove-clone-metadata", "set-bytes", "set-attr", "rm-attr", "set-omap", "rm-omap", "set-omaphdr");
+
     private static final Set<String> WITH_FILE = Set.of("export", "export-remove", "import");
 
     private @Nullable Path data;
@@ -142,9 +146,13 @@ public final class ObjectstoreTool {
             throw new CommandFailed("--dry-run option only applies to import, export, export-remove and remove");
         }
         if ("fsck".equals(operation)) {
-            return check(directory);
+            return report(RocksStore.check(directory, out::println), "fsck");
         }
-        try (OfflineStore store = new OfflineStore(directory)) {
+        if ("repair".equals(operation)) {
+            return report(RocksStore.repair(directory, out::println), "repair");
+        }
+        boolean isReadOnly = isDryRun || !WRITING.contains(operation == null && words.size() > 1 ? words.get(1) : String.valueOf(operation));
+        try (OfflineStore store = new OfflineStore(directory, isReadOnly, warning -> err.println("warning: " + warning))) {
             if (operation != null) {
                 operate(store, operation);
             } else {
@@ -157,9 +165,8 @@ public final class ObjectstoreTool {
         return 0;
     }
 
-    private int check(Path directory) {
-        StoreCheck.Result result = RocksStore.check(directory, out::println);
-        out.println(result.problems() == 0 ? "fsck success" : "fsck found " + result.problems() + " problems");
+    private int report(StoreCheck.Result result, String name) {
+        out.println(name + (result.problems() == 0 ? " success" : " found " + result.problems() + " problems"));
         return result.problems() == 0 ? 0 : 1;
     }
 
@@ -204,7 +211,7 @@ public final class ObjectstoreTool {
             }
             default ->
                 throw new CommandFailed(
-                        "Must provide --op (info, remove, fsck, export, export-remove, import, list, list-pgs,"
+                        "Must provide --op (info, remove, fsck, repair, export, export-remove, import, list, list-pgs,"
                                 + " mark-complete, update-mon-db)");
         }
     }

@@ -26,12 +26,18 @@ final class OfflineStore implements AutoCloseable {
     private final CompletableFuture<Void> broken = new CompletableFuture<>();
     private final ObjectStore store;
 
-    /** Opens a store. Throws StoreException if it cannot be opened. */
-    OfflineStore(Path directory) {
+    /**
+     * Opens a store. Throws StoreException if it cannot be opened.
+     *
+     * @param isReadOnly whether nothing is written, so that the store may be damaged and its disk full
+     * @param warnings gets a line for each damage that a read-only store goes past
+     */
+    OfflineStore(Path directory, boolean isReadOnly, Consumer<String> warnings) {
         reactor = NettyReactor.start("objectstore", broken::completeExceptionally);
         try {
-            store = onReactor(
-                    () -> RocksStore.open(directory, StoreOptions.DEFAULT, reactor, broken::completeExceptionally));
+            store = onReactor(() -> isReadOnly
+                    ? RocksStore.openReadOnly(directory, StoreOptions.DEFAULT, reactor, warnings)
+                    : RocksStore.open(directory, StoreOptions.DEFAULT, reactor, broken::completeExceptionally));
         } catch (RuntimeException e) {
             reactor.close();
             throw e;
