@@ -15,6 +15,7 @@ import io.spirula.it.tier.SystemTier;
 import io.spirula.librados.IoCtx;
 import io.spirula.librados.Rados;
 import io.spirula.librados.RadosInternals;
+import io.spirula.tools.ceph.CephCommand;
 import io.spirula.tools.objectstore.ObjectstoreTool;
 import io.spirula.tools.vstart.Folders;
 import java.io.ByteArrayOutputStream;
@@ -29,9 +30,8 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
-import java.util.regex.Pattern;
 import java.util.function.ToIntBiFunction;
-import io.spirula.tools.ceph.CephCommand;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -205,14 +205,24 @@ class PgRescueTest {
         cluster.kill("osd." + dead);
         assertThat(damage(dead, "the last record")).isPositive();
         try (SmallDisk disk = SmallDisk.mount(temp, folder(dead), 1024)) {
-            cluster.shell().run("sh", "-c", "cd $0; fallocate -l 2G rest; cat /dev/zero > last", disk.folder().toString());
+            cluster.shell()
+                    .run(
+                            "sh",
+                            "-c",
+                            "cd $0; fallocate -l 2G rest; cat /dev/zero > last",
+                            disk.folder().toString());
             assertThat(Files.getFileStore(disk.folder()).getUsableSpace()).isZero();
             String state = "find " + disk.folder() + " -printf '%p %s %T@\\n'";
             String before = cluster.shell().run("sh", "-c", state).ok().out();
             assertThat(tool(dead, "list").ok().out()).contains("\"o1\"");
-            assertThat(tool(dead, "export", "--pgid", pg, "--file", export.toString()).ok().err()).contains("warning: ");
+            assertThat(tool(dead, "export", "--pgid", pg, "--file", export.toString())
+                            .ok()
+                            .err())
+                    .contains("warning: ");
             assertThat(tool(dead, "fsck").code()).isEqualTo(1);
             assertThat(cluster.shell().run("sh", "-c", state).ok().out()).isEqualTo(before);
+            cluster.shell().run("chown", "nobody", disk.folder() + "/store").ok();
+            assertThat(tool(dead, "repair").err()).contains("runuser -u nobody");
         }
 
         giveUp(dead);
@@ -222,7 +232,9 @@ class PgRescueTest {
         ceph("osd down " + other);
         ceph("osd destroy " + other + " --yes-i-really-mean-it");
         Folders.delete(folder(other).resolve("store"));
-        cluster.shell().run(VstartCluster.BIN.resolve("ceph-osd").toString(), "-i", "" + other, "--mkfs").ok();
+        cluster.shell()
+                .run(VstartCluster.BIN.resolve("ceph-osd").toString(), "-i", "" + other, "--mkfs")
+                .ok();
         cluster.vstart("start", "osd." + other);
         cluster.vstart("stop", "osd." + other);
         assertThat(load(other).err()).contains("lacks maps");
@@ -240,7 +252,10 @@ class PgRescueTest {
         cluster.vstart("stop", "osd." + dead);
         assertThat(damage(dead, "record 200.")).isPositive();
         assertThat(tool(dead, "export", "--pgid", pg, "--dry-run").err()).contains("--force");
-        assertThat(tool(dead, "export", "--pgid", pg, "--file", export.toString(), "--force").ok().err()).contains("incomplete");
+        assertThat(tool(dead, "export", "--pgid", pg, "--file", export.toString(), "--force")
+                        .ok()
+                        .err())
+                .contains("incomplete");
 
         giveUp(dead);
         cluster.vstart("stop", "osd." + other);
@@ -303,7 +318,10 @@ class PgRescueTest {
         Await.that("clean", () -> ceph("pg stat"), text -> text.startsWith("4 pgs: 4 active+clean"));
         ceph("osd pool deep-scrub P");
         Pattern never = Pattern.compile("\"last_deep_scrub\": ?\"0'0\"");
-        String pgs = Await.that("scrubbed", () -> ceph("pg dump pgs -f json"), never.asPredicate().negate());
+        String pgs = Await.that(
+                "scrubbed",
+                () -> ceph("pg dump pgs -f json"),
+                never.asPredicate().negate());
         assertThat(pgs).contains("last_deep_scrub").doesNotContain("inconsistent");
     }
 
@@ -340,7 +358,11 @@ class PgRescueTest {
     private String ceph(String command) {
         String[] words = command.split(" ");
         Map<String, String> environment = Map.of("CEPH_CONF", cluster.conf().toString());
-        return run(List.of(words), (out, err) -> CephCommand.run(words, environment, InputStream.nullInputStream(), out, err)).ok().out();
+        return run(
+                        List.of(words),
+                        (out, err) -> CephCommand.run(words, environment, InputStream.nullInputStream(), out, err))
+                .ok()
+                .out();
     }
 
     private static Shell.Result run(List<String> words, ToIntBiFunction<PrintStream, PrintStream> program) {

@@ -190,11 +190,11 @@ final class OsdScripts {
     private static String unit() {
         return """
             settings=/etc/systemd/system/ceph-osd@$id.service.d
-            rm -f $settings/devices.conf
-            if [ -L $folder/block.db ]; then
+            [ -L $folder/block.db ] || rm -f $settings/devices.conf
+            if [ -n "$db" ]; then
               mkdir -p $settings
               {
-                printf '[Unit]\\nRequiresMountsFor=%s\\n' "$(readlink $folder/block.db)"
+                printf '[Unit]\\nRequiresMountsFor=%s\\n' "$own/db"
                 if [ -n "$raw" ]; then
                   device=$(systemd-escape --path --suffix=device $block)
                   printf 'Wants=%s\\nAfter=%s\\n' "$device" "$device"

@@ -45,7 +45,19 @@ public final class ObjectstoreTool {
     private static final int LISTED_AT_ONCE = 1000;
 
     /** The operations and actions that change the store. All others open it read-only. */
-    private static final Set<String> WRITING = Set.of("import", "export-remove", "remove", "mark-complete", "removeall", "remove-clone-metadata", "set-bytes", "set-attr", "rm-attr", "set-omap", "rm-omap", "set-omaphdr");
+    private static final Set<String> WRITING = Set.of(
+            "import",
+            "export-remove",
+            "remove",
+            "mark-complete",
+            "removeall",
+            "remove-clone-metadata",
+            "set-bytes",
+            "set-attr",
+            "rm-attr",
+            "set-omap",
+            "rm-omap",
+            "set-omaphdr");
 
     private static final Set<String> WITH_FILE = Set.of("export", "export-remove", "import");
 
@@ -149,10 +161,16 @@ public final class ObjectstoreTool {
             return report(RocksStore.check(directory, out::println), "fsck");
         }
         if ("repair".equals(operation)) {
+            requireOwner(directory);
             return report(RocksStore.repair(directory, out::println), "repair");
         }
-        boolean isReadOnly = isDryRun || !WRITING.contains(operation == null && words.size() > 1 ? words.get(1) : String.valueOf(operation));
-        try (OfflineStore store = new OfflineStore(directory, isReadOnly, warning -> err.println("warning: " + warning))) {
+        boolean isReadOnly = isDryRun
+                || !WRITING.contains(operation == null && words.size() > 1 ? words.get(1) : String.valueOf(operation));
+        if (!isReadOnly) {
+            requireOwner(directory);
+        }
+        try (OfflineStore store =
+                new OfflineStore(directory, isReadOnly, warning -> err.println("warning: " + warning))) {
             if (operation != null) {
                 operate(store, operation);
             } else {
@@ -163,6 +181,15 @@ public final class ObjectstoreTool {
             err.println("dry-run: Nothing changed");
         }
         return 0;
+    }
+
+    /** Keeps root from creating files in a store that its OSD could not open. */
+    private static void requireOwner(Path directory) throws IOException {
+        String owner = Files.getOwner(directory).getName();
+        if ("root".equals(System.getProperty("user.name")) && !owner.equals("root")) {
+            throw new CommandFailed("the store belongs to the user " + owner + ": to change it, put 'runuser -u "
+                    + owner + " --' before the command");
+        }
     }
 
     private int report(StoreCheck.Result result, String name) {
