@@ -116,8 +116,10 @@ class PowerCutTest {
             });
         }
         steps.add(() -> {
-            rados.monCommand("""
-                {"prefix": "config-key set", "key": "cut/%d.", "val": "%s"}""".formatted(keys, "v".repeat(keys % 500))).orThrow();
+            String value = "v".repeat(keys % 500);
+            String command = """
+                {"prefix": "config-key set", "key": "cut/%d.", "val": "%s"}""".formatted(keys, value);
+            rados.monCommand(command).orThrow();
             keys += hasPower.getAsBoolean() ? 1 : 0;
         });
         List<Thread> writers = steps.stream()

@@ -106,7 +106,8 @@ record PgImport(OfflineStore store, boolean force, boolean isDryRun, PrintStream
         if (!hasAllMaps && !force) {
             throw new CommandFailed(
                     "this OSD lacks maps since the export's epoch " + begin.epoch() + ", so the PG would"
-                            + " not know who has served it since. Use an older OSD, or pass --force if no newer copy exists");
+                            + " not know who has served it since. Use an older OSD, or pass --force if no"
+                            + " newer copy exists");
         }
         pgNums.put(begin.epoch(), pgNum);
         for (ShardPgId other : others) {
