@@ -141,7 +141,9 @@ final class SmallDisk implements AutoCloseable {
     /** Mounts the disk again, without all data that no program had synced. The daemon must not be running any more. */
     void restorePower() {
         SHELL.run("umount", mounted.toString()).ok();
-        SHELL.run("mount", "-o", "loop", image.toString(), mounted.toString()).ok();
+        // A new loop device: mount would reuse the old one, whose stopped file system another namespace may still hold.
+        String script = "d=$(losetup --find --show \"$0\") && mount $d \"$1\" && losetup --detach $d";
+        SHELL.run("sh", "-c", script, image.toString(), mounted.toString()).ok();
     }
 
     void sync() {
