@@ -509,14 +509,14 @@ def late_release():
     """The answers of a client that keeps a capability must not widen the range that is searched after its eviction."""
     victim = mount(client_inject_release_failure="true", client_oc="false")
     put(victim, "/late", b"x" * 5000)
-    reader = threading.Thread(target=b.statx, args=("/late", cephfs.CEPH_STATX_MODE, 0))  # leaves it Fw
-    reader.start()
+    other = threading.Thread(target=b.chmod, args=("/late", 0o600))  # This revokes As, and leaves Fw.
+    other.start()
     until(lambda: tell("ops")["num_ops"] > 0)
     for _ in range(100):  # During these round trips, the client and the server can exchange as many messages.
         victim.statfs("/")
     before = tell("perf dump")["objecter"]["op_r"]
     tell("session evict", filters=[f"id={victim.get_instance_id()}"])
-    reader.join()
+    other.join()
     assert get(b, "/late") == b"x" * 5000
     reads = tell("perf dump")["objecter"]["op_r"] - before
     assert reads < 20, reads
