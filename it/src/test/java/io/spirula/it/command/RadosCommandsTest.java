@@ -87,6 +87,21 @@ class RadosCommandsTest {
         io.withLocatorKey(Bytes.of("elsewhere")).writeFull("plain", new byte[] {4});
     }
 
+    /**
+     * Returns a dump of Ceph's in the encoding of Ceph 16, which Spirula writes. Ceph 20 has one more field in the
+     * unused object_info_t of each object.
+     */
+    private Path inOurEncoding(Rados rados, Path dump) {
+        if (stock("--version").matches("(?s)0: ceph version 1\\d\\..*")) {
+            return dump;
+        }
+        rados.createPool("converted");
+        Path converted = folder.resolve("converted");
+        assertThat(ours("-p", "converted", "import", dump.toString())).startsWith("0: ");
+        assertThat(ours("-p", "converted", "export", converted.toString())).isEqualTo("0: ");
+        return converted;
+    }
+
     private void poolsAreDumpedAsByStock(Rados rados) throws IOException {
         for (String pool : List.of("from", "to", "back")) {
             rados.createPool(pool);
@@ -96,8 +111,9 @@ class RadosCommandsTest {
         Path theirs = folder.resolve("theirs");
         Path mine = folder.resolve("mine");
         assertThat(stock("-p", "from", "export", theirs.toString())).isEqualTo("0: ");
+        Path expected = inOurEncoding(rados, theirs);
         assertThat(ours("-p", "from", "export", mine.toString())).isEqualTo("0: ");
-        assertThat(mine).hasSameBinaryContentAs(theirs);
+        assertThat(mine).hasSameBinaryContentAs(expected);
 
         from.createSnapshot("yesterday");
         from.writeFull("deleted", new byte[9]);
@@ -106,7 +122,7 @@ class RadosCommandsTest {
         assertThat(stock("-p", "from", "export", folder.resolve("failed").toString()))
                 .startsWith("1: ");
         assertThat(ours("-p", "from", "export", mine.toString())).isEqualTo("0: ");
-        assertThat(mine).hasSameBinaryContentAs(theirs);
+        assertThat(mine).hasSameBinaryContentAs(expected);
 
         assertThat(ours("-p", "from", "-s", "today", "get", "empty", "-")).isEqualTo("0: selected snap 2 'today'");
         assertThat(ours("-p", "from", "-s", "today", "export"))
@@ -114,6 +130,9 @@ class RadosCommandsTest {
                 .doesNotStartWith("0: selected");
 
         String imported = stock("-p", "to", "import", mine.toString());
+        Path again = folder.resolve("again");
+        assertThat(stock("-p", "to", "export", again.toString())).isEqualTo("0: ");
+        assertThat(again).hasSameBinaryContentAs(theirs);
         assertThat(ours("-p", "back", "import", "--dry-run", mine.toString())).isEqualTo(imported);
         assertThat(rados.ioCtx("back").withAllNamespaces().objects()).isEmpty();
         assertThat(ours("-p", "back", "import", mine.toString())).isEqualTo(imported);
@@ -126,7 +145,7 @@ class RadosCommandsTest {
         assertThat(ours("-p", "back", "import", mine.toString())).contains("***Overwrite***");
         for (String pool : List.of("to", "back")) {
             assertThat(ours("-p", pool, "export", mine.toString())).isEqualTo("0: ");
-            assertThat(mine).hasSameBinaryContentAs(theirs);
+            assertThat(mine).hasSameBinaryContentAs(expected);
         }
         Files.write(mine, Arrays.copyOf(Files.readAllBytes(theirs), 3000));
         assertThat(ours("-p", "back", "import", mine.toString()))
