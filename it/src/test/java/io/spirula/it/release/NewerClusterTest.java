@@ -87,6 +87,12 @@ class NewerClusterTest {
         return new PgId(newestMap().poolId(io.poolName()), 0);
     }
 
+    /** The tests share the cluster, and the monitors refuse a release that is too old for a feature in use. */
+    private static void permitNewestFeatures() {
+        CephRelease release = newestMap().requireOsdRelease();
+        ceph("osd set-require-min-compat-client " + release + " --yes-i-really-mean-it");
+    }
+
     private static void assumeRelease(CephRelease release) {
         assumeTrue(newestMap().requireOsdRelease().atLeast(release), "needs " + release);
     }
@@ -98,7 +104,7 @@ class NewerClusterTest {
         PgId pg = onlyPg(io);
         List<Integer> osds = newestMap().pgToUpActing(pg).up();
 
-        ceph("osd set-require-min-compat-client reef --yes-i-really-mean-it");
+        permitNewestFeatures();
         ceph("osd pg-upmap-primary " + pg + " " + osds.get(1));
         io.append(OBJECT, Bytes.of("b"));
         assertThat(newestMap().pgToUpActing(pg).actingPrimary()).isEqualTo(osds.get(1));
@@ -133,7 +139,7 @@ class NewerClusterTest {
     @Test
     void operationsFollowAMultiStepRetryRule() {
         assumeRelease(CephRelease.SQUID);
-        ceph("osd set-require-min-compat-client squid --yes-i-really-mean-it");
+        permitNewestFeatures();
         ceph("osd erasure-code-profile set msr k=2 m=1 crush-failure-domain=host crush-num-failure-domains=1"
                 + " crush-osds-per-failure-domain=3");
         IoCtx io = pool("msr", "8 8 erasure msr");
