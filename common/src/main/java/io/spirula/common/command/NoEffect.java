@@ -26,7 +26,7 @@ public final class NoEffect {
             "osd set",
             "notieragent",
             "osd pool set",
-            "(compression|csum|dedup)_.*|fingerprint_algorithm|fast_read|write_fadvise_dontneed"
+            "compression_m(in|ax)_blob_size|(csum|dedup)_.*|fingerprint_algorithm|fast_read|write_fadvise_dontneed"
                     + "|recovery_op_priority|scrub_priority");
 
     /** The arguments that tools add to any command. */

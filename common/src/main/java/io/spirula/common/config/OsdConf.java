@@ -30,6 +30,19 @@ public final class OsdConf {
             .flags("create")
             .effect(LOCAL)
             .about("limit for the size of a store in files; 0 for none");
+    public static final Setting<String> BLUESTORE_COMPRESSION_ALGORITHM = ALL.text(
+                    "bluestore_compression_algorithm", "snappy")
+            .oneOf("", "snappy", "zlib", "zstd", "lz4")
+            .flags("runtime")
+            .about("compression_algorithm of pools that set none; snappy selects lz4, and zlib selects zstd");
+    public static final Setting<String> BLUESTORE_COMPRESSION_MODE = ALL.text("bluestore_compression_mode", "none")
+            .oneOf("none", "passive", "aggressive", "force")
+            .flags("runtime")
+            .about("compression_mode of pools that set none");
+    public static final Setting<Double> BLUESTORE_COMPRESSION_REQUIRED_RATIO = ALL.real(
+                    "bluestore_compression_required_ratio", 0.875)
+            .flags("runtime")
+            .about("compression_required_ratio of pools that set none");
     public static final Setting<String> CRUSH_LOCATION =
             ALL.text("crush_location", "").about("location of this daemon in the CRUSH hierarchy");
     public static final Setting<String> CRUSH_LOCATION_HOOK = ALL.text("crush_location_hook", "")
@@ -113,8 +126,8 @@ public final class OsdConf {
             ALL.seconds("osd_delete_sleep_ssd", FLOAT, 0).flags("runtime").about("osd_delete_sleep for an SSD");
     public static final Setting<Boolean> OSD_ENABLE_OP_TRACKER =
             ALL.bool("osd_enable_op_tracker", true).about("record the events of operations");
-    public static final Setting<Double> OSD_FAILSAFE_FULL_RATIO =
-            ALL.real("osd_failsafe_full_ratio", 0.97).about("share of used space at which an OSD refuses all writes");
+    public static final Setting<Double> OSD_FAILSAFE_FULL_RATIO = ALL.real("osd_failsafe_full_ratio", 0.97)
+            .about("share of used space at which an OSD accepts only deletions");
     public static final Setting<Boolean> OSD_FAST_FAIL_ON_CONNECTION_REFUSED = ALL.bool(
                     "osd_fast_fail_on_connection_refused", true)
             .about("report an OSD as failed as soon as it refuses a connection");

@@ -55,7 +55,8 @@ class CommandArgumentsTest {
                             + " session_timeout session_autoclose allow_standby_replay down joinable min_compat_client"
                             + " refuse_client_session",
             "osd pool set",
-                    "size min_size pg_num pgp_num pgp_num_actual crush_rule hashpspool nodelete nopgchange nosizechange"
+                    "compression_mode compression_algorithm compression_required_ratio "
+                            + "size min_size pg_num pgp_num pgp_num_actual crush_rule hashpspool nodelete nopgchange nosizechange"
                             + " noscrub nodeep-scrub scrub_min_interval scrub_max_interval deep_scrub_interval bulk"
                             + " recovery_priority allow_ec_overwrites pg_autoscale_mode pg_autoscale_bias pg_num_min"
                             + " pg_num_max target_size_bytes target_size_ratio"

@@ -122,8 +122,16 @@ record FrontEndRoutes(MonitorAccess monitor, PoolRoutes pools) {
         info.put("is_all_bluestore", false);
         info.put("osd_count", monitor.ask("osd ls").size());
         info.put("bluestore_compression_algorithm", "snappy");
-        info.putArray("compression_algorithms");
-        info.putArray("compression_modes");
+        info.putArray("compression_algorithms")
+                .add("snappy")
+                .add("zlib")
+                .add("zstd")
+                .add("lz4");
+        info.putArray("compression_modes")
+                .add("none")
+                .add("passive")
+                .add("aggressive")
+                .add("force");
         info.put("pg_autoscale_default_mode", "on");
         info.putArray("pg_autoscale_modes").add("off").add("warn").add("on");
         info.set("erasure_code_profiles", pools.allProfiles());

@@ -19,6 +19,7 @@ import io.spirula.mon.osdmap.OsdmapService;
 import io.spirula.mon.osdmap.Pools;
 import io.spirula.mon.service.StrictNumbers;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -43,6 +44,9 @@ public record PoolSetCommand(OsdmapService osdmap, Config config) {
             "hit_set_grade_decay_rate",
             "hit_set_search_last_n");
 
+    /** The algorithms that OSDs use for those of Ceph that they lack. */
+    private static final Map<String, String> SUBSTITUTES = Map.of("snappy", "lz4", "zlib", "zstd");
+
     private static final List<String> PG_NUMS = List.of("pg_num", "pg_num_actual", "pgp_num", "pgp_num_actual");
 
     public Outcome handle(CommandCall call) {
@@ -62,8 +66,13 @@ public record PoolSetCommand(OsdmapService osdmap, Config config) {
         }
         osdmap.changePool(id, changed);
         boolean unset = PoolOptions.KEYS.contains(variable) && value.equals("unset");
+        String substitute = variable.equals("compression_algorithm") ? SUBSTITUTES.get(value) : null;
+        String remark =
+                substitute == null ? "" : "Spirula compresses with " + substitute + " instead of " + value + "\n";
         return Outcome.committed(
-                unset ? "unset pool " + id + " " + variable : "set pool " + id + " " + variable + " to " + value);
+                unset
+                        ? "unset pool " + id + " " + variable
+                        : remark + "set pool " + id + " " + variable + " to " + value);
     }
 
     private PgPool.Builder changed(CommandCall call, OsdMap map, long id, PgPool pool, String variable, String value) {

@@ -21,7 +21,7 @@ class EffectiveArgumentsTest {
             delimiter = '|',
             quoteCharacter = '`',
             value = {
-                "compression_mode | 'osd pool set','pool':'p','var':'compression_mode','val':'force'",
+                "compression_max_blob_size | 'osd pool set','pool':'p','var':'compression_max_blob_size','val':'4096'",
                 "color | 'osd pool create','pool':'q','color':'red'",
                 "size | 'osd pool create','pool':'q','pool_type':'erasure','size':9",
                 "notieragent | 'osd set','key':'notieragent'",
@@ -30,6 +30,13 @@ class EffectiveArgumentsTest {
     void theAnswerNamesWhatHasNoEffect(String name, String command) {
         assertThat(run("'osd pool create','pool':'p','format':'json'")).isEqualTo("pool 'p' created");
         assertThat(run(command)).startsWith("no effect in Spirula: " + name + "\n");
+    }
+
+    @Test
+    void theAnswerNamesTheSubstituteOfACompressionAlgorithm() {
+        run("'osd pool create','pool':'p'");
+        assertThat(run("'osd pool set','pool':'p','var':'compression_algorithm','val':'snappy'"))
+                .startsWith("Spirula compresses with lz4 instead of snappy\n");
     }
 
     @Test

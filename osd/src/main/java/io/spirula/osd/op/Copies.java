@@ -238,6 +238,7 @@ final class Copies {
             if (x.exists()) {
                 x.change(new ObjectChange.Remove(x.id()));
                 x.change(new ObjectChange.Touch(x.id()));
+                DataWrites.keepAllocationHint(x);
             } else {
                 x.create();
             }

@@ -247,10 +247,20 @@ final class DataWrites {
         x.stats.write(0);
         x.create();
         ObjectOpArgs.AllocHint args = (ObjectOpArgs.AllocHint) op.args();
+        if (args.flags() != x.state.allocationHint.flags()) { // librbd repeats the hint with each write
+            x.change(new ObjectChange.SetAllocHint(x.id(), args.flags()));
+        }
         x.state.allocationHint =
                 new ObjectInfo.AllocHint(args.expectedObjectSize(), args.expectedWriteSize(), args.flags());
         x.touchInfo();
         return 0;
+    }
+
+    /** Gives the store the object's hint again, after a change that has replaced the object. */
+    static void keepAllocationHint(OpExecution x) {
+        if (x.state.allocationHint.flags() != 0) {
+            x.change(new ObjectChange.SetAllocHint(x.id(), x.state.allocationHint.flags()));
+        }
     }
 
     /** Returns whether the pool supports a write at this offset, which does not replace the whole object. */

@@ -91,6 +91,7 @@ public final class Snapshots {
         }
         x.create();
         x.change(new ObjectChange.Clone(from, x.id()));
+        DataWrites.keepAllocationHint(x);
         ObjectState then = ObjectState.of(info);
         x.resize(then.size);
         x.state.takeContents(then);

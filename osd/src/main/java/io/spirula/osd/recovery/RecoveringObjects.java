@@ -2,6 +2,7 @@ package io.spirula.osd.recovery;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.MalformedInput;
+import io.spirula.common.pg.ObjectInfo;
 import io.spirula.common.pg.PushOp;
 import io.spirula.common.pg.RecoveryBase;
 import io.spirula.common.pg.RecoveryProgress;
@@ -84,6 +85,12 @@ public final class RecoveringObjects {
         ObjectId at = first && last ? object : temporary(object);
         if (first) {
             transaction.addAll(collection, begin(push, at));
+            ObjectInfo info = ObjectInfo.read(push.attributes().get(ObjectInfo.ATTRIBUTE));
+            if (info != null && info.allocHint().flags() != 0) {
+                transaction.add(
+                        collection,
+                        new ObjectChange.SetAllocHint(at, info.allocHint().flags()));
+            }
             transaction.add(collection, new ObjectChange.SetAttributes(at, new TreeMap<>(push.attributes())));
             if (!push.omapHeader().isEmpty()) {
                 transaction.add(collection, new ObjectChange.OmapSetHeader(at, push.omapHeader()));
