@@ -17,12 +17,16 @@
 
   <dependencies>
     <dependency><groupId>io.spirula</groupId><artifactId>spirula-librados</artifactId></dependency>
-    <!-- All stores are in memory. RocksDB would add 70 MB to the class path of every application's tests. -->
+    <!-- All stores are in memory. RocksDB and the compressors would add 80 MB to every application's tests. -->
     <dependency><groupId>io.spirula</groupId><artifactId>spirula-mon</artifactId>
       <exclusions><exclusion><groupId>org.rocksdb</groupId><artifactId>rocksdbjni</artifactId></exclusion></exclusions>
     </dependency>
     <dependency><groupId>io.spirula</groupId><artifactId>spirula-osd</artifactId>
-      <exclusions><exclusion><groupId>org.rocksdb</groupId><artifactId>rocksdbjni</artifactId></exclusion></exclusions>
+      <exclusions>
+        <exclusion><groupId>org.rocksdb</groupId><artifactId>rocksdbjni</artifactId></exclusion>
+        <exclusion><groupId>com.github.luben</groupId><artifactId>zstd-jni</artifactId></exclusion>
+        <exclusion><groupId>at.yawk.lz4</groupId><artifactId>lz4-java</artifactId></exclusion>
+      </exclusions>
     </dependency>
     <dependency><groupId>io.spirula</groupId><artifactId>spirula-rgw</artifactId>
       <exclusions><exclusion><groupId>org.rocksdb</groupId><artifactId>rocksdbjni</artifactId></exclusion></exclusions>

@@ -89,8 +89,13 @@ public final class Distribution {
                 throw new IOException(
                         entry + " is not a jar: build the distribution with 'mvn -DskipTests package' from the root");
             }
+            String linux = "linux/" + (IS_ARM ? "aarch64/" : "amd64/");
             if (name.startsWith("rocksdbjni-")) {
-                withoutNatives(jar, lib.resolve(name));
+                withoutNatives(jar, IS_ARM ? "librocksdbjni-linux-aarch64.so" : "librocksdbjni-linux64.so");
+            } else if (name.startsWith("zstd-jni-")) {
+                withoutNatives(jar, linux + "lib" + name.replace(".jar", ".so"));
+            } else if (name.startsWith("lz4-java-")) {
+                withoutNatives(jar, "net/jpountz/util/" + linux + "liblz4-java.so");
             } else if (name.contains("native-epoll-") && !name.contains(IS_ARM ? "linux-aarch_64" : "linux-x86_64")) {
                 continue;
             } else {
@@ -101,10 +106,13 @@ public final class Distribution {
         Files.writeString(lib.resolve("classpath"), String.join(":", names) + "\n");
     }
 
-    /** Copies a jar without its native libraries. Copies the one for this platform to {@code lib/native}. */
-    private void withoutNatives(Path jar, Path target) throws IOException {
-        String wanted = IS_ARM ? "librocksdbjni-linux-aarch64.so" : "librocksdbjni-linux64.so";
-        Path library = lib.resolve("native").resolve(wanted);
+    /**
+     * Copies a jar without its native libraries. Copies the entry {@code wanted} to {@code lib/native}, where the jar's
+     * loader looks before it unpacks anything into a temporary directory.
+     */
+    private void withoutNatives(Path jar, String wanted) throws IOException {
+        Path target = lib.resolve(jar.getFileName());
+        Path library = lib.resolve("native").resolve(Path.of(wanted).getFileName());
         try (ZipFile in = new ZipFile(jar.toFile());
                 OutputStream file = Files.newOutputStream(target);
                 ZipOutputStream out = new ZipOutputStream(file)) {
@@ -112,7 +120,7 @@ public final class Distribution {
                 String name = entry.getName();
                 if (name.equals(wanted)) {
                     Files.copy(in.getInputStream(entry), library);
-                } else if (!name.matches(".*\\.(so|jnilib|dll)")) {
+                } else if (!name.matches(".*\\.(so|jnilib|dylib|dll)")) {
                     ZipEntry copy = new ZipEntry(name);
                     copy.setTime(entry.getTime());
                     out.putNextEntry(copy);
