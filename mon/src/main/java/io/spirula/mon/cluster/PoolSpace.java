@@ -15,27 +15,49 @@ import org.jspecify.annotations.Nullable;
 /**
  * The space usage of one pool.
  *
- * @param stored the bytes of data
- * @param used the bytes of raw space
+ * @param storedData the bytes of data that clients have written, without redundancy and before compression
+ * @param storedOmap the bytes of omaps, without redundancy
+ * @param raw the space in all stores
  * @param percent the used share of the space that the pool can have, from 0 to 1
  * @param available the bytes of data that the pool can still store until its first OSD is full
  * @param rate the raw space for each byte of data
  */
-public record PoolSpace(long stored, long used, double percent, long available, double rate) {
+public record PoolSpace(
+        long storedData, long storedOmap, StoreStatfs raw, double percent, long available, double rate) {
+    public long stored() {
+        return storedData + storedOmap;
+    }
+
+    /** Returns the bytes of raw space. */
+    public long used() {
+        return raw.allocated() + raw.omapAllocated();
+    }
+
     /**
-     * Computes the usage.
+     * Computes the usage. Source: PGMapDigest::dump_object_stat_sum.
      *
-     * @param space the space that the pool uses in all stores; null if they do not count it by pool
+     * @param space the space that the pool uses in all stores; null if none has reported it
      * @param osds the statistics of all OSDs
      */
     public static PoolSpace of(
             OsdMap map, PgPool pool, ObjectStats stats, @Nullable StoreStatfs space, Map<Integer, OsdStat> osds) {
-        long stored = stats.get(ObjectStats.Counter.BYTES);
         double rate = map.rawUsedRate(pool);
-        long used = space == null ? (long) (stored * rate) : space.allocated() + space.omapAllocated();
+        long estimate = Math.round(stats.get(ObjectStats.Counter.BYTES) * rate);
+        StoreStatfs raw = space != null ? space : new StoreStatfs(0, 0, 0, estimate, estimate, 0, 0, 0, 0, 0);
+        long used = raw.allocated() + raw.omapAllocated();
         long available = available(map, pool, osds);
         double percent = used + available * rate == 0 ? 0 : used / (used + available * rate);
-        return new PoolSpace(stored, used, percent, available, rate);
+        return new PoolSpace(
+                withoutRedundancy(raw.dataStored(), rate),
+                withoutRedundancy(raw.omapAllocated(), rate),
+                raw,
+                percent,
+                available,
+                rate);
+    }
+
+    private static long withoutRedundancy(long rawBytes, double rate) {
+        return rate == 0 ? 0 : Math.round(rawBytes / rate);
     }
 
     /** Returns the space of a pool from the latest statistics, or zeros if the pool does not exist. */
@@ -44,7 +66,7 @@ public record PoolSpace(long stored, long used, double percent, long available, 
         PgPool pool = map.pool(id);
         PgMap stats = services.pgMap();
         return pool == null
-                ? new PoolSpace(0, 0, 0, 0, 0)
+                ? new PoolSpace(0, 0, StoreStatfs.ZERO, 0, 0, 0)
                 : of(map, pool, stats.pool(id), stats.poolSpace(id), stats.osds());
     }
 

@@ -100,7 +100,7 @@ public record PoolHealth(HealthInput input, Consumer<HealthCheck> checks) {
             long objects = input.pgs().objects(e.getKey());
             String text = has + objects + " objects (max " + pool.quotaMaxObjects() + ")";
             grade(objects, pool.quotaMaxObjects(), warnAt, critAt, text, near, full);
-            long bytes = input.pgs().bytes(e.getKey());
+            long bytes = input.pgs().quotaBytes(e.getKey());
             text = has + Numbers.bytes(bytes) + " (max " + Numbers.bytes(pool.quotaMaxBytes()) + ")";
             grade(bytes, pool.quotaMaxBytes(), warnAt, critAt, text, near, full);
             fullPools += full.size() > fullBefore ? 1 : 0;
@@ -189,7 +189,7 @@ public record PoolHealth(HealthInput input, Consumer<HealthCheck> checks) {
         List<String> few = new ArrayList<>();
         List<String> many = new ArrayList<>();
         long target = input.config().get(MON_TARGET_PG_PER_OSD);
-        for (Autoscaler.Advice a : Autoscaler.advise(input.map(), input.pgs(), input.pgs()::bytes, target)) {
+        for (Autoscaler.Advice a : Autoscaler.advise(input.map(), input.pgs(), input.pgs()::usedBytes, target)) {
             if (!a.mode().equals("warn") || !a.isFarOff()) {
                 continue;
             }

@@ -72,8 +72,14 @@ record PoolMetrics(ClusterState state, List<Pool> pools, MetricsText page) {
                 p -> p.pool.isTier() ? p.stats.get(Counter.OBJECTS_DIRTY) : 0);
         gauge("quota_bytes", "Greatest permitted number of bytes", p -> p.pool.quotaMaxBytes());
         gauge("quota_objects", "Greatest permitted number of objects", p -> p.pool.quotaMaxObjects());
-        gauge("compress_bytes_used", "Space used by compressed data", p -> 0);
-        gauge("compress_under_bytes", "Bytes of data that are compressed", p -> 0);
+        gauge(
+                "compress_bytes_used",
+                "Space used by compressed data",
+                p -> p.space.raw().dataCompressedAllocated());
+        gauge(
+                "compress_under_bytes",
+                "Bytes of data that are compressed",
+                p -> p.space.raw().dataCompressedOriginal());
         counter("rd", "Clients' reads", Counter.READS, 0);
         counter("rd_bytes", "Bytes read by clients", Counter.READ_KIB, 10);
         counter("wr", "Clients' writes", Counter.WRITES, 0);

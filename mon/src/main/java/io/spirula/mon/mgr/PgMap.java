@@ -64,7 +64,7 @@ public final class PgMap extends PgSums {
             return;
         }
         osds.put(osd, current(osd, report.osdStat(), map));
-        poolSpaces.put(osd, report.poolStats());
+        poolSpaces.put(osd, map.isUp(osd) || map.isIn(osd) ? report.poolStats() : Map.of());
         epochs.put(osd, report.epoch());
         report.pgStats().forEach((pg, stats) -> {
             if (!Pools.contain(map, pg)) {
@@ -113,7 +113,7 @@ public final class PgMap extends PgSums {
         }
         osds.keySet().removeIf(osd -> !map.exists(osd));
         osds.replaceAll((osd, stat) -> current(osd, stat, map));
-        poolSpaces.keySet().removeIf(osd -> !map.exists(osd));
+        poolSpaces.keySet().removeIf(osd -> !map.isUp(osd) && !map.isIn(osd));
         epochs.keySet().removeIf(osd -> !map.isUp(osd));
         markStale(map);
         followed = map;
@@ -260,7 +260,7 @@ public final class PgMap extends PgSums {
         return sum;
     }
 
-    /** Returns the space that a pool uses in all stores, or null if the stores do not count it by pool. */
+    /** Returns the space that a pool uses in all stores, or null if none has reported it. */
     public @Nullable StoreStatfs poolSpace(long pool) {
         StoreStatfs sum = null;
         for (Map<Long, StoreStatfs> byPool : poolSpaces.values()) {
@@ -302,9 +302,23 @@ public final class PgMap extends PgSums {
         return pool(pool).get(ObjectStats.Counter.OBJECTS);
     }
 
-    /** Returns the number of bytes that clients have stored in a pool. */
-    public long bytes(long pool) {
-        return pool(pool).get(ObjectStats.Counter.BYTES);
+    /** Returns the bytes that count against a pool's quota: the sizes of its objects, and unlike in Ceph its omaps. */
+    public long quotaBytes(long pool) {
+        StoreStatfs space = poolSpace(pool);
+        return pool(pool).get(ObjectStats.Counter.BYTES) + (space == null ? 0 : perCopy(pool, space.omapAllocated()));
+    }
+
+    /** Returns the space that a pool takes in the stores, without its redundancy. */
+    public long usedBytes(long pool) {
+        StoreStatfs space = poolSpace(pool);
+        return space == null
+                ? pool(pool).get(ObjectStats.Counter.BYTES)
+                : perCopy(pool, space.allocated() + space.omapAllocated());
+    }
+
+    private long perCopy(long id, long rawBytes) {
+        PgPool pool = followed.pool(id);
+        return pool == null ? 0 : (long) (rawBytes / Math.max(1, followed.rawUsedRate(pool)));
     }
 
     /** Returns whether all placement groups of a pool have been reported, so that its sums are complete. */

@@ -59,7 +59,7 @@ public record AutoscaleModule(OsdmapService osdmap, PgMap pgMap, ConfigService o
     }
 
     private List<Autoscaler.Advice> advise(OsdMap map) {
-        return Autoscaler.advise(map, pgMap, pgMap::bytes, config.get(MON_TARGET_PG_PER_OSD));
+        return Autoscaler.advise(map, pgMap, pgMap::usedBytes, config.get(MON_TARGET_PG_PER_OSD));
     }
 
     private boolean isOff() {

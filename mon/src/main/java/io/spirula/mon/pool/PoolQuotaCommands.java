@@ -36,7 +36,7 @@ public record PoolQuotaCommands(OsdmapService osdmap, PgMap usage) {
         long id = named.id();
         PgPool pool = named.pool();
         long objects = usage.objects(id);
-        long bytes = usage.bytes(id);
+        long bytes = usage.quotaBytes(id);
         if (!call.format().equals("plain")) {
             return Json.answer(
                     call,

@@ -20,7 +20,7 @@ public record PoolQuotas(OsdmapService osdmap, PgMap pgMap, LogService log) {
         osdmap.pendingMap().pools().forEach((id, pool) -> {
             ObjectStats stats = known.get(id);
             if (stats != null) {
-                check(id, pool, stats.get(ObjectStats.Counter.BYTES), stats.get(ObjectStats.Counter.OBJECTS));
+                check(id, pool, pgMap.quotaBytes(id), stats.get(ObjectStats.Counter.OBJECTS));
             }
         });
     }

@@ -93,11 +93,10 @@ public final class PoolRequests {
         long id = m.dataPool().orElse(-1);
         PgPool pool = osdmap.map().pool(id);
         // A file system with one data pool shows the space of that pool, without its redundancy.
-        long available = pool == null
-                ? space.available()
-                : PoolSpace.of(osdmap.map(), pool, total, pgMap.poolSpace(id), pgMap.osds())
-                        .available();
-        long used = pool == null ? space.total() - available : total.get(ObjectStats.Counter.BYTES);
+        PoolSpace own =
+                pool == null ? null : PoolSpace.of(osdmap.map(), pool, total, pgMap.poolSpace(id), pgMap.osds());
+        long available = own == null ? space.available() : own.available();
+        long used = own == null ? space.total() - available : own.storedData();
         session.send(new StatfsReply(
                 m.tid(),
                 osdmap.map().fsid(),

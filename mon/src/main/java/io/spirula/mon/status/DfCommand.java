@@ -21,7 +21,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.function.Function;
+import java.util.function.ToLongFunction;
 
 /**
  * The command {@code ceph df}, which shows the space of the cluster and of each pool. Source:
@@ -86,13 +86,14 @@ record DfCommand(Services services) {
     private static Json poolJson(Pool p, boolean detail) {
         Json s = Json.object().put("stored", p.space.stored());
         if (detail) {
-            s.put("stored_data", p.space.stored()).put("stored_omap", p.stats.get(Counter.OMAP_BYTES));
+            s.put("stored_data", p.space.storedData()).put("stored_omap", p.space.storedOmap());
         }
         s.put("objects", p.stats.get(Counter.OBJECTS))
                 .put("kb_used", (p.space.used() + 1023) / 1024)
                 .put("bytes_used", p.space.used());
         if (detail) {
-            s.put("data_bytes_used", p.space.used()).put("omap_bytes_used", 0);
+            s.put("data_bytes_used", p.space.raw().allocated())
+                    .put("omap_bytes_used", p.space.raw().omapAllocated());
         }
         s.put("percent_used", (double) (float) p.space.percent()).put("max_avail", p.space.available());
         if (detail) {
@@ -103,8 +104,8 @@ record DfCommand(Services services) {
                     .put("rd_bytes", p.stats.get(Counter.READ_KIB) << 10)
                     .put("wr", p.stats.get(Counter.WRITES))
                     .put("wr_bytes", p.stats.get(Counter.WRITE_KIB) << 10)
-                    .put("compress_bytes_used", 0)
-                    .put("compress_under_bytes", 0)
+                    .put("compress_bytes_used", p.space.raw().dataCompressedAllocated())
+                    .put("compress_under_bytes", p.space.raw().dataCompressedOriginal())
                     .put("stored_raw", (long) (p.space.stored() * p.space.rate()))
                     .put("avail_raw", (long) (p.space.available() * p.space.rate()));
         }
@@ -139,26 +140,32 @@ record DfCommand(Services services) {
                 .left("POOL", p -> p.name)
                 .right("ID", p -> p.id)
                 .right("PGS", p -> p.pool.pgNum());
-        size(columns, "STORED", p -> Numbers.bytes(p.space.stored()), detail);
+        size(columns, "STORED", PoolSpace::storedData, PoolSpace::storedOmap, detail);
         columns.right("OBJECTS", p -> Numbers.count(p.stats.get(Counter.OBJECTS)));
-        size(columns, "USED", p -> Numbers.bytes(p.space.used()), detail);
+        size(columns, "USED", s -> s.raw().allocated(), s -> s.raw().omapAllocated(), detail);
         columns.right("%USED", p -> percent(p.space.percent()))
                 .right("MAX AVAIL", p -> Numbers.bytes(p.space.available()));
         if (detail) {
             columns.right("QUOTA OBJECTS", p -> quota(p.pool.quotaMaxObjects(), false))
                     .right("QUOTA BYTES", p -> quota(p.pool.quotaMaxBytes(), true))
                     .right("DIRTY", p -> p.pool.isTier() ? Numbers.count(p.stats.get(Counter.OBJECTS_DIRTY)) : "N/A")
-                    .right("USED COMPR", p -> "0 B")
-                    .right("UNDER COMPR", p -> "0 B");
+                    .right("USED COMPR", p -> Numbers.bytes(p.space.raw().dataCompressedAllocated()))
+                    .right("UNDER COMPR", p -> Numbers.bytes(p.space.raw().dataCompressedOriginal()));
         }
         return columns;
     }
 
     /** Adds the column of a size. In detail, the parts of the size follow it. */
-    private static void size(Columns<Pool> columns, String heading, Function<Pool, Object> cell, boolean detail) {
-        columns.right(heading, cell);
+    private static void size(
+            Columns<Pool> columns,
+            String heading,
+            ToLongFunction<PoolSpace> data,
+            ToLongFunction<PoolSpace> omap,
+            boolean detail) {
+        columns.right(heading, p -> Numbers.bytes(data.applyAsLong(p.space) + omap.applyAsLong(p.space)));
         if (detail) {
-            columns.right("(DATA)", cell).right("(OMAP)", p -> "0 B");
+            columns.right("(DATA)", p -> Numbers.bytes(data.applyAsLong(p.space)))
+                    .right("(OMAP)", p -> Numbers.bytes(omap.applyAsLong(p.space)));
         }
     }
 

@@ -24,6 +24,7 @@ import io.spirula.osd.client.SlowOps;
 import io.spirula.osd.pg.PlacementGroup;
 import io.spirula.osd.pg.PlacementGroups;
 import io.spirula.osd.store.ObjectStore;
+import io.spirula.osd.store.PoolUsage;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -156,8 +157,13 @@ final class ManagerReports {
             }
         }
         measureCommits();
+        Map<Long, PoolUsage> usage = core.store.poolUsage();
         Map<Long, StoreStatfs> pools = new TreeMap<>();
-        to.send(new PgStatsReport(0, current.fsid(), osdStat(), stats, current.epoch(), pools));
+        for (PlacementGroup pg : groups.all()) {
+            pools.computeIfAbsent(pg.id().pg().pool(), pool -> statfs(usage.getOrDefault(pool, PoolUsage.NONE)));
+        }
+        PoolUsage all = usage.values().stream().reduce(PoolUsage.NONE, PoolUsage::plus);
+        to.send(new PgStatsReport(0, current.fsid(), osdStat(all), stats, current.epoch(), pools));
         to.send(new MgrReport(
                 Integer.toString(core.whoami),
                 List.of(),
@@ -197,10 +203,10 @@ final class ManagerReports {
         return (long) core.upFrom() << 32 | sequence;
     }
 
-    private OsdStat osdStat() {
+    private OsdStat osdStat(PoolUsage all) {
         sequence++;
         return new OsdStat(
-                statfs(),
+                osdStatfs(all),
                 0,
                 0,
                 heartbeats.watched(),
@@ -218,17 +224,31 @@ final class ManagerReports {
                 heartbeats.pingTimes());
     }
 
-    private StoreStatfs statfs() {
+    private static StoreStatfs statfs(PoolUsage pool) {
+        return new StoreStatfs(
+                0,
+                0,
+                0,
+                pool.allocated(),
+                pool.stored(),
+                pool.compressed(),
+                pool.compressedAllocated(),
+                pool.compressedOriginal(),
+                pool.omap(),
+                0);
+    }
+
+    private StoreStatfs osdStatfs(PoolUsage all) {
         ObjectStore.Usage usage = core.store.usage();
         return new StoreStatfs(
                 usage.totalBytes(),
                 usage.availableBytes(),
                 0,
                 usage.dataBytes(),
-                usage.dataBytes(),
-                0,
-                0,
-                0,
+                all.stored(),
+                all.compressed(),
+                all.compressedAllocated(),
+                all.compressedOriginal(),
                 usage.omapBytes(),
                 usage.metadataBytes());
     }

@@ -132,6 +132,11 @@ public final class BlockData {
         return (long) blocks.size() * BLOCK;
     }
 
+    /** Returns the number of bytes that were written and not zeroed since. */
+    long writtenBytes() {
+        return written.size();
+    }
+
     private void clear(long offset, long end) {
         if (offset >= end) {
             return;

@@ -5,6 +5,7 @@ import io.spirula.osd.store.CollectionId;
 import io.spirula.osd.store.CollectionRange;
 import io.spirula.osd.store.CollectionRanges;
 import io.spirula.osd.store.ObjectChange;
+import io.spirula.osd.store.PoolUsage;
 import io.spirula.osd.store.StoreException;
 import io.spirula.osd.store.Transaction;
 import java.util.HashSet;
@@ -12,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -25,12 +27,48 @@ public final class MemoryCollections {
     /** The objects of all collections, by shard. */
     private final TreeMap<Integer, TreeMap<ObjectId, MemoryObject>> objects = new TreeMap<>();
 
+    private final TreeMap<Long, PoolUsage> pools = new TreeMap<>();
+    private PoolUsage total = PoolUsage.NONE;
+
     public MemoryCollections copy() {
         MemoryCollections copy = new MemoryCollections();
         copy.ranges = ranges.copy();
         objects.forEach((shard, all) -> copy.all(shard).putAll(all));
         copy.objects.values().forEach(all -> all.replaceAll((_, object) -> object.copy()));
+        copy.objects.values().forEach(all -> all.forEach(copy::count));
         return copy;
+    }
+
+    /** Returns the space of all objects. */
+    PoolUsage usage() {
+        return total;
+    }
+
+    /** Returns the space of each pool, without the logs of its placement groups. */
+    SortedMap<Long, PoolUsage> poolUsage() {
+        return new TreeMap<>(pools);
+    }
+
+    private void count(ObjectId id, @Nullable MemoryObject object) {
+        if (object != null) {
+            object.counted = object.usage();
+            add(id, object.counted);
+        }
+    }
+
+    private void uncount(ObjectId id, @Nullable MemoryObject object) {
+        if (object != null) {
+            PoolUsage old = object.counted;
+            add(id, PoolUsage.of(-old.allocated(), -old.stored(), -old.omap()));
+        }
+    }
+
+    private void add(ObjectId id, PoolUsage usage) {
+        total = total.plus(usage);
+        if (id.pool() >= 0 && !id.name().isEmpty()) {
+            pools.merge(id.pool(), usage, PoolUsage::plus);
+            pools.remove(id.pool(), PoolUsage.NONE);
+        }
     }
 
     public List<CollectionId> ids() {
@@ -71,7 +109,8 @@ public final class MemoryCollections {
 
     /** Replaces an object, with everything that belongs to it. */
     public void replace(CollectionId id, ObjectId object, MemoryObject by) {
-        all(ranges.range(id).shard()).put(object, by);
+        uncount(object, all(ranges.range(id).shard()).put(object, by));
+        count(object, by);
     }
 
     public void apply(Transaction transaction) {
@@ -103,11 +142,30 @@ public final class MemoryCollections {
 
     private void apply(Transaction.Op op) {
         switch (op) {
-            case Transaction.CollectionOp o ->
-                ranges.apply(o).forEach(gone -> all(gone.shard()).keySet().removeIf(gone::contains));
-            case Transaction.Change(CollectionId collection, ObjectChange change) ->
-                apply(all(ranges.range(collection).shard()), change);
+            case Transaction.CollectionOp o -> ranges.apply(o).forEach(this::remove);
+            case Transaction.Change(CollectionId collection, ObjectChange change) -> {
+                Map<ObjectId, MemoryObject> all = all(ranges.range(collection).shard());
+                List<ObjectId> touched = change.changed().equals(change.object())
+                        ? List.of(change.object())
+                        : List.of(change.object(), change.changed());
+                touched.forEach(id -> uncount(id, all.get(id)));
+                try {
+                    apply(all, change);
+                } finally {
+                    touched.forEach(id -> count(id, all.get(id)));
+                }
+            }
         }
+    }
+
+    private void remove(CollectionRange gone) {
+        all(gone.shard()).entrySet().removeIf(entry -> {
+            boolean isGone = gone.contains(entry.getKey());
+            if (isGone) {
+                uncount(entry.getKey(), entry.getValue());
+            }
+            return isGone;
+        });
     }
 
     private static void apply(Map<ObjectId, MemoryObject> objects, ObjectChange change) {

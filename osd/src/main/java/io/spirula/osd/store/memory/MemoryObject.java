@@ -1,10 +1,12 @@
 package io.spirula.osd.store.memory;
 
 import io.spirula.common.encoding.Bytes;
+import io.spirula.osd.store.PoolUsage;
 import io.spirula.osd.store.StoreException;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /** One object in memory. */
 public final class MemoryObject {
@@ -20,6 +22,12 @@ public final class MemoryObject {
     private long wrongSize = -1;
     /** True if this is another object's record, or an old one. No checksum tells. */
     private boolean misplaced;
+
+    /** The bytes of the omap's keys and values. */
+    private long omapBytes;
+
+    /** The space with which the sums of the collections contain this object. */
+    PoolUsage counted = PoolUsage.NONE;
 
     MemoryObject(BlockData data) {
         this.data = data;
@@ -46,6 +54,7 @@ public final class MemoryObject {
         MemoryObject copy = new MemoryObject(other.data.copy());
         copy.attributes.putAll(attributes);
         copy.omap.putAll(omap);
+        copy.omapBytes = omapBytes;
         copy.omapHeader = omapHeader;
         return copy;
     }
@@ -62,24 +71,35 @@ public final class MemoryObject {
     }
 
     void setPair(Bytes key, Bytes value) {
-        omap.put(key.compact(), SharedValues.of(value));
+        uncount(key, omap.put(key.compact(), SharedValues.of(value)));
+        omapBytes += key.size() + value.size();
         damagedPairs.remove(key);
     }
 
     void removePairs(List<Bytes> keys) {
-        keys.forEach(omap::remove);
+        keys.forEach(key -> uncount(key, omap.remove(key)));
         keys.forEach(damagedPairs::remove);
     }
 
     void removePairs(Bytes first, Bytes end) {
         if (first.compareTo(end) < 0) {
+            omap.subMap(first, end).forEach(this::uncount);
             omap.subMap(first, end).clear();
             damagedPairs.subSet(first, end).clear();
         }
     }
 
+    private void uncount(Bytes key, @Nullable Bytes value) {
+        omapBytes -= value == null ? 0 : key.size() + value.size();
+    }
+
+    PoolUsage usage() {
+        return PoolUsage.of(data.stored(), data.writtenBytes(), omapBytes + omapHeader.size());
+    }
+
     void clearOmap() {
         omap.clear();
+        omapBytes = 0;
         damagedPairs.clear();
         omapHeader = Bytes.EMPTY;
     }

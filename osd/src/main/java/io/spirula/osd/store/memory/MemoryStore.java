@@ -520,24 +520,14 @@ public final class MemoryStore implements ObjectStore {
 
     @Override
     public Usage usage() {
-        PoolUsage all = poolUsage().values().stream().reduce(PoolUsage.NONE, PoolUsage::plus);
+        PoolUsage all = live.usage();
         long total = disk.totalBytes;
         return new Usage(total, Math.max(0, total - all.allocated() - all.omap()), all.allocated(), all.omap(), 0);
     }
 
     @Override
     public SortedMap<Long, PoolUsage> poolUsage() {
-        SortedMap<Long, PoolUsage> pools = new TreeMap<>();
-        for (CollectionId id : live.ids()) {
-            long data = 0;
-            long omap = 0;
-            for (MemoryObject object : live.objects(id).values()) {
-                data += object.data.stored();
-                omap += object.omap.size() * 64L;
-            }
-            pools.merge(id.pg() == null ? -1 : id.pg().pg().pool(), PoolUsage.of(data, data, omap), PoolUsage::plus);
-        }
-        return pools;
+        return live.poolUsage();
     }
 
     @Override
