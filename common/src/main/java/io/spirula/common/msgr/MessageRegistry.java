@@ -84,6 +84,7 @@ import io.spirula.common.message.osd.OsdPgCreated;
 import io.spirula.common.message.osd.OsdPgReadyToMerge;
 import io.spirula.common.message.osd.OsdPgTemp;
 import io.spirula.common.message.osd.OsdPing;
+import io.spirula.common.message.osd.OsdSpace;
 import io.spirula.common.message.osd.PgStatsAck;
 import io.spirula.common.message.osd.PgStatsReport;
 import io.spirula.common.message.pg.BackfillReserve;
@@ -191,6 +192,7 @@ public final class MessageRegistry {
             from(OsdAlive.TYPE, OSD),
             from(OsdMarkMeDown.TYPE, MON, OSD),
             from(OsdFull.TYPE, OSD),
+            from(OsdSpace.TYPE, OSD),
             from(OsdPgTemp.TYPE, OSD),
             from(OsdBeacon.TYPE, OSD),
             from(OsdPgLog.TYPE, OSD),

@@ -8,6 +8,7 @@ import io.spirula.common.msgr.Connection;
 import io.spirula.osd.hook.ObjectHooks;
 import io.spirula.osd.op.OpLimits;
 import io.spirula.osd.pgcore.OsdServices;
+import java.util.function.BooleanSupplier;
 
 /** The services of an OSD that clients' operations use. */
 public interface ClientHost extends OsdServices {
@@ -33,10 +34,10 @@ public interface ClientHost extends OsdServices {
     long nextBackoffId();
 
     /**
-     * Notes that a client's write was dropped because the store is almost full. If the map never marks this OSD as
-     * full, nothing else makes the client send the write again.
+     * Notes that a client's write was dropped for lack of space. The client is disconnected once {@code fits} returns
+     * true, so that it sends the write again.
      */
-    void writeDropped(Connection client);
+    void writeDropped(Connection client, BooleanSupplier fits);
 
     /** Counts a request that was answered. */
     void answered(ClientOp op, OsdOpReply reply);

@@ -67,6 +67,9 @@ public final class ClientOp {
      */
     boolean dropped;
 
+    /** The last measurement of the write, if space is short. */
+    SpaceCheck.@Nullable Growth growth;
+
     /** Set when the pool's hooks have allowed the request. */
     boolean allowed;
 

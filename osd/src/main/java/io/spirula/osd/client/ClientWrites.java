@@ -82,7 +82,14 @@ final class ClientWrites {
         return execution.changesContents() && !OpProgress.isOnEvents(op);
     }
 
-    void submit(ClientOp op, OpExecution execution, PgBackend.Prepared prepared, int result, List<Outcome> outcomes) {
+    /** @param stored runs once the write is durable on all members */
+    void submit(
+            ClientOp op,
+            OpExecution execution,
+            PgBackend.Prepared prepared,
+            int result,
+            List<Outcome> outcomes,
+            Runnable stored) {
         boolean existed = execution.context().exists();
         SnapContext snaps = pg.environment().snapshots().forWrite(op.message().snaps());
         if (OpProgress.isOnEvents(op)) {
@@ -103,13 +110,16 @@ final class ClientWrites {
         PoolHooks hooks = pg.hooks();
         boolean hasListener = hooks.events() > 0 || !hooks.hooks().isEmpty();
         ObjectEvent event = hasListener && isTold(op, execution) ? event(op, context, existed, entry) : null;
-        Runnable durable = () -> {};
+        Runnable durable = stored;
         if (event != null && hasEvent(op, execution)) {
             EVersion next =
                     new EVersion(entry.version().epoch(), entry.version().version() + 1);
             EventLog.Appended appended = events.append(event, next);
             sealed.add(appended.change());
-            durable = appended.lock()::release;
+            durable = () -> {
+                stored.run();
+                appended.lock().release();
+            };
         }
         log(op, context, sealed, prepared, durable, () -> {
             parts.watches().apply(op.connection(), op.reqid().name(), context, execution.watchEffects());

@@ -15,7 +15,6 @@ import io.spirula.common.types.ObjectId;
 import io.spirula.osd.op.GroupListing;
 import io.spirula.osd.op.OpScope;
 import io.spirula.osd.op.OpTraits;
-import io.spirula.osd.pgcore.Fullness;
 import io.spirula.osd.pgcore.PgContext;
 import java.util.List;
 
@@ -29,19 +28,15 @@ record OpChecks(PgContext pg, ClientHost osd) {
     private static final int SNAPSHOTS_MAX = 16_384;
 
     /**
-     * Returns whether a write is dropped, so that its client sends it again later. Writes are dropped if the store is
-     * so full that they could damage it, or if the client sent them before it knew that the pool was marked full: they
-     * must not overtake the writes that were dropped while the pool was full. Clients themselves observe the map's
-     * flags that pause reads and writes. Source: PrimaryLogPG::do_op.
+     * Returns whether a write is dropped, so that its client sends it again later. Writes are dropped if the client
+     * sent them before it knew that the pool was marked full: they must not overtake the writes that were dropped while
+     * the pool was full. Clients themselves observe the map's flags that pause reads and writes. Source:
+     * PrimaryLogPG::do_op.
      */
     boolean mustDrop(ClientOp op, OpTraits traits) {
         OsdOp m = op.message();
         if (!traits.writes() && !traits.writeOrdered() || m.hasFlag(OsdOp.FLAG_FULL_TRY)) {
             return false;
-        }
-        if (osd.fullness() == Fullness.FAILSAFE) {
-            osd.writeDropped(op.connection());
-            return true;
         }
         boolean tooOld = !m.hasFlag(OsdOp.FLAG_FULL_FORCE)
                 && Integer.compareUnsigned(

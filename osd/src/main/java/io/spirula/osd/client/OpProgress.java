@@ -23,6 +23,7 @@ import io.spirula.osd.op.OpSource;
 import io.spirula.osd.op.OpTraits;
 import io.spirula.osd.op.Snapshots;
 import io.spirula.osd.pgcore.PgContext;
+import io.spirula.osd.pgcore.SpaceLedger.Room;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -81,6 +82,7 @@ final class OpProgress {
         live.clear();
         waitingForLease.clear();
         writes.reset();
+        space.reset();
         events.reset();
         return unanswered;
     }
@@ -220,6 +222,11 @@ final class OpProgress {
     private void execute(ClientOp op, ObjectContext context) {
         OsdOp m = op.message();
         op.reached(ClientOp.Stage.STARTED, "started");
+        if (space.followsDropped(op)) {
+            noRoom(op);
+            context.release();
+            return;
+        }
         if (context.isDamaged()) {
             if (parts.scrubs().repair().mendHere(context.id())) {
                 proceed(op); // waits for a good copy, ahead of the requests that wait for the object
@@ -405,9 +412,7 @@ final class OpProgress {
             context.release();
             return;
         }
-        if (changes && !space.admits(op, execution)) {
-            context.release();
-            noRoom(op);
+        if (changes && !hasSpace(op, execution, prepared)) {
             return;
         }
         if (changes && op.message().hasFlag(OsdOp.FLAG_RETURNVEC)) {
@@ -423,7 +428,7 @@ final class OpProgress {
             outcomes = execution.codes();
         }
         if (changes) {
-            writes.submit(op, execution, prepared, result, outcomes);
+            writes.submit(op, execution, prepared, result, outcomes, space.begin(execution));
             return;
         }
         boolean hasVersion = result >= 0 || op.traits().writes(); // as in Ceph, the reply to a failed read has none
@@ -440,6 +445,26 @@ final class OpProgress {
             answer(op, reply);
             context.release();
         }
+    }
+
+    /**
+     * Returns whether a write fits now. Otherwise it is refused, or waits ahead of the later requests on its object.
+     */
+    private boolean hasSpace(ClientOp op, OpExecution execution, PgBackend.Prepared prepared) {
+        ObjectContext context = execution.context();
+        Object wait = new Object();
+        Room room = space.check(op, execution, () -> {
+            executed(op, execution, prepared);
+            context.open(wait);
+        });
+        if (room == Room.LATER) {
+            op.reached(ClientOp.Stage.DELAYED, "waiting for space");
+            context.close(wait);
+        } else if (room == Room.NONE) {
+            noRoom(op);
+            context.release();
+        }
+        return room == Room.NOW;
     }
 
     private void noRoom(ClientOp op) {

@@ -1,69 +1,209 @@
 package io.spirula.osd.client;
 
 import io.spirula.common.auth.AuthenticatedPeer;
+import io.spirula.common.encoding.Bytes;
 import io.spirula.common.maps.pool.PgPool;
 import io.spirula.common.maps.pool.PoolFlag;
 import io.spirula.common.message.op.OsdOp;
+import io.spirula.common.msgr.Connection;
+import io.spirula.common.pg.PgShard;
 import io.spirula.common.types.EntityType;
 import io.spirula.common.types.Errno;
 import io.spirula.osd.op.OpExecution;
-import io.spirula.osd.pgcore.Fullness;
 import io.spirula.osd.pgcore.PgContext;
+import io.spirula.osd.pgcore.SpaceLedger;
+import io.spirula.osd.pgcore.SpaceLedger.Limit;
+import io.spirula.osd.pgcore.SpaceLedger.Room;
 import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * Decides which writes a placement group accepts while its pool or this OSD is full. They must not add bytes or objects
- * to the statistics. Omaps, attributes, filled holes and clones take space, too, but clients have to write some of them
- * in order to delete an image or an S3 object. They draw on a small reserve, because a store without space stops its
- * OSD.
+ * Decides whether a placement group has space for a write. While its pool or one of its members is full, the group
+ * accepts only what clients need in order to delete:
+ *
+ * <ul>
+ *   <li>writes that store nothing, such as removals;
+ *   <li>writes with FULL_TRY or FULL_FORCE that add no bytes or objects to the statistics. They may add omap pairs and
+ *       attributes, fill holes and make clones. What they store beyond what they free draws on a small allowance;
+ *   <li>the writes of metadata servers, which refuse to create files themselves.
+ * </ul>
  */
 final class SpaceCheck {
-    private static final long RESERVE_BYTES = 4 << 20;
+    private static final Logger LOG = LoggerFactory.getLogger(SpaceCheck.class);
+
+    private static final long ALLOWANCE_BYTES = 4 << 20;
     private static final long RENEWAL_NANOS = Duration.ofHours(1).toNanos();
+
+    /** The space of a write's log entry and of its object's record. */
+    private static final long OVERHEAD_BYTES = 1024;
+
+    /** The object to which librbd moves an image before it removes it. It may not exist yet. */
+    private static final Bytes RBD_TRASH = Bytes.of("rbd_trash");
+
+    /** The space that an executed write takes, less that which it frees. */
+    record Growth(OpExecution of, long bytes) {}
+
+    /** The writes of a client that have to stay in order. */
+    private record Sender(Connection connection, boolean forces) {
+        static Sender of(ClientOp op) {
+            return new Sender(op.connection(), op.message().hasFlag(OsdOp.FLAG_FULL_FORCE));
+        }
+    }
 
     private final PgContext pg;
     private final ClientHost osd;
+    private final SpaceLedger ledger;
+    private final Set<Sender> dropped = new HashSet<>();
+    private long inFlightBytes;
     private long usedBytes;
     private long firstUseNanos;
 
     SpaceCheck(PgContext pg, ClientHost osd) {
         this.pg = pg;
         this.osd = osd;
+        ledger = osd.space();
     }
 
-    /** Returns whether a write may be submitted. If so, charges it to the reserve where that applies. */
-    boolean admits(ClientOp op, OpExecution execution) {
-        boolean failsafe = osd.fullness() == Fullness.FAILSAFE;
-        if (!failsafe && !poolHas(PoolFlag.FULL)) {
-            usedBytes = 0;
-            return true;
-        }
+    /** Ends the writes in flight, because the interval has ended. Clients send all unanswered requests again. */
+    void reset() {
+        ledger.end(inFlightBytes);
+        inFlightBytes = 0;
+        dropped.clear();
+    }
+
+    /** Returns whether a request would overtake a write of its client that was dropped. */
+    boolean followsDropped(ClientOp op) {
         OsdOp m = op.message();
-        // Without FULL_TRY, the write began before the OSD became full, and its client would not send it again.
-        if (!poolHas(PoolFlag.FULL) && !m.hasFlag(OsdOp.FLAG_FULL_TRY)
-                || m.hasFlag(OsdOp.FLAG_FULL_FORCE) && mayExceedQuotas(op)) {
-            return true;
+        return !dropped.isEmpty()
+                && (op.traits().writes() || m.hasFlag(OsdOp.FLAG_RWORDERED))
+                && !m.hasFlag(OsdOp.FLAG_FULL_TRY)
+                && dropped.contains(Sender.of(op));
+    }
+
+    /**
+     * Returns whether a write may be submitted. After {@link Room#NOW} it must be, with the task from {@link #begin}.
+     *
+     * @param again runs after {@link Room#LATER}, when the write should be checked again
+     */
+    Room check(ClientOp op, OpExecution execution, Runnable again) {
+        long bytes = bytes(execution);
+        boolean isPoolFull = poolHas(PoolFlag.FULL);
+        boolean isForced = op.message().hasFlag(OsdOp.FLAG_FULL_FORCE);
+        boolean isOfMds = isForced && isMds(op);
+        boolean isStopped = isPoolFull
+                && !(isOfMds || isForced && osd.capsOf(op.connection()).allowsAll());
+        Limit limit = isOfMds ? Limit.RESERVE : Limit.FAILSAFE;
+        Room room = isStopped ? Room.NONE : ledger.room(pg.members().others(), bytes, limit);
+        if (room == Room.NOW && !isPoolFull) {
+            usedBytes = 0;
         }
-        if (execution.stats().bytes > 0 || execution.stats().objects > 0) {
-            return false;
+        boolean isTried = op.message().hasFlag(OsdOp.FLAG_FULL_TRY);
+        boolean mayDelete =
+                isOfMds || !addsToStatistics(execution) && (isTried || isForced || storesNothing(execution));
+        if (room == Room.NONE && mayDelete) {
+            if (!isMeasured(op, execution, again)) {
+                return Room.LATER;
+            }
+            room = roomToDelete(execution, op.growth == null ? bytes : op.growth.bytes, isOfMds);
         }
+        if (room == Room.LATER) {
+            ledger.await(bytes, again);
+        } else if (room == Room.NONE && !isTried && !isStopped) {
+            drop(op, bytes, limit);
+        }
+        return room;
+    }
+
+    /** Counts a write as in flight. Returns the task that must run when it is durable. */
+    Runnable begin(OpExecution execution) {
+        long bytes = bytes(execution);
+        inFlightBytes += bytes;
+        ledger.begin(bytes);
+        return () -> {
+            long ended = Math.min(bytes, inFlightBytes);
+            inFlightBytes -= ended;
+            ledger.end(ended);
+        };
+    }
+
+    private static long bytes(OpExecution execution) {
+        return execution.storedBytes() + OVERHEAD_BYTES;
+    }
+
+    private static boolean storesNothing(OpExecution execution) {
+        return execution.storedBytes() == 0;
+    }
+
+    private static boolean addsToStatistics(OpExecution execution) {
+        return execution.stats().bytes > 0
+                || execution.stats().objects > 0
+                        && !execution.context().id().name().equals(RBD_TRASH);
+    }
+
+    /** Measures the write's growth, unless it is known. Returns false if that waits for the disk. */
+    private boolean isMeasured(ClientOp op, OpExecution execution, Runnable again) {
+        boolean[] waits = {false};
+        if (op.growth == null || op.growth.of != execution) {
+            op.growth = null;
+            long created = execution.stats().objects > 0 ? OVERHEAD_BYTES : 0;
+            pg.store().lookUp(() -> FreedSpace.of(pg, execution), freed -> {
+                op.growth = new Growth(execution, created + execution.storedBytes() - freed);
+                if (waits[0]) {
+                    again.run();
+                }
+            });
+        }
+        waits[0] = op.growth == null;
+        return !waits[0];
+    }
+
+    /** Returns whether a write that may belong to a deletion fits. If it does so now, charges its growth. */
+    private Room roomToDelete(OpExecution execution, long growth, boolean isOfMds) {
         long now = osd.clock().nanoTime();
-        if (usedBytes == 0 || !failsafe && now - firstUseNanos > RENEWAL_NANOS) {
+        if (usedBytes == 0 || now - firstUseNanos > RENEWAL_NANOS) {
             usedBytes = 0;
             firstUseNanos = now;
         }
-        long needed = usedBytes + execution.storedBytes();
-        if (needed > RESERVE_BYTES) {
-            return false;
+        if (!isOfMds && growth > 0 && usedBytes + growth > ALLOWANCE_BYTES) {
+            return Room.NONE;
         }
-        usedBytes = needed;
-        return true;
+        long bytes = bytes(execution);
+        Limit limit = growth > 0 && !isOfMds ? Limit.HALF_OF_THE_REST : Limit.RESERVE;
+        Room room = storesNothing(execution) && growth <= 0
+                ? Room.NOW
+                : ledger.room(pg.members().others(), bytes, limit);
+        boolean overdraws = room == Room.NONE;
+        if (overdraws) {
+            room = ledger.roomInReserve(bytes, growth);
+        }
+        if (room == Room.NOW) {
+            usedBytes = isOfMds ? usedBytes : Math.max(0, usedBytes + growth);
+            ledger.overdraw(overdraws || growth < 0 ? growth : 0);
+        }
+        return room;
     }
 
-    private boolean mayExceedQuotas(ClientOp op) {
+    /** Has the client send a write again once it fits. The map may never say that the pool was full. */
+    private void drop(ClientOp op, long bytes, Limit limit) {
+        if (dropped.add(Sender.of(op))) {
+            dropped.removeIf(sender -> sender.connection.isClosed());
+            List<PgShard> others = List.copyOf(pg.members().others());
+            osd.writeDropped(op.connection(), () -> ledger.room(others, bytes, limit) != Room.NONE);
+            osd.logLimit()
+                    .log(
+                            op.user(),
+                            LOG::warn,
+                            () -> pg + ": a write of " + bytes + " bytes waits until all OSDs have space");
+        }
+    }
+
+    private static boolean isMds(ClientOp op) {
         AuthenticatedPeer peer = op.connection().authenticated();
-        return peer != null && peer.name().type() == EntityType.MDS
-                || osd.capsOf(op.connection()).allowsAll();
+        return peer != null && peer.name().type() == EntityType.MDS;
     }
 
     /** Returns the errno for a refused write with FULL_TRY, or 0 for others, which are repeated once there is space. */

@@ -3,6 +3,7 @@ package io.spirula.osd.daemon;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.message.Message;
 import io.spirula.common.message.mon.OsdMapMessage;
+import io.spirula.common.message.osd.OsdSpace;
 import io.spirula.common.message.pg.OsdRepOpReply;
 import io.spirula.common.msgr.Connection;
 import io.spirula.common.msgr.Messenger;
@@ -41,6 +42,8 @@ final class ClusterConnections {
     /** The addresses of the OSDs that have lost their session with this one. */
     private final Set<EntityAddrs> lost = new HashSet<>();
 
+    private @Nullable OsdSpace space;
+
     ClusterConnections(Executor reactor, Messenger messenger, Supplier<OsdMap> map) {
         this.reactor = reactor;
         this.messenger = messenger;
@@ -64,6 +67,9 @@ final class ClusterConnections {
             }
             peer = new Peer(addrs, messenger.connect(EntityType.OSD, addrs), new ArrayList<>());
             peers.put(osd, peer);
+            if (space != null) {
+                peer.connection.send(space);
+            }
         }
         if (message instanceof OsdRepOpReply reply) {
             if (peer.replies.isEmpty()) {
@@ -73,6 +79,21 @@ final class ClusterConnections {
         } else {
             peer.sendReplies();
             peer.connection.send(message);
+        }
+    }
+
+    /** Returns the number of OSDs to which this one has sent messages. */
+    int count() {
+        return peers.size();
+    }
+
+    /** Tells these OSDs the free space, and each further OSD before any other message. */
+    void announce(OsdSpace now) {
+        space = now;
+        for (Peer peer : peers.values()) {
+            if (!peer.connection.isClosed()) {
+                peer.connection.send(now);
+            }
         }
     }
 

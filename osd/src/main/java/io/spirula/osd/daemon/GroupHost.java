@@ -29,6 +29,7 @@ import io.spirula.osd.pg.PgHost;
 import io.spirula.osd.pg.PlacementGroup;
 import io.spirula.osd.pg.PlacementGroups;
 import io.spirula.osd.pgcore.Fullness;
+import io.spirula.osd.pgcore.SpaceLedger;
 import io.spirula.osd.pglog.LogBudget;
 import io.spirula.osd.pglog.PgLog;
 import io.spirula.osd.queue.Hedging;
@@ -42,6 +43,7 @@ import io.spirula.osd.snaptrim.OsdSnapTrims;
 import io.spirula.osd.store.ObjectStore;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -82,6 +84,8 @@ final class GroupHost implements PgHost {
         Config config = core.settings.config();
         StoreLoad load = new StoreLoad();
         store = new MeteredStore(core.store, load, core.reactor.clock()::nanoTime);
+        Live<PoolCompression> compression = Live.of(config, PoolCompression::of);
+        store.compress(pool -> compression.get().in(core.map().pool(pool)));
         queue = new OpQueue(core.reactor, load, Live.of(config, QueueSettings::of));
         backoffPolicy = Live.of(config, BackoffPolicy::of);
         logBudget = Live.of(config, LogBudget::of);
@@ -201,8 +205,13 @@ final class GroupHost implements PgHost {
     }
 
     @Override
-    public void writeDropped(Connection client) {
-        capacity.writeDropped(client);
+    public SpaceLedger space() {
+        return capacity.ledger;
+    }
+
+    @Override
+    public void writeDropped(Connection client, BooleanSupplier fits) {
+        capacity.writeDropped(client, fits);
     }
 
     @Override
@@ -251,6 +260,7 @@ final class GroupHost implements PgHost {
             // An OSD may have several shards of an erasure-coded group while data moves.
             core.reactor.execute(() -> groups.dispatch(peer, message));
         } else {
+            capacity.measure(); // A reply must not overtake the news of the space that its write has taken.
             core.peers.send(peer, message);
         }
     }

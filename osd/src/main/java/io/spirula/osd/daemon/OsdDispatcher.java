@@ -18,6 +18,7 @@ import io.spirula.common.message.op.OsdOp;
 import io.spirula.common.message.op.OsdOpReply;
 import io.spirula.common.message.osd.OsdMarkMeDown;
 import io.spirula.common.message.osd.OsdPing;
+import io.spirula.common.message.osd.OsdSpace;
 import io.spirula.common.message.pg.OsdForceRecovery;
 import io.spirula.common.message.pg.OsdPgCreate2;
 import io.spirula.common.message.pg.OsdScrub2;
@@ -195,6 +196,8 @@ record OsdDispatcher(
             close(connection, message.type() + " on the network for OSDs");
         } else if (message instanceof OsdMapMessage m) {
             takeMaps(m);
+        } else if (message instanceof OsdSpace space) {
+            host.space().announced((int) connection.peerId().number(), space);
         } else if (message instanceof OsdOpReply reply) {
             host.reads.answered(reply);
         } else if (message instanceof OsdOp read) {

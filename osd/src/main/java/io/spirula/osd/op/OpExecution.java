@@ -202,6 +202,11 @@ public final class OpExecution {
         return bytes;
     }
 
+    /** Returns whether the vector clones the object for a snapshot, or restores it from a clone. */
+    public boolean clones() {
+        return metadata.copiedBytes() > 0;
+    }
+
     /** Returns whether the vector has run to its end. */
     public boolean hasEnded() {
         return ended;

@@ -40,6 +40,9 @@ public sealed interface RecoveryEvent extends PeeringEvent.OfRecovery {
      */
     record RemotePreempted() implements RecoveryEvent {}
 
+    /** A member has become full during recovery. */
+    record RecoveryTooFull() implements RecoveryEvent {}
+
     /** On a replica that is being backfilled: its store has become too full. */
     record BackfillTooFull() implements RecoveryEvent {}
 

@@ -78,6 +78,11 @@ record RecoveryReservations(PgCore core, Supplier<PeeringState> recovered) {
                 state instanceof RecoveryState.Recovering ? goOn(state) : state;
             case RecoveryEvent.Backfilled e -> state instanceof RecoveryState.Backfilling ? goOn(state) : state;
             case RecoveryEvent.Unfound e -> pause(state, Pause.UNFOUND);
+            case RecoveryEvent.RecoveryTooFull _
+            when state instanceof RecoveryState.Recovering -> {
+                core.out.reserve(new Effects.Reservation.Retry(new RecoveryEvent.DoRecovery(), false));
+                yield pause(state, Pause.TOOFULL);
+            }
             case RecoveryEvent.LocalReserved e ->
                 switch (state) {
                     case RecoveryState.WaitLocalRecoveryReserved s -> askNext(List.of(), false);

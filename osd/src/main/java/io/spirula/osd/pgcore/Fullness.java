@@ -10,10 +10,7 @@ public enum Fullness {
     NEARFULL(OsdState.NEARFULL),
     BACKFILLFULL(OsdState.BACKFILLFULL),
     FULL(OsdState.FULL),
-    /**
-     * The store is so full that writes are dropped even with FULL_FORCE. The remaining space is for deletes, and for
-     * the store itself.
-     */
+    /** The store is so full that the remaining space is kept for deletions, even from writes with FULL_FORCE. */
     FAILSAFE(OsdState.FULL);
 
     private static final int STATES = OsdState.NEARFULL | OsdState.BACKFILLFULL | OsdState.FULL;
@@ -27,8 +24,8 @@ public enum Fullness {
     /** @param failsafeRatio osd_failsafe_full_ratio. Each ratio counts as at least the next lower one */
     public static Fullness of(OsdMap map, double usedRatio, double failsafeRatio) {
         float backfillfull = Math.max(map.backfillfullRatio(), map.nearfullRatio());
-        float full = Math.max(map.fullRatio(), backfillfull);
-        float failsafe = Math.max((float) failsafeRatio, full);
+        float full = fullRatio(map);
+        float failsafe = failsafeRatio(map, failsafeRatio);
         float used = (float) usedRatio;
         if (map.epoch() == 0) {
             return NONE;
@@ -38,6 +35,16 @@ public enum Fullness {
                 : used > full
                         ? FULL
                         : used > backfillfull ? BACKFILLFULL : used > map.nearfullRatio() ? NEARFULL : NONE;
+    }
+
+    /** Returns the share of used space beyond which an OSD is full. */
+    public static float fullRatio(OsdMap map) {
+        return Math.max(map.fullRatio(), Math.max(map.backfillfullRatio(), map.nearfullRatio()));
+    }
+
+    /** @param configured osd_failsafe_full_ratio */
+    public static float failsafeRatio(OsdMap map, double configured) {
+        return Math.max((float) configured, fullRatio(map));
     }
 
     /** Returns the OSD state bit of the map for this fullness. */

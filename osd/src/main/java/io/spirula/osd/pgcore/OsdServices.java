@@ -48,6 +48,9 @@ public interface OsdServices {
     /** Returns how full this OSD's store is. */
     Fullness fullness();
 
+    /** Returns the free space of this OSD and of its peers. */
+    SpaceLedger space();
+
     /** Sends a message over the cluster network. Does nothing if the OSD is down in the newest map. */
     void sendToOsd(int osd, Message message);
 

@@ -168,6 +168,10 @@ final class IncomingObjects {
      * @param stored runs once the piece is durable
      */
     void restored(PushOp push, Runnable stored) {
+        driver.space.whenFree(push, () -> storeRestored(push, stored));
+    }
+
+    private void storeRestored(PushOp push, Runnable stored) {
         stage(List.of(push), RecoveringObjects.writes(push, push.object()), (staged, _) -> {
             Transaction transaction = new Transaction();
             boolean isWhole = recovering.take(push, transaction) == RecoveringObjects.Result.WHOLE;

@@ -48,6 +48,7 @@ public final class RecoveryDriver implements RecoveryThrottle.Work {
     final AwaitedObjects awaited;
     final RecoveryMessages messages;
     private final BackfillLocks locks;
+    final RecoverySpace space;
     final IncomingObjects incoming;
     private final OutgoingObjects outgoing;
     private final BackfillTarget target;
@@ -72,6 +73,7 @@ public final class RecoveryDriver implements RecoveryThrottle.Work {
         awaited = new AwaitedObjects(pg, available);
         messages = new RecoveryMessages(pg, this);
         locks = new BackfillLocks(pg, this::proceed);
+        space = new RecoverySpace(pg);
         incoming = new IncomingObjects(pg, this, repaired);
         outgoing = new OutgoingObjects(pg, this);
         target = new BackfillTarget(pg, this);
@@ -86,6 +88,7 @@ public final class RecoveryDriver implements RecoveryThrottle.Work {
         outgoing.reset();
         messages.reset();
         resources.throttle().leave(this);
+        space.reset();
         incoming.reset();
     }
 
@@ -198,6 +201,10 @@ public final class RecoveryDriver implements RecoveryThrottle.Work {
     public long start(int most) {
         RecoveryPlan now = plan;
         if (now == null || !isRecovering() || pg.osd().map().has(OsdMapFlag.NORECOVER)) {
+            return 0;
+        }
+        if (pg.state() instanceof RecoveryState.Recovering && space.isAnyMemberFull()) {
+            pg.handle(new RecoveryEvent.RecoveryTooFull());
             return 0;
         }
         boolean backfill = pg.state() instanceof RecoveryState.Backfilling && mayBackfill();
@@ -383,7 +390,7 @@ public final class RecoveryDriver implements RecoveryThrottle.Work {
         resources.throttle().peerRecovers();
         switch (message) {
             case OsdPgPull m -> outgoing.pulled(m);
-            case OsdPgPush m -> incoming.arrived(m);
+            case OsdPgPush m -> space.whenFree(m, () -> incoming.arrived(m));
             case OsdPgPushReply m -> outgoing.arrived(m);
             case OsdPgScan m when m.op() == OsdPgScan.GET_DIGEST -> target.scan(m);
             case OsdPgScan m -> scanned(m);

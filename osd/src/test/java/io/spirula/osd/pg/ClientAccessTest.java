@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.common.auth.caps.OsdCaps;
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.encoding.Decoder;
 import io.spirula.common.encoding.Encoder;
 import io.spirula.common.maps.ObjectLocator;
 import io.spirula.common.maps.pool.PoolFlag;
@@ -15,6 +16,7 @@ import io.spirula.common.message.op.OsdOp;
 import io.spirula.common.message.op.OsdOpCode;
 import io.spirula.common.message.op.OsdOpReply;
 import io.spirula.common.message.pg.OsdPgCreate2;
+import io.spirula.common.message.pg.OsdRepOp;
 import io.spirula.common.msgr.RequestCost;
 import io.spirula.common.pg.ReqId;
 import io.spirula.common.types.EntityAddr;
@@ -27,6 +29,8 @@ import io.spirula.common.types.ShardPgId;
 import io.spirula.osd.client.ClientOp;
 import io.spirula.osd.op.OpLimits;
 import io.spirula.osd.pgcore.Fullness;
+import io.spirula.osd.store.ChangesCodec;
+import io.spirula.osd.store.ObjectChange;
 import io.spirula.osd.store.OmapPairs;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -298,6 +302,54 @@ class ClientAccessTest {
                 .map(i -> tryWhileFull(omap ? setPair(i, 1_500_000) : writeAt(i << 21, 1_500_000)))
                 .containsExactly(0, 0, -Errno.ENOSPC);
         assertThat(tryWhileFull(new ObjectOp(OsdOpCode.DELETE))).isZero();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, false", "false, false", "true, true", "false, true"})
+    void writesThatReplaceAsMuchAsTheyStoreHaveNoLimit(boolean omap, boolean failsafe) {
+        ObjectOp write = omap ? setPair(0, 1_500_000) : writeAt(0, 1_500_000);
+        assertThat(result(write)).isZero();
+        setPoolFull(!failsafe);
+        cluster.fullness = failsafe ? Fullness.FAILSAFE : Fullness.NONE;
+
+        assertThat(List.of(0, 1, 2, 3)).map(_ -> tryWhileFull(write)).containsOnly(0);
+    }
+
+    @Test
+    void removedPairsPayForNewOnesOnce() {
+        assertThat(result(setPair(0, 3 << 20))).isZero();
+        setPoolFull(true);
+        assertThat(tryWhileFull(setPair(1, 3 << 20))).isZero();
+        Bytes keys =
+                new Encoder().list(List.of("k0", "k0"), (k, o) -> o.string(k)).toBytes();
+        ObjectOp removal = new ObjectOp(OsdOpCode.OMAPRMKEYS, keys);
+
+        assertThat(result(object, OsdOp.FLAG_FULL_TRY, SnapContext.EMPTY, removal, removal, setPair(2, 5 << 20)))
+                .isEqualTo(-Errno.ENOSPC);
+        assertThat(result(object, OsdOp.FLAG_FULL_TRY, SnapContext.EMPTY, removal, setPair(2, 3 << 20)))
+                .isZero();
+    }
+
+    @Test
+    void aChangedAllocationHintIsSentToTheReplicas() {
+        List<Integer> sent = new ArrayList<>();
+        cluster.watched = message -> {
+            if (message instanceof OsdRepOp write) {
+                Decoder in = new Decoder(write.logEntries());
+                in.list(Decoder::bytes);
+                for (ObjectChange change : ChangesCodec.decode(in, write.transaction())) {
+                    if (change instanceof ObjectChange.SetAllocHint hint) {
+                        sent.add(hint.flags());
+                    }
+                }
+            }
+        };
+        for (int flags : List.of(256, 256, 512)) {
+            var hint = new ObjectOpArgs.AllocHint(0, 0, flags);
+            assertThat(result(new ObjectOp(OsdOpCode.SETALLOCHINT, hint, Bytes.EMPTY)))
+                    .isZero();
+        }
+        assertThat(sent).containsExactly(256, 256, 512, 512);
     }
 
     @Test

@@ -106,9 +106,11 @@ class ReplicationTest {
         assertThat(client.answers).isEmpty();
         assertThat(client.held).isZero();
         cluster.fullness = Fullness.NONE;
-        send(1, OsdOpCode.APPEND, "a");
+        send(2, OsdOpCode.APPEND, "b"); // must not overtake the first write
         cluster.settle();
-        assertThat(answer().result()).isZero();
+        assertThat(client.answers).isEmpty();
+        assertThat(client.held).isZero();
+        assertThat(cluster.writeDropped).containsExactly(client);
     }
 
     private void setPoolFull(boolean full) {

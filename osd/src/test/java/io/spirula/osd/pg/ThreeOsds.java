@@ -21,6 +21,7 @@ import io.spirula.common.message.op.ObjectOpArgs;
 import io.spirula.common.message.op.OsdOp;
 import io.spirula.common.message.op.OsdOpCode;
 import io.spirula.common.message.op.OsdOpReply;
+import io.spirula.common.message.osd.OsdSpace;
 import io.spirula.common.monclient.AuditLog;
 import io.spirula.common.monclient.ClusterLog;
 import io.spirula.common.msgr.Connection;
@@ -44,6 +45,7 @@ import io.spirula.osd.hook.ObjectHooks;
 import io.spirula.osd.op.OpLimits;
 import io.spirula.osd.peering.Effects;
 import io.spirula.osd.pgcore.Fullness;
+import io.spirula.osd.pgcore.SpaceLedger;
 import io.spirula.osd.pglog.PgLog;
 import io.spirula.osd.queue.Hedging;
 import io.spirula.osd.queue.MeteredStore;
@@ -285,6 +287,10 @@ final class ThreeOsds {
         private final StoreLoad load = new StoreLoad(enoughForAStore);
         private final OpQueue queue = new OpQueue(this, load, Live.of(config, QueueSettings::of));
         private final Hedging hedging = new Hedging(this);
+        final SpaceLedger space = new SpaceLedger(
+                () -> new OsdSpace((fullness == Fullness.FAILSAFE ? 2L : 50L) << 30, 5L << 30, 3L << 30, 3),
+                osd -> map.isUp(osd),
+                this);
         final PlacementGroups groups = new PlacementGroups(this);
         final OsdScrubs scrubs = new OsdScrubs(config);
         final OsdSnapTrims snapTrims = new OsdSnapTrims(config, this);
@@ -383,7 +389,12 @@ final class ThreeOsds {
         }
 
         @Override
-        public void writeDropped(Connection client) {
+        public SpaceLedger space() {
+            return space;
+        }
+
+        @Override
+        public void writeDropped(Connection client, BooleanSupplier fits) {
             writeDropped.add(client);
         }
 

@@ -1,0 +1,134 @@
+package io.spirula.osd.client;
+
+import io.spirula.common.encoding.Bytes;
+import io.spirula.common.types.IntervalSet;
+import io.spirula.common.types.ObjectId;
+import io.spirula.osd.op.OpExecution;
+import io.spirula.osd.pgcore.PgContext;
+import io.spirula.osd.store.ObjectChange;
+import io.spirula.osd.store.ObjectStore;
+import io.spirula.osd.store.PoolUsage;
+import io.spirula.osd.store.StoreException;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/**
+ * Measures the stored bytes that a write removes or replaces, in the units of {@link OpExecution#storedBytes}. The
+ * result errs on the low side.
+ */
+final class FreedSpace {
+    private static final int BLOCK_BYTES = 4096;
+    private static final int PAIR_BYTES = 2 * Integer.BYTES;
+
+    /** The limits for the old omap values that are read. */
+    private static final long VALUES_BYTES_MAX = 8 << 20;
+
+    private static final int RANGE_PAIRS_MAX = 1024;
+
+    private final PgContext pg;
+    private final OpExecution write;
+    private final ObjectId object;
+    private final Set<Bytes> keys = new TreeSet<>();
+    private final Set<Bytes> attributes = new HashSet<>();
+    private final Map<Bytes, Integer> pairs = new TreeMap<>();
+    private int rangePairs;
+    private boolean replacesHeader;
+
+    private FreedSpace(PgContext pg, OpExecution write) {
+        this.pg = pg;
+        this.write = write;
+        object = write.context().id();
+    }
+
+    /** Must be called in a look-up of the store. */
+    static long of(PgContext pg, OpExecution write) {
+        return write.context().exists()
+                ? StoreException.unlessFailed(new FreedSpace(pg, write)::measure)
+                        .orElse(0L)
+                : 0;
+    }
+
+    private long measure() {
+        IntervalSet own = ownData();
+        if (write.stats().objects < 0) {
+            return own.size();
+        }
+        long bytes = 0;
+        for (ObjectChange change : write.changes()) {
+            switch (change) {
+                case ObjectChange.Write o -> bytes += replaced(o, own);
+                case ObjectChange.OmapSet o -> {
+                    keys.addAll(o.pairs().keys());
+                    bytes += Integer.BYTES; // the count of the pairs, which is not stored
+                }
+                case ObjectChange.OmapRemove o -> keys.addAll(o.keys());
+                case ObjectChange.OmapRemoveRange o -> visit(o.first(), o.last());
+                case ObjectChange.OmapSetHeader _ -> replacesHeader = true;
+                case ObjectChange.SetAttributes o ->
+                    attributes.addAll(o.attributes().keySet());
+                case ObjectChange.RemoveAttribute o -> attributes.add(o.name());
+                default -> {}
+            }
+        }
+        return bytes + oldPairs() + oldRecord();
+    }
+
+    /** Returns the ranges whose space is freed when they are overwritten, which shared or compressed ones are not. */
+    private IntervalSet ownData() {
+        PoolUsage pool = pg.store().poolUsage().getOrDefault(object.pool(), PoolUsage.NONE);
+        IntervalSet own = IntervalSet.EMPTY;
+        if (!write.context().snapSet().hasClones() && !write.clones() && pool.compressed() == 0) {
+            for (ObjectStore.Extent extent : pg.store().extents(pg.collection(), object)) {
+                own = own.plus(extent.offset(), extent.length());
+            }
+        }
+        return own;
+    }
+
+    private long replaced(ObjectChange.Write change, IntervalSet own) {
+        long length = change.data().size();
+        if (own.contains(change.offset(), length)) {
+            return Math.max(BLOCK_BYTES, length);
+        }
+        // Appends share their blocks.
+        boolean appends = change.offset() > 0 && own.contains(change.offset() - 1, 1);
+        return appends ? Math.max(0, BLOCK_BYTES - length) : 0;
+    }
+
+    private void visit(Bytes first, Bytes end) {
+        pg.store().visitOmap(pg.collection(), object, first, (key, value) -> {
+            boolean counts = key.compareTo(end) < 0 && rangePairs++ < RANGE_PAIRS_MAX;
+            if (counts) {
+                pairs.put(key.compact(), value.size());
+            }
+            return counts;
+        });
+    }
+
+    private long oldPairs() {
+        if (!keys.isEmpty()) {
+            pg.store()
+                    .omapValues(pg.collection(), object, keys, VALUES_BYTES_MAX)
+                    .forEach((key, value) -> pairs.put(key, value.size()));
+        }
+        return pairs.entrySet().stream()
+                .mapToLong(pair -> (long) PAIR_BYTES + pair.getKey().size() + pair.getValue())
+                .sum();
+    }
+
+    private long oldRecord() {
+        SortedMap<Bytes, Bytes> old = new TreeMap<>();
+        if (!attributes.isEmpty()) {
+            old.putAll(pg.store().attributes(pg.collection(), object));
+            old.keySet().retainAll(attributes);
+        }
+        return ObjectStore.weight(old)
+                + (replacesHeader
+                        ? pg.store().omapHeader(pg.collection(), object).size()
+                        : 0);
+    }
+}

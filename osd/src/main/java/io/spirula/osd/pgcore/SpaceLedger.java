@@ -1,0 +1,166 @@
+package io.spirula.osd.pgcore;
+
+import io.spirula.common.message.osd.OsdSpace;
+import io.spirula.common.pg.PgShard;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Executor;
+import java.util.function.IntPredicate;
+import java.util.function.Supplier;
+
+/**
+ * The free space of this OSD and its peers, and the writes in flight that will take some of it. A replica cannot refuse
+ * a write, and a store that cannot allocate stops its OSD. So each OSD announces its free space, and each primary keeps
+ * its writes in flight within its share of half of that. The other half covers the age of the announcement. On a disk
+ * with space, the shares are larger than anything that clients can have in flight.
+ */
+public final class SpaceLedger {
+    /** The part of a store's reserve that all primaries together may use with their last writes, and for deletions. */
+    private static final long OVERDRAFT_BYTES = 8 << 20;
+
+    /** The bytes in flight to stores that have only their reserve left. */
+    private static final long RESERVE_WINDOW_BYTES = 1 << 20;
+
+    /** The answers to the question whether a write fits, from the best to the worst. */
+    public enum Room {
+        NOW,
+        /** The write has to wait for writes in flight. */
+        LATER,
+        NONE
+    }
+
+    /** The points up to which writes may fill a store. */
+    public enum Limit {
+        /** The failsafe ratio, for ordinary writes. */
+        FAILSAFE,
+        /** Half of the space beyond the failsafe ratio, for recovery, and for writes that go with deletions. */
+        HALF_OF_THE_REST,
+        /** All space except the store's reserve. */
+        RESERVE;
+
+        long freeBytes(OsdSpace space) {
+            return space.availableBytes()
+                    - switch (this) {
+                        case FAILSAFE -> space.failsafeBytes();
+                        case HALF_OF_THE_REST -> space.failsafeBytes() / 2;
+                        case RESERVE -> 0;
+                    };
+        }
+    }
+
+    private final Supplier<OsdSpace> own;
+    private final IntPredicate isUp;
+    private final Executor reactor;
+    private final Map<Integer, OsdSpace> peers = new HashMap<>();
+    private final List<Runnable> waiters = new ArrayList<>();
+    private long inFlightBytes;
+    /** The bytes of the waiting writes. They count as in flight for later ones, which must not starve them. */
+    private long waitingBytes;
+
+    private long overdrawnBytes;
+    private boolean isWaking;
+
+    /** @param own returns the present space of this OSD */
+    public SpaceLedger(Supplier<OsdSpace> own, IntPredicate isUp, Executor reactor) {
+        this.own = own;
+        this.isUp = isUp;
+        this.reactor = reactor;
+    }
+
+    /** Takes a peer's announcement. It precedes all other messages of a session. */
+    public void announced(int osd, OsdSpace space) {
+        peers.put(osd, space);
+    }
+
+    /** Returns whether this OSD can store data that it has received. */
+    public boolean fitsHere(long bytes, Limit limit) {
+        return bytes <= Math.max(0, limit.freeBytes(own.get()));
+    }
+
+    /** Returns whether this OSD and the other members of a group can each store so many bytes. */
+    public Room room(List<PgShard> others, long bytes, Limit limit) {
+        Room worst = room(own.get(), bytes, limit);
+        for (PgShard other : others) {
+            OsdSpace space = peers.get(other.osd());
+            if (space != null && isUp.test(other.osd())) {
+                Room room = room(space, bytes, limit);
+                worst = room.compareTo(worst) > 0 ? room : worst;
+            }
+        }
+        return worst;
+    }
+
+    private Room room(OsdSpace space, long bytes, Limit limit) {
+        long free = limit.freeBytes(space);
+        long senders = Math.max(1, space.senders());
+        long pending = inFlightBytes + waitingBytes;
+        if (pending + bytes <= free / (2 * senders)) {
+            return Room.NOW;
+        }
+        // A single write may exceed the share, if the store would survive one such write from each sender. It may also
+        // cross the failsafe ratio, or else a small disk would refuse writes without ever becoming full.
+        boolean fits = bytes <= free || limit == Limit.FAILSAFE && !space.isFull() && bytes <= space.availableBytes();
+        long overdraft = Math.min(OVERDRAFT_BYTES, 2 * space.failsafeBytes());
+        if (!fits || bytes * senders > space.availableBytes() + overdraft) {
+            return Room.NONE;
+        }
+        return pending == 0 ? Room.NOW : Room.LATER;
+    }
+
+    /**
+     * Returns whether a write that belongs to a deletion may use the reserves of stores that have no other space.
+     *
+     * @param growthBytes the space that the write adds to that which it replaces
+     */
+    public Room roomInReserve(long bytes, long growthBytes) {
+        long share = OVERDRAFT_BYTES / Math.max(1, own.get().senders());
+        if (bytes > RESERVE_WINDOW_BYTES || growthBytes > 0 && overdrawnBytes + growthBytes > share) {
+            return Room.NONE;
+        }
+        return inFlightBytes + waitingBytes + bytes <= RESERVE_WINDOW_BYTES ? Room.NOW : Room.LATER;
+    }
+
+    /** Counts space that a write takes from the reserves, or with a negative number, space that a write frees. */
+    public void overdraw(long growthBytes) {
+        overdrawnBytes = Math.max(0, overdrawnBytes + growthBytes);
+    }
+
+    /** Forgets the use of the reserves if no OSD is beyond its failsafe ratio. */
+    public void renew() {
+        if (overdrawnBytes > 0
+                && Limit.FAILSAFE.freeBytes(own.get()) > 0
+                && peers.entrySet().stream()
+                        .allMatch(peer -> !isUp.test(peer.getKey()) || Limit.FAILSAFE.freeBytes(peer.getValue()) > 0)) {
+            overdrawnBytes = 0;
+        }
+    }
+
+    /** Runs {@code again} after a write in flight has ended. Must follow the answer {@link Room#LATER}. */
+    public void await(long bytes, Runnable again) {
+        waitingBytes += bytes;
+        waiters.add(again);
+    }
+
+    public void begin(long bytes) {
+        inFlightBytes += bytes;
+    }
+
+    /** Ends writes that are durable on all members, or whose interval has ended. */
+    public void end(long bytes) {
+        inFlightBytes -= bytes;
+        if (!waiters.isEmpty() && !isWaking) {
+            isWaking = true;
+            reactor.execute(this::wake);
+        }
+    }
+
+    private void wake() {
+        List<Runnable> woken = List.copyOf(waiters);
+        waiters.clear();
+        waitingBytes = 0;
+        isWaking = false;
+        woken.forEach(Runnable::run);
+    }
+}

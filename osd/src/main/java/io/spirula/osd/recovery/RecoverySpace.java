@@ -1,0 +1,82 @@
+package io.spirula.osd.recovery;
+
+import io.spirula.common.encoding.MalformedInput;
+import io.spirula.common.maps.OsdState;
+import io.spirula.common.message.pg.OsdPgPush;
+import io.spirula.common.pg.PushOp;
+import io.spirula.osd.pgcore.PgContext;
+import io.spirula.osd.pgcore.SpaceLedger;
+import io.spirula.osd.store.ObjectStore;
+import java.time.Duration;
+import java.util.ArrayDeque;
+
+/**
+ * Holds back recovered data for which this OSD has no space, in the order of its arrival. Senders have a limited number
+ * of pieces in flight, which bounds the queue.
+ */
+final class RecoverySpace {
+    private static final Duration RETRY = Duration.ofMillis(250);
+
+    private record Piece(long bytes, Runnable store) {}
+
+    private final PgContext pg;
+    private final ArrayDeque<Piece> waiting = new ArrayDeque<>(0);
+
+    RecoverySpace(PgContext pg) {
+        this.pg = pg;
+    }
+
+    void reset() {
+        waiting.clear();
+    }
+
+    /** Returns whether the map has a member as full, so that only objects that clients wait for are recovered. */
+    boolean isAnyMemberFull() {
+        return isFull(pg.self().osd()) || pg.members().others().stream().anyMatch(other -> isFull(other.osd()));
+    }
+
+    private boolean isFull(int osd) {
+        return pg.osd().map().osd(osd).has(OsdState.FULL);
+    }
+
+    /** Runs {@code store} once the pushed data fits, which is usually at once. */
+    void whenFree(OsdPgPush message, Runnable store) {
+        whenFree(message.pushes().stream().mapToLong(RecoverySpace::bytes).sum(), store);
+    }
+
+    void whenFree(PushOp push, Runnable store) {
+        whenFree(bytes(push), store);
+    }
+
+    private static long bytes(PushOp push) {
+        return push.data().size() + ObjectStore.weight(push.omapEntries()) + ObjectStore.weight(push.attributes());
+    }
+
+    private void whenFree(long bytes, Runnable store) {
+        if (waiting.isEmpty() && fits(bytes)) {
+            store.run();
+            return;
+        }
+        waiting.add(new Piece(bytes, store));
+        if (waiting.size() == 1) {
+            pg.later(RETRY, this::retry);
+        }
+    }
+
+    private boolean fits(long bytes) {
+        return pg.osd().space().fitsHere(bytes, SpaceLedger.Limit.HALF_OF_THE_REST);
+    }
+
+    private void retry() {
+        while (!waiting.isEmpty() && fits(waiting.getFirst().bytes)) {
+            try {
+                waiting.removeFirst().store.run();
+            } catch (MalformedInput e) {
+                pg.logError("dropping a malformed push: " + e.getMessage());
+            }
+        }
+        if (!waiting.isEmpty()) {
+            pg.later(RETRY, this::retry);
+        }
+    }
+}
