@@ -4,6 +4,7 @@ import static io.spirula.mds.request.Right.*;
 import static io.spirula.mds.request.Right.READ_ALL_VERSIONS;
 import static io.spirula.mds.request.Right.READ_SOURCE;
 import static io.spirula.mds.request.Right.SEARCH_TARGET;
+import static java.util.Objects.requireNonNull;
 
 import io.spirula.common.message.cephfs.MdsOp;
 import io.spirula.common.types.Errno;
@@ -66,6 +67,21 @@ record Operation(Function<Request, @Nullable Result> handler, List<Right> rights
         for (Right right : operation.rights) {
             FsError.unless(right.isHeldBy(request), Errno.EACCES);
         }
+        FsError.unless(request.isReplay() || !request.fs.isFull() || isAllowedWhileFull(request), Errno.ENOSPC);
         return operation.handler.apply(request);
+    }
+
+    /**
+     * Returns whether a request may run while the metadata pool is full. The space that is left must last for
+     * deletions. Moving a subvolume to the trash may need a directory and attributes, which the right {@code f}
+     * permits.
+     */
+    private static boolean isAllowedWhileFull(Request request) {
+        return switch (requireNonNull(request.op)) {
+            case CREATE -> Creations.opensExisting(request);
+            case MKNOD, SYMLINK, LINK, MKSNAP -> request.createdBefore != null;
+            case MKDIR, SETXATTR, SETLAYOUT, SETDIRLAYOUT -> Right.mayIgnoreFull(request);
+            default -> true;
+        };
     }
 }

@@ -98,6 +98,10 @@ enum Right {
         return maySearch(request, directory);
     }
 
+    static boolean mayIgnoreFull(Request request) {
+        return may(request, subject(request.target()), WRITE | MdsCaps.FULL);
+    }
+
     private static boolean maySearch(Request request, Inode directory) {
         return request.session.access().ignoresUsers()
                 || !directory.now.isDirectory()

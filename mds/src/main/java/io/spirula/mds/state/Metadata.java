@@ -3,6 +3,8 @@ package io.spirula.mds.state;
 import io.spirula.common.env.LogLimit;
 import io.spirula.common.env.Reactor;
 import io.spirula.common.maps.fs.MdsMap;
+import io.spirula.common.maps.pool.PgPool;
+import io.spirula.common.maps.pool.PoolFlag;
 import io.spirula.common.message.cephfs.FileLayout;
 import io.spirula.common.message.cephfs.FilePath;
 import io.spirula.common.message.cephfs.FileTimes;
@@ -20,6 +22,7 @@ public record Metadata(
         Reactor reactor,
         Cluster cluster,
         ObjectPools pools,
+        long poolId,
         Journal journal,
         Tables tables,
         InodeCache cache,
@@ -33,6 +36,12 @@ public record Metadata(
         Reads reads,
         LogLimit logLimit) {
     private static final int ROOT_MODE = Ownership.DIRECTORY | 0x1ed;
+
+    /** Returns whether the metadata pool is full. */
+    public boolean isFull() {
+        PgPool pool = cluster.osdMap().pool(poolId);
+        return pool != null && pool.has(PoolFlag.FULL);
+    }
 
     public static Metadata of(MdsSettings settings, Reactor reactor, Cluster cluster, MetadataPool pool) {
         var journal = new Journal(reactor, pool, settings.segmentBytes());
@@ -49,6 +58,7 @@ public record Metadata(
                 reactor,
                 cluster,
                 pool.pools(),
+                pool.id(),
                 journal,
                 tables,
                 cache,

@@ -1,0 +1,36 @@
+package io.spirula.it.sim.fs;
+
+import static io.spirula.it.sim.fs.Tenants.target;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.spirula.common.command.Json;
+import io.spirula.common.message.cephfs.MdsOp;
+import io.spirula.common.message.cephfs.RequestArgs;
+import io.spirula.common.types.Errno;
+import io.spirula.it.sim.SimOsd;
+import io.spirula.osd.store.ObjectStore;
+import org.junit.jupiter.api.Test;
+
+class FullFileSystemTest {
+    @Test
+    void beyondTheFailsafeRatioFilesCanBeDeletedButNotCreated() {
+        var fs = new Tenants(1 << 30);
+        ModelClient tenant = fs.client("allow rw");
+        target(fs.make(fs.admin, MdsOp.MKNOD, "f", "100666"));
+        target(fs.mkdir(fs.admin, "d"));
+        SimOsd osd = fs.cluster.osds().getFirst();
+        ObjectStore.Usage usage = osd.store().usage();
+        osd.contents().resize(usage.totalBytes() - usage.availableBytes());
+        fs.pass(10);
+        assertThat(fs.call(fs.admin, MdsOp.UNLINK, RequestArgs.NONE, "f").result())
+                .isZero();
+        fs.pass(10);
+
+        assertThat(fs.make(fs.admin, MdsOp.MKNOD, "g", "100666").result()).isEqualTo(-Errno.ENOSPC);
+        assertThat(fs.mkdir(tenant, "d/e").result()).isEqualTo(-Errno.ENOSPC);
+        assertThat(fs.mkdir(fs.admin, "d/e").result()).isZero();
+        assertThat(fs.await(fs.active().tell(Json.object().put("prefix", "flush journal")))
+                        .result())
+                .isZero();
+    }
+}
