@@ -72,6 +72,7 @@ public final class Objects {
         Sealer sealer = dataKey == null ? null : new Sealer(dataKey.cipher(""));
         long length = draft.expectedLength();
         return counted(1, length, upload -> {
+            requireSpace(draft.storageClass());
             BlobWriter writer = writer(key, draft.storageClass(), upload.limit(body), sealer);
             return writer.write(length, BlobWriter.INLINE_BYTES, data -> insert(key, draft, data, condition));
         });
@@ -80,6 +81,11 @@ public final class Objects {
     /** Stores something that counts against the quotas: see {@link Quotas#upload}. */
     <T> CompletableFuture<T> counted(int objects, long size, Quotas.Storing<T> storing) {
         return quotas.upload(bucket, sender, objects, size, storing);
+    }
+
+    /** Throws StoreException.Full if the bucket's index or the storage class is full. */
+    void requireSpace(String storageClass) {
+        store.driver().requireSpace(bucket.table(), store.placement().place(storageClass));
     }
 
     BlobWriter writer(Bytes key, String storageClass, ByteSource body, @Nullable Sealer sealer) {

@@ -77,7 +77,11 @@ public final class Uploads {
         RowChange change = new RowChange(key)
                 .put(cell(upload.id()), Upload.CODEC.toBytes(upload))
                 .add(ObjectIndex.PLACEHOLDERS, 1);
-        return objects.counted(1, 0, counted -> table.commit(change)).thenApply(x -> upload);
+        return objects.counted(1, 0, counted -> {
+                    objects.requireSpace(draft.storageClass());
+                    return table.commit(change);
+                })
+                .thenApply(x -> upload);
     }
 
     /** Returns an upload. Fails with NoSuchUpload if it does not exist. */

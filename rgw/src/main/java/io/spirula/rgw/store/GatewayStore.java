@@ -25,6 +25,14 @@ public interface GatewayStore extends AutoCloseable {
     /** Returns the data of objects in one place of a {@link Placement}, such as STANDARD. */
     Blobs blobs(String place);
 
+    /**
+     * Refuses a new object if a table or a place is known to be full. A full store still accepts small changes of its
+     * tables, which deletions need, and a small object is nothing else.
+     *
+     * @throws StoreException.Full if there is no space
+     */
+    default void requireSpace(String table, String place) {}
+
     /** Returns the messages between the gateways that share this store. */
     Notices notices();
 

@@ -1,16 +1,21 @@
 package io.spirula.rgw.store.rados;
 
+import io.spirula.common.maps.OsdMap;
+import io.spirula.common.maps.pool.PgPool;
+import io.spirula.common.maps.pool.PoolFlag;
 import io.spirula.common.types.Errno;
 import io.spirula.common.types.Uuid;
 import io.spirula.librados.AsyncIoCtx;
 import io.spirula.librados.AsyncRados;
 import io.spirula.librados.Rados;
 import io.spirula.librados.RadosEnvironment;
+import io.spirula.librados.RadosInternals;
 import io.spirula.rgw.store.Blobs;
 import io.spirula.rgw.store.GatewayStore;
 import io.spirula.rgw.store.Names;
 import io.spirula.rgw.store.Notices;
 import io.spirula.rgw.store.Placement;
+import io.spirula.rgw.store.StoreException;
 import io.spirula.rgw.store.Table;
 import io.spirula.rgw.stream.Loop;
 import io.spirula.rgw.stream.RecentlyUsed;
@@ -21,6 +26,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * The storage driver on a cluster, Spirula's or stock Ceph's. It runs on the reactor of the given client, and starts no
@@ -32,15 +38,17 @@ public final class RadosStore implements GatewayStore {
     private final StoreContext context;
     private final AsyncRados rados;
     private final Uuid fsid;
+    private final Supplier<OsdMap> osdMap;
     /** The gateway's own pools, and those of the storage classes that were used so far. */
     private final Map<String, AsyncIoCtx> pools;
 
     private final RadosNotices notices;
     private final Map<String, ShardMap> tables = new RecentlyUsed<>(KNOWN_TABLES);
 
-    private RadosStore(StoreContext context, AsyncRados rados, Uuid fsid, Map<String, AsyncIoCtx> pools) {
-        this.fsid = fsid;
-        this.rados = rados;
+    private RadosStore(StoreContext context, Rados client, Map<String, AsyncIoCtx> pools) {
+        this.fsid = client.fsid();
+        this.rados = client.async();
+        this.osdMap = () -> RadosInternals.osdMap(client);
         this.context = context;
         this.pools = pools;
         this.notices = new RadosNotices(pool(StorePools.CONTROL), context.reactor());
@@ -65,7 +73,7 @@ public final class RadosStore implements GatewayStore {
         return StorePools.create(async)
                 .thenCompose(v -> Loop.each(names, open))
                 .handle(StoreFailure::translate)
-                .thenApply(v -> new RadosStore(context, async, rados.fsid(), pools));
+                .thenApply(v -> new RadosStore(context, rados, pools));
     }
 
     private AsyncIoCtx pool(String name) {
@@ -105,6 +113,17 @@ public final class RadosStore implements GatewayStore {
     @Override
     public Blobs blobs(String place) {
         return new RadosBlobs(context, () -> dataPool(Placement.poolOfPlace(place, StorePools.DATA)));
+    }
+
+    @Override
+    public void requireSpace(String table, String place) {
+        OsdMap map = osdMap.get();
+        for (String name : List.of(StorePools.ofTable(table), Placement.poolOfPlace(place, StorePools.DATA))) {
+            PgPool pool = map.pool(map.poolId(name));
+            if (pool != null && pool.has(PoolFlag.FULL)) {
+                throw new StoreException.Full("the pool '" + name + "' is full");
+            }
+        }
     }
 
     /** Opens a pool for blobs when it is first used. The administrator who has defined its storage class creates it. */

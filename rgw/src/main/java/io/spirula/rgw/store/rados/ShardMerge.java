@@ -1,8 +1,10 @@
 package io.spirula.rgw.store.rados;
 
 import io.spirula.common.encoding.Bytes;
+import io.spirula.rgw.store.StoreException;
 import io.spirula.rgw.store.rados.ShardState.Link;
 import io.spirula.rgw.store.rados.ShardState.Phase;
+import io.spirula.rgw.stream.Failures;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.random.RandomGenerator;
@@ -81,9 +83,16 @@ record ShardMerge(RandomGenerator random, ShardMap shards, ShardObjects objects,
     private CompletableFuture<Boolean> move(ShardState absorbing, Link upper, ShardState merging) {
         ShardCopy copy = new ShardCopy(objects, lower.object, absorbing, null);
         return Steps.take(
-                () -> copy.write(EntryReader.ofEntries(objects, upper.object(), merging, Bytes.EMPTY)),
+                () -> copy.write(EntryReader.ofEntries(objects, upper.object(), merging, Bytes.EMPTY))
+                        .exceptionallyCompose(
+                                Failures.on(StoreException.Full.class, () -> giveUp(absorbing, upper, merging))),
                 () -> objects.remove(upper.object(), merging),
                 () -> complete(absorbing, upper));
+    }
+
+    /** Ends a merge whose copy does not fit into the pool, so that the rows of the next shard can be deleted. */
+    private CompletableFuture<Boolean> giveUp(ShardState absorbing, Link upper, ShardState merging) {
+        return reopen(upper.object(), merging).thenCompose(x -> finish(absorbing));
     }
 
     /** Opens the lower shard after the next one was removed. */

@@ -52,6 +52,20 @@ class ShardMergeTest extends TableSimulation {
     }
 
     @Test
+    void aMergeThatDoesNotFitIntoThePoolLeavesBothShardsOpen() {
+        Gateway gateway = new Gateway(new Random(1), SETTINGS.withShardBytes(1 << 30));
+        createShards(gateway);
+        gateway.start(20, 0);
+        reactor.runUntil(Duration.ofMinutes(1), () -> gateway.clients == 0);
+        gateway.access.isFull = true;
+
+        assertThat(get(begin(gateway))).isFalse();
+
+        assertThat(List.of(state(FIRST), state(SECOND.object()))).containsExactly(open(SECOND), open(THIRD));
+        check(gateway);
+    }
+
+    @Test
     void shardsAreMergedWhileTheirRowsAreRemoved() {
         Gateway gateway = new Gateway(new Random(1));
         get(gateway.access.create(FIRST, Map.of(OmapKeys.STATE, ShardState.INITIAL.encode())));

@@ -37,6 +37,9 @@ final class SimulatedShardObjects implements ShardObjects {
     /** True while each write is carried out twice, as after a lost reply if the OSD has forgotten it. */
     boolean repeatsWrites;
 
+    /** True while writes that add entries are refused, as in a full pool. */
+    boolean isFull;
+
     private int requestsPerFailure = Integer.MAX_VALUE;
 
     SimulatedShardObjects(Map<Bytes, NavigableMap<Bytes, Bytes>> objects, Reactor reactor, RandomGenerator random) {
@@ -162,6 +165,12 @@ final class SimulatedShardObjects implements ShardObjects {
                 if (!omap.getOrDefault(e.getKey(), Bytes.EMPTY).equals(e.getValue())) {
                     return false;
                 }
+            }
+            boolean adds = write.batches().stream()
+                    .flatMap(batch -> batch.keySet().stream())
+                    .anyMatch(key -> key.compareTo(OmapKeys.BEFORE_ENTRIES) > 0 && !omap.containsKey(key));
+            if (isFull && adds) {
+                throw new StoreException.Full("the pool is full");
             }
             write.removed().forEach(omap::remove);
             write.removedRanges()
