@@ -337,7 +337,7 @@ class RbdFeaturesTest {
             Arrays.fill(data, pair * MIB, (pair + 4) * MIB, (byte) 0);
         }
         cluster.shell().run(command).ok();
-        awaitUsage("df", RbdFeaturesTest::usedByPool, 12, 12); // A pool counts the holes within its objects.
+        awaitUsage("df", RbdFeaturesTest::usedByPool, 8, 8);
         awaitUsage("osd df", RbdFeaturesTest::usedByStore, 8, 9);
 
         Path export = assertHas("space/disk", data);

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.common.encoding.Bytes;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
@@ -55,7 +56,7 @@ class ShardMergeTest extends TableSimulation {
     void aMergeThatDoesNotFitIntoThePoolLeavesBothShardsOpen() {
         Gateway gateway = new Gateway(new Random(1), SETTINGS.withShardBytes(1 << 30));
         createShards(gateway);
-        gateway.start(20, 0);
+        gateway.start(20, 20);
         reactor.runUntil(Duration.ofMinutes(1), () -> gateway.clients == 0);
         gateway.access.isFull = true;
 
