@@ -8,7 +8,6 @@ import io.spirula.common.msgr.Connection;
 import io.spirula.osd.hook.ObjectHooks;
 import io.spirula.osd.op.OpLimits;
 import io.spirula.osd.pgcore.OsdServices;
-import java.util.function.BooleanSupplier;
 
 /** The services of an OSD that clients' operations use. */
 public interface ClientHost extends OsdServices {
@@ -33,11 +32,8 @@ public interface ClientHost extends OsdServices {
     /** Returns an id for a new backoff. */
     long nextBackoffId();
 
-    /**
-     * Notes that a client's write was dropped for lack of space. The client is disconnected once {@code fits} returns
-     * true, so that it sends the write again.
-     */
-    void writeDropped(Connection client, BooleanSupplier fits);
+    /** Closes a client's connection, so that the client sends its unanswered requests again. */
+    void disconnect(Connection client);
 
     /** Counts a request that was answered. */
     void answered(ClientOp op, OsdOpReply reply);

@@ -6,7 +6,6 @@ import io.spirula.common.maps.pool.PgPool;
 import io.spirula.common.maps.pool.PoolFlag;
 import io.spirula.common.message.op.OsdOp;
 import io.spirula.common.msgr.Connection;
-import io.spirula.common.pg.PgShard;
 import io.spirula.common.types.EntityType;
 import io.spirula.common.types.Errno;
 import io.spirula.osd.op.OpExecution;
@@ -15,8 +14,7 @@ import io.spirula.osd.pgcore.SpaceLedger;
 import io.spirula.osd.pgcore.SpaceLedger.Limit;
 import io.spirula.osd.pgcore.SpaceLedger.Room;
 import java.time.Duration;
-import java.util.HashSet;
-import java.util.List;
+import java.util.LinkedHashSet;
 import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -38,6 +36,8 @@ final class SpaceCheck {
     private static final long ALLOWANCE_BYTES = 4 << 20;
     private static final long RENEWAL_NANOS = Duration.ofHours(1).toNanos();
 
+    private static final Duration RETRY = Duration.ofSeconds(1);
+
     /** The space of a write's log entry and of its object's record. */
     private static final long OVERHEAD_BYTES = 1024;
 
@@ -57,7 +57,7 @@ final class SpaceCheck {
     private final PgContext pg;
     private final ClientHost osd;
     private final SpaceLedger ledger;
-    private final Set<Sender> dropped = new HashSet<>();
+    private final Set<Sender> dropped = new LinkedHashSet<>();
     private long inFlightBytes;
     private long usedBytes;
     private long firstUseNanos;
@@ -68,10 +68,11 @@ final class SpaceCheck {
         ledger = osd.space();
     }
 
-    /** Ends the writes in flight, because the interval has ended. Clients send all unanswered requests again. */
+    /** Ends the writes in flight, because the interval has ended. The next members may have space. */
     void reset() {
         ledger.end(inFlightBytes);
         inFlightBytes = 0;
+        dropped.forEach(sender -> osd.disconnect(sender.connection));
         dropped.clear();
     }
 
@@ -187,18 +188,30 @@ final class SpaceCheck {
         return room;
     }
 
-    /** Has the client send a write again once it fits. The map may never say that the pool was full. */
     private void drop(ClientOp op, long bytes, Limit limit) {
         if (dropped.add(Sender.of(op))) {
-            dropped.removeIf(sender -> sender.connection.isClosed());
-            List<PgShard> others = List.copyOf(pg.members().others());
-            osd.writeDropped(op.connection(), () -> ledger.room(others, bytes, limit) != Room.NONE);
-            osd.logLimit()
-                    .log(
-                            op.user(),
-                            LOG::warn,
-                            () -> pg + ": a write of " + bytes + " bytes waits until all OSDs have space");
+            String line = pg + ": a write of " + bytes + " bytes waits until all OSDs have space";
+            osd.logLimit().log(op.user(), LOG::warn, () -> line);
+            resendLater(Sender.of(op), bytes, limit);
         }
+    }
+
+    /**
+     * Makes a client send its dropped writes again. A client does so after it has seen the pool full. If the map does
+     * not mark the pool, only the loss of the connection has this effect.
+     */
+    private void resendLater(Sender sender, long bytes, Limit limit) {
+        pg.later(RETRY, () -> {
+            if (sender.connection.isClosed() || poolHas(PoolFlag.FULL) && !sender.forces) {
+                dropped.remove(sender);
+                osd.shareMap(sender.connection);
+            } else if (ledger.room(pg.members().others(), bytes, limit) != Room.NONE) {
+                dropped.remove(sender);
+                osd.disconnect(sender.connection);
+            } else {
+                resendLater(sender, bytes, limit);
+            }
+        });
     }
 
     private static boolean isMds(ClientOp op) {

@@ -43,7 +43,6 @@ import io.spirula.osd.snaptrim.OsdSnapTrims;
 import io.spirula.osd.store.ObjectStore;
 import java.time.Duration;
 import java.util.List;
-import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -99,7 +98,7 @@ final class GroupHost implements PgHost {
         hedging = new Hedging(core.reactor);
         requests = new MonitorRequests(core);
         reads = new ObjectReads(this, groups);
-        capacity = new StoreCapacity(core, boot, groups);
+        capacity = new StoreCapacity(core, boot);
         merges = new MergeReadiness(groups, core.monitors::send);
         reports = new ManagerReports(core, groups, store.commits(), heartbeats);
         metrics = new OsdMetrics(groups, core.store, () -> heartbeats.watched().size(), recovery.throttle());
@@ -210,8 +209,11 @@ final class GroupHost implements PgHost {
     }
 
     @Override
-    public void writeDropped(Connection client, BooleanSupplier fits) {
-        capacity.writeDropped(client, fits);
+    public void disconnect(Connection client) {
+        if (!client.isClosed()) {
+            client.close();
+            core.reactor.execute(() -> groups.closed(client));
+        }
     }
 
     @Override

@@ -3,18 +3,13 @@ package io.spirula.osd.daemon;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.message.osd.OsdFull;
 import io.spirula.common.message.osd.OsdSpace;
-import io.spirula.common.msgr.Connection;
-import io.spirula.osd.pg.PlacementGroups;
 import io.spirula.osd.pgcore.Fullness;
 import io.spirula.osd.pgcore.SpaceLedger;
 import io.spirula.osd.store.ObjectStore;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.function.BooleanSupplier;
 
 /**
- * The fullness of this OSD's store, which it tells the monitors and its peers, and the clients whose writes were
- * dropped for lack of space. Source: OSDService::recalc_full_state, OSD::send_full_update (osd/OSD.cc).
+ * The fullness of this OSD's store, which it tells the monitors and its peers. Source: OSDService::recalc_full_state,
+ * OSD::send_full_update (osd/OSD.cc).
  */
 final class StoreCapacity {
     /** The smallest change of the free space that peers are told. */
@@ -23,29 +18,20 @@ final class StoreCapacity {
     /** Peers are told when the space up to the next limit has changed by one of so many parts. */
     private static final int STEPS = 8;
 
-    private record Dropped(Connection client, BooleanSupplier fits) {}
-
     final SpaceLedger ledger;
     private final OsdCore core;
     private final Boot boot;
-    private final PlacementGroups groups;
-    private final List<Dropped> dropped = new ArrayList<>();
     private Fullness fullness = Fullness.NONE;
     private OsdSpace announced = new OsdSpace(0, 0, 0, 0);
 
-    StoreCapacity(OsdCore core, Boot boot, PlacementGroups groups) {
+    StoreCapacity(OsdCore core, Boot boot) {
         this.core = core;
         this.boot = boot;
-        this.groups = groups;
         ledger = new SpaceLedger(this::measure, osd -> core.map().isUp(osd), core.reactor);
     }
 
     Fullness fullness() {
         return fullness;
-    }
-
-    void writeDropped(Connection client, BooleanSupplier fits) {
-        dropped.add(new Dropped(client, fits));
     }
 
     /** Returns the present space. Tells peers of a large change, and the monitors of a worse state. */
@@ -91,13 +77,6 @@ final class StoreCapacity {
         }
         report(core.store.usage());
         ledger.renew();
-        for (Dropped write : List.copyOf(dropped)) {
-            if (!write.client.isClosed() && write.fits.getAsBoolean()) {
-                write.client.close(); // the client resends its unanswered requests
-                groups.closed(write.client);
-            }
-        }
-        dropped.removeIf(write -> write.client.isClosed());
     }
 
     private static double usedRatio(ObjectStore.Usage usage) {

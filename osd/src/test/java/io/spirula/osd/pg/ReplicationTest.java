@@ -17,6 +17,7 @@ import io.spirula.common.types.PgId;
 import io.spirula.common.types.ShardPgId;
 import io.spirula.osd.pgcore.Fullness;
 import io.spirula.osd.store.CollectionId;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -110,7 +111,8 @@ class ReplicationTest {
         cluster.settle();
         assertThat(client.answers).isEmpty();
         assertThat(client.held).isZero();
-        assertThat(cluster.writeDropped).containsExactly(client);
+        cluster.pass(Duration.ofSeconds(1));
+        assertThat(client.isClosed()).isTrue();
     }
 
     private void setPoolFull(boolean full) {

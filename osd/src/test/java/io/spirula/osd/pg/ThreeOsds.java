@@ -223,9 +223,6 @@ final class ThreeOsds {
     /** The fullness of all stores. */
     Fullness fullness = Fullness.NONE;
 
-    /** The clients whose writes were dropped because of the fullness. */
-    final List<Connection> writeDropped = new ArrayList<>();
-
     /** Observes the messages between OSDs. */
     Consumer<Message> watched = message -> {};
 
@@ -394,8 +391,8 @@ final class ThreeOsds {
         }
 
         @Override
-        public void writeDropped(Connection client, BooleanSupplier fits) {
-            writeDropped.add(client);
+        public void disconnect(Connection client) {
+            client.close();
         }
 
         @Override
