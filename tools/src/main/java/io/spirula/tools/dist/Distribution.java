@@ -1,5 +1,6 @@
 package io.spirula.tools.dist;
 
+import org.jspecify.annotations.Nullable;
 import io.spirula.tools.vstart.Folders;
 import java.io.File;
 import java.io.IOException;
@@ -95,7 +96,7 @@ public final class Distribution {
             } else if (name.startsWith("zstd-jni-")) {
                 withoutNatives(jar, linux + "lib" + name.replace(".jar", ".so"));
             } else if (name.startsWith("lz4-java-")) {
-                withoutNatives(jar, "net/jpountz/util/" + linux + "liblz4-java.so");
+                withoutNatives(jar, null); // The store uses its Java code.
             } else if (name.contains("native-epoll-") && !name.contains(IS_ARM ? "linux-aarch_64" : "linux-x86_64")) {
                 continue;
             } else {
@@ -107,19 +108,20 @@ public final class Distribution {
     }
 
     /**
-     * Copies a jar without its native libraries. Copies the entry {@code wanted} to {@code lib/native}, where the jar's
-     * loader looks before it unpacks anything into a temporary directory.
+     * Copies a jar without its native libraries. Copies the entry {@code wanted}, if any, to {@code lib/native}, where
+     * the jar's loader looks before it unpacks anything into a temporary directory.
      */
-    private void withoutNatives(Path jar, String wanted) throws IOException {
+    private void withoutNatives(Path jar, @Nullable String wanted) throws IOException {
         Path target = lib.resolve(jar.getFileName());
-        Path library = lib.resolve("native").resolve(Path.of(wanted).getFileName());
+        boolean isFound = wanted == null;
         try (ZipFile in = new ZipFile(jar.toFile());
                 OutputStream file = Files.newOutputStream(target);
                 ZipOutputStream out = new ZipOutputStream(file)) {
             for (ZipEntry entry : in.stream().toList()) {
                 String name = entry.getName();
                 if (name.equals(wanted)) {
-                    Files.copy(in.getInputStream(entry), library);
+                    Files.copy(in.getInputStream(entry), lib.resolve("native").resolve(Path.of(name).getFileName()));
+                    isFound = true;
                 } else if (!name.matches(".*\\.(so|jnilib|dylib|dll)")) {
                     ZipEntry copy = new ZipEntry(name);
                     copy.setTime(entry.getTime());
@@ -129,7 +131,7 @@ public final class Distribution {
                 }
             }
         }
-        if (!Files.exists(library)) {
+        if (!isFound) {
             throw new IOException(jar + " has no " + wanted + " for this platform");
         }
     }
