@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.spirula.common.config.CephConf;
 import io.spirula.common.config.Config;
 import io.spirula.common.types.EntityName;
+import io.spirula.it.interop.Await;
 import io.spirula.it.interop.DaemonRun;
 import io.spirula.it.interop.MebibyteObjects;
 import io.spirula.it.interop.VstartCluster;
@@ -20,8 +21,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Fills the disk of a daemon. The daemon must end with a message of one line, and all acknowledged writes must exist
- * after space has been freed. Requires root to mount a small file system.
+ * Lets another program fill the disk of a daemon. An OSD must keep running and start again, and a monitor must end with
+ * a message of one line. All acknowledged writes must exist afterwards. Requires root to mount a small file system.
  */
 @SystemTier
 class FullDiskTest {
@@ -39,39 +40,26 @@ class FullDiskTest {
                     Rados rados = connect(cluster.conf())) {
                 rados.createPool("P");
                 MebibyteObjects objects = new MebibyteObjects(rados.ioCtx("P"));
-                // With the default ratio, writes would wait long before the disk is full.
-                assertThat(osdCommand(rados, "osd set-full-ratio", "\"ratio\": 1.0")
-                                .code())
-                        .isZero();
                 List<Integer> acknowledged = new ArrayList<>();
-                try (DaemonRun osd = DaemonRun.start(
-                        "ceph-osd",
-                        "-i",
-                        "0",
-                        "-c",
-                        cluster.conf().toString(),
-                        "-f",
-                        "--osd-failsafe-full-ratio",
-                        "1")) {
-                    assertThat(osd.runsUntil(() -> osd.hasSaid("osd.0 is up in epoch")))
-                            .isTrue();
-                    for (int i = 0; i < MAX_WRITES && osd.runsUntil(() -> true); i++) {
-                        CompletableFuture<Void> write = objects.write(i);
-                        if (osd.runsUntil(write::isDone)) {
-                            write.join();
-                            acknowledged.add(i);
-                        } else { // The OSD has ended during this write, which the other OSDs complete.
-                            osdCommand(rados, "osd down", "\"ids\": [\"0\"]");
-                            write.join();
-                            acknowledged.add(i);
-                        }
-                    }
-                    osd.endsSaying("ceph-osd: ", "no room left", "start again");
+                cluster.vstart("start", "osd.0");
+                for (int i = 0; i < 32; i++) {
+                    objects.write(i).join();
+                    acknowledged.add(i);
                 }
-                objects.verify(acknowledged);
-                disk.makeRoom();
+                disk.fill();
+                Await.that(
+                        "the OSD is full",
+                        () -> osdCommand(rados, "health", "\"format\": \"json\"")
+                                .output()
+                                .utf8(),
+                        health -> health.contains("OSD_FULL"));
+                cluster.kill("osd.0");
                 cluster.vstart("start", "osd.0");
                 objects.verify(acknowledged);
+                CompletableFuture<Void> waiting = objects.write(32);
+                disk.makeRoom();
+                waiting.join();
+                acknowledged.add(32);
                 cluster.kill("osd.1", "osd.2");
                 cluster.vstart("start", "osd.1", "osd.2");
                 objects.verify(acknowledged);

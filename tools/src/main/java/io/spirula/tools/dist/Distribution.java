@@ -1,6 +1,5 @@
 package io.spirula.tools.dist;
 
-import org.jspecify.annotations.Nullable;
 import io.spirula.tools.vstart.Folders;
 import java.io.File;
 import java.io.IOException;
@@ -14,6 +13,7 @@ import java.util.List;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
 import java.util.zip.ZipOutputStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Assembles the distribution at build time: {@code bin/} with a script for each command, {@code lib/} with the jars in
@@ -120,7 +120,9 @@ public final class Distribution {
             for (ZipEntry entry : in.stream().toList()) {
                 String name = entry.getName();
                 if (name.equals(wanted)) {
-                    Files.copy(in.getInputStream(entry), lib.resolve("native").resolve(Path.of(name).getFileName()));
+                    Files.copy(
+                            in.getInputStream(entry),
+                            lib.resolve("native").resolve(Path.of(name).getFileName()));
                     isFound = true;
                 } else if (!name.matches(".*\\.(so|jnilib|dylib|dll)")) {
                     ZipEntry copy = new ZipEntry(name);
