@@ -1,5 +1,6 @@
 package io.spirula.osd.recovery;
 
+import io.spirula.common.encoding.LentBuffer;
 import io.spirula.common.encoding.MalformedInput;
 import io.spirula.common.maps.OsdState;
 import io.spirula.common.message.pg.OsdPgPush;
@@ -9,6 +10,7 @@ import io.spirula.osd.pgcore.SpaceLedger;
 import io.spirula.osd.store.ObjectStore;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.List;
 
 /**
  * Holds back recovered data for which this OSD has no space, in the order of its arrival. Senders have a limited number
@@ -41,22 +43,24 @@ final class RecoverySpace {
 
     /** Runs {@code store} once the pushed data fits, which is usually at once. */
     void whenFree(OsdPgPush message, Runnable store) {
-        whenFree(message.pushes().stream().mapToLong(RecoverySpace::bytes).sum(), store);
+        whenFree(message.pushes(), store);
     }
 
     void whenFree(PushOp push, Runnable store) {
-        whenFree(bytes(push), store);
+        whenFree(List.of(push), store);
     }
 
     private static long bytes(PushOp push) {
         return push.data().size() + ObjectStore.weight(push.omapEntries()) + ObjectStore.weight(push.attributes());
     }
 
-    private void whenFree(long bytes, Runnable store) {
+    private void whenFree(List<PushOp> pushes, Runnable store) {
+        long bytes = pushes.stream().mapToLong(RecoverySpace::bytes).sum();
         if (waiting.isEmpty() && fits(bytes)) {
             store.run();
             return;
         }
+        pushes.forEach(push -> LentBuffer.keep(push.data()));
         waiting.add(new Piece(bytes, store));
         if (waiting.size() == 1) {
             pg.later(RETRY, this::retry);
