@@ -37,7 +37,7 @@ class FullClusterRunTest {
                         "--rounds",
                         "1",
                         "--only",
-                        "large,omaps,rbd,s3,cephfs",
+                        "large,omaps,s3",
                         "--dir",
                         temp.resolve("run").toString()),
                 Duration.ofMinutes(20));

@@ -70,6 +70,9 @@ final class Capacity {
     /** The bytes that the store has been given and that the last measurement may lack. */
     private long unmeasuredBytes;
 
+    /** The part of these that the database gets. */
+    private long unmeasuredMetadata;
+
     /** @param limit {@link StoreOptions#blockBytes} */
     Capacity(Devices devices, StoreParts store, long limit, Workers workers, Executor reactor, Listener listener) {
         this.devices = devices;
@@ -86,13 +89,14 @@ final class Capacity {
     ObjectStore.Usage usage() {
         Devices.Space space = measured.space;
         long data = store.space().usedBlocks() * BLOCK;
-        long room = Math.max(0, space.dataRoom() - data);
+        long promised = 2 * unmeasuredMetadata; // New metadata also needs room for its compaction.
+        long room = Math.max(0, space.dataRoom() - data - (space.metadataRoom() < 0 ? promised : 0));
         long own = space.metadataRoom() < 0 ? data + space.metadata() : data;
         long total = limit == Long.MAX_VALUE || space.files() == null ? own + room : Math.max(limit, own);
         long withheld = (store.space().withheldBlocks() - discardedBlocks) * BLOCK;
         long free = Math.max(0, Math.min(total - own, room) - withheld);
         if (space.metadataRoom() >= 0) { // The store is as full as the fuller one of its two devices.
-            double share = (double) space.metadataRoom() / Math.max(1, space.metadataRoom() + space.metadata());
+            double share = Math.max(0.0, space.metadataRoom() - promised) / Math.max(1, space.metadataRoom() + space.metadata());
             free = Math.min(free, (long) (total * share));
         }
         long omaps = Math.min(measured.omapBytes, space.metadata());
@@ -117,10 +121,11 @@ final class Capacity {
     }
 
     /** Notes the bytes that a transaction writes. */
-    void submitted(long bytes, boolean isLarge) {
-        unmeasuredBytes += bytes;
+    void submitted(long dataBytes, long metadataBytes, boolean isLarge) {
+        unmeasuredBytes += dataBytes + metadataBytes;
+        unmeasuredMetadata += metadataBytes;
         quietSeconds = isLarge ? 0 : quietSeconds;
-        if (unmeasuredBytes > Math.max(1 << 20, usableBytes() / 4)) {
+        if (unmeasuredBytes > Math.max(1 << 20, usableBytes() / 8)) {
             measureAgain();
         }
     }
@@ -182,11 +187,15 @@ final class Capacity {
         }
         measuring = true;
         long covered = Math.max(0, unmeasuredBytes - store.writeBack().largeBytes());
+        long coveredMetadata = unmeasuredMetadata;
         List<Long> pools = pools();
         workers.read(() -> {
             try (var _ = store.io().operations.begin()) {
                 Measured now = measure(devices, pools);
-                reactor.execute(() -> measured(now, covered));
+                reactor.execute(() -> {
+ unmeasuredMetadata -= coveredMetadata;
+ measured(now, covered);
+ });
             } catch (StoreException e) {
                 reactor.execute(() -> failedToMeasure(e));
             }

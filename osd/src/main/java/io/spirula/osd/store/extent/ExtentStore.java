@@ -254,7 +254,7 @@ public final class ExtentStore implements ObjectStore {
             if (staged.isEmpty()) {
                 ready.accept(Staged.NONE);
             } else {
-                capacity.submitted(bytes, true);
+                capacity.submitted(bytes, 0, true);
                 write(staged.get(), ready);
             }
         });

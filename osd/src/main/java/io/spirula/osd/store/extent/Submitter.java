@@ -223,6 +223,6 @@ final class Submitter {
         for (long object : built.changes().omaps()) {
             reads.omapChanges(object);
         }
-        capacity.submitted(bytes, !blocks.direct().isEmpty());
+        capacity.submitted(dataBytes, metadataBytes, !blocks.direct().isEmpty());
     }
 }

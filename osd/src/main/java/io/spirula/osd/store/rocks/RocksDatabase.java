@@ -1,5 +1,6 @@
 package io.spirula.osd.store.rocks;
 
+import io.spirula.common.encoding.Bytes;
 import io.spirula.common.store.ManifestCheck;
 import io.spirula.osd.store.StoreException;
 import io.spirula.osd.store.extent.StoreOptions;
@@ -13,8 +14,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -296,6 +299,10 @@ final class RocksDatabase implements KeyValueDatabase, AutoCloseable {
             options.setBottommostLevelCompaction(CompactRangeOptions.BottommostLevelCompaction.kForceOptimized);
             db.compactRange(handle(family), null, null, options.setExclusiveManualCompaction(false));
         } catch (RocksDBException e) {
+            if (e.getStatus() != null && e.getStatus().getCode() == Status.Code.Undefined) {
+                // The Java binding has no name for the refusal by limitCompactions.
+                throw new StoreException(StoreException.Kind.NO_SPACE, "the disk has too little space for it", e);
+            }
             throw translate(e);
         }
     }
@@ -327,6 +334,20 @@ final class RocksDatabase implements KeyValueDatabase, AutoCloseable {
 
     long deletionsInMemory(Family family) {
         return property(family, "rocksdb.num-deletes-active-mem-table");
+    }
+
+    /**
+     * Returns the most bytes that one family has above its last level. The next compaction may take them all, and
+     * RocksDB runs no smaller one before it.
+     */
+    long uncompactedBytes() {
+        Map<Bytes, Long> byFamily = new HashMap<>();
+        for (LiveFileMetaData file : db.getLiveFilesMetaData()) {
+            if (file.level() < db.numberLevels() - 1) {
+                byFamily.merge(Bytes.wrap(file.columnFamilyName()), file.size(), Long::sum);
+            }
+        }
+        return byFamily.values().stream().reduce(0L, Math::max);
     }
 
     /** Returns the size of all files in bytes. */

@@ -52,9 +52,9 @@ final class RocksTuning {
         return Math.clamp(diskBytes / 256, 1 << 20, 64 << 20);
     }
 
-    /** Returns about the space in bytes that compactions need at a time. */
-    static long largestCompaction(long diskBytes) {
-        return 24 * fileBytes(diskBytes);
+    /** Returns about the space in bytes that compactions need for the files of the last level. */
+    static long lastLevelCompaction(long diskBytes) {
+        return 16 * fileBytes(diskBytes);
     }
 
     static ColumnFamilyOptions family(Family family, Cache cache, StoreOptions options, long diskBytes) {
