@@ -39,9 +39,17 @@ public final class SimCluster {
         this(simulation, 1, osdCount, osdCount, options);
     }
 
-    /** @param places the number of hosts that the OSDs share in the CRUSH map */
     public SimCluster(
             Simulation simulation, int monitorCount, int osdCount, int places, SortedMap<String, String> options) {
+        this(simulation, monitorCount, osdCount, places, options, false);
+    }
+
+    /**
+     * @param places the number of hosts that the OSDs share in the CRUSH map
+     * @param hasRealStores whether the OSDs run the real object store on simulated devices
+     */
+    public SimCluster(
+            Simulation simulation, int monitorCount, int osdCount, int places, SortedMap<String, String> options, boolean hasRealStores) {
         this.simulation = simulation;
         network = new SimNetwork(simulation);
         operator = new SimHost(simulation, "operator");
@@ -53,7 +61,7 @@ public final class SimCluster {
             monitors.add(new SimMonitor(rank, blueprint, network, blueprint::monMap));
         }
         for (int id = 0; id < osdCount; id++) {
-            osds.add(new SimOsd(id, "host" + id % places, blueprint, network, operator));
+            osds.add(new SimOsd(id, "host" + id % places, blueprint, network, operator, hasRealStores));
         }
     }
 

@@ -59,7 +59,8 @@ public final class SimDisk {
         return oldest == null ? Duration.ZERO : Duration.ofNanos(host.nanoTime() - oldest.sinceNanos);
     }
 
-    private void end(Runnable done) {
+    /** Runs the end of an operation, at once unless the disk hangs. */
+    void end(Runnable done) {
         if (hangs) {
             hanging.add(new Hanging(host.nanoTime(), done));
         } else {
@@ -70,14 +71,19 @@ public final class SimDisk {
     /** Starts a write, and runs {@code durable} once it is durable. If the host crashes before, that never happens. */
     void write(Runnable durable) {
         long now = host.simulation().nowNanos();
+        lastNanos = Math.max(lastNanos, now + delay().toNanos());
+        host.simulation().after(lastNanos - now, host, () -> end(durable));
+    }
+
+    /** Returns the time that an operation takes. It may stall the process, too. */
+    Duration delay() {
         long took = random.nextInt(WRITES_A_STALL) == 0
                 ? random.nextLong(MOST_NANOS, STALL_NANOS)
                 : random.nextLong(LEAST_NANOS, MOST_NANOS);
-        lastNanos = Math.max(lastNanos, now + took * slowness);
         if (mostWaitNanos > 0 && random.nextInt(WRITES_A_STALL) == 0) {
             host.stall(Duration.ofNanos(random.nextLong(mostWaitNanos)));
         }
-        host.simulation().after(lastNanos - now, host, () -> end(durable));
+        return Duration.ofNanos(took * slowness);
     }
 
     /**

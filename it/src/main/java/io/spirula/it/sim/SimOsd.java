@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A simulated OSD. After each crash, a new daemon starts with the data that the disk had made durable. Tests can damage
- * or replace the disk.
+ * or replace the disk. If the daemon runs the real store on a {@link RealDisk}, {@link #store} and {@link #contents} are its model.
  */
 public final class SimOsd {
     public static final long DISK_BYTES = 1L << 40;
@@ -50,6 +50,7 @@ public final class SimOsd {
     private final MemoryStore.Disk contents = new MemoryStore.Disk(DISK_BYTES);
     private final MemoryStore.Disk beforeLoss = new MemoryStore.Disk();
     private final Uuid fsid;
+    private final @Nullable RealDisk real;
     private MemoryStore store;
     private OsdDaemon daemon;
     private Runnable beforeWrite = () -> {};
@@ -58,7 +59,7 @@ public final class SimOsd {
      * @param place the name of the OSD's host in the CRUSH map, which several OSDs may share
      * @param operator the host of the tasks that replace a disk if the OSD refuses it
      */
-    SimOsd(int id, String place, ClusterBlueprint blueprint, SimNetwork network, SimHost operator) {
+    SimOsd(int id, String place, ClusterBlueprint blueprint, SimNetwork network, SimHost operator, boolean hasRealStore) {
         this.id = id;
         this.place = place;
         this.operator = operator;
@@ -71,12 +72,13 @@ public final class SimOsd {
         fsid = Uuid.random(random);
         contents.operationAge(disk::oldestOperationAge);
         makeStore();
+        real = hasRealStore ? new RealDisk(host, disk, contents, simulation.newRandom()) : null;
         store = open();
         daemon = run();
     }
 
     private MemoryStore open() {
-        return new MemoryStore(contents, this::write, disk::read, disk::isCold);
+        return real == null ? new MemoryStore(contents, this::write, disk::read, disk::isCold) : new MemoryStore(contents, _ -> {});
     }
 
     private void write(Runnable commit) {
@@ -103,9 +105,52 @@ public final class SimOsd {
         contents.afterWrite(after);
     }
 
-    /** Returns the content of the disk, which survives the process. */
+    /** Returns the content of the disk, which survives the process. A change of it needs {@link #contentsChanged}. */
     public MemoryStore.Disk contents() {
         return contents;
+    }
+
+    /** Makes the real store, if there is one, follow a change of {@link #contents}. The OSD must be down. */
+    public void contentsChanged() {
+        if (real != null) {
+            real.rebuild();
+        }
+    }
+
+    /**
+     * Damages a part of an object, and returns false if {@link MemoryStore#damage} does. With the real store, a block
+     * rots on the device if it has a place there, and a change of the size restarts the OSD.
+     */
+    public boolean damage(CollectionId collection, ObjectId object, MemoryStore.Part part) {
+        if (real == null || part == MemoryStore.Part.RECORD || part == MemoryStore.Part.PAIR) {
+            return store.damage(collection, object, part);
+        }
+        if (part == MemoryStore.Part.BLOCK) {
+            Bytes data = store.data(collection, object);
+            return data != null && real.rot(collection, object, data) || store.damage(collection, object, part);
+        }
+        crash();
+        boolean done = new MemoryStore(contents, Runnable::run).damage(collection, object, part);
+        contentsChanged();
+        restart();
+        return done;
+    }
+
+    /** Returns whether a part of an object is damaged. */
+    public boolean isDamaged(CollectionId collection, ObjectId object) {
+        return store.isDamaged(collection, object) || real != null && real.isRotten(collection, object);
+    }
+
+    public ObjectStore.Usage usage() {
+        return real == null ? store.usage() : real.usage();
+    }
+
+    /** Changes the size of the disk. It starts with {@link #DISK_BYTES}. */
+    public void resizeDisk(long bytes) {
+        contents.resize(bytes);
+        if (real != null) {
+            real.resize(bytes);
+        }
     }
 
     /** Returns what the disk had before it was last replaced or lost records. */
@@ -118,6 +163,7 @@ public final class SimOsd {
         beforeLoss.restore(contents.image());
         contents.wipe();
         makeStore();
+        contentsChanged();
     }
 
     /**
@@ -146,6 +192,7 @@ public final class SimOsd {
         }
         offline.submit(loss, () -> {});
         offline.close();
+        contentsChanged();
     }
 
     public SimDisk disk() {
@@ -159,7 +206,15 @@ public final class SimOsd {
         if (!host.isUp()) {
             return;
         }
-        store.fail();
+        if (real == null) {
+            store.fail();
+            leave(why);
+        } else {
+            real.fail(why.kind());
+        }
+    }
+
+    private void leave(StoreException why) {
         long life = host.incarnation();
         Runnable end = () -> {
             if (host.incarnation() == life) {
@@ -178,7 +233,7 @@ public final class SimOsd {
                 OsdSettings.of(config, place, Map.of("hostname", host.name())),
                 host,
                 random,
-                store,
+                real == null ? store : real.open(store, () -> beforeWrite.run(), this::leave),
                 network.messengers(host),
                 MessengerOptions.osd(),
                 MonInfo.unnamed(blueprint.monitors()),
@@ -256,7 +311,11 @@ public final class SimOsd {
             return;
         }
         host.crash();
-        store.crash(disk.crash(store.uncommitted()));
+        int kept = disk.crash(store.uncommitted());
+        store.crash(real == null ? kept : 0);
+        if (real != null) {
+            real.crash();
+        }
     }
 
     public void restart() {

@@ -11,6 +11,8 @@ import java.util.stream.Collectors;
 /** The readable state of an object. */
 public record ObjectState(
         boolean exists, Bytes data, SortedMap<Bytes, Bytes> attributes, SortedMap<Bytes, Bytes> omap) {
+    private static final int MOST_SHOWN_BYTES = 2000;
+
     public static final ObjectState ABSENT = new ObjectState(false, Bytes.EMPTY, new TreeMap<>(), new TreeMap<>());
 
     public ObjectState {
@@ -36,8 +38,11 @@ public record ObjectState(
 
     @Override
     public String toString() {
+        String shown = data.size() <= MOST_SHOWN_BYTES
+                ? "'" + data.utf8().replace('\0', '.') + "'"
+                : data.size() + " bytes with the CRC " + Integer.toHexString(data.crc32c(-1));
         return exists
-                ? "'" + data.utf8().replace('\0', '.') + "' attributes " + text(attributes) + " omap " + text(omap)
+                ? shown + " attributes " + text(attributes) + " omap " + text(omap)
                 : "absent";
     }
 

@@ -45,12 +45,12 @@ final class HostFaults {
     /** Fills an OSD's disk nearly, too much for backfill, or completely, and enlarges it again. */
     static void fillDisk(Stage stage, RandomGenerator random) {
         SimOsd osd = stage.anyOsd(random);
-        ObjectStore.Usage usage = osd.store().usage();
+        ObjectStore.Usage usage = osd.usage();
         long used = usage.totalBytes() - usage.availableBytes();
         double ratio = FILL_RATIOS[random.nextInt(FILL_RATIOS.length)];
         stage.note("osd." + osd.id() + " is full to " + ratio);
-        osd.contents().resize(Math.max(1, (long) (used / ratio)));
-        stage.trouble(Stage.aWhile(random, 40), () -> osd.contents().resize(SimOsd.DISK_BYTES));
+        osd.resizeDisk(Math.max(1, (long) (used / ratio)));
+        stage.trouble(Stage.aWhile(random, 40), () -> osd.resizeDisk(SimOsd.DISK_BYTES));
     }
 
     /**

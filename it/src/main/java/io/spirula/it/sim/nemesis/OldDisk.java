@@ -51,6 +51,7 @@ record OldDisk(boolean ofSettledWrites) implements Nemesis.Fault {
             stage.note("osd." + osd.id() + " goes back by at least " + age);
             osd.crash();
             disk.restore(backup);
+            osd.contentsChanged();
             stage.damage(away, osd::restart);
             if (ofSettledWrites && random.nextBoolean()) {
                 // Otherwise the groups are likely to become active without the OSD, and then they ignore its log.

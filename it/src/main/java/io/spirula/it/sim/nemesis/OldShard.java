@@ -64,6 +64,7 @@ public record OldShard(boolean tears) implements Nemesis.Fault {
         MemoryStore.Loss loss = tears ? torn : MemoryStore.Loss.ALL;
         osd.crash();
         boolean done = osd.contents().loseWrites(place.collection(), place.object(), earlier, loss);
+        osd.contentsChanged();
         osd.restart();
         return done ? "loses its latest writes: " + loss : null;
     }

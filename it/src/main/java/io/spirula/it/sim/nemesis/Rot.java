@@ -45,7 +45,7 @@ record Rot(Damage damage) implements Nemesis.Fault {
     static Rot of(MemoryStore.Part... parts) {
         return new Rot((stage, osd, place, random) -> {
             MemoryStore.Part part = parts.length == 1 ? parts[0] : parts[random.nextInt(parts.length)];
-            return osd.store().damage(place.collection, place.object, part) ? "rots: " + part : null;
+            return osd.damage(place.collection, place.object, part) ? "rots: " + part : null;
         });
     }
 
@@ -60,6 +60,7 @@ record Rot(Damage damage) implements Nemesis.Fault {
         CollectionId from = Objects.requireNonNull(shardOf(source, place));
         osd.crash();
         boolean done = osd.contents().misplace(place.collection, place.object, source.store(), from, INFO);
+        osd.contentsChanged();
         osd.restart();
         return done ? "is replaced by " + from + " of osd." + source.id() : null;
     }
@@ -154,9 +155,9 @@ record Rot(Damage damage) implements Nemesis.Fault {
 
     /** Returns whether a head or one of its clones is damaged. Clones and rollbacks pass the damage between them. */
     private static boolean isAnyDamaged(SimOsd osd, CollectionId collection, ObjectId head) {
-        return osd.store().isDamaged(collection, head)
+        return osd.isDamaged(collection, head)
                 || osd.store().list(collection, head.withSnap(0), head, Integer.MAX_VALUE).stream()
-                        .anyMatch(clone -> osd.store().isDamaged(collection, clone));
+                        .anyMatch(clone -> osd.isDamaged(collection, clone));
     }
 
     private static List<Place> places(SimOsd osd) {

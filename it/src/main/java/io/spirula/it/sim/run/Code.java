@@ -67,8 +67,13 @@ record Code(Plugin plugin, int dataShards, int codingShards, boolean overwrites)
         return shards() - losses() + 1;
     }
 
-    /** Returns the profile. Its stripe units are as small as the code allows, so that small objects have several. */
-    List<String> profile() {
+    /**
+     * Returns the profile.
+     *
+     * @param isForLargeObjects whether stripe units have 4 KiB. Otherwise they are as small as the code allows, so that
+     *     small objects have several
+     */
+    List<String> profile(boolean isForLargeObjects) {
         String more = switch (plugin) {
             case JERASURE -> "plugin=jerasure";
             case ISA -> "plugin=isa technique=cauchy";
@@ -77,7 +82,8 @@ record Code(Plugin plugin, int dataShards, int codingShards, boolean overwrites)
             case CLAY -> "plugin=clay";
         };
         int subChunks = plugin == Plugin.CLAY ? Math.powExact(codingShards, Math.ceilDiv(shards(), codingShards)) : 1;
+        int unit = isForLargeObjects ? 4096 : 32 * subChunks;
         return List.of(
-                ("k=" + dataShards + " m=" + codingShards + " stripe_unit=" + 32 * subChunks + " " + more).split(" "));
+                ("k=" + dataShards + " m=" + codingShards + " stripe_unit=" + unit + " " + more).split(" "));
     }
 }

@@ -86,6 +86,9 @@ final class Plan {
     final boolean events;
     /** Whether the pool is erasure-coded. */
     final boolean erasure;
+    /** Whether the OSDs run the real object store. Writes are large then, and stripe units have their usual size. */
+    final boolean realStores;
+
     /** The code of an erasure-coded pool. */
     final Code code;
     /**
@@ -147,7 +150,8 @@ final class Plan {
         snapshots = settings.get(Setting.SNAPSHOTS, Math.max(0, new SplittableRandom(seed ^ 0x5a9).nextInt(-1, 3)));
         events = !erasure && settings.is(Setting.EVENTS, new SplittableRandom(seed ^ 0xe7e47).nextInt(4) == 0);
         boolean calls = settings.is(Setting.CALLS, new SplittableRandom(seed ^ 0xca115).nextBoolean());
-        changes = new RandomChange(erasure, erasure && code.overwrites(), calls);
+        realStores = settings.is(Setting.STORE, false);
+        changes = new RandomChange(erasure, erasure && code.overwrites(), calls, realStores);
         gateways = settings.get(Setting.GATEWAYS, 0);
         logEntries = kinds.stream().anyMatch(n -> n.fault() instanceof OldShard) ? 0 : drawnLog;
         actingCosts = actingCosts(new SplittableRandom(seed ^ 0xa57c));

@@ -46,7 +46,7 @@ final class PoolLoad implements Session.Board {
         for (int i = 0; i < CHANGED_OBJECTS; i++) {
             objects.add(new ObjectHistory("o" + i, true));
         }
-        var pool = new Session.Pool(io.poolName(), new RandomChange(coded, false, false), objects, this);
+        var pool = new Session.Pool(io.poolName(), new RandomChange(coded, false, false, false), objects, this);
         for (int i = 0; i < CLIENTS; i++) {
             int number = (int) io.poolId() * CLIENTS + i;
             sessions.add(new Session(number, cluster, simulation.newRandom(), pool, Integer.MAX_VALUE, false));

@@ -4,19 +4,25 @@ import io.spirula.common.encoding.Bytes;
 import io.spirula.it.sim.check.ModelOp;
 import io.spirula.it.sim.check.RequestPart;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.random.RandomGenerator;
 
 /**
- * Draws changes of small objects.
+ * Draws changes of objects.
  *
  * @param coded whether the pool is erasure-coded: it has no omaps, classes cannot read its data, and the changes spread
  *     over several stripes
  * @param overwrites whether two thirds of the changes are small writes, most of them within the object
  * @param calls whether a third of the changes are requests of several parts, with calls of object classes and guards
+ * @param large whether a third of the changes concern many blocks, or lie far within the object
  */
-record RandomChange(boolean coded, boolean overwrites, boolean calls) {
+record RandomChange(boolean coded, boolean overwrites, boolean calls, boolean large) {
     private static final int MOST_PARTS = 4;
+    private static final int BLOCK = 4 << 10;
+
+    /** The sizes from which the real store writes directly, moves and stages data, and splits an extent map. */
+    private static final int[] LIMITS = {32 << 10, 32 << 10, 64 << 10, 64 << 10, 256 << 10};
 
     /**
      * Returns a change.
@@ -25,6 +31,9 @@ record RandomChange(boolean coded, boolean overwrites, boolean calls) {
      * @param unique the data, or the value, that it may write
      */
     ModelOp next(RandomGenerator random, Bytes name, Bytes unique) {
+        if (large && random.nextInt(3) == 0) {
+            return ofBlocks(random, unique);
+        }
         if (overwrites && random.nextInt(3) > 0) {
             return new ModelOp.Write(random.nextInt(random.nextBoolean() ? 60 : 200), unique);
         }
@@ -50,6 +59,35 @@ record RandomChange(boolean coded, boolean overwrites, boolean calls) {
             case 15 -> new ModelOp.WriteIfThere(unique);
             default -> new ModelOp.Remove();
         };
+    }
+
+    private static ModelOp ofBlocks(RandomGenerator random, Bytes unique) {
+        int offset = aligned(random, random.nextInt(random.nextInt(4) == 0 ? 300_000 : 70_000));
+        int least = random.nextBoolean() ? 0 : LIMITS[random.nextInt(LIMITS.length)];
+        int length = least + Math.max(least == 0 ? BLOCK : 0, aligned(random, random.nextInt(20_000)));
+        return switch (random.nextInt(10)) {
+            case 0, 1 -> new ModelOp.WriteFull(numbered(unique, length));
+            case 2 -> new ModelOp.Append(numbered(unique, length));
+            case 3 -> new ModelOp.Truncate(offset);
+            case 4 -> new ModelOp.Zero(offset, length);
+            default -> new ModelOp.Write(offset, numbered(unique, length));
+        };
+    }
+
+    /** Returns a number unchanged, or rounded down to whole blocks or to whole units of 64 KiB. */
+    private static int aligned(RandomGenerator random, int bytes) {
+        return bytes & -List.of(1, 1, BLOCK, 16 * BLOCK).get(random.nextInt(4));
+    }
+
+    /** Returns a text in which each sector has {@code unique} and its own number. */
+    private static Bytes numbered(Bytes unique, int length) {
+        int sector = 512;
+        byte[] text = new byte[length + sector];
+        Arrays.fill(text, (byte) '-');
+        for (int at = 0; at < length; at += sector) {
+            Bytes.of(unique.utf8() + at / sector).copyTo(text, at);
+        }
+        return Bytes.wrap(text, 0, length);
     }
 
     /** Returns a request whose guards may come before, between or after its changes. */

@@ -80,7 +80,7 @@ public final class Run implements Session.Board {
         simulation = new Simulation(seed);
         plan = new Plan(seed, settings);
         int places = plan.hosts == 0 ? plan.osds : plan.hosts;
-        cluster = new SimCluster(simulation, plan.monitors, plan.osds, places, options(plan));
+        cluster = new SimCluster(simulation, plan.monitors, plan.osds, places, options(plan), plan.realStores);
         operator = cluster.patientClient(new SimHost(simulation, "client.operator"))
                 .operationTimeout(Operator.PATIENCE)
                 .connectAsync();
@@ -196,6 +196,9 @@ public final class Run implements Session.Board {
         ReplicaComparison.compare(cluster);
         FinalState.isCountedRight(cluster);
         FinalState.hasNoLeftovers(cluster);
+        if (plan.realStores) {
+            cluster.osds().forEach(SimOsd::crash); // compares each store with its model
+        }
     }
 
     private Stream<SimClient> clients() {
@@ -336,7 +339,7 @@ public final class Run implements Session.Board {
     }
 
     private void createErasurePool() {
-        List<String> profile = new ArrayList<>(plan.code.profile());
+        List<String> profile = new ArrayList<>(plan.code.profile(plan.realStores));
         profile.add("crush-failure-domain=osd");
         command("osd erasure-code-profile set", "name", "p", "force", true, "profile", profile);
         command("osd pool create", "pool", POOL, "pool_type", "erasure", "erasure_code_profile", "p");

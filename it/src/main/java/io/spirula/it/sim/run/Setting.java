@@ -1,5 +1,6 @@
 package io.spirula.it.sim.run;
 
+import java.util.List;
 import java.util.Locale;
 
 /** The numeric settings of a run, in the order in which they are printed. */
@@ -29,7 +30,12 @@ enum Setting {
     CODING_SHARDS(false),
     /** 1 if clients call object classes, 0 if not. */
     CALLS(true),
-    GATEWAYS(false);
+    GATEWAYS(false),
+
+    /** The index of the OSDs' store in {@link #STORES}. */
+    STORE(true);
+
+    static final List<String> STORES = List.of("memory", "real");
 
     private final boolean mayBeZero;
 
@@ -39,6 +45,11 @@ enum Setting {
 
     boolean isLeftToTheSeed(int value) {
         return mayBeZero ? value < 0 : value == 0;
+    }
+
+    /** Returns a value as the command line has it. */
+    String text(int value) {
+        return this == STORE ? STORES.get(value) : Integer.toString(value);
     }
 
     String option() {

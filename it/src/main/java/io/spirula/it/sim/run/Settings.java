@@ -63,6 +63,12 @@ public record Settings(
         return switch (option) {
             case "--nemeses" -> new Settings(numbers, Nemeses.named(value), only);
             case "--only" -> withOnly(numbers(value));
+            case "--store" -> {
+                if (!Setting.STORES.contains(value)) {
+                    throw new IllegalArgumentException("--store takes one of " + Setting.STORES);
+                }
+                yield with(Setting.STORE, Setting.STORES.indexOf(value));
+            }
             default -> with(option, Integer.parseInt(value));
         };
     }
@@ -100,7 +106,7 @@ public record Settings(
     @Override
     public String toString() {
         StringBuilder out = new StringBuilder();
-        numbers.forEach((setting, n) -> out.append(has(setting) ? " " + setting.option() + " " + n : ""));
+        numbers.forEach((setting, n) -> out.append(has(setting) ? " " + setting.option() + " " + setting.text(n) : ""));
         if (!nemeses.equals(Nemeses.ALL)) {
             out.append(" --nemeses ").append(Nemeses.names(nemeses));
         }

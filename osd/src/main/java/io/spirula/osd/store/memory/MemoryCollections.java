@@ -75,6 +75,11 @@ public final class MemoryCollections {
         return ranges.ids();
     }
 
+    /** Returns the number of bits of a hash that decide whether an object belongs to an existing collection. */
+    public int bits(CollectionId id) {
+        return ranges.range(id).bits();
+    }
+
     public boolean contains(CollectionId id) {
         return ranges.contains(id);
     }

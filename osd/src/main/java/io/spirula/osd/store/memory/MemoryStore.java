@@ -82,6 +82,11 @@ public final class MemoryStore implements ObjectStore {
             durable = image.collections.copy();
         }
 
+        /** Makes a transaction durable that a crash has interrupted. No store may be open on the disk. */
+        public void apply(Transaction transaction) {
+            durable.apply(transaction);
+        }
+
         /** Deletes everything on the disk. No store may be open on the disk. */
         public void wipe() {
             durable = new MemoryCollections();
@@ -351,8 +356,18 @@ public final class MemoryStore implements ObjectStore {
         };
     }
 
+    /** Commits a submitted transaction, in an order that the caller decides. The store's syncer must run no tasks. */
+    public void commit(Transaction transaction) {
+        Pending one = pending.stream().filter(p -> p.transaction == transaction).findFirst().orElseThrow();
+        pending.remove(one);
+        commit(one);
+    }
+
     private void commitOne() {
-        Pending next = failed ? null : pending.poll();
+        commit(failed ? null : pending.poll());
+    }
+
+    private void commit(@Nullable Pending next) {
         if (next != null && !closed) {
             disk.durable.apply(next.transaction);
             disk.afterWrite.run();

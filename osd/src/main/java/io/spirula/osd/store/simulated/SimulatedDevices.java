@@ -54,6 +54,11 @@ public final class SimulatedDevices implements Devices {
         return 2 * (journalFileBytes + (4 << 20));
     }
 
+    /** Changes the size of the disk without the reserve, up to the first one. Only data in a file notices that. */
+    public void resize(long bytes) {
+        disk.resize(bytes + reserveBytes());
+    }
+
     public SimulatedDisk disk() {
         return disk;
     }
