@@ -141,10 +141,21 @@ public final class StoreRun {
         }
         if (random.nextInt(3) == 0) {
             settle();
+            if (random.nextBoolean()) {
+                failWhileOverwriting(pools.get(random.nextInt(pools.size())));
+            }
         }
         requireExpectedFailure();
-        crash();
-        restart();
+        restart(crash());
+    }
+
+    /** Ends the disk at one of the first operations for small writes, which puts old data at risk. */
+    private void failWhileOverwriting(PoolModel pool) {
+        devices.disk().failAfter(random.nextInt(3), SimulatedDisk.Fault.POWER_FAILURE_BEFORE);
+        for (int left = 4; left > 0 && failure == null; left--) {
+            write(pool, 1);
+        }
+        settle();
     }
 
     private void requireExpectedFailure() {
@@ -171,13 +182,13 @@ public final class StoreRun {
             case 6 -> share(pool, object, pool.besides(object));
             case 7 -> rot();
             case 8 -> store.forgetCached();
-            default -> write(pool);
+            default -> write(pool, smallShare);
         }
     }
 
     /** Submits a transaction if there is space for it, as an OSD does. */
-    private void write(PoolModel pool) {
-        Transaction transaction = pool.anyTransaction(smallShare);
+    private void write(PoolModel pool, double shareOfSmall) {
+        Transaction transaction = pool.anyTransaction(shareOfSmall);
         long promised = pools.stream().mapToLong(PoolModel::unacknowledgedBytes).sum();
         if (promised + PoolModel.neededBytes(transaction) > store.usage().availableBytes()) {
             count("full");
@@ -309,9 +320,11 @@ public final class StoreRun {
         readsInProgress++;
     }
 
-    private void crash() {
+    /** Returns whether the disk may still have writes that are not durable. */
+    private boolean crash() {
         host.crash();
-        switch (random.nextInt(4)) {
+        int kind = random.nextInt(4);
+        switch (kind) {
             case 0 -> {
                 count("kills");
                 devices.kill(workers);
@@ -329,9 +342,10 @@ public final class StoreRun {
         host.restart();
         failure = null;
         readsInProgress = 0;
+        return kind < 2;
     }
 
-    private void restart() {
+    private void restart(boolean mayLoseWrites) {
         if (hasRottenCounts) {
             recount();
         }
@@ -346,6 +360,9 @@ public final class StoreRun {
             });
             pools.forEach(pool -> compareAll(rescued, pool.expectedIn(rescued)));
             rescued.close();
+        }
+        if (mayLoseWrites && random.nextInt(4) > 0) {
+            failWhileStarting();
         }
         while (random.nextInt(4) == 0) {
             failWhileStarting();
@@ -370,7 +387,7 @@ public final class StoreRun {
 
     private void failWhileStarting() {
         workers = newWorkers();
-        devices.disk().failAfter(random.nextInt(8), SimulatedDisk.Fault.POWER_FAILURE_BEFORE);
+        devices.disk().failAfter(random.nextInt(oneOf(4, 8)), SimulatedDisk.Fault.POWER_FAILURE_BEFORE);
         try {
             open();
         } catch (StoreException e) {
