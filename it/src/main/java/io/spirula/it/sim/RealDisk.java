@@ -29,9 +29,10 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The simulated devices of an OSD that runs the real store. A {@link MemoryStore} is the store's model, and the checkers
- * and nemeses look at that. The model's disk gets a transaction when the real store acknowledges it, or turns out to
- * have it after a crash. After each crash, the real store has to equal the model's disk, and to pass its own check.
+ * The simulated devices of an OSD that runs the real store. A {@link MemoryStore} is the store's model, and the
+ * checkers and nemeses look at that. The model's disk gets a transaction when the real store acknowledges it, or turns
+ * out to have it after a crash. After each crash, the real store has to equal the model's disk, and to pass its own
+ * check.
  */
 final class RealDisk {
     private static final long CAPACITY_BYTES = 1L << 30;
@@ -215,8 +216,8 @@ final class RealDisk {
     }
 
     /**
-     * Changes a bit in a sector of an object's data. Returns false, without any effect, if it finds no sector that reads
-     * depend on: the data may be in the object's record, compressed, or still in the journal.
+     * Changes a bit in a sector of an object's data. Returns false, without any effect, if it finds no sector that
+     * reads depend on: the data may be in the object's record, compressed, or still in the journal.
      */
     boolean rot(CollectionId collection, ObjectId object, Bytes data) {
         if (data.isEmpty() || isRotten(collection, object)) {

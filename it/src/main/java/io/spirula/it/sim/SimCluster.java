@@ -49,7 +49,12 @@ public final class SimCluster {
      * @param hasRealStores whether the OSDs run the real object store on simulated devices
      */
     public SimCluster(
-            Simulation simulation, int monitorCount, int osdCount, int places, SortedMap<String, String> options, boolean hasRealStores) {
+            Simulation simulation,
+            int monitorCount,
+            int osdCount,
+            int places,
+            SortedMap<String, String> options,
+            boolean hasRealStores) {
         this.simulation = simulation;
         network = new SimNetwork(simulation);
         operator = new SimHost(simulation, "operator");

@@ -31,7 +31,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A simulated OSD. After each crash, a new daemon starts with the data that the disk had made durable. Tests can damage
- * or replace the disk. If the daemon runs the real store on a {@link RealDisk}, {@link #store} and {@link #contents} are its model.
+ * or replace the disk. If the daemon runs the real store on a {@link RealDisk}, {@link #store} and {@link #contents}
+ * are its model.
  */
 public final class SimOsd {
     public static final long DISK_BYTES = 1L << 40;
@@ -59,7 +60,13 @@ public final class SimOsd {
      * @param place the name of the OSD's host in the CRUSH map, which several OSDs may share
      * @param operator the host of the tasks that replace a disk if the OSD refuses it
      */
-    SimOsd(int id, String place, ClusterBlueprint blueprint, SimNetwork network, SimHost operator, boolean hasRealStore) {
+    SimOsd(
+            int id,
+            String place,
+            ClusterBlueprint blueprint,
+            SimNetwork network,
+            SimHost operator,
+            boolean hasRealStore) {
         this.id = id;
         this.place = place;
         this.operator = operator;
@@ -78,7 +85,9 @@ public final class SimOsd {
     }
 
     private MemoryStore open() {
-        return real == null ? new MemoryStore(contents, this::write, disk::read, disk::isCold) : new MemoryStore(contents, _ -> {});
+        return real == null
+                ? new MemoryStore(contents, this::write, disk::read, disk::isCold)
+                : new MemoryStore(contents, _ -> {});
     }
 
     private void write(Runnable commit) {

@@ -41,9 +41,7 @@ public record ObjectState(
         String shown = data.size() <= MOST_SHOWN_BYTES
                 ? "'" + data.utf8().replace('\0', '.') + "'"
                 : data.size() + " bytes with the CRC " + Integer.toHexString(data.crc32c(-1));
-        return exists
-                ? shown + " attributes " + text(attributes) + " omap " + text(omap)
-                : "absent";
+        return exists ? shown + " attributes " + text(attributes) + " omap " + text(omap) : "absent";
     }
 
     private static String text(Map<Bytes, Bytes> pairs) {

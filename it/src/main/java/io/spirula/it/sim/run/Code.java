@@ -83,7 +83,6 @@ record Code(Plugin plugin, int dataShards, int codingShards, boolean overwrites)
         };
         int subChunks = plugin == Plugin.CLAY ? Math.powExact(codingShards, Math.ceilDiv(shards(), codingShards)) : 1;
         int unit = isForLargeObjects ? 4096 : 32 * subChunks;
-        return List.of(
-                ("k=" + dataShards + " m=" + codingShards + " stripe_unit=" + unit + " " + more).split(" "));
+        return List.of(("k=" + dataShards + " m=" + codingShards + " stripe_unit=" + unit + " " + more).split(" "));
     }
 }

@@ -358,7 +358,10 @@ public final class MemoryStore implements ObjectStore {
 
     /** Commits a submitted transaction, in an order that the caller decides. The store's syncer must run no tasks. */
     public void commit(Transaction transaction) {
-        Pending one = pending.stream().filter(p -> p.transaction == transaction).findFirst().orElseThrow();
+        Pending one = pending.stream()
+                .filter(p -> p.transaction == transaction)
+                .findFirst()
+                .orElseThrow();
         pending.remove(one);
         commit(one);
     }
