@@ -23,6 +23,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.random.RandomGenerator;
@@ -220,7 +221,8 @@ final class RealDisk {
      * reads depend on: the data may be in the object's record, compressed, or still in the journal.
      */
     boolean rot(CollectionId collection, ObjectId object, Bytes data) {
-        if (data.isEmpty() || isRotten(collection, object)) {
+        Optional<Bytes> before = read(collection, object);
+        if (data.isEmpty() || before.isEmpty()) {
             return false;
         }
         int offset = random.nextInt(data.size()) / BLOCK * BLOCK;
@@ -229,10 +231,14 @@ final class RealDisk {
         for (long start : devices.data().find(Bytes.wrap(block))) {
             long position = start + random.nextInt(BLOCK);
             devices.data().rot(position);
-            if (isUnreadable(collection, object)) {
+            Optional<Bytes> after = read(collection, object);
+            if (after.isEmpty()) {
                 rotten.add(object.name());
                 knownRotten.clear();
                 return true;
+            }
+            if (!after.equals(before)) {
+                throw failure("a read of " + object + " returns wrong bytes from a rotten sector");
             }
             devices.data().rot(position); // restores the bit
         }
@@ -242,12 +248,14 @@ final class RealDisk {
     /** Returns whether the durable data of an object is damaged by {@link #rot}. */
     boolean isRotten(CollectionId collection, ObjectId object) {
         return rotten.contains(object.name())
-                && knownRotten.computeIfAbsent(List.of(collection, object), _ -> isUnreadable(collection, object));
+                && knownRotten.computeIfAbsent(
+                        List.of(collection, object),
+                        _ -> read(collection, object).isEmpty());
     }
 
-    private boolean isUnreadable(CollectionId collection, ObjectId object) {
+    /** Returns an object's durable data, and no bytes if it does not exist. The result is empty if it is damaged. */
+    private Optional<Bytes> read(CollectionId collection, ObjectId object) {
         OfflineStore durable = OfflineStore.view(devices, options, this::failure);
-        return durable.store.exists(collection, object)
-                && durable.data(collection, object).isEmpty();
+        return durable.store.exists(collection, object) ? durable.data(collection, object) : Optional.of(Bytes.EMPTY);
     }
 }

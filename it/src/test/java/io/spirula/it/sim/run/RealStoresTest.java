@@ -18,7 +18,6 @@ class RealStoresTest {
             1 rot-block
             0 fill-disk
             0 fail-disk
-            0 lose-disk
             1 torn-shard
             0 pg-num
             """)
