@@ -215,6 +215,7 @@ public interface ObjectStore extends AutoCloseable {
 
     /**
      * Lets two objects use the same blocks on the disk where they have equal data, to save space. Has no other effect.
+     * That happens later, and only with blocks of {@code one} that are not damaged.
      *
      * @param equal the ranges in which the objects are equal
      */

@@ -114,6 +114,16 @@ final class DataChanges {
         }
     }
 
+    /** Returns whether the data of an extent that earlier transactions have written matches its checksums. */
+    boolean isIntact(BlockExtent extent) {
+        ReadPlan plan = new ReadPlan((long) extent.first() * BlockFile.BLOCK, extent.blocks() * BlockFile.BLOCK, false);
+        plan.add(extent, store.reader()::unwritten);
+        List<Object> key = List.of("intact", extent.address(), IntBuffer.wrap(extent.sums()));
+        Supplier<@Nullable Object> check = () ->
+                StoreException.unlessFailed(() -> plan.execute(store.io())).isPresent();
+        return Objects.equals(store.reads().fromDisk(key, check), true);
+    }
+
     /** @param blocks one block, or those of one write */
     private List<BlockWrite> unwritten(long address, int blocks) {
         BlockWrite small = deferred.get(address);

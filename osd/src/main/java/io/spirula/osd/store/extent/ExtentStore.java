@@ -33,6 +33,7 @@ import io.spirula.osd.store.kv.ReactorReads;
 import io.spirula.osd.store.space.BlockSpace;
 import io.spirula.osd.store.space.DamagedCounts;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -61,6 +62,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ExtentStore implements ObjectStore {
     private static final Duration TICK = Duration.ofSeconds(1);
+    private static final int MAX_SHARES = 10_000;
 
     /** Thrown by a look-up that needs an object which a transaction in the backlog changes. */
     private final NotInMemory behindBacklog = new NotInMemory(List.of());
@@ -80,6 +82,10 @@ public final class ExtentStore implements ObjectStore {
     private final Compactions compactions;
     private final DiskReads diskReads;
     private final Submitter submitter;
+
+    /** The calls of {@link #share} that have not ended. They run in order, because each may build on the one before. */
+    private final ArrayDeque<Function<TransactionWriter, TransactionWriter.Built>> shares = new ArrayDeque<>();
+
     private Reactor.@Nullable Timer timer;
     private boolean failed;
     private boolean closed;
@@ -540,13 +546,29 @@ public final class ExtentStore implements ObjectStore {
 
     @Override
     public void share(CollectionId collection, ObjectId one, ObjectId other, IntervalSet equal) {
+        if (isWritable() && shares.size() < MAX_SHARES) {
+            shares.add(writer -> hasBlocks(collection, one) && hasBlocks(collection, other)
+                    ? writer.share(refOf(collection, one), refOf(collection, other), equal)
+                    : writer.build());
+            if (shares.size() == 1) {
+                shareNext();
+            }
+        }
+    }
+
+    private void shareNext() {
         if (isWritable()) {
-            submitOwn(
-                    writer -> hasBlocks(collection, one) && hasBlocks(collection, other)
-                            ? writer.share(refOf(collection, one), refOf(collection, other), equal)
-                            : writer.build(),
-                    () -> {},
-                    Committer.Visible.LATER);
+            lookUp(
+                    () -> {
+                        submitter.submitOwn(shares.element(), () -> {}, Committer.Visible.LATER);
+                        return true;
+                    },
+                    _ -> {
+                        shares.remove();
+                        if (!shares.isEmpty()) {
+                            reactor.execute(this::shareNext);
+                        }
+                    });
         }
     }
 

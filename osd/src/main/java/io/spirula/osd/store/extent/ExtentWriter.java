@@ -3,6 +3,7 @@ package io.spirula.osd.store.extent;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.types.IntervalSet;
 import io.spirula.osd.store.Compression;
+import io.spirula.osd.store.NotInMemory;
 import io.spirula.osd.store.PoolUsage;
 import io.spirula.osd.store.disk.BlockFile;
 import io.spirula.osd.store.disk.BlockRange;
@@ -241,9 +242,28 @@ record ExtentWriter(DataChanges changes, Onode onode, long pool, Compression com
         }
     }
 
-    /** Uses the blocks of another object in the place of its own where they have equal data. Returns whether it did. */
+    /**
+     * Uses the blocks of another object in the place of its own where they have equal data. Returns whether it did.
+     * Reads these blocks first, because its own may be the repair of a damage that the other object still has.
+     */
     boolean useBlocksOf(Onode source, IntervalSet equal) {
-        boolean hasChanged = false;
+        List<BlockExtent> intact = new ArrayList<>();
+        NotInMemory.readAll(copiesIn(source, equal), extent -> {
+            if (changes.isIntact(extent)) {
+                intact.add(extent);
+            }
+        });
+        for (BlockExtent extent : intact) {
+            drop(extent.first(), extent.end());
+            changes.space.addReference(extent.onDevice());
+            map(extent);
+        }
+        return !intact.isEmpty();
+    }
+
+    /** Returns the parts of another object whose data this object has in other places. */
+    private List<BlockExtent> copiesIn(Onode source, IntervalSet equal) {
+        List<BlockExtent> copies = new ArrayList<>();
         long size = Math.max(source.size, onode.size);
         changes.load(onode, onode.shardsWithin(0, Integer.MAX_VALUE));
         for (BlockExtent extent : changes.load(source, source.shardsWithin(0, Integer.MAX_VALUE))) {
@@ -252,16 +272,13 @@ record ExtentWriter(DataChanges changes, Onode onode, long pool, Compression com
             for (int block = from; block <= extent.end(); block += step) {
                 if (block == extent.end() || !isCopy(extent.clip(block, block + step), equal, size)) {
                     if (from < block) {
-                        drop(from, block);
-                        changes.space.addReference(extent.clip(from, block).onDevice());
-                        map(extent.clip(from, block));
-                        hasChanged = true;
+                        copies.add(extent.clip(from, block));
                     }
                     from = block + step;
                 }
             }
         }
-        return hasChanged;
+        return copies;
     }
 
     /** Returns whether this object has the data of one block, or of a compressed extent, in another place. */

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.types.IntervalSet;
 import io.spirula.common.types.ObjectId;
 import io.spirula.osd.store.Compression;
 import io.spirula.osd.store.ObjectChange;
@@ -104,6 +105,38 @@ class AgingTest {
         return Stream.concat(Stream.of(devices.data()), devices.journalFiles().stream())
                 .mapToLong(file -> file.counts().writtenBytes())
                 .sum();
+    }
+
+    private void share(int one, int other) {
+        store.share(PG, part(one), part(other), IntervalSet.of(0, OBJECT));
+    }
+
+    @Test
+    void aRepairedCloneDoesNotShareTheDamagedBlockOfAnother() {
+        Bytes data = pattern(1, OBJECT);
+        write(0, 0, data);
+        settle();
+        devices.data().find(data.slice(0, BLOCK)).forEach(devices.data()::rot);
+        write(1, 0, data);
+        settle();
+
+        share(0, 1);
+        reactor.runUntil(() -> store.usage().dataBytes() < 1.1 * OBJECT);
+
+        read(1, 0, OBJECT);
+    }
+
+    @Test
+    void aChainOfClonesSharesOneCopy() {
+        for (int number = 0; number < 4; number++) {
+            submit(new Transaction().add(PG, new ObjectChange.Write(part(number), 0, pattern(1, OBJECT))));
+        }
+        settle();
+
+        share(0, 1);
+        share(1, 2);
+        share(2, 3);
+        reactor.runUntil(() -> store.usage().dataBytes() == OBJECT);
     }
 
     @Test

@@ -80,8 +80,8 @@ class RocksStoreTest extends ObjectStoreContract {
     }
 
     @Override
-    void assertSharing(long before, long after) {
-        assertThat(before - after).isBetween(850_000L, 1_000_000L);
+    void awaitSharing(long before) {
+        reactor.runUntil(() -> store.usage().dataBytes() < before - 900_000);
     }
 
     private long changes() {
