@@ -32,9 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @SystemTier
 class DatabaseRotTest {
-    /**
-     * The sizes of the objects by name. Up to 2 KiB are in the record, and more in the block file.
-     */
+    /** The sizes of the objects by name. Up to 2 KiB are in the record, and more in the block file. */
     private static final Map<String, Integer> SIZES =
             Map.of("tiny", 300, "small", 3000, "eight", 8192, "replica-small", 2500, "replica-eight", 8000, "one", 1);
 
@@ -99,8 +97,8 @@ class DatabaseRotTest {
     /** Damages objects of the primary, which are then read. */
     private void readsOnTheirWay(Path database) throws IOException {
         flip(database, ".sst", Files.readAllBytes(contents("tiny")));
-        flip(database.getParent(), "block", Files.readAllBytes(contents("small")));
-        flip(database.getParent(), "block", Files.readAllBytes(contents("eight")));
+        flip(database.resolve(".."), "block", Files.readAllBytes(contents("small")));
+        flip(database.resolve(".."), "block", Files.readAllBytes(contents("eight")));
         flip(database, ".sst", PAIR.getBytes(StandardCharsets.US_ASCII));
         assertReadsRight();
         await(
@@ -113,8 +111,8 @@ class DatabaseRotTest {
 
     /** Damages objects of a replica, which a deep scrub then finds. */
     private void deepScrubAndRepair(Path database) throws IOException {
-        flip(database.getParent(), "block", Files.readAllBytes(contents("replica-small")));
-        flip(database.getParent(), "block", Files.readAllBytes(contents("replica-eight")));
+        flip(database.resolve(".."), "block", Files.readAllBytes(contents("replica-small")));
+        flip(database.resolve(".."), "block", Files.readAllBytes(contents("replica-eight")));
         deepScrub();
         await("ceph health detail", s -> s.contains("OSD_SCRUB_ERRORS"));
         assertThat(run("rados", "list-inconsistent-obj", pg))

@@ -25,7 +25,8 @@ record BlockDevice(SortedSet<String> disks, boolean rotational) {
         try {
             Path data = folder.resolve("store/block"); // may be a link to a device, or to a file elsewhere
             Path file = Files.exists(data) ? data : folder;
-            boolean isDevice = Files.readAttributes(file, BasicFileAttributes.class).isOther();
+            boolean isDevice =
+                    Files.readAttributes(file, BasicFileAttributes.class).isOther();
             long number = (Long) Files.getAttribute(file, isDevice ? "unix:rdev" : "unix:dev");
             return of(DEVICES.resolve(major(number) + ":" + minor(number)));
         } catch (IOException | UnsupportedOperationException e) {

@@ -96,7 +96,8 @@ final class Capacity {
         long withheld = (store.space().withheldBlocks() - discardedBlocks) * BLOCK;
         long free = Math.max(0, Math.min(total - own, room) - withheld);
         if (space.metadataRoom() >= 0) { // The store is as full as the fuller one of its two devices.
-            double share = Math.max(0.0, space.metadataRoom() - promised) / Math.max(1, space.metadataRoom() + space.metadata());
+            double share = (double) Math.max(0, space.metadataRoom() - promised)
+                    / Math.max(1, space.metadataRoom() + space.metadata());
             free = Math.min(free, (long) (total * share));
         }
         long omaps = Math.min(measured.omapBytes, space.metadata());
@@ -193,9 +194,9 @@ final class Capacity {
             try (var _ = store.io().operations.begin()) {
                 Measured now = measure(devices, pools);
                 reactor.execute(() -> {
- unmeasuredMetadata -= coveredMetadata;
- measured(now, covered);
- });
+                    unmeasuredMetadata -= coveredMetadata;
+                    measured(now, covered);
+                });
             } catch (StoreException e) {
                 reactor.execute(() -> failedToMeasure(e));
             }

@@ -210,8 +210,8 @@ final class Submitter {
     private void submit(TransactionWriter.Built built, Runnable committed, Visible visible) {
         long number = store.committer().nextNumber();
         BlockChanges blocks = built.blocks();
-        long bytes =
-                batch.size() + blocks.directBytes() + (long) blocks.deferred().size() * BlockFile.BLOCK;
+        int metadataBytes = batch.size();
+        long dataBytes = blocks.directBytes() + (long) blocks.deferred().size() * BlockFile.BLOCK;
         store.writeBack().submitted(number, blocks);
         store.committer().add(batch, blocks, visible, () -> {
             store.writeBack().durable(number, blocks);

@@ -194,7 +194,8 @@ final class RocksDevices implements Devices {
             long usable = metadataDisk.getUsableSpace();
             long forWrites = Math.max(0, options.journalBytes() - journalBytes) + options.memtableBytes();
             db.limitCompactions(usable - options.memtableBytes() / 2);
-            long forCompaction = Math.min(tables, db.uncompactedBytes() + RocksTuning.lastLevelCompaction(metadataDiskBytes));
+            long forCompaction =
+                    Math.min(tables, db.uncompactedBytes() + RocksTuning.lastLevelCompaction(metadataDiskBytes));
             long forStart = Math.max(0, START_BYTES + options.journalBytes() - reserve.bytes());
             long room = usable - forWrites - forCompaction - forStart;
             long metadata = tables + journalBytes;

@@ -141,7 +141,8 @@ final class StoreDirectory implements AutoCloseable {
 
     private static String idIn(Path directory) throws IOException {
         return Files.exists(directory.resolve(ID))
-                ? Files.readString(directory.resolve(ID), StandardCharsets.ISO_8859_1).strip()
+                ? Files.readString(directory.resolve(ID), StandardCharsets.ISO_8859_1)
+                        .strip()
                 : "";
     }
 
