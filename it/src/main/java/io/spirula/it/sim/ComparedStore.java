@@ -138,6 +138,11 @@ final class ComparedStore implements ObjectStore {
         public boolean isForClient() {
             return reader.isForClient();
         }
+
+        @Override
+        public boolean mayLend() {
+            return reader.mayLend();
+        }
     }
 
     @Override

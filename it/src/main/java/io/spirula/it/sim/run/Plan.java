@@ -111,8 +111,10 @@ final class Plan {
         Hosts places = Hosts.of(new SplittableRandom(seed ^ 0x4057), settings);
         hosts = places.count;
         erasure = settings.is(Setting.ERASURE, new SplittableRandom(seed ^ 0xe2a5).nextInt(3) == 0 && hosts == 0);
+        realStores = settings.is(Setting.STORE, false);
+        int piece = realStores ? 100_000 : 8;
         boolean inPieces = new SplittableRandom(seed ^ 0xc4a2c).nextInt(3) == 0;
-        recoveryChunk = inPieces && !erasure && settings.get(Setting.GATEWAYS, 0) == 0 ? 8 : 0;
+        recoveryChunk = inPieces && !erasure && settings.get(Setting.GATEWAYS, 0) == 0 ? piece : 0;
         int usual = settings.get(Setting.OSDS, 3 + Math.max(0, random.nextInt(-2, 3)) + places.moreOsds);
         code = Code.of(new SplittableRandom(seed ^ 0xc0de), settings);
         int spare = settings.has(Setting.OSDS) ? 0 : Math.max(0, code.shards() - 4);
@@ -150,7 +152,6 @@ final class Plan {
         snapshots = settings.get(Setting.SNAPSHOTS, Math.max(0, new SplittableRandom(seed ^ 0x5a9).nextInt(-1, 3)));
         events = !erasure && settings.is(Setting.EVENTS, new SplittableRandom(seed ^ 0xe7e47).nextInt(4) == 0);
         boolean calls = settings.is(Setting.CALLS, new SplittableRandom(seed ^ 0xca115).nextBoolean());
-        realStores = settings.is(Setting.STORE, false);
         changes = new RandomChange(erasure, erasure && code.overwrites(), calls, realStores);
         gateways = settings.get(Setting.GATEWAYS, 0);
         logEntries = kinds.stream().anyMatch(n -> n.fault() instanceof OldShard) ? 0 : drawnLog;
