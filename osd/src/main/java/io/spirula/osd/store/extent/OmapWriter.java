@@ -82,8 +82,12 @@ public final class OmapWriter {
         return changesClients;
     }
 
+    /**
+     * Returns the family of an object's omap. Only pgmeta objects have neither a name nor a key. Temporary objects have
+     * a key, and their omap stays in its place when they get a name.
+     */
     public static Family family(ObjectId object) {
-        return object.name().isEmpty() ? Family.PGLOG : Family.OMAP;
+        return object.name().isEmpty() && object.key().isEmpty() ? Family.PGLOG : Family.OMAP;
     }
 
     static byte[] key(Onode onode, Bytes key) {

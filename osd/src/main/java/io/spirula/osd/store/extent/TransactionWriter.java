@@ -370,6 +370,9 @@ final class TransactionWriter {
         if (source.equals(target)) {
             return;
         }
+        if (OmapWriter.family(source.object()) != OmapWriter.family(target.object())) {
+            throw new IllegalArgumentException("an object cannot become a pgmeta object, or stop being one");
+        }
         Onode onode = change(source);
         remove(target);
         if (onode != null) {

@@ -387,6 +387,14 @@ public abstract class ObjectStoreContract {
     }
 
     @Test
+    void aTemporaryObjectKeepsItsOmapWhenItGetsAName() {
+        ObjectId temporary = ObjectId.head(ObjectId.temporaryPool(1), Bytes.EMPTY, A, Bytes.EMPTY, FOO.hash());
+        submit(new Transaction.Change(PG, new ObjectChange.OmapSet(temporary, pairs(A, C))));
+        submit(new Transaction.Change(PG, new ObjectChange.Rename(temporary, FOO)));
+        assertThat(store.omap(PG, FOO, null, 10)).isEqualTo(pairs(A, C));
+    }
+
+    @Test
     void aRenamedObjectReplacesTheOneWithItsNewName() {
         submit(
                 new Transaction.Change(PG, new ObjectChange.Write(FOO, 0, pattern(1, 150_000))),
