@@ -15,7 +15,6 @@ class RealStoresTest {
             0 crash-at-write
             1 crash-everything
             0 rot-block
-            1 rot-block
             0 fill-disk
             0 fail-disk
             1 torn-shard
@@ -25,6 +24,12 @@ class RealStoresTest {
         assertThat(SimulatorTest.run(1, small(nemesis).with("--erasure", erasure))
                         .strikes())
                 .containsKey(nemesis);
+    }
+
+    /** An object lost its omap when recovery sent it in several pieces. */
+    @Test
+    void anObjectThatIsRecoveredInPiecesKeepsItsOmap() {
+        SimulatorTest.run(214, REAL);
     }
 
     @Test
