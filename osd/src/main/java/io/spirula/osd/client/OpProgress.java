@@ -222,7 +222,8 @@ final class OpProgress {
     private void execute(ClientOp op, ObjectContext context) {
         OsdOp m = op.message();
         op.reached(ClientOp.Stage.STARTED, "started");
-        if (space.followsDropped(op)) {
+        // The pool may have become full while the request has waited behind a write that was dropped then.
+        if (space.followsDropped(op) || checks.mustDrop(op, op.traits())) {
             noRoom(op);
             context.release();
             return;

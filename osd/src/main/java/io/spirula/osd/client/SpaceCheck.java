@@ -95,8 +95,7 @@ final class SpaceCheck {
         boolean isPoolFull = poolHas(PoolFlag.FULL);
         boolean isForced = op.message().hasFlag(OsdOp.FLAG_FULL_FORCE);
         boolean isOfMds = isForced && isMds(op);
-        boolean isStopped = isPoolFull
-                && !(isOfMds || isForced && osd.capsOf(op.connection()).allowsAll());
+        boolean isStopped = isStoppedByPool(op);
         Limit limit = isOfMds ? Limit.RESERVE : Limit.FAILSAFE;
         Room room = isStopped ? Room.NONE : ledger.room(pg.members().others(), bytes, limit);
         if (room == Room.NOW && !isPoolFull) {
@@ -117,6 +116,13 @@ final class SpaceCheck {
             drop(op, bytes, limit);
         }
         return room;
+    }
+
+    /** Returns whether the pool is full, and the write does not force its way with a key that may do so. */
+    private boolean isStoppedByPool(ClientOp op) {
+        return poolHas(PoolFlag.FULL)
+                && !(op.message().hasFlag(OsdOp.FLAG_FULL_FORCE)
+                        && (isMds(op) || osd.capsOf(op.connection()).allowsAll()));
     }
 
     /** Counts a write as in flight. Returns the task that must run when it is durable. */
@@ -219,9 +225,13 @@ final class SpaceCheck {
         return peer != null && peer.name().type() == EntityType.MDS;
     }
 
-    /** Returns the errno for a refused write with FULL_TRY, or 0 for others, which are repeated once there is space. */
+    /**
+     * Returns the errno for a refused write, or 0 if it is repeated once there is space. Clients do not repeat a write
+     * with FULL_TRY or FULL_FORCE when a pool is no longer full.
+     */
     int errno(ClientOp op) {
-        if (!op.message().hasFlag(OsdOp.FLAG_FULL_TRY)) {
+        OsdOp m = op.message();
+        if (!m.hasFlag(OsdOp.FLAG_FULL_TRY) && !(m.hasFlag(OsdOp.FLAG_FULL_FORCE) && isStoppedByPool(op))) {
             return 0;
         }
         return poolHas(PoolFlag.FULL_QUOTA) ? Errno.EDQUOT : Errno.ENOSPC;

@@ -270,6 +270,32 @@ class ClientAccessTest {
                 .isEqualTo(allowed ? 0 : -Errno.ENOSPC);
     }
 
+    @Test
+    void aForcedWriteThatAFullPoolRefusesIsAnsweredBecauseNoClientWouldRepeatIt() {
+        setPoolFull(true);
+        client.caps = OsdCaps.of("allow rw", null);
+        assertThat(result(object, OsdOp.FLAG_FULL_FORCE, SnapContext.EMPTY, writeAt(0, 1)))
+                .isEqualTo(-Errno.ENOSPC);
+    }
+
+    @Test
+    void aRemovalDoesNotOvertakeAWriteThatWaitedForSpaceUntilThePoolWasFull() {
+        assertThat(result(writeAt(0, 1))).isZero();
+        client.answers.clear();
+        long inFlightBytes = 1L << 40;
+        cluster.primary(pg).space.begin(inFlightBytes);
+        cluster.ask(client, cluster.map.epoch(), pg, object, 2, 0, writeAt(1, 1));
+        cluster.ask(client, cluster.map.epoch(), pg, object, 3, 0, new ObjectOp(OsdOpCode.DELETE));
+        cluster.settle();
+        assertThat(client.answers).isEmpty();
+
+        setPoolFull(true);
+        cluster.primary(pg).space.end(inFlightBytes);
+        cluster.settle();
+
+        assertThat(client.answers).as("the client repeats both, in order").isEmpty();
+    }
+
     private void setPoolFull(boolean full) {
         var pools = new TreeMap<>(cluster.map.pools());
         pools.computeIfPresent(
