@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.function.Supplier;
 
 /**
- * Restores the sharing of equal data among an object's clones after recovery, which copies each clone as a whole. Ceph
- * sends only the data that the target cannot take from other clones: calc_clone_subsets.
+ * Restores the sharing of equal data among an object's clones after backfill and repair, which copy each clone as a
+ * whole.
  */
 record CloneSharing(PgContext pg) {
     /** Handles the arrival of a head or of a clone. A clone that comes before its head is shared when that comes. */
