@@ -52,10 +52,15 @@ final class ObjecterPools implements ObjectPools {
         registry.add(counters);
     }
 
+    /**
+     * Reads behind the earlier writes. For a full pool, OSDs treat such a read like a write: without FULL_FORCE, it
+     * would overtake a write that waits for space, or be dropped and never be repeated.
+     */
     @Override
     public void read(Place object, ObjectOp op, Consumer<Answer> then) {
         reads.increment();
-        submit(target(object), List.of(op), OsdOp.FLAG_READ | OsdOp.FLAG_RWORDERED, SnapContext.EMPTY, then);
+        int flags = OsdOp.FLAG_READ | OsdOp.FLAG_RWORDERED | OsdOp.FLAG_FULL_FORCE;
+        submit(target(object), List.of(op), flags, SnapContext.EMPTY, then);
     }
 
     /** Writes even to a full cluster, because deleting files is the way to make room. */

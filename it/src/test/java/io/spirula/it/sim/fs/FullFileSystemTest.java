@@ -6,12 +6,30 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.spirula.common.command.Json;
 import io.spirula.common.message.cephfs.MdsOp;
 import io.spirula.common.message.cephfs.RequestArgs;
+import io.spirula.common.message.op.OsdOp;
 import io.spirula.common.types.Errno;
 import io.spirula.it.sim.SimOsd;
 import io.spirula.osd.store.ObjectStore;
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class FullFileSystemTest {
+    @Test
+    void theServersOrderedReadsAreForcedLikeItsWrites() {
+        var fs = new Tenants(1 << 30);
+        List<OsdOp> reads = new ArrayList<>();
+        fs.cluster.network().observe((_, message) -> {
+            if (message instanceof OsdOp op && op.hasFlag(OsdOp.FLAG_RWORDERED)) {
+                reads.add(op);
+            }
+            return true;
+        });
+        fs.pass(30); // The servers have just restarted, and replay the journal.
+
+        assertThat(reads).isNotEmpty().allMatch(op -> op.hasFlag(OsdOp.FLAG_FULL_FORCE));
+    }
+
     @Test
     void beyondTheFailsafeRatioFilesCanBeDeletedButNotCreated() {
         var fs = new Tenants(1 << 30);
