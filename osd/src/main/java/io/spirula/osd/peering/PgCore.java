@@ -1,7 +1,6 @@
 package io.spirula.osd.peering;
 
 import io.spirula.common.encoding.Bytes;
-import io.spirula.common.encoding.Decoder;
 import io.spirula.common.encoding.Encoder;
 import io.spirula.common.message.Message;
 import io.spirula.common.message.pg.OsdPgInfo2;
@@ -47,12 +46,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class PgCore {
     static final Bytes INFO_KEY = Bytes.of("_info");
-    /**
-     * The key under which earlier versions of Spirula stored the newest log entry's info. The newest log record has it
-     * now.
-     */
-    static final Bytes FAST_INFO_KEY = Bytes.of("_fastinfo");
-
     static final Bytes PAST_KEY = Bytes.of("_biginfo");
     static final Bytes EPOCH_KEY = Bytes.of("_epoch");
     /** The number of epochs after which the group persists its epoch. The OSD must keep all maps since then. */
@@ -387,19 +380,6 @@ final class PgCore {
         meta.put(INFO_KEY, PgInfo.CODEC.toBytes(info));
         meta.put(PAST_KEY, PastIntervals.CODEC.toBytes(past));
         meta.put(EPOCH_KEY, new Encoder(4).u32(epoch).toBytes());
-    }
-
-    /** @param fast the value of {@link #FAST_INFO_KEY}; empty unless an earlier version of Spirula wrote it */
-    static PgInfo loadInfo(Bytes full, Bytes fast) {
-        PgInfo info = PgInfo.CODEC.fromBytes(full);
-        if (fast.isEmpty()) {
-            return info;
-        }
-        Decoder in = new Decoder(fast);
-        info = PgInfos.withUpdate(info, in.get(EVersion.CODEC), in.get(EVersion.CODEC), in.u64());
-        PgStats stats = info.stats().withStats(in.get(ObjectStats.CODEC));
-        boolean isOld = !in.hasRemaining(); // written by a version that did not keep reports
-        return PgInfos.withStats(info, isOld ? stats : in.get(LastReport.CODEC).into(stats));
     }
 
     /** Returns the OSDs that took part since the group was last clean and are not up. */

@@ -62,9 +62,8 @@ public final class PgPeering {
      * The stored state of a group.
      *
      * @param epoch the epoch of the map with which peering continues
-     * @param isOfEarlierVersion whether an earlier version of Spirula wrote the state
      */
-    public record Stored(PgInfo info, PastIntervals past, int epoch, boolean isOfEarlierVersion) {}
+    public record Stored(PgInfo info, PastIntervals past, int epoch) {}
 
     /**
      * The clock and the settings that a group's peering follows. The settings may change.
@@ -152,31 +151,20 @@ public final class PgPeering {
     public static Stored stored(ObjectStore store, ShardPgId pg) {
         PgMeta meta = new PgMeta(pg);
         SortedMap<Bytes, Bytes> values = store.omapValues(
-                meta.collection(),
-                meta.object(),
-                List.of(PgCore.INFO_KEY, PgCore.FAST_INFO_KEY, PgCore.PAST_KEY, PgCore.EPOCH_KEY));
+                meta.collection(), meta.object(), List.of(PgCore.INFO_KEY, PgCore.PAST_KEY, PgCore.EPOCH_KEY));
         if (!values.keySet().containsAll(List.of(PgCore.INFO_KEY, PgCore.PAST_KEY, PgCore.EPOCH_KEY))) {
             throw new StoreException(StoreException.Kind.DAMAGED, "the history of PG " + pg + " is lost");
         }
         Bytes full = values.getOrDefault(PgCore.INFO_KEY, Bytes.EMPTY);
-        Bytes fast = values.getOrDefault(PgCore.FAST_INFO_KEY, Bytes.EMPTY);
         Bytes past = values.getOrDefault(PgCore.PAST_KEY, Bytes.EMPTY);
         Bytes epoch = values.getOrDefault(PgCore.EPOCH_KEY, Bytes.EMPTY);
-        return new Stored(
-                PgCore.loadInfo(full, fast),
-                PastIntervals.CODEC.fromBytes(past),
-                new Decoder(epoch).i32(),
-                !fast.isEmpty());
+        return new Stored(PgInfo.CODEC.fromBytes(full), PastIntervals.CODEC.fromBytes(past), new Decoder(epoch).i32());
     }
 
     /** Loads a group from the store. Peering continues with the map of {@code stored.epoch()}. */
     public static PgPeering load(PgShard self, ObjectStore store, Stored stored, PeeringMap map, Env env) {
         PgCore core = new PgCore(self, stored.info(), stored.past(), map, env);
         core.info = current(stored.info(), core.log, core.missing, store);
-        if (stored.isOfEarlierVersion()) {
-            core.meta.remove(PgCore.FAST_INFO_KEY);
-            core.info(core.info);
-        }
         core.lease.restarted();
         return new PgPeering(core);
     }
