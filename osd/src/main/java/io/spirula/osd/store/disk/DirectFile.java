@@ -25,6 +25,7 @@ public final class DirectFile implements BlockFile {
 
     private final Path path;
     private final FileChannel channel;
+    private final boolean isDirect;
     private final boolean isWritable;
     private final long start;
     private volatile long length;
@@ -37,10 +38,12 @@ public final class DirectFile implements BlockFile {
     /** Linux reports the loss of written data to one sync only, and several threads sync. */
     private @Nullable IOException syncFailure;
 
-    private DirectFile(Path path, FileChannel channel, boolean isWritable, long start) throws IOException {
+    private DirectFile(Path path, @Nullable FileChannel direct, Set<OpenOption> options, long start)
+            throws IOException {
         this.path = path;
-        this.channel = channel;
-        this.isWritable = isWritable;
+        channel = direct != null ? direct : FileChannel.open(path, options);
+        isDirect = direct != null;
+        isWritable = options.contains(StandardOpenOption.WRITE);
         this.start = start;
         length = channel.size() - start;
     }
@@ -55,13 +58,26 @@ public final class DirectFile implements BlockFile {
         Set<OpenOption> options = isWritable
                 ? Set.of(StandardOpenOption.READ, StandardOpenOption.WRITE)
                 : Set.of(StandardOpenOption.READ);
+        return new DirectFile(path, openDirect(path, options), options, start);
+    }
+
+    /**
+     * Returns null if direct I/O of single blocks is not possible. Some file systems refuse direct I/O. On others, the
+     * JDK demands their own block size, which is 128 KiB on ZFS.
+     */
+    private static @Nullable FileChannel openDirect(Path path, Set<OpenOption> options) throws IOException {
         Set<OpenOption> direct = new HashSet<>(options);
         direct.addAll(directOption());
+        FileChannel channel = null;
         try {
-            return new DirectFile(path, FileChannel.open(path, direct), isWritable, start);
+            channel = FileChannel.open(path, direct);
+            channel.read(BlockFile.buffer(BLOCK).limit(0), BLOCK); // This only checks the alignment.
+            return channel;
         } catch (UnsupportedOperationException | IOException e) {
-            // Some file systems, such as tmpfs, refuse direct I/O. Any other error occurs again here.
-            return new DirectFile(path, FileChannel.open(path, options), isWritable, start);
+            if (channel != null) {
+                channel.close();
+            }
+            return null; // Any other error occurs again without direct I/O.
         }
     }
 
@@ -113,7 +129,8 @@ public final class DirectFile implements BlockFile {
 
     /** Gives the disk many transfers at a time. Returns those that are left, which then report their errors. */
     private List<Transfer> atOnce(boolean writes, List<Transfer> transfers) {
-        LinuxFile opened = transfers.size() > 1 ? linux() : null;
+        // A buffered write to a page could undo a direct write to another block of that page.
+        LinuxFile opened = isDirect && transfers.size() > 1 ? linux() : null;
         return opened == null ? transfers : opened.transfer(writes, start, transfers);
     }
 
@@ -179,6 +196,7 @@ public final class DirectFile implements BlockFile {
     private @Nullable LinuxFile linux() {
         if (isLinuxTried.compareAndSet(false, true)) {
             linux = LinuxFile.open(path, isWritable);
+            isLinuxTried.set(linux != null); // A lack of file descriptors may pass.
         }
         return linux;
     }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -48,6 +49,18 @@ class DataFilesTest {
                     .hasMessageEndingWith("block.5 is missing");
         }
         assertThat(directory.toFile().list()).containsExactlyInAnyOrder("block", "block.1", "block.30");
+    }
+
+    @Test
+    void theSpaceOfAFileIsKnownAgainAfterItCouldNotBeOpenedOnce() throws IOException {
+        try (DataFiles files = new DataFiles(directory, DataFiles.FILE_BYTES, true)) {
+            files.write(1L << 30, filled(1, 1));
+            Path away = Files.move(DataFiles.first(directory), directory.resolve("away")); // as if descriptors lacked
+            assertThat(files.allocatedBytes()).isGreaterThan(1L << 30);
+            Files.move(away, DataFiles.first(directory));
+
+            assertThat(files.allocatedBytes()).isLessThan(1L << 29);
+        }
     }
 
     @Test
