@@ -9,6 +9,7 @@ import io.spirula.osd.store.kv.Family;
 import io.spirula.osd.store.kv.KeyValueDatabase;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -357,6 +358,8 @@ final class RocksDatabase implements KeyValueDatabase, AutoCloseable {
             for (Path file : files) {
                 bytes += file.toFile().length(); // 0 where the database has just removed it
             }
+        } catch (DirectoryIteratorException e) {
+            throw new IOException(String.valueOf(e.getMessage()), e);
         }
         return bytes;
     }

@@ -1,5 +1,6 @@
 package io.spirula.osd.store.rocks;
 
+import io.spirula.common.store.DurableFolder;
 import io.spirula.common.types.Uuid;
 import io.spirula.osd.store.StoreException;
 import io.spirula.osd.store.disk.DataFiles;
@@ -104,6 +105,7 @@ final class StoreDirectory implements AutoCloseable {
                 DeviceLabel.write(device, id);
             }
             createMetadata(metadata);
+            DurableFolder.sync(metadata); // The folders above it may be new, too.
             write(path.resolve(FORMAT_FILE), PREFIX + FORMAT);
         } catch (IOException e) {
             throw StoreException.failed("create an object store in " + path, e);
