@@ -2,6 +2,7 @@ package io.spirula.osd.store.disk;
 
 import static java.lang.foreign.ValueLayout.JAVA_LONG;
 
+import java.io.Closeable;
 import java.lang.foreign.Arena;
 import java.lang.foreign.Linker;
 import java.lang.foreign.MemorySegment;
@@ -23,6 +24,7 @@ public final class LinuxFile implements AutoCloseable {
             && Linker.nativeLinker().defaultLookup().find("statx").isPresent();
 
     private static final int O_RDWR = 2;
+    private static final int O_EXCL = 0x80;
     private static final int O_CLOEXEC = 0x80000;
     private static final int AT_EMPTY_PATH = 0x1000;
     private static final int STATX_BLOCKS = 0x400;
@@ -74,6 +76,23 @@ public final class LinuxFile implements AutoCloseable {
             int _ = (int) LinuxCalls.FADVISE.invokeExact(descriptor, 0L, 0L, POSIX_FADV_RANDOM);
             int oDirect = LinuxCalls.IS_ARM ? 0x10000 : 0x4000;
             return new LinuxFile(descriptor, (int) LinuxCalls.OPEN.invokeExact(name, flags | oDirect));
+        } catch (Throwable e) {
+            throw LinuxCalls.impossible(e);
+        }
+    }
+
+    /**
+     * Keeps others from mounting, formatting or claiming a block device until the result is closed. Has no effect on
+     * other files. Returns null if the device is claimed already, or cannot be opened.
+     */
+    public static @Nullable Closeable claim(Path device) {
+        if (!AVAILABLE) {
+            return () -> {};
+        }
+        try (Arena arena = Arena.ofConfined()) {
+            int descriptor =
+                    (int) LinuxCalls.OPEN.invokeExact(arena.allocateFrom(device.toString()), O_CLOEXEC | O_EXCL);
+            return descriptor < 0 ? null : () -> LinuxCalls.close(descriptor);
         } catch (Throwable e) {
             throw LinuxCalls.impossible(e);
         }

@@ -2,6 +2,8 @@ package io.spirula.osd.store.rocks;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.osd.store.StoreException;
+import io.spirula.osd.store.disk.LinuxFile;
+import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.channels.FileChannel;
@@ -58,6 +60,16 @@ final class DeviceLabel {
             throw StoreException.io(device + " holds " + (isOsd ? "another OSD" : "a file system or other data")
                     + ": if that is not needed any more, overwrite the first MiB of the device with zeros");
         }
+        claim(device).close(); // The members of some RAIDs have their marks at the end.
+    }
+
+    /** Keeps other programs from a block device until the result is closed. Refuses one that is in use. */
+    static Closeable claim(Path device) {
+        Closeable claim = LinuxFile.claim(device);
+        if (claim == null) {
+            throw new StoreException(StoreException.Kind.LOCKED, "the data device " + device + " is in use");
+        }
+        return claim;
     }
 
     static void write(Path device, String id) throws IOException {

@@ -14,6 +14,7 @@ import java.nio.channels.FileChannel;
 import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.security.SecureRandom;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -83,6 +84,13 @@ final class RocksDevices implements Devices {
         } else {
             DeviceLabel.require(device, directory.id);
             DirectFile raw = keep(DirectFile.open(device, isWritable, DeviceLabel.BYTES));
+            // A copy of the directory has another lock, but the same device.
+            FileChannel lock =
+                    FileChannel.open(device, isWritable ? StandardOpenOption.WRITE : StandardOpenOption.READ);
+            keep(StoreDirectory.locked(lock, isWritable, "the data device " + device));
+            if (isWritable) {
+                keep(DeviceLabel.claim(device));
+            }
             data = raw;
             dataDisk = null;
             dataBytes = raw.length();
