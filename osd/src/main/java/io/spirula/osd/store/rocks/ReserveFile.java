@@ -9,8 +9,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A file that keeps space for a store's journal and database. If another program fills the file system, the store
- * deletes the file, and can still start and delete objects. The store's own writes stop long before.
+ * A file that keeps space for the start of a store. If another program fills the file system, the store deletes the
+ * file, and can still start and delete objects. The store's own writes stop long before.
  */
 final class ReserveFile {
     private static final Logger LOG = LoggerFactory.getLogger(ReserveFile.class);

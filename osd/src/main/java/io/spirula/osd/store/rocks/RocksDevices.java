@@ -41,6 +41,10 @@ final class RocksDevices implements Devices {
     private final FileStore metadataDisk;
     private final long metadataDiskBytes;
     private final ReserveFile reserve;
+
+    /** Keeps space for the small writes of a replay, if the data files have a file system of their own. */
+    private final @Nullable ReserveFile dataReserve;
+
     private final BlockFile data;
     private final long dataBytes;
 
@@ -100,9 +104,8 @@ final class RocksDevices implements Devices {
         metadataDiskBytes = sharesDisk ? dataBytes : metadataDisk.getTotalSpace();
         options = wanted.fittedTo(metadataDiskBytes);
         reserve = new ReserveFile(directory.metadata);
-        if (isWritable) {
-            reserve.adjust(startBytes(), metadataDisk.getUsableSpace());
-        }
+        dataReserve = device != null || sharesDisk ? null : new ReserveFile(path);
+        adjustReserves();
         Path folder = StoreRebuild.currentDatabase(directory, isWritable);
         db = keep(RocksDatabase.open(folder, options, metadataDiskBytes, mode));
         journal = new JournalFiles("the store in " + path, openJournal(), options.journalBytes() / 2, openMark());
@@ -191,12 +194,24 @@ final class RocksDevices implements Devices {
         return START_BYTES + Math.min(options.journalBytes(), journalBytes() + START_BYTES - 1 & -START_BYTES);
     }
 
+    /** Returns twice the space that the small writes of a replay may need, unless the data's disk is too small. */
+    private long replayBytes() {
+        return Math.min(options.journalBytes() / 4, dataBytes / 16);
+    }
+
+    private void adjustReserves() throws IOException {
+        if (isWritable) {
+            reserve.adjust(startBytes(), metadataDisk.getUsableSpace());
+            if (dataReserve != null && dataDisk != null) {
+                dataReserve.adjust(replayBytes(), dataDisk.getUsableSpace());
+            }
+        }
+    }
+
     @Override
     public Space measure() {
         try {
-            if (isWritable) {
-                reserve.adjust(startBytes(), metadataDisk.getUsableSpace());
-            }
+            adjustReserves();
             long journalBytes = journalBytes();
             long tables = db.fileBytes();
             long usable = metadataDisk.getUsableSpace();
@@ -210,7 +225,8 @@ final class RocksDevices implements Devices {
             if (!(data instanceof DataFiles files) || dataDisk == null) {
                 return new Space(dataBytes, null, metadata, Math.max(0, room));
             }
-            long free = sharesDisk ? room : dataDisk.getUsableSpace() - dataBytes / 256;
+            long forReplay = dataReserve == null ? 0 : Math.max(0, replayBytes() - dataReserve.bytes());
+            long free = sharesDisk ? room : dataDisk.getUsableSpace() - dataBytes / 256 - forReplay;
             long harmless = Math.max(0, sharesDisk ? usable - forWrites - startBytes() / 2 : free);
             DataFileSpace state = new DataFileSpace(files.length(), files.allocatedBytes(), harmless);
             return new Space(free + state.allocated(), state, metadata, sharesDisk ? -1 : Math.max(0, room));
