@@ -26,6 +26,9 @@ public final class Journal {
     /** The number of bytes that one operation reads or writes at most. */
     private static final int BUFFER = 1 << 20;
 
+    /** The number of bytes behind the end that are searched for later records. Few records are so long. */
+    private static final int SEARCHED = 4 << 20;
+
     private static final byte[] PADDING = new byte[BlockFile.BLOCK];
 
     /**
@@ -111,6 +114,30 @@ public final class Journal {
     }
 
     /**
+     * Returns the number of the last record that is known to have been durable. It lies behind the end of the replay if
+     * the header of a later record follows there, because a power failure tears only the last record.
+     */
+    long lastKnownDurable() {
+        long last = end.sequence;
+        byte[] header = new byte[HEADER];
+        ByteBuffer fields = ByteBuffer.wrap(header);
+        for (Position from : List.of(end, end.inOtherFile())) {
+            Input in = new Input(files.get(from.file), from.offset);
+            try {
+                for (int at = 0; at < SEARCHED && in.read(header); at += BlockFile.BLOCK) {
+                    if (fields.getLong(0) == end.identifier) {
+                        last = Math.max(last, fields.getLong(8) - 1);
+                    }
+                    in.skipPadding();
+                }
+            } catch (IOException e) {
+                // An unreadable sector behind the end proves no loss.
+            }
+        }
+        return last;
+    }
+
+    /**
      * Appends a record that consists of {@code parts}. It is durable when this method returns. After an exception, no
      * record may be appended.
      */
@@ -173,6 +200,9 @@ public final class Journal {
         /** The offset in the file that follows the bytes in the buffer. */
         private long next;
 
+        /** The number of bytes that one operation reads. */
+        private int step = BUFFER;
+
         Input(BlockFile file, long offset) {
             this.file = file;
             next = offset;
@@ -183,7 +213,7 @@ public final class Journal {
         boolean read(byte[] target) throws IOException {
             for (int done = 0; done < target.length; ) {
                 if (!buffer.hasRemaining()) {
-                    buffer.clear();
+                    buffer.clear().limit(step);
                     next += next % BlockFile.BLOCK == 0 ? fill(next, buffer) : 0; // or else the file has ended
                     if (!buffer.flip().hasRemaining()) {
                         return false;
@@ -212,6 +242,12 @@ public final class Journal {
                 file.read(offset, target);
             } catch (EOFException e) {
                 // The buffer has the bytes up to the end.
+            } catch (IOException e) {
+                if (target.limit() == BlockFile.BLOCK) {
+                    throw e;
+                }
+                step = BlockFile.BLOCK; // The unreadable sector may lie behind the last record.
+                return fill(offset, target.clear().limit(step));
             }
             return target.position();
         }

@@ -83,6 +83,7 @@ public final class JournalReplay implements JournalRecord.Reader {
             onLoss.accept(StoreException.failed("read the journal of " + files.name(), e));
         }
         long durable = Math.max(files.mark().sequence(), checkpoint.applied());
+        durable = Math.max(durable, replay.journal.lastKnownDurable());
         if (replay.sequence() < durable) {
             onLoss.accept(files.damaged(
                     "it ends at change " + replay.sequence() + ", but " + durable + " changes were durable"));

@@ -131,6 +131,49 @@ class JournalTest {
     }
 
     @Test
+    void anUnreadableSectorMattersOnlyWhereARecordMayBe() throws IOException {
+        List<Bytes> records = List.of(pattern(1, 100), pattern(2, 5000));
+        Journal journal = new Journal(files, START);
+        for (Bytes record : records) {
+            journal.append(List.of(record));
+        }
+
+        assertThat(replay(new Journal(withUnreadableBlock(4), START))).isEqualTo(records);
+        assertThatThrownBy(() -> replay(new Journal(withUnreadableBlock(2), START)))
+                .hasMessage("Input/output error");
+    }
+
+    private List<BlockFile> withUnreadableBlock(long block) {
+        record Failing(BlockFile file, long unreadable) implements BlockFile {
+            @Override
+            public void read(long position, ByteBuffer target) throws IOException {
+                if (position <= unreadable && unreadable < position + target.remaining()) {
+                    throw new IOException("Input/output error");
+                }
+                file.read(position, target);
+            }
+
+            @Override
+            public void write(long position, ByteBuffer source) throws IOException {
+                file.write(position, source);
+            }
+
+            @Override
+            public void sync() throws IOException {
+                file.sync();
+            }
+
+            @Override
+            public void close() throws IOException {
+                file.close();
+            }
+        }
+        return files.stream()
+                .<BlockFile>map(file -> new Failing(file, block * BlockFile.BLOCK))
+                .toList();
+    }
+
+    @Test
     void aFileThatEndsWithinARecordEndsTheJournal(@TempDir Path folder) throws IOException {
         try (BlockFile one = DirectFile.open(Files.createFile(folder.resolve("one")), true);
                 BlockFile other = DirectFile.open(Files.createFile(folder.resolve("other")), true)) {

@@ -18,7 +18,9 @@ class LargeStoreTest {
 
         assertThat(start.dataBytes()).isEqualTo(32L << 30);
         assertThat(start.heapBytes()).isLessThan(8 << 20);
-        assertThat(start.readBytes()).as("of 90 MB of records").isLessThan(6 << 20);
+        assertThat(start.readBytes())
+                .as("of 90 MB of records, and 10 MiB of the journal")
+                .isLessThan(14 << 20);
         assertThat(store.bytesPerLookUp(8192, 32 << 10, 500)).isLessThan(16_000);
     }
 }

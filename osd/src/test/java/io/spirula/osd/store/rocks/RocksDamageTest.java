@@ -24,6 +24,7 @@ import io.spirula.osd.store.extent.StoreOptions;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -173,8 +174,13 @@ class RocksDamageTest {
         store.close();
         assertThat(StoreFiles.flip(directory, "journal.0", pattern(11, 300))).isEqualTo(1);
         Files.delete(directory.resolve("synced")); // as after a power failure, nothing tells of the damage
+        Path journal = directory.resolve("journal.0");
+        String last = new String(pattern(12, 300).toArray(), StandardCharsets.ISO_8859_1);
+        long header = Files.readString(journal, StandardCharsets.ISO_8859_1).indexOf(last) / 4096 * 4096L;
+        StoreFiles.flip(journal, header); // nor does the next record, which is read wrongly for a while
         store = open();
         commit(new Transaction().add(PG, new ObjectChange.Write(FOO, 0, pattern(20, 300))));
+        StoreFiles.flip(journal, header);
         restart();
 
         assertThat(read(FOO)).isEqualTo(pattern(20, 300));

@@ -31,6 +31,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the places of a store's parts, the refusals that protect other data, and the rescue of a damaged store. */
 class StoreLayoutsTest {
@@ -142,6 +144,37 @@ class StoreLayoutsTest {
         assertThatThrownBy(() -> open(directory)).hasMessageContaining("is not the data device of the store");
         Files.move(temporary.resolve("fast"), temporary.resolve("unmounted"));
         assertThatThrownBy(() -> open(directory)).hasMessageContainingAll("database device", "fast, is missing");
+    }
+
+    @Test
+    void aCopyOfTheDirectoryCannotUseTheDeviceOfAnOpenStore() throws IOException {
+        Path device = device("disk");
+        Path directory = filled(device, null);
+        Path copy = temporary.resolve("copy");
+        StoreFiles.copy(directory, copy);
+        Files.delete(copy.resolve("block"));
+        Files.createSymbolicLink(copy.resolve("block"), device);
+
+        try (ExtentStore _ = open(directory)) {
+            assertThatThrownBy(() -> open(copy).close()).hasMessageContainingAll("data device", "is in use");
+        }
+        open(copy).close();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {100, 1_500_000})
+    void damageBeforeTheJournalsLastRecordIsFoundAfterAPowerFailureHasTakenTheSyncMark(int bytes) throws IOException {
+        Path directory = filled(null, null);
+        try (ExtentStore store = open(directory)) {
+            commit(
+                    store,
+                    new Transaction().add(PG, new ObjectChange.OmapSet(FOO, pairs(Bytes.of("k"), pattern(3, bytes)))));
+            commit(store, new Transaction().add(PG, new ObjectChange.Write(BAR, 0, pattern(4, 100))));
+        }
+        assertThat(StoreFiles.flip(directory, "journal.0", pattern(3, bytes))).isEqualTo(1);
+        Files.delete(directory.resolve("synced"));
+
+        assertThatThrownBy(() -> open(directory).close()).hasMessageContainingAll("journal", "were durable");
     }
 
     @Test
