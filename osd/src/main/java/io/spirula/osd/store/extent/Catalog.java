@@ -152,6 +152,7 @@ public final class Catalog {
     void restore(Checkpoint checkpoint) {
         ranges = checkpoint.ranges;
         removed = checkpoint.removed;
+        absent = null;
     }
 
     /**
@@ -178,6 +179,8 @@ public final class Catalog {
         for (CollectionRange range : gone) {
             removed.add(range, nextObject);
             putNumber(removedKey(range), nextObject, batch);
+            // After a failed transaction, the stored reservation may end below this limit.
+            putNumber(NUMBERS_KEY, reserved, batch);
             cache.keySet().removeIf(ref -> RemovedRanges.has(range, ref));
         }
     }
