@@ -162,8 +162,8 @@ public final class OsdConf {
             ALL.integer("osd_max_object_name_len", UINT, 2048).about("maximum length of an object's name");
     public static final Setting<Long> OSD_MAX_OBJECT_NAMESPACE_LEN =
             ALL.integer("osd_max_object_namespace_len", UINT, 256).about("maximum length of an object's namespace");
-    public static final Setting<Long> OSD_MAX_OBJECT_SIZE =
-            ALL.integer("osd_max_object_size", SIZE, 128L << 20).about("maximum size of an object in bytes");
+    public static final Setting<Long> OSD_MAX_OBJECT_SIZE = ALL.integer("osd_max_object_size", SIZE, 128L << 20)
+            .about("maximum size of an object in bytes; more than 4 GiB count as 4 GiB");
     public static final Setting<Long> OSD_MAX_OMAP_BYTES_PER_REQUEST = ALL.integer(
                     "osd_max_omap_bytes_per_request", SIZE, 1L << 30)
             .about("maximum number of omap bytes in one reply");

@@ -13,6 +13,7 @@ import static io.spirula.common.config.OsdConf.OSD_MAX_WRITE_SIZE;
 
 import io.spirula.common.config.Config;
 import io.spirula.common.types.ObjectId;
+import io.spirula.osd.store.ObjectStore;
 
 /**
  * The limits of operations' sizes: Ceph's osd_max_* options.
@@ -56,7 +57,7 @@ public record OpLimits(
     public static OpLimits of(Config config, long requestBytes) {
         return new OpLimits(
                 Math.min(config.get(OSD_MAX_WRITE_SIZE) << 20, requestBytes),
-                config.get(OSD_MAX_OBJECT_SIZE),
+                Math.min(config.get(OSD_MAX_OBJECT_SIZE), ObjectStore.MAX_OBJECT_BYTES),
                 config.count(OSD_MAX_OBJECT_NAME_LEN),
                 config.count(OSD_MAX_OBJECT_NAMESPACE_LEN),
                 config.get(OSD_MAX_ATTR_SIZE),

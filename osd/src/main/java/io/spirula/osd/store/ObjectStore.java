@@ -44,6 +44,9 @@ public interface ObjectStore extends AutoCloseable {
      */
     Bytes INCOMPLETE = Bytes.of("_incomplete");
 
+    /** The largest size of an object in bytes. Ceph: BlueStore's OBJECT_MAX_SIZE. */
+    long MAX_OBJECT_BYTES = 4L << 30;
+
     /**
      * Applies {@code transaction}. Throws IllegalStateException, without any effect, if it names a collection that does
      * not exist, or an object outside of its collection's range. Throws StoreException of kind DAMAGED, without any

@@ -17,6 +17,12 @@ class OpLimitsTest {
     }
 
     @Test
+    void noObjectMayBeLargerThanAStoreCanHold() {
+        config.set("osd_max_object_size", "5G");
+        assertThat(OpLimits.of(config).maxObjectBytes()).isEqualTo(4L << 30);
+    }
+
+    @Test
     void eachOptionSetsItsLimitAtOnce() {
         Live<OpLimits> limits = Live.of(config, OpLimits::of);
         config.set("osd_max_write_size", "4");

@@ -4,6 +4,7 @@ import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.LentBuffer;
 import io.spirula.common.types.IntervalSet;
 import io.spirula.osd.store.Compression;
+import io.spirula.osd.store.ObjectStore;
 import io.spirula.osd.store.PoolUsage;
 import io.spirula.osd.store.disk.BlockFile;
 import java.nio.ByteBuffer;
@@ -17,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  */
 record DataWriter(DataChanges changes, Onode onode, ExtentWriter extents) {
     private static final int BLOCK = BlockFile.BLOCK;
-    private static final long END = 4L << 30;
+    private static final long END = ObjectStore.MAX_OBJECT_BYTES;
 
     static DataWriter of(DataChanges changes, Onode onode, long pool, Compression compression) {
         return new DataWriter(changes, onode, new ExtentWriter(changes, onode, pool, compression));
