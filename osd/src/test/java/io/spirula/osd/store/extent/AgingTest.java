@@ -177,6 +177,17 @@ class AgingTest {
     }
 
     @Test
+    void anObjectThatSmallWritesFillBackwardsIsReadWithFewRequests() {
+        for (int at = OBJECT - BLOCK; at >= 0; at -= BLOCK) {
+            write(0, at, pattern(at, BLOCK));
+        }
+        settle();
+
+        assertThat(requestsForAnObject()).isLessThanOrEqualTo(16);
+        assertThat(store.usage().dataBytes()).isEqualTo(OBJECT);
+    }
+
+    @Test
     void anImageThatIsOverwrittenAfterASnapshotIsReadWithFewRequestsAndReturnsTheSpace() {
         fill();
         ObjectId clone = part(0).withSnap(1);

@@ -117,6 +117,25 @@ class StoreLayoutsTest {
     }
 
     @Test
+    void aDeviceThatHasGrownIsUsedToItsLastBlockAfterARestart() throws IOException {
+        Path device = device("disk");
+        Path directory = filled(device, null);
+        try (RandomAccessFile file = new RandomAccessFile(device.toFile(), "rw")) {
+            file.setLength((34 << 20) + 5000);
+        }
+        int rest = (33 << 20) + 4096 - 303_104;
+
+        try (ExtentStore store = open(directory)) {
+            assertThat(store.usage().totalBytes()).isGreaterThan(33 << 20);
+            commit(store, new Transaction().add(PG, new ObjectChange.Write(BAR, 0, Bytes.zeros(rest))));
+            assertThat(store.usage().availableBytes()).isLessThan(4096);
+            assertThat(ObjectStoreContract.read(store, reactor, PG, FOO, 0, 0)).isEqualTo(DATA);
+        }
+
+        assertThat(device).hasSize((34 << 20) + 5000);
+    }
+
+    @Test
     void aDeviceOrDirectoryWithOtherDataIsRefusedUntouched() throws IOException {
         Path used = device("used");
         filled(used, temporary.resolve("fast"));
