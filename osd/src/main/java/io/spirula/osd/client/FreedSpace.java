@@ -1,6 +1,7 @@
 package io.spirula.osd.client;
 
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.maps.pool.PgPool;
 import io.spirula.common.types.IntervalSet;
 import io.spirula.common.types.ObjectId;
 import io.spirula.osd.op.OpExecution;
@@ -10,6 +11,7 @@ import io.spirula.osd.store.ObjectStore;
 import io.spirula.osd.store.PoolUsage;
 import io.spirula.osd.store.StoreException;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
@@ -18,20 +20,27 @@ import java.util.TreeSet;
 
 /**
  * Measures the stored bytes that a write removes or replaces, in the units of {@link OpExecution#storedBytes}. The
- * result errs on the low side.
+ * result errs on the low side, and is negative if a removal of data may take space.
  */
 final class FreedSpace {
     private static final int BLOCK_BYTES = 4096;
     private static final int PAIR_BYTES = 2 * Integer.BYTES;
+
+    /** The most data that a store compresses as a whole. */
+    private static final int UNIT_BYTES = 64 << 10;
 
     /** The limits for the old omap values that are read. */
     private static final long VALUES_BYTES_MAX = 8 << 20;
 
     private static final int RANGE_PAIRS_MAX = 1024;
 
+    /** The number of an object's extents that count. The time for their set grows with the square of their number. */
+    private static final int EXTENTS_MAX = 1024;
+
     private final PgContext pg;
     private final OpExecution write;
     private final ObjectId object;
+    private final boolean mayBeCompressed;
     private final Set<Bytes> keys = new TreeSet<>();
     private final Set<Bytes> attributes = new HashSet<>();
     private final Map<Bytes, Integer> pairs = new TreeMap<>();
@@ -42,6 +51,11 @@ final class FreedSpace {
         this.pg = pg;
         this.write = write;
         object = write.context().id();
+        mayBeCompressed = pg.store()
+                        .poolUsage()
+                        .getOrDefault(object.pool(), PoolUsage.NONE)
+                        .compressed()
+                > 0;
     }
 
     /** Must be called in a look-up of the store. */
@@ -61,6 +75,8 @@ final class FreedSpace {
         for (ObjectChange change : write.changes()) {
             switch (change) {
                 case ObjectChange.Write o -> bytes += replaced(o, own);
+                case ObjectChange.Zero o -> bytes -= cutAt(o.offset()) + cutAt(o.offset() + o.length());
+                case ObjectChange.Truncate o -> bytes -= cutAt(o.size());
                 case ObjectChange.OmapSet o -> {
                     keys.addAll(o.pairs().keys());
                     bytes += Integer.BYTES; // the count of the pairs, which is not stored
@@ -79,14 +95,21 @@ final class FreedSpace {
 
     /** Returns the ranges whose space is freed when they are overwritten, which shared or compressed ones are not. */
     private IntervalSet ownData() {
-        PoolUsage pool = pg.store().poolUsage().getOrDefault(object.pool(), PoolUsage.NONE);
         IntervalSet own = IntervalSet.EMPTY;
-        if (!write.context().snapSet().hasClones() && !write.clones() && pool.compressed() == 0) {
-            for (ObjectStore.Extent extent : pg.store().extents(pg.collection(), object)) {
+        if (!write.context().snapSet().hasClones() && !write.clones() && !mayBeCompressed) {
+            List<ObjectStore.Extent> extents = pg.store().extents(pg.collection(), object);
+            for (ObjectStore.Extent extent : extents.subList(0, Math.min(extents.size(), EXTENTS_MAX))) {
                 own = own.plus(extent.offset(), extent.length());
             }
         }
         return own;
+    }
+
+    /** Returns the space that a cut of the data may take. The rest of a compressed unit may not compress again. */
+    private long cutAt(long position) {
+        PgPool pool = pg.pool();
+        boolean isBetweenUnits = position == 0 || position % UNIT_BYTES == 0 && pool != null && !pool.isErasure();
+        return mayBeCompressed && !isBetweenUnits ? UNIT_BYTES : 0;
     }
 
     private long replaced(ObjectChange.Write change, IntervalSet own) {

@@ -341,6 +341,22 @@ class ClientAccessTest {
         assertThat(List.of(0, 1, 2, 3)).map(_ -> tryWhileFull(write)).containsOnly(0);
     }
 
+    @ParameterizedTest
+    @CsvSource({"true, 4096, false", "true, 65536, true", "false, 4096, true"})
+    void zerosThatCutCompressedDataAreLimitedWhileThereIsNoSpace(boolean isCompressed, int length, boolean allowed) {
+        assertThat(result(writeAt(8 << 20, 1))).isZero();
+        cluster.hosts.forEach(host -> host.memory.reportCompressed(isCompressed ? 1 : 0));
+        setPoolFull(true);
+        int last = 0;
+
+        for (int unit = 0; unit < 65; unit++) {
+            var range = new ObjectOpArgs.Extent(unit * 65_536L, length, 0, 0);
+            last = tryWhileFull(new ObjectOp(OsdOpCode.ZERO, range, Bytes.EMPTY));
+        }
+
+        assertThat(last).isEqualTo(allowed ? 0 : -Errno.ENOSPC);
+    }
+
     @Test
     void removedPairsPayForNewOnesOnce() {
         assertThat(result(setPair(0, 3 << 20))).isZero();

@@ -197,6 +197,7 @@ public final class MemoryStore implements ObjectStore {
     private @Nullable LookUp lookUp;
     private boolean closed;
     private boolean failed;
+    private long compressedBytes;
 
     /** Creates a store with a disk of its own. It commits transactions in the reactor's next turn. */
     public MemoryStore(Reactor reactor) {
@@ -545,7 +546,14 @@ public final class MemoryStore implements ObjectStore {
 
     @Override
     public SortedMap<Long, PoolUsage> poolUsage() {
-        return live.poolUsage();
+        SortedMap<Long, PoolUsage> all = new TreeMap<>(live.poolUsage());
+        all.replaceAll((_, usage) -> usage.plus(new PoolUsage(0, 0, 0, compressedBytes, 0, 0)));
+        return all;
+    }
+
+    /** Makes each pool's usage report so much compressed data. This store compresses nothing. */
+    public void reportCompressed(long bytes) {
+        compressedBytes = bytes;
     }
 
     @Override
