@@ -14,26 +14,19 @@ public final class CountPage {
     /** The number of blocks in a page: 4 MiB of the device. */
     public static final int BLOCKS = 1024;
 
-    public static final CountPage FREE = new CountPage(new int[] {BLOCKS, 0});
+    public static final CountPage FREE = new CountPage(new int[] {BLOCKS, 0}, 0);
 
     /** The end and the count of each run. */
     private final int[] runs;
 
     private final int used;
-    private final int longestFree;
 
-    private CountPage(int[] runs) {
+    /** Is computed at its first use, because a transaction may replace a page for each of thousands of extents. */
+    private int longestFree = -1;
+
+    private CountPage(int[] runs, int used) {
         this.runs = runs;
-        int free = 0;
-        int longest = 0;
-        for (int run = 0; run < runs(); run++) {
-            if (count(run) == 0) {
-                free += end(run) - start(run);
-                longest = Math.max(longest, end(run) - start(run));
-            }
-        }
-        used = BLOCKS - free;
-        longestFree = longest;
+        this.used = used;
     }
 
     int runs() {
@@ -72,6 +65,13 @@ public final class CountPage {
     }
 
     int longestFree() {
+        if (longestFree < 0) {
+            int longest = 0;
+            for (int run = 0; run < runs(); run++) {
+                longest = Math.max(longest, count(run) == 0 ? end(run) - start(run) : 0);
+            }
+            longestFree = longest;
+        }
         return longestFree;
     }
 
@@ -82,14 +82,22 @@ public final class CountPage {
 
     /** Returns the page with {@code delta} added to the counts of the blocks {@code from} to {@code to}. */
     public CountPage plus(int from, int to, int delta) {
-        int[] next = new int[runs.length + 4];
-        int size = 0;
-        for (int run = 0; run < runs(); run++) {
-            size = append(next, size, Math.clamp(from, start(run), end(run)), count(run));
-            size = append(next, size, Math.clamp(to, start(run), end(run)), count(run) + delta);
+        int first = runOf(from);
+        int behind = Math.min(runs(), runOf(to) + 2); // The next run may join the last changed one.
+        int[] next = Arrays.copyOf(runs, runs.length + 4);
+        int size = 2 * first;
+        int more = 0;
+        for (int run = first; run < behind; run++) {
+            int start = Math.clamp(from, start(run), end(run));
+            int stop = Math.clamp(to, start(run), end(run));
+            size = append(next, size, start, count(run));
+            size = append(next, size, stop, count(run) + delta);
             size = append(next, size, end(run), count(run));
+            more += (stop - start) * (Integer.signum(count(run) + delta) - Integer.signum(count(run)));
         }
-        return new CountPage(Arrays.copyOf(next, size));
+        int rest = runs.length - 2 * behind;
+        System.arraycopy(runs, 2 * behind, next, size, rest);
+        return new CountPage(Arrays.copyOf(next, size + rest), used + more);
     }
 
     private static int append(int[] runs, int size, int end, int count) {
@@ -126,12 +134,16 @@ public final class CountPage {
     static CountPage decode(Bytes encoded) {
         int[] runs = new int[encoded.size()];
         int size = 0;
+        int used = 0;
         Decoder in = new Decoder(encoded);
         for (int end = 0; end < BLOCKS; ) {
-            end += varint(in);
-            size = append(runs, size, end, varint(in));
+            int length = varint(in);
+            int count = varint(in);
+            end += length;
+            used += count == 0 ? 0 : length;
+            size = append(runs, size, end, count);
         }
-        return new CountPage(Arrays.copyOf(runs, size));
+        return new CountPage(Arrays.copyOf(runs, size), used);
     }
 
     private static int varint(Decoder in) {
