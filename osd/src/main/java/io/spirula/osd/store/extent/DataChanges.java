@@ -32,6 +32,9 @@ import org.slf4j.LoggerFactory;
 final class DataChanges {
     private static final Logger LOG = LoggerFactory.getLogger(DataChanges.class);
 
+    /** The number of a transaction's writes that another thread compresses. Each costs the transaction an attempt. */
+    private static final int MAX_COMPRESSED_ELSEWHERE = 8;
+
     final SpaceChanges space;
     private final StoreParts store;
     private final ObjectStore.Staged staged;
@@ -46,6 +49,8 @@ final class DataChanges {
 
     /** The number of the transaction's change that is being applied. */
     int step;
+
+    private int compressedElsewhere;
 
     DataChanges(StoreParts store, ObjectStore.Staged staged) {
         this.store = store;
@@ -114,6 +119,19 @@ final class DataChanges {
         }
     }
 
+    /** Reads the old data that a change keeps if it begins or ends at a position of a stored object. */
+    void readEdge(Onode onode, long position) {
+        int block = (int) (position / BlockFile.BLOCK);
+        BlockExtent old = position <= 0 || position >= onode.size
+                ? null
+                : store.reader().shard(onode, block / ExtentShard.BLOCKS).at(block);
+        if (old != null && old.isCompressed() && (long) old.first() * BlockFile.BLOCK < position) {
+            read(old);
+        } else if (old != null && old.isPlain() && position % BlockFile.BLOCK != 0) {
+            read(old.clip(block, block + 1));
+        }
+    }
+
     /** Returns whether the data of an extent that earlier transactions have written matches its checksums. */
     boolean isIntact(BlockExtent extent) {
         ReadPlan plan = new ReadPlan((long) extent.first() * BlockFile.BLOCK, extent.blocks() * BlockFile.BLOCK, false);
@@ -146,7 +164,8 @@ final class DataChanges {
                 .map(unit -> Compressor.compress(how, unit.detached()))
                 .toList());
         Object key = List.of(step, units.getFirst().first(), units.getLast().end(), how);
-        Object result = units.size() == 1 ? work.get() : store.reads().fromDisk(key, work);
+        boolean isElsewhere = units.size() > 1 && compressedElsewhere++ < MAX_COMPRESSED_ELSEWHERE;
+        Object result = isElsewhere ? store.reads().fromDisk(key, work) : work.get();
         return ((Compressed) Objects.requireNonNull(result)).units;
     }
 

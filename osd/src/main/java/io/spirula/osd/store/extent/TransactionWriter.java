@@ -37,6 +37,9 @@ final class TransactionWriter {
     /** Recovery rewrites the records of all clones of an object at once, so large ones keep their own blocks. */
     private static final int SHARING_ATTRIBUTE_BYTES_MAX = 8 << 10;
 
+    /** The number of changes from which a transaction reads all old data at once, and not with one attempt for each. */
+    private static final int MANY_CHANGES = 16;
+
     private final StoreParts store;
     private final Catalog catalog;
     private final LongFunction<Compression> compression;
@@ -92,6 +95,29 @@ final class TransactionWriter {
         }
         if (!missing.isEmpty()) {
             throw new NotInMemory(missing);
+        }
+        if (transaction.ops().size() >= MANY_CHANGES && !store.reads().mayWait()) {
+            NotInMemory.readAll(transaction.ops(), this::readEdges);
+        }
+    }
+
+    private void readEdges(Transaction.Op op) {
+        if (op instanceof Transaction.Change(CollectionId collection, ObjectChange change)) {
+            List<Long> edges = switch (change) {
+                case ObjectChange.Write o ->
+                    List.of(o.offset(), o.offset() + o.data().size());
+                case ObjectChange.Zero o -> List.of(o.offset(), o.offset() + o.length());
+                case ObjectChange.Truncate o -> List.of(o.size());
+                default -> List.of();
+            };
+            try {
+                Onode onode = catalog.find(collection, change.object());
+                if (onode != null) {
+                    NotInMemory.readAll(edges, position -> data.readEdge(onode, position));
+                }
+            } catch (StoreException e) {
+                // the change of this object meets it again
+            }
         }
     }
 

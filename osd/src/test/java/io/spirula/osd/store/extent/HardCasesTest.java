@@ -46,7 +46,8 @@ class HardCasesTest {
 
     private final TestReactor reactor = new TestReactor();
     private final SimulatedDevices devices = new SimulatedDevices(new Random(1), DEVICE, true, OPTIONS, () -> false);
-    private SimulatedWorkers workers = new SimulatedWorkers(reactor, () -> Duration.ZERO);
+    private int tasks;
+    private SimulatedWorkers workers = new SimulatedWorkers(reactor, this::startTask);
     private ExtentStore store = open();
 
     HardCasesTest() {
@@ -61,6 +62,11 @@ class HardCasesTest {
         assertThat(problems).isEmpty();
     }
 
+    private Duration startTask() {
+        tasks++;
+        return Duration.ZERO;
+    }
+
     private ExtentStore open() {
         return ExtentStore.open(devices, workers, OPTIONS, reactor, e -> {
             throw e;
@@ -70,7 +76,7 @@ class HardCasesTest {
     private void crash() {
         devices.powerFailure(workers);
         reactor.dropTasks();
-        workers = new SimulatedWorkers(reactor, () -> Duration.ZERO);
+        workers = new SimulatedWorkers(reactor, this::startTask);
         store = open();
     }
 
@@ -236,6 +242,28 @@ class HardCasesTest {
         commit(new ObjectChange.Touch(FOO));
 
         assertThat(store.list(PG, ObjectId.MIN, ObjectId.MAX, 10)).containsExactly(FOO);
+    }
+
+    @Test
+    void aTransactionIsNotRepeatedForEachOfItsChangesOfCompressedData() {
+        store.compress(_ -> LZ4);
+        Transaction writes = new Transaction();
+        Transaction zeros = new Transaction();
+        byte[] expected = new byte[50 * 2 * UNIT];
+        for (int at = 0; at < expected.length; at += 2 * UNIT) {
+            writes.add(PG, new ObjectChange.Write(FOO, at, TEXT.slice(0, 2 * UNIT)));
+            zeros.add(PG, new ObjectChange.Zero(FOO, at + 5000, BLOCK));
+            TEXT.slice(0, 2 * UNIT).copyTo(expected, at);
+            Arrays.fill(expected, at + 5000, at + 5000 + BLOCK, (byte) 0);
+        }
+
+        for (Transaction transaction : List.of(writes, zeros)) {
+            tasks = 0;
+            commit(transaction);
+            assertThat(tasks).isLessThan(25);
+        }
+
+        assertThat(read(FOO)).isEqualTo(Bytes.wrap(expected));
     }
 
     @Test
