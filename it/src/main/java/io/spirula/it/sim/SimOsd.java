@@ -35,6 +35,10 @@ import org.jspecify.annotations.Nullable;
  * are its model.
  */
 public final class SimOsd {
+    /** Makes recovery send most objects in several pieces, which the store gathers in a temporary object. */
+    private static final Map<String, String> SMALL_PUSHES =
+            Map.of("osd_recovery_max_chunk", "32768", "osd_recovery_max_omap_entries_per_chunk", "1");
+
     public static final long DISK_BYTES = 1L << 40;
 
     private static final long REPLACED_AFTER_NANOS = 1_000_000_000;
@@ -237,7 +241,8 @@ public final class SimOsd {
     private OsdDaemon run() {
         Config config = blueprint
                 .config(ClusterBlueprint.osdName(id))
-                .with(Map.of("public_addr", "10." + id / 256 + ".1." + id % 256, "osd_crush_initial_weight", "1"));
+                .with(Map.of("public_addr", "10." + id / 256 + ".1." + id % 256, "osd_crush_initial_weight", "1"))
+                .with(real == null ? Map.of() : SMALL_PUSHES);
         OsdDaemon started = new OsdDaemon(new OsdDaemon.Env(
                 OsdSettings.of(config, place, Map.of("hostname", host.name())),
                 host,

@@ -309,7 +309,15 @@ public final class Catalog {
 
     /** Returns whether an object is the OSD's own, and not a client's. */
     static boolean isOwn(ObjectId object) {
-        return object.pool() == -1 || object.name().isEmpty();
+        return object.pool() == -1 || isPgMeta(object);
+    }
+
+    /**
+     * Returns whether an object has the log of a placement group. Temporary and preserved objects have no name either,
+     * but a key. They count as clients' objects, because a rename to one of these does not move the omap.
+     */
+    static boolean isPgMeta(ObjectId object) {
+        return object.name().isEmpty() && object.key().isEmpty();
     }
 
     private static byte[] ownKey(Ref ref) {

@@ -82,12 +82,9 @@ public final class OmapWriter {
         return changesClients;
     }
 
-    /**
-     * Returns the family of an object's omap. Only pgmeta objects have neither a name nor a key. Temporary objects have
-     * a key, and their omap stays in its place when they get a name.
-     */
+    /** Returns the family of an object's omap. */
     public static Family family(ObjectId object) {
-        return object.name().isEmpty() && object.key().isEmpty() ? Family.PGLOG : Family.OMAP;
+        return Catalog.isPgMeta(object) ? Family.PGLOG : Family.OMAP;
     }
 
     static byte[] key(Onode onode, Bytes key) {

@@ -413,6 +413,28 @@ public abstract class ObjectStoreContract {
         assertThat(store.omap(PG, FOO, null, 10)).isEmpty();
     }
 
+    /** Recovery gathers an object's pieces in an object without a name, and a write preserves old states in one. */
+    @ParameterizedTest
+    @ValueSource(longs = {1, -3})
+    void anObjectWithoutANameKeepsItsOmapWhenItGetsOne(long pool) {
+        ObjectId nameless = ObjectId.head(pool, Bytes.EMPTY, A, Bytes.EMPTY, FOO.hash());
+        SortedMap<Bytes, Bytes> all = new TreeMap<>();
+        for (int i = 100; i < 300; i++) {
+            all.put(Bytes.of("k" + i), C);
+        }
+        submit(
+                new Transaction.Change(PG, new ObjectChange.OmapSet(FOO, pairs(A, B))),
+                new Transaction.Change(PG, new ObjectChange.Clone(FOO, nameless)));
+        submit(new Transaction.Change(PG, new ObjectChange.OmapSet(nameless, new TreeMap<>(all))));
+
+        submit(new Transaction.Change(PG, new ObjectChange.Rename(nameless, FOO)));
+
+        all.put(A, B);
+        assertThat(store.omap(PG, FOO, null, 1000)).isEqualTo(all);
+        restart();
+        assertThat(store.omap(PG, FOO, null, 1000)).isEqualTo(all);
+    }
+
     @Test
     void aRemovedObjectLeavesNothingBehind() {
         submit(
