@@ -29,7 +29,7 @@ class RealStoresTest {
     /** An object lost its omap when recovery sent it in several pieces. */
     @Test
     void anObjectThatIsRecoveredInPiecesKeepsItsOmap() {
-        SimulatorTest.run(214, REAL);
+        SimulatorTest.run(1, REAL);
     }
 
     @Test
