@@ -92,7 +92,7 @@ final class Capacity {
         long promised = 2 * unmeasuredMetadata; // New metadata also needs room for its compaction.
         long room = Math.max(0, space.dataRoom() - data - (space.metadataRoom() < 0 ? promised : 0));
         long own = space.metadataRoom() < 0 ? data + space.metadata() : data;
-        long total = limit == Long.MAX_VALUE || space.files() == null ? own + room : Math.max(limit, own);
+        long total = space.files() == null ? own + room : Math.clamp(limit, own, own + room);
         long withheld = (store.space().withheldBlocks() - discardedBlocks) * BLOCK;
         long free = Math.max(0, Math.min(total - own, room) - withheld);
         if (space.metadataRoom() >= 0) { // The store is as full as the fuller one of its two devices.
