@@ -27,6 +27,8 @@ final class Backfill {
     private final PgShard target;
     private final PgMembers members;
     private final RecoveryPlan.Env env;
+    private final RepeatedRead listRead = new RepeatedRead();
+    private final RepeatedRead versionRead = new RepeatedRead();
 
     private ObjectId position;
     private ObjectId toldOf;
@@ -102,7 +104,7 @@ final class Backfill {
                 EVersion had = ours.equals(other) ? theirs.firstEntry().getValue() : null;
                 EVersion have = had == null
                         ? EVersion.ZERO
-                        : lookUp(() -> StoredVersions.of(env.store(), members.collection(), ours));
+                        : versionRead.get(() -> StoredVersions.of(env.store(), members.collection(), ours));
                 if (have == null) {
                     break;
                 }
@@ -133,19 +135,33 @@ final class Backfill {
         tell(steps);
     }
 
-    /** Returns null if something has to be read from the disk. */
-    private <T> @Nullable T lookUp(Supplier<T> reads) {
-        List<T> found = new ArrayList<>(1);
-        boolean[] isLate = {false};
-        env.store().lookUp(reads, value -> {
-            if (isLate[0]) {
-                env.proceed().run();
-            } else {
-                found.add(value);
+    /**
+     * A read whose result may be outdated once it has waited for the disk. It is repeated then, and finds its data in
+     * the store's cache. Damaged blocks never enter the cache, so the third try waits for them itself.
+     */
+    private final class RepeatedRead {
+        private int misses;
+
+        /** Returns null if something has to be read from the disk. */
+        <T> @Nullable T get(Supplier<T> reads) {
+            if (misses >= 2) {
+                misses = 0;
+                return reads.get();
             }
-        });
-        isLate[0] = true;
-        return found.isEmpty() ? null : found.getFirst();
+            List<T> found = new ArrayList<>(1);
+            boolean[] isLate = {false};
+            env.store().lookUp(reads, value -> {
+                if (isLate[0]) {
+                    misses++;
+                    env.proceed().run();
+                } else {
+                    misses = 0;
+                    found.add(value);
+                }
+            });
+            isLate[0] = true;
+            return found.isEmpty() ? null : found.getFirst();
+        }
     }
 
     private void scan(List<RecoveryStep> steps) {
@@ -163,7 +179,7 @@ final class Backfill {
         }
         int least = env.settings().get().scanMin();
         List<ObjectId> some = position.compareTo(scannedTo) < 0
-                ? lookUp(() -> env.store().list(members.collection(), position, scannedTo, least + 1))
+                ? listRead.get(() -> env.store().list(members.collection(), position, scannedTo, least + 1))
                 : List.of();
         if (some == null) {
             return false;
