@@ -19,6 +19,12 @@ class StoreSimulationTest {
         assertThat(totals).containsKeys("power failures", "kills", "interrupted starts", "full", "damaged reads");
     }
 
+    /** On a fragmented device, a small write got one extent across the end of a shard, where reads did not find it. */
+    @Test
+    void aSmallWriteAcrossTwoShardsIsReadBack() {
+        assertThat(StoreRun.of(616)).containsKey("full");
+    }
+
     @Test
     void aSeedDecidesTheWholeRun() {
         assertThat(StoreRun.of(7)).isEqualTo(StoreRun.of(7));

@@ -114,7 +114,7 @@ record ExtentWriter(DataChanges changes, Onode onode, long pool, Compression com
             return;
         }
         for (int block = blocks.first(); block < blocks.end(); ) {
-            BlockRange place = allocateNear(block, blocks.end() - block);
+            BlockRange place = allocateNear(block, Math.min(blocks.end() - block, SHARD - block % SHARD));
             int[] sums = new int[place.blocks()];
             for (int i = 0; i < sums.length; i++) {
                 sums[i] = changes.defer(place.address() + i, blocks.slice(block + i, block + i + 1));
@@ -170,6 +170,9 @@ record ExtentWriter(DataChanges changes, Onode onode, long pool, Compression com
     /** Adds an extent within one shard, for blocks that have none. */
     void map(BlockExtent extent) {
         int index = extent.first() / SHARD;
+        if (extent.end() > (index + 1) * SHARD) {
+            throw new IllegalStateException("an extent from block " + extent.first() + " on exceeds its shard");
+        }
         changes.shard(onode, index, changes.shard(onode, index).with(extent));
         onode.blocks += extent.blocks();
     }
