@@ -189,8 +189,7 @@ public final class StoreRun {
     /** Submits a transaction if there is space for it, as an OSD does. */
     private void write(PoolModel pool, double shareOfSmall) {
         Transaction transaction = pool.anyTransaction(shareOfSmall);
-        long promised = pools.stream().mapToLong(PoolModel::unacknowledgedBytes).sum();
-        if (promised + PoolModel.neededBytes(transaction) > store.usage().availableBytes()) {
+        if (!fits(transaction)) {
             count("full");
             settle();
             if (failure == null && pool.latest().contains(pool.first)) {
@@ -199,12 +198,18 @@ public final class StoreRun {
             return;
         }
         try (ObjectStore.Staged staged = random.nextInt(6) == 0 ? stage(transaction) : ObjectStore.Staged.NONE) {
-            pool.submit(store, random.nextInt(8) == 0 ? transaction : transaction.use(staged));
+            boolean writesAgain = random.nextInt(8) == 0 && fits(transaction); // The staged data keeps its space.
+            pool.submit(store, writesAgain ? transaction : transaction.use(staged));
         }
         count("transactions");
         hadManyHoles |= pool.latest().ids().stream()
                 .flatMap(id -> pool.latest().objects(id).values().stream())
                 .anyMatch(object -> object.data.extents().size() > EXACT_EXTENTS);
+    }
+
+    private boolean fits(Transaction transaction) {
+        long promised = pools.stream().mapToLong(PoolModel::unacknowledgedBytes).sum();
+        return promised + PoolModel.neededBytes(transaction) <= store.usage().availableBytes();
     }
 
     private ObjectStore.Staged stage(Transaction transaction) {
