@@ -25,6 +25,12 @@ class StoreSimulationTest {
         assertThat(StoreRun.of(616)).containsKey("full");
     }
 
+    /** A store that was closing left out a transaction that had failed, and stored the later ones. */
+    @Test
+    void noTransactionFollowsOneThatFailsDuringAStop() {
+        assertThat(StoreRun.of(1878)).containsKey("recounts");
+    }
+
     @Test
     void aSeedDecidesTheWholeRun() {
         assertThat(StoreRun.of(7)).isEqualTo(StoreRun.of(7));

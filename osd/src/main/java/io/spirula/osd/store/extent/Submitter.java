@@ -59,6 +59,12 @@ final class Submitter {
         ended = true;
     }
 
+    /** No transaction may follow one that has failed, not even while the store closes and finishes its backlog. */
+    private void fail(StoreException why) {
+        end();
+        failed.accept(why);
+    }
+
     void submit(Transaction transaction, Runnable committed) {
         store.catalog().ranges().check(transaction);
         if (transaction.changesCollections()) { // These are applied before this method returns.
@@ -133,7 +139,7 @@ final class Submitter {
             });
             return false;
         } catch (StoreException e) {
-            failed.accept(e);
+            fail(e);
         }
         one.transaction.staged().close();
         return true;
@@ -178,10 +184,10 @@ final class Submitter {
             if (e.kind() == StoreException.Kind.NO_SPACE && attempt != null && mayGetBlocks) {
                 return false;
             }
-            failed.accept(e);
+            fail(e);
             return true;
         } catch (DamagedCounts e) {
-            failed.accept(e.toFailure());
+            fail(e.toFailure());
             return true;
         } finally {
             store.reads().enter(before);
@@ -201,9 +207,9 @@ final class Submitter {
                 submit(build.apply(new TransactionWriter(store, compression, batch, new Transaction())), done, visible);
             }
         } catch (StoreException e) {
-            failed.accept(e);
+            fail(e);
         } catch (DamagedCounts e) {
-            failed.accept(e.toFailure());
+            fail(e.toFailure());
         }
     }
 
