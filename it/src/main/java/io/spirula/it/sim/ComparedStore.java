@@ -237,7 +237,7 @@ final class ComparedStore implements ObjectStore {
         return real.poolUsage();
     }
 
-    /** Has no effect, because the seed decides which disks compress. */
+    /** Ignores the pools' settings, because the seed decides which disks compress. */
     @Override
     public void compress(LongFunction<Compression> ofPool) {}
 

@@ -186,7 +186,7 @@ final class OsdScripts {
             """.formatted(id, uuid, keyring.strip()) + unit();
     }
 
-    /** Lets the OSD's unit wait for its database and its raw disk, and use that disk but no other. Starts the unit. */
+    /** Makes the OSD's unit depend on its database and its raw disk, permits only that disk, and starts the unit. */
     private static String unit() {
         return """
             settings=/etc/systemd/system/ceph-osd@$id.service.d

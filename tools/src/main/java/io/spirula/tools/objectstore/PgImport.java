@@ -206,7 +206,7 @@ record PgImport(OfflineStore store, boolean force, boolean isDryRun, PrintStream
         }
     }
 
-    /** Lets an object's clones share equal data again, which the export has once for each of them. */
+    /** Shares the equal data of an object's clones again, which the export has once for each of them. */
     private void shareClones(CollectionId collection, ObjectId head, SnapSet snapSet) {
         List<Long> clones = snapSet.clones();
         for (int i = clones.size() - 1; i >= 0; i--) {

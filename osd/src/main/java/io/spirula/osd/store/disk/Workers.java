@@ -16,7 +16,7 @@ public interface Workers {
 
     /** A thread that repeats a step. */
     interface Loop {
-        /** Has the next step run soon, even if it is not due. */
+        /** Schedules the next step soon, even if it is not due. */
         void wake();
     }
 

@@ -88,7 +88,7 @@ public final class WriteBack {
         maxBlocks = (int) Math.max(2, maxBytes / BlockFile.BLOCK);
     }
 
-    /** Lets reads find blocks that are never written, for a store that is read-only. */
+    /** Keeps blocks in memory for reads and never writes them, for a store that is read-only. */
     void keep(List<BlockWrite> blocks) {
         blocks.forEach(block -> small.put(block.address(), block));
     }
@@ -185,7 +185,7 @@ public final class WriteBack {
         }
     }
 
-    /** Has the small writes of all durable transactions written back, however few they are. */
+    /** Starts the write-back of the small writes of all durable transactions, however few they are. */
     public void demand() {
         demanded = durable;
         proceed();

@@ -80,7 +80,7 @@ public final class TestReactor implements Reactor {
         }
     }
 
-    /** Lets seconds pass as fast as the tasks allow, until {@code condition} holds. Fails after 60 s of real time. */
+    /** Advances the clock as fast as the tasks allow, until {@code condition} holds. Fails after 60 s of real time. */
     public void tickUntil(BooleanSupplier condition) {
         long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
         while (!condition.getAsBoolean()) {
