@@ -215,6 +215,13 @@ public final class Bytes implements Comparable<Bytes> {
 
     /** Returns Ceph's CRC32C with a seed, see {@link Crc32c}. Repeated calls do not read the bytes again. */
     public int crc32c(int seed) {
+        if (sums == null && indirect instanceof ScatteredBytes scattered && scattered.isConcatenation()) {
+            int crc = seed;
+            for (Bytes part : scattered.parts) {
+                crc = part.crc32c(crc);
+            }
+            return crc;
+        }
         return size <= SHORT && sums == null ? Crc32c.of(seed, array(), offset, size) : Crc32c.join(seed, sums(), size);
     }
 

@@ -32,9 +32,14 @@ public final class ScatteredBytes extends IndirectBytes {
     private final int size;
     private final List<Bytes> sources;
     private final Pieces pieces;
+
+    /** The bytes that {@link #join} has concatenated; empty for other pieces. */
+    final List<Bytes> parts;
+
     private volatile byte @Nullable [] joined;
 
-    private ScatteredBytes(int size, List<Bytes> sources, Pieces pieces) {
+    private ScatteredBytes(int size, List<Bytes> sources, Pieces pieces, List<Bytes> parts) {
+        this.parts = parts;
         this.size = size;
         this.sources = sources;
         this.pieces = pieces;
@@ -42,7 +47,11 @@ public final class ScatteredBytes extends IndirectBytes {
 
     /** Returns the bytes of pieces whose lengths add up to {@code size}. */
     public static Bytes of(int size, List<Bytes> sources, Pieces pieces) {
-        return size == 0 ? Bytes.EMPTY : new Bytes(new ScatteredBytes(size, sources, pieces), 0, size, null);
+        return new ScatteredBytes(size, sources, pieces, List.of()).toBytes();
+    }
+
+    private Bytes toBytes() {
+        return size == 0 ? Bytes.EMPTY : new Bytes(this, 0, size, null);
     }
 
     /** Returns the concatenation of any bytes, without a copy. */
@@ -65,7 +74,9 @@ public final class ScatteredBytes extends IndirectBytes {
             }
             size = Math.addExact(size, part.size());
         }
-        return of(size, sources, place -> all.forEach(pieces -> pieces.tellAll(place)));
+        return new ScatteredBytes(
+                        size, sources, place -> all.forEach(pieces -> pieces.tellAll(place)), List.copyOf(parts))
+                .toBytes();
     }
 
     /** Passes any bytes to a visitor: in their pieces if they are scattered, and otherwise as one piece. */
@@ -134,6 +145,11 @@ public final class ScatteredBytes extends IndirectBytes {
         return all;
     }
 
+    /** Returns whether the checksum can be computed from those of the {@link #parts}, which often are known. */
+    boolean isConcatenation() {
+        return joined == null && !parts.isEmpty();
+    }
+
     @Override
     void addUsers(int count) {
         for (Bytes source : sources) {
@@ -148,7 +164,7 @@ public final class ScatteredBytes extends IndirectBytes {
     static int[] sums(Bytes bytes) {
         ScatteredBytes all = bytes.indirect() instanceof ScatteredBytes scattered && scattered.joined == null
                 ? scattered
-                : new ScatteredBytes(bytes.size(), List.of(bytes), place -> place.at(0, 0, bytes.size()));
+                : new ScatteredBytes(bytes.size(), List.of(bytes), place -> place.at(0, 0, bytes.size()), List.of());
         int[] sums = new int[Math.ceilDiv(bytes.size(), Bytes.SUMMED)];
         int[] at = {0};
         all.visitSources((source, view, from, length) -> {

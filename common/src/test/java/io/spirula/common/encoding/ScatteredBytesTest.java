@@ -32,6 +32,20 @@ class ScatteredBytesTest {
     }
 
     @ParameterizedTest
+    @ValueSource(ints = {0, 20, 4096})
+    void theChecksumOfAConcatenationComesFromTheKnownChecksumsOfItsParts(int headerBytes) {
+        byte[] data = new byte[100_001];
+        new Random(1).nextBytes(data);
+        Bytes header = Bytes.wrap(data, 0, headerBytes);
+        int expected = Bytes.concat(List.of(header, Bytes.wrap(data))).crc32c(7);
+
+        // The array has other contents, so a checksum that reads it again is wrong.
+        Bytes summed = Bytes.wrap(new byte[data.length], Bytes.wrap(data).sums());
+
+        assertThat(ScatteredBytes.join(List.of(header, summed)).crc32c(7)).isEqualTo(expected);
+    }
+
+    @ParameterizedTest
     @ValueSource(ints = {1000, 4096, 8192, 20_480})
     void piecesOfALentBufferInAnotherOrderHaveTheRightChecksums(int piece) {
         byte[] data = new byte[4096 + 20 * piece + 7];

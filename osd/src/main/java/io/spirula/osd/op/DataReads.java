@@ -3,6 +3,7 @@ package io.spirula.osd.op;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Encoder;
 import io.spirula.common.encoding.MalformedInput;
+import io.spirula.common.encoding.ScatteredBytes;
 import io.spirula.common.message.op.ObjectOp;
 import io.spirula.common.message.op.ObjectOpArgs;
 import io.spirula.common.types.Errno;
@@ -52,12 +53,14 @@ final class DataReads {
         long start = extents.getFirst().offset();
         long end = extents.getLast().offset() + extents.getLast().length();
         return x.read(start, end - start, data -> {
-            List<Bytes> pieces = new ArrayList<>(extents.size());
+            int length = (int) extents.stream().mapToLong(Extent::length).sum();
+            List<Bytes> parts = new ArrayList<>(1 + extents.size());
+            parts.add(encodeExtents(extents).u32(length).toBytes());
             for (Extent e : extents) {
-                pieces.add(data.slice((int) (e.offset() - start), (int) e.length()));
+                parts.add(data.slice((int) (e.offset() - start), (int) e.length()));
             }
-            Bytes joined = Bytes.concat(pieces);
-            return x.answer(encodeExtents(extents).bytes(joined).toBytes(), joined.size());
+            // librbd reads this way from 64 KiB on, so the data must reach the socket without a copy.
+            return x.answer(ScatteredBytes.join(parts), length);
         });
     }
 

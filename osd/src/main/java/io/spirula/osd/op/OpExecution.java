@@ -562,7 +562,8 @@ public final class OpExecution {
 
         @Override
         public boolean isForClient() {
-            return operations.size() == 1 && operations.getFirst().op() == OsdOpCode.READ;
+            OsdOpCode code = operations.getFirst().op();
+            return operations.size() == 1 && (code == OsdOpCode.READ || code == OsdOpCode.SPARSE_READ);
         }
 
         @Override

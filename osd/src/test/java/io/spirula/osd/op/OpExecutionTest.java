@@ -22,11 +22,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Decoder;
+import io.spirula.common.encoding.ScatteredBytes;
 import io.spirula.common.message.op.ObjectOp;
 import io.spirula.common.message.op.ObjectOpArgs;
 import io.spirula.common.message.op.OsdOpCode;
 import io.spirula.common.types.Errno;
 import io.spirula.osd.cls.ObjectClasses;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -350,6 +352,17 @@ class OpExecutionTest {
         assertThat(done.result()).isZero();
         assertThat(done.output(1).utf8()).isEqualTo("old");
         assertThat(new Decoder(done.output(2)).skip(4 + 16).string()).isEqualTo("old");
+    }
+
+    @Test
+    void aSparseReadDoesNotCopyItsDataBehindTheExtents() {
+        object.run(writeFull("x".repeat(100_000)));
+        List<Integer> pieces = new ArrayList<>();
+
+        Bytes output = object.run(extent(OsdOpCode.SPARSE_READ, 0, 100_000, "")).output(0);
+
+        ScatteredBytes.visit(output, (_, _, length) -> pieces.add(length));
+        assertThat(pieces).containsExactly(4 + 16 + 4, 100_000);
     }
 
     @Test
