@@ -67,6 +67,11 @@ public interface BlockFile extends AutoCloseable {
      */
     default void allocateBehind(long end) throws IOException {}
 
+    /** Extends a file that is shorter than {@code length} by some zeros. Returns false if there is nothing to do. */
+    default boolean growTowards(long length) throws IOException {
+        return false;
+    }
+
     void sync() throws IOException;
 
     @Override

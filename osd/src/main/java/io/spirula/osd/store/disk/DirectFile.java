@@ -137,12 +137,25 @@ public final class DirectFile implements BlockFile {
     @Override
     public synchronized void allocateBehind(long end) throws IOException {
         if (end > length) {
-            ByteBuffer zeros = Zeros.STEP.duplicate();
-            while (zeros.hasRemaining()) {
-                channel.write(zeros, start + end + zeros.position());
-            }
-            length = end + MIN_STEP;
+            addZeros(end);
         }
+    }
+
+    @Override
+    public synchronized boolean growTowards(long wanted) throws IOException {
+        if (length >= wanted) {
+            return false;
+        }
+        addZeros(length + BLOCK - 1 & -BLOCK);
+        return true;
+    }
+
+    private void addZeros(long position) throws IOException {
+        ByteBuffer zeros = Zeros.STEP.duplicate();
+        while (zeros.hasRemaining()) {
+            channel.write(zeros, start + position + zeros.position());
+        }
+        length = position + MIN_STEP;
     }
 
     private static final class Zeros {

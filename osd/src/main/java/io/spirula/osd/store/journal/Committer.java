@@ -35,6 +35,9 @@ public final class Committer {
      */
     private static final int WRITTEN_ALONE_BYTES = 512 << 10;
 
+    /** The time without commits after which the thread preallocates the journal. */
+    private static final long REST_NANOS = 50_000_000;
+
     private static final int AWAKE = Integer.MAX_VALUE;
 
     /** The weight of a group that takes no more transactions, and so has nothing to wait for. */
@@ -78,7 +81,9 @@ public final class Committer {
         /** The number of transactions whose large data other threads are writing. */
         final AtomicInteger writing = new AtomicInteger();
 
-        boolean needsSync;
+        /** The length in bytes of all large data. */
+        long directBytes;
+
         Visible visible = Visible.LATER;
 
         /** The number of transactions, of which large ones count several times. */
@@ -115,6 +120,12 @@ public final class Committer {
     private final AtomicLong wanted = new AtomicLong();
     private volatile long writtenBack;
 
+    /** The large data in bytes that is still to come before the store preallocates its journal. */
+    private long bytesUntilPreallocation;
+
+    private boolean isPreallocated;
+    private long lastCommitNanos;
+
     private volatile boolean isOverfull;
     private final AtomicReference<@Nullable StoreException> failure = new AtomicReference<>();
 
@@ -134,6 +145,7 @@ public final class Committer {
         this.pacing = pacing;
         this.reactor = reactor;
         this.listener = listener;
+        bytesUntilPreallocation = journal.fileBytes();
         loop = workers.loop(this::step);
     }
 
@@ -162,7 +174,7 @@ public final class Committer {
             if (group.record.size() >= RECORD_BYTES) {
                 group.weight = FULL;
             }
-            group.needsSync |= directBytes > 0;
+            group.directBytes += directBytes;
             if (directBytes >= WRITTEN_ALONE_BYTES) {
                 writeElsewhere(blocks.direct(), group.writing);
             } else if (directBytes > 0) {
@@ -275,7 +287,24 @@ public final class Committer {
         } else if (isWanted()) {
             apply(List.of());
         } else {
-            return delay > 0 ? delay : Workers.IDLE;
+            return delay > 0 ? delay : preallocate(now);
+        }
+        return 0;
+    }
+
+    /**
+     * Uses a rest to give the journal its full size, so that later commits need not write zeros. A store that gets
+     * little data, as in a test, is spared that work. Returns the time until the next step in nanoseconds.
+     */
+    private long preallocate(long now) {
+        if (isPreallocated || bytesUntilPreallocation > 0) {
+            return Workers.IDLE;
+        }
+        if (now - lastCommitNanos < REST_NANOS) {
+            return lastCommitNanos + REST_NANOS - now;
+        }
+        try (var _ = io.operations.begin()) {
+            isPreallocated = !journal.preallocate();
         }
         return 0;
     }
@@ -285,7 +314,7 @@ public final class Committer {
     }
 
     private void commit(Group group, long startNanos) {
-        if (group.needsSync) {
+        if (group.directBytes > 0) {
             io.write(group.data);
             workers.await(() -> group.writing.get() == 0);
             io.sync();
@@ -296,7 +325,9 @@ public final class Committer {
         if (!group.record.isEmpty()) {
             append(group.record, durable + group.completions.size());
         }
-        pacing.committed(group.completions.size() + countWaiting(), startNanos, workers.nanoTime());
+        lastCommitNanos = workers.nanoTime();
+        bytesUntilPreallocation -= group.directBytes;
+        pacing.committed(group.completions.size() + countWaiting(), startNanos, lastCommitNanos);
         durable += group.completions.size();
         if (group.visible == Visible.FIRST
                 || group.visible == Visible.SOON && group.record.metadata.count() < MANY_KEYS) {

@@ -1,6 +1,7 @@
 package io.spirula.osd.store.journal;
 
 import io.spirula.osd.store.StoreException;
+import io.spirula.osd.store.disk.BlockFile;
 import io.spirula.osd.store.kv.Batch;
 import io.spirula.osd.store.kv.KeyValueDatabase;
 import java.io.IOException;
@@ -71,6 +72,25 @@ public final class JournalWriter {
         isOtherFileFlushing = false;
         journal.switchFiles();
         return true;
+    }
+
+    /** Returns the length in bytes from which a file is full. */
+    long fileBytes() {
+        return files.fileBytes();
+    }
+
+    /** Adds some zeros to a file that has never been full. Returns false if there is none, or no space for that. */
+    boolean preallocate() {
+        try {
+            for (BlockFile file : files.files()) {
+                if (file.growTowards(files.fileBytes())) {
+                    return true;
+                }
+            }
+        } catch (IOException e) {
+            // If the cause lasts, the append that needs this space reports it.
+        }
+        return false;
     }
 
     /** Returns whether the journal has outgrown its size, because the write-back is late. */

@@ -75,7 +75,9 @@ final class RocksTuning {
         }
         ColumnFamilyOptions o = withInsertHints(family)
                 .setTableFormatConfig(table)
-                .setCompressionType(CompressionType.NO_COMPRESSION)
+                // Logs are most of what small writes add to the files, and shrink to a fifth.
+                .setCompressionType(
+                        family == Family.PGLOG ? CompressionType.LZ4_COMPRESSION : CompressionType.NO_COMPRESSION)
                 .setDisableAutoCompactions(true) // until startCompactions
                 .setMaxWriteBufferNumber(4)
                 .setWriteBufferSize(Math.max(1 << 20, options.memtableBytes() / 3))

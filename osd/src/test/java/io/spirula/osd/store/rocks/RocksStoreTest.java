@@ -113,6 +113,19 @@ class RocksStoreTest extends ObjectStoreContract {
     }
 
     @Test
+    void aStoreWithMuchDataPreallocatesItsJournalAndKeepsItsRecords() {
+        commit(new Transaction().add(PG, new ObjectChange.Write(FOO, 0, A)));
+        assertThat(directory.resolve("journal.1")).isEmptyFile();
+
+        commit(new Transaction().add(PG, new ObjectChange.Write(object("large", 1), 0, Bytes.zeros(16 << 20))));
+
+        reactor.tickUntil(() -> directory.resolve("journal.1").toFile().length() == 16 << 20);
+        crash(store);
+        store = open();
+        assertThat(read(FOO, 0, 0)).isEqualTo(A);
+    }
+
+    @Test
     void aDirectoryWithoutAStoreIsRefused() {
         assertThat(kindOf(() -> openAnother(temporary))).isEqualTo(StoreException.Kind.NOT_A_STORE);
     }

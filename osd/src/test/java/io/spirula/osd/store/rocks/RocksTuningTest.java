@@ -48,6 +48,20 @@ class RocksTuningTest {
         }
     }
 
+    @Test
+    void theLogsOfPlacementGroupsAreCompressed(@TempDir Path directory) {
+        RocksStore.create(directory);
+        try (RocksDatabase db = StoreFiles.database(directory, StoreOptions.DEFAULT)) {
+            Batch batch = new Batch(1 << 20);
+            for (int i = 0; i < 1000; i++) {
+                batch.put(Family.PGLOG, key(i), Bytes.zeros(400));
+            }
+            db.write(batch);
+            db.flush(true);
+            assertThat(db.files(Family.PGLOG).getFirst().size()).isLessThan(100_000);
+        }
+    }
+
     private static byte[] key(int number) {
         return Bytes.of("k".repeat(200) + number).toArray();
     }
