@@ -27,6 +27,7 @@ osd op num shards = 8
 osd op num threads per shard = 2
 osd op queue = wpq
 osd recovery sleep hdd = 0
+osd recovery sleep degraded hdd = 0
 osd recovery max active hdd = 10
 """
 POOL = "bench"
