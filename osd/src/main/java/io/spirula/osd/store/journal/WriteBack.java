@@ -11,7 +11,6 @@ import io.spirula.osd.store.disk.Workers;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.Executor;
 
@@ -49,16 +48,16 @@ public final class WriteBack {
     private final Listener listener;
     private final int maxBlocks;
 
-    /** The latest small write to each block that may lack it, by address. */
-    private final TreeMap<Long, BlockWrite> small = new TreeMap<>();
+    /** The latest small write to each block that may lack it. */
+    private final BlocksByAddress small = new BlocksByAddress();
 
     /** The large writes of the transactions that are not durable yet, by their first address. */
     private final TreeMap<Long, Bytes> large = new TreeMap<>();
 
     private final ArrayDeque<Durable> unsettled = new ArrayDeque<>();
 
-    /** The small writes of settled transactions, by address. */
-    private final TreeMap<Long, BlockWrite> ready = new TreeMap<>();
+    /** The small writes of settled transactions. */
+    private final BlocksByAddress ready = new BlocksByAddress();
 
     /** The number of reads in progress, by the number of the last transaction that they see. */
     private final TreeMap<Long, Integer> reads = new TreeMap<>();
@@ -90,7 +89,7 @@ public final class WriteBack {
 
     /** Keeps blocks in memory for reads and never writes them, for a store that is read-only. */
     void keep(List<BlockWrite> blocks) {
-        blocks.forEach(block -> small.put(block.address(), block));
+        blocks.forEach(small::put);
     }
 
     public void submitted(long number, BlockChanges changes) {
@@ -101,7 +100,7 @@ public final class WriteBack {
             largeBytes += write.data().size();
         }
         for (BlockWrite write : changes.deferred()) {
-            small.put(write.address(), write);
+            small.put(write);
         }
         unsettledBlocks += changes.deferred().size();
     }
@@ -145,16 +144,13 @@ public final class WriteBack {
             return List.of();
         }
         List<BlockWrite> found = new ArrayList<>(0);
-        long end = address + blocks;
-        for (long at = address; at < end; ) {
-            Map.Entry<Long, BlockWrite> next = small.ceilingEntry(at);
-            long until = next == null ? end : Math.min(end, next.getKey());
-            addLarge(at, until, found);
-            if (next != null && until < end) {
-                found.add(next.getValue());
-            }
-            at = until + 1;
+        long at = address;
+        for (BlockWrite write : small.within(address, address + blocks)) {
+            addLarge(at, write.address(), found);
+            found.add(write);
+            at = write.address() + 1;
         }
+        addLarge(at, address + blocks, found);
         return found;
     }
 
@@ -222,11 +218,11 @@ public final class WriteBack {
             BlockChanges changes = unsettled.remove().changes;
             unsettledBlocks -= changes.deferred().size();
             for (BlockWrite write : changes.deferred()) {
-                ready.put(write.address(), write);
+                ready.put(write);
             }
             for (BlockRange range : changes.freed()) {
-                ready.subMap(range.address(), range.end()).clear();
-                small.subMap(range.address(), range.end()).clear();
+                ready.removeWithin(range.address(), range.end());
+                small.removeWithin(range.address(), range.end());
                 listener.reusable(range);
                 hasFreed = true;
             }
@@ -242,11 +238,11 @@ public final class WriteBack {
     }
 
     private void write() {
-        List<BlockWrite> batch = List.copyOf(ready.values());
-        ready.clear();
+        List<BlockWrite> batch = ready.removeAll();
         writingBlocks = batch.size();
         workers.write(() -> {
             try {
+                batch.sort(BlocksByAddress.ORDER);
                 io.write(batch);
                 io.sync();
                 reactor.execute(() -> wrote(batch));
@@ -262,11 +258,7 @@ public final class WriteBack {
         if (stopped) {
             return;
         }
-        for (BlockWrite write : batch) {
-            if (small.get(write.address()) == write) {
-                small.remove(write.address());
-            }
-        }
+        batch.forEach(small::remove);
         writingBlocks = 0;
         noteWritten();
         proceed();

@@ -1,0 +1,68 @@
+package io.spirula.osd.store.journal;
+
+import io.spirula.osd.store.disk.BlockWrite;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Writes of single blocks, at most one for each address. Every small write is added and removed twice, which costs a
+ * sorted map several times as much as a hash table.
+ */
+final class BlocksByAddress {
+    static final Comparator<BlockWrite> ORDER = Comparator.comparingLong(BlockWrite::address);
+
+    private final Map<Long, BlockWrite> writes = new HashMap<>();
+
+    void put(BlockWrite write) {
+        writes.put(write.address(), write);
+    }
+
+    /** Removes a write, unless a later one has replaced it. */
+    void remove(BlockWrite write) {
+        writes.computeIfPresent(write.address(), (_, latest) -> latest == write ? null : latest);
+    }
+
+    /** Removes the writes from address {@code from} (inclusive) to {@code to} (exclusive). */
+    void removeWithin(long from, long to) {
+        within(from, to).forEach(this::remove);
+    }
+
+    /** Removes all writes, and returns them in no particular order. */
+    List<BlockWrite> removeAll() {
+        List<BlockWrite> all = new ArrayList<>(writes.values());
+        writes.clear();
+        return all;
+    }
+
+    /** Returns the writes from address {@code from} (inclusive) to {@code to} (exclusive), in their order. */
+    List<BlockWrite> within(long from, long to) {
+        List<BlockWrite> found = new ArrayList<>(0);
+        if (to - from <= writes.size()) {
+            for (long address = from; address < to; address++) {
+                BlockWrite write = writes.get(address);
+                if (write != null) {
+                    found.add(write);
+                }
+            }
+        } else {
+            for (BlockWrite write : writes.values()) {
+                if (write.address() >= from && write.address() < to) {
+                    found.add(write);
+                }
+            }
+            found.sort(ORDER);
+        }
+        return found;
+    }
+
+    int size() {
+        return writes.size();
+    }
+
+    boolean isEmpty() {
+        return writes.isEmpty();
+    }
+}
