@@ -22,6 +22,7 @@ import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongFunction;
+import java.util.function.LongPredicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -240,6 +241,11 @@ final class ComparedStore implements ObjectStore {
     /** Ignores the pools' settings, because the seed decides which disks compress. */
     @Override
     public void compress(LongFunction<Compression> ofPool) {}
+
+    @Override
+    public void watchQuotas(LongPredicate isAtQuota) {
+        real.watchQuotas(isAtQuota);
+    }
 
     /** Operations of simulated devices take no time, so the model tells how long the {@link SimDisk} has hung. */
     @Override

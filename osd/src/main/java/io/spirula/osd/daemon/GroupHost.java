@@ -7,6 +7,7 @@ import io.spirula.common.env.LogLimit;
 import io.spirula.common.env.Reactor;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.maps.pool.PgPool;
+import io.spirula.common.maps.pool.PoolFlag;
 import io.spirula.common.message.Message;
 import io.spirula.common.message.mon.OsdMapMessage;
 import io.spirula.common.message.op.OsdOpReply;
@@ -85,6 +86,10 @@ final class GroupHost implements PgHost {
         store = new MeteredStore(core.store, load, core.reactor.clock()::nanoTime);
         Live<PoolCompression> compression = Live.of(config, PoolCompression::of);
         store.compress(pool -> compression.get().in(core.map().pool(pool)));
+        store.watchQuotas(id -> {
+            PgPool pool = core.map().pool(id);
+            return pool != null && pool.has(PoolFlag.FULL_QUOTA) && pool.quotaMaxBytes() > 0;
+        });
         queue = new OpQueue(core.reactor, load, Live.of(config, QueueSettings::of));
         backoffPolicy = Live.of(config, BackoffPolicy::of);
         logBudget = Live.of(config, LogBudget::of);

@@ -18,6 +18,7 @@ import java.util.SortedMap;
 import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
+import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -269,6 +270,11 @@ public final class MeteredStore implements ObjectStore {
     @Override
     public void compress(LongFunction<Compression> ofPool) {
         store.compress(ofPool);
+    }
+
+    @Override
+    public void watchQuotas(LongPredicate isAtQuota) {
+        store.watchQuotas(isAtQuota);
     }
 
     @Override

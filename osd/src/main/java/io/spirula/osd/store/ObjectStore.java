@@ -14,6 +14,7 @@ import java.util.TreeMap;
 import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
+import java.util.function.LongPredicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -238,6 +239,14 @@ public interface ObjectStore extends AutoCloseable {
      * @param ofPool returns the compression for a pool's id. The store calls it for each write
      */
     default void compress(LongFunction<Compression> ofPool) {}
+
+    /**
+     * Names the pools that have reached their quota of bytes. The store soon compacts their omaps, so that deleted and
+     * overwritten pairs do not count in {@link #poolUsage}. Stores without such garbage ignore the call.
+     *
+     * @param isAtQuota tests a pool's id. The store calls it about once a second
+     */
+    default void watchQuotas(LongPredicate isAtQuota) {}
 
     /**
      * Returns the time since the oldest operation of the disk in progress began, or zero if there is none. It grows

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.Executor;
@@ -108,6 +109,10 @@ final class Capacity {
         SortedMap<Long, PoolUsage> all = new TreeMap<>(store.pools().all());
         measured.omapsOfPools.forEach((pool, bytes) -> all.merge(pool, PoolUsage.of(0, 0, bytes), PoolUsage::plus));
         return all;
+    }
+
+    Set<Long> poolsWithOmaps() {
+        return measured.omapsOfPools.keySet();
     }
 
     boolean isTight() {

@@ -4,16 +4,24 @@ import io.spirula.osd.store.ObjectStore;
 import io.spirula.osd.store.StoreException;
 import io.spirula.osd.store.disk.Workers;
 import io.spirula.osd.store.journal.Committer;
+import io.spirula.osd.store.kv.Family;
 import io.spirula.osd.store.kv.KeyValueDatabase;
+import io.spirula.osd.store.kv.OmapPages;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Runs the compactions that an administrator requests, and those that return the space of deleted pairs. A database
- * compacts by itself only after many writes, which a full store does not get. Only the reactor may call the methods.
+ * compacts by itself only after many writes, which a full store does not get, and neither does a pool at its quota.
+ * Only the reactor may call the methods.
  */
 final class Compactions {
     private static final Logger LOG = LoggerFactory.getLogger(Compactions.class);
@@ -21,10 +29,19 @@ final class Compactions {
     /** The length of the pause after a collection of garbage, as a multiple of the time that it took. */
     private static final int REST_RATIO = 9;
 
+    /** The least number of seconds between compactions for quotas, each of which flushes the database. */
+    private static final int QUOTA_SECONDS = 10;
+
     private final KeyValueDatabase db;
     private final Committer committer;
     private final Workers workers;
     private final Executor reactor;
+
+    /** The first object numbers of the pools at their quota whose omaps have not changed since their compaction. */
+    private final Set<Long> compactedPools = new HashSet<>();
+
+    LongPredicate isAtQuota = _ -> false;
+    private int quotaRestSeconds;
     private boolean isCompacting;
     private boolean isCollecting;
     private boolean hasWarned;
@@ -52,14 +69,23 @@ final class Compactions {
         return true;
     }
 
+    /** Must be called when a change of a client's omap is submitted, with a number that begins its keys. */
+    void omapChanges(long number) {
+        if (!compactedPools.isEmpty()) {
+            compactedPools.remove(number - Onode.serial(number));
+        }
+    }
+
     /** Must be called once a second. */
-    void tick(boolean isTight) {
+    void tick(boolean isTight, Set<Long> poolsWithOmaps) {
         long began = workers.nanoTime();
+        quotaRestSeconds = Math.max(0, quotaRestSeconds - 1);
         if (isCollecting || isCompacting || began - restEndNanos < 0) {
             return;
         }
         isCollecting = true;
-        run(() -> db.collectGarbage(isTight), failure -> {
+        List<Long> pools = quotaRestSeconds == 0 ? takeDue(poolsWithOmaps) : List.of();
+        run(() -> collect(isTight, pools), failure -> {
             long ended = workers.nanoTime();
             isCollecting = false;
             restEndNanos = ended + (ended - began) * REST_RATIO;
@@ -67,7 +93,31 @@ final class Compactions {
                 LOG.warn("cannot compact the store's database: {}", failure.getMessage());
             }
             hasWarned = failure != null;
+            if (failure != null) {
+                compactedPools.clear();
+            }
         });
+    }
+
+    /** Returns the pools at their quota whose omaps may have garbage, and assumes that they will be compacted. */
+    private List<Long> takeDue(Set<Long> pools) {
+        List<Long> due = new ArrayList<>();
+        for (long pool : pools) {
+            if (!isAtQuota.test(pool)) {
+                compactedPools.remove(Onode.firstNumber(pool));
+            } else if (compactedPools.add(Onode.firstNumber(pool))) {
+                due.add(pool);
+                quotaRestSeconds = QUOTA_SECONDS;
+            }
+        }
+        return due;
+    }
+
+    private void collect(boolean isTight, List<Long> pools) {
+        for (long pool : pools) {
+            db.compact(Family.OMAP, OmapPages.start(Onode.firstNumber(pool)), OmapPages.start(Onode.endNumber(pool)));
+        }
+        db.collectGarbage(isTight);
     }
 
     /** Runs a task on another thread, once the database has all transactions that were submitted. */

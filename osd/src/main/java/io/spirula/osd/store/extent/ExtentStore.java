@@ -47,6 +47,7 @@ import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongFunction;
+import java.util.function.LongPredicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -172,7 +173,7 @@ public final class ExtentStore implements ObjectStore {
         capacity = new Capacity(devices, parts, options.blockBytes(), workers, reactor, events);
         compactions = new Compactions(db, committer, workers, reactor);
         diskReads = new DiskReads(parts, workers, owner, reactor, events::eased);
-        submitter = new Submitter(parts, diskReads, capacity, reactor, this::fail);
+        submitter = new Submitter(parts, diskReads, capacity, compactions, reactor, this::fail);
         if (!isReadOnly) {
             db.startCompactions(e -> reactor.execute(() -> fail(e)));
             timer = owner.schedule(TICK, this::tick);
@@ -224,7 +225,7 @@ public final class ExtentStore implements ObjectStore {
             timer = owner.schedule(TICK, this::tick);
             parts.writeBack().demand();
             capacity.tick();
-            compactions.tick(capacity.isTight());
+            compactions.tick(capacity.isTight(), capacity.poolsWithOmaps());
         }
     }
 
@@ -591,6 +592,11 @@ public final class ExtentStore implements ObjectStore {
     @Override
     public void compress(LongFunction<Compression> ofPool) {
         submitter.compression = ofPool;
+    }
+
+    @Override
+    public void watchQuotas(LongPredicate isAtQuota) {
+        compactions.isAtQuota = isAtQuota;
     }
 
     @Override

@@ -32,6 +32,7 @@ final class Submitter {
     private final StoreParts store;
     private final DiskReads reads;
     private final Capacity capacity;
+    private final Compactions compactions;
     private final Executor reactor;
     private final Consumer<StoreException> failed;
 
@@ -46,10 +47,11 @@ final class Submitter {
 
     private boolean ended;
 
-    Submitter(StoreParts store, DiskReads reads, Capacity capacity, Executor reactor, Consumer<StoreException> failed) {
+    Submitter(StoreParts store, DiskReads reads, Capacity capacity, Compactions compactions, Executor reactor, Consumer<StoreException> failed) {
         this.store = store;
         this.reads = reads;
         this.capacity = capacity;
+        this.compactions = compactions;
         this.reactor = reactor;
         this.failed = failed;
     }
@@ -192,7 +194,7 @@ final class Submitter {
         } finally {
             store.reads().enter(before);
         }
-        Visible soon = writer.changesClientsOmap() ? Visible.SOON : Visible.LATER;
+        Visible soon = built.changesClientsOmap() ? Visible.SOON : Visible.LATER;
         submit(built, committed, transaction.changesCollections() ? Visible.FIRST : soon);
         return true;
     }
@@ -228,6 +230,9 @@ final class Submitter {
         store.pending().add(built.changes(), number);
         for (long object : built.changes().omaps()) {
             reads.omapChanges(object);
+            if (built.changesClientsOmap()) {
+                compactions.omapChanges(object);
+            }
         }
         capacity.submitted(dataBytes, metadataBytes, !blocks.direct().isEmpty());
     }

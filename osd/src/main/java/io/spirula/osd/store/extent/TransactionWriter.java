@@ -50,8 +50,12 @@ final class TransactionWriter {
     private final LinkedHashMap<Ref, @Nullable Onode> dirty = new LinkedHashMap<>(2);
     private boolean skipsDamaged;
 
-    /** The result of building a transaction besides its batch. */
-    record Built(Pending.Changes changes, BlockChanges blocks) {}
+    /**
+     * The result of building a transaction besides its batch.
+     *
+     * @param changesClientsOmap whether an omap changes other than that of a placement group's log
+     */
+    record Built(Pending.Changes changes, BlockChanges blocks, boolean changesClientsOmap) {}
 
     /** @param batch is cleared, and then receives the records of the transaction */
     TransactionWriter(StoreParts store, LongFunction<Compression> compression, Batch batch, Transaction transaction) {
@@ -158,7 +162,7 @@ final class TransactionWriter {
             catalog.remember(ref, onode);
         }
         BlockChanges blocks = data.commit(batch, store.committer().nextNumber());
-        return new Built(new Pending.Changes(dirty, omaps.changed()), blocks);
+        return new Built(new Pending.Changes(dirty, omaps.changed()), blocks, omaps.changesClients());
     }
 
     /** Builds a batch that deletes the records of removed objects, instead of a transaction. */
@@ -198,11 +202,6 @@ final class TransactionWriter {
     private DataWriter dataOf(Ref ref, Onode onode) {
         long pool = PoolTotals.poolOf(ref.object());
         return DataWriter.of(data, onode, pool, compression.apply(pool));
-    }
-
-    /** Returns whether the transaction has changed an omap other than that of a placement group's log. */
-    boolean changesClientsOmap() {
-        return omaps.changesClients();
     }
 
     private void apply(Transaction.Op op) {

@@ -72,6 +72,9 @@ public interface KeyValueDatabase {
     /** Rewrites all files, which drops deleted pairs. May take minutes, in which other threads can read and write. */
     void compact();
 
+    /** Compacts the keys from {@code first} to {@code end}, including those that are only in memory yet. */
+    void compact(Family family, byte[] first, byte[] end);
+
     /**
      * Compacts the families in which deleted pairs take much space. The store calls this about once a second.
      *

@@ -166,6 +166,11 @@ public final class OverlayDatabase implements KeyValueDatabase {
     }
 
     @Override
+    public void compact(Family family, byte[] first, byte[] end) {
+        compact();
+    }
+
+    @Override
     public void collectGarbage(boolean isTight) {}
 
     @Override

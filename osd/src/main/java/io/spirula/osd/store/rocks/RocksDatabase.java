@@ -291,14 +291,16 @@ final class RocksDatabase implements KeyValueDatabase, AutoCloseable {
 
     @Override
     public void compact() {
-        List.of(Family.values()).forEach(this::compact);
+        List.of(Family.values()).forEach(family -> compact(family, null, null));
     }
 
-    private void compact(Family family) {
+    /** Compacts the whole family if the keys are null. */
+    @Override
+    public void compact(Family family, byte @Nullable [] first, byte @Nullable [] end) {
         try (CompactRangeOptions options = new CompactRangeOptions()) {
             // A file that was only moved to the last level still has its deletions.
             options.setBottommostLevelCompaction(CompactRangeOptions.BottommostLevelCompaction.kForceOptimized);
-            db.compactRange(handle(family), null, null, options.setExclusiveManualCompaction(false));
+            db.compactRange(handle(family), first, end, options.setExclusiveManualCompaction(false));
         } catch (RocksDBException e) {
             if (e.getStatus() != null && e.getStatus().getCode() == Status.Code.Undefined) {
                 // The Java binding has no name for the refusal by limitCompactions.
@@ -312,7 +314,7 @@ final class RocksDatabase implements KeyValueDatabase, AutoCloseable {
     public void collectGarbage(boolean isTight) {
         for (Family family : garbage.look(isTight)) {
             try {
-                compact(family);
+                compact(family, null, null);
             } catch (StoreException e) {
                 garbage.failed();
                 throw e;

@@ -196,6 +196,9 @@ public final class SimulatedDatabase implements KeyValueDatabase {
     public void compact() {}
 
     @Override
+    public void compact(Family family, byte[] first, byte[] end) {}
+
+    @Override
     public void collectGarbage(boolean isTight) {}
 
     @Override

@@ -1,5 +1,7 @@
 package io.spirula.osd.store.rocks;
 
+import static io.spirula.osd.store.rocks.ObjectStoreContract.A;
+import static io.spirula.osd.store.rocks.ObjectStoreContract.B;
 import static io.spirula.osd.store.rocks.ObjectStoreContract.BAR;
 import static io.spirula.osd.store.rocks.ObjectStoreContract.FOO;
 import static io.spirula.osd.store.rocks.ObjectStoreContract.PG;
@@ -11,6 +13,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.types.ObjectId;
+import io.spirula.common.types.PgId;
+import io.spirula.common.types.ShardPgId;
+import io.spirula.osd.store.CollectionId;
 import io.spirula.osd.store.ObjectChange;
 import io.spirula.osd.store.ObjectStore;
 import io.spirula.osd.store.PoolUsage;
@@ -26,6 +31,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -257,6 +263,48 @@ class StoreLayoutsTest {
 
             assertThat(store.poolUsage()).containsExactly(Map.entry(1L, PoolUsage.of(303_104, 300_000, 0)));
         }
+    }
+
+    @Test
+    void aPoolAtItsQuotaLosesItsOldOmapsThoughAnotherPoolHasMuchLargerOnes() {
+        Path directory = filled(null, null);
+        CollectionId large = CollectionId.of(ShardPgId.replica(new PgId(2, 0)));
+        ObjectId index = new ObjectId(2, Bytes.EMPTY, Bytes.EMPTY, Bytes.of("index"), ObjectId.HEAD, 0, false);
+        try (ExtentStore store = open(directory)) {
+            commit(store, new Transaction().add(new Transaction.CreateCollection(large)));
+            for (int i = 0; i < 200; i++) {
+                SortedMap<Bytes, Bytes> pair = pairs(Bytes.of("k" + i), pattern(i, 100_000));
+                commit(store, new Transaction().add(large, new ObjectChange.OmapSet(index, pair)));
+            }
+            for (ObjectId object : List.of(FOO, BAR)) {
+                for (Bytes key : List.of(A, B)) {
+                    commit(store, change(new ObjectChange.OmapSet(object, pairs(key, DATA))));
+                }
+            }
+        }
+        try (ExtentStore store = open(directory)) {
+            commit(store, change(new ObjectChange.OmapRemove(FOO, List.of(A))));
+        }
+        try (ExtentStore store = open(directory)) {
+            assertThat(omapBytes(store, 1)).isGreaterThan(4L * DATA.size());
+
+            store.watchQuotas(pool -> pool == 1);
+
+            reactor.tickUntil(() -> omapBytes(store, 1) < 3.5 * DATA.size());
+            commit(store, change(new ObjectChange.OmapSet(FOO, pairs(B, A))));
+            reactor.tickUntil(() -> omapBytes(store, 1) < 2.5 * DATA.size());
+            commit(store, change(new ObjectChange.Remove(BAR)));
+            reactor.tickUntil(() -> omapBytes(store, 1) < 0.5 * DATA.size());
+            assertThat(omapBytes(store, 2)).isGreaterThan(19_000_000);
+        }
+    }
+
+    private static Transaction change(ObjectChange change) {
+        return new Transaction().add(PG, change);
+    }
+
+    private static long omapBytes(ObjectStore store, long pool) {
+        return store.poolUsage().getOrDefault(pool, PoolUsage.NONE).omap();
     }
 
     private static long allocatedBytes(Path directory) {
