@@ -29,6 +29,9 @@ import org.jspecify.annotations.Nullable;
  * transaction with the new info. Several pieces go to a temporary object that begins as a clone of the base.
  */
 public final class RecoveringObjects {
+    /** The first id behind those of all temporary pools. */
+    private static final ObjectId TEMPORARY_END = new ObjectId(-1, Bytes.EMPTY, Bytes.EMPTY, Bytes.EMPTY, 0, 0, false);
+
     /** The effect of a piece. */
     public enum Result {
         /** The object is complete with this piece. */
@@ -163,16 +166,12 @@ public final class RecoveringObjects {
 
     /** Removes the incomplete objects that remained when the OSD stopped. */
     public static void removeLeftovers(ObjectStore store, CollectionId collection, Transaction transaction) {
-        List<ObjectId> left = store.list(collection, ObjectId.MIN, ObjectId.MAX, 1);
-        while (!left.isEmpty() && isTemporary(left.getLast())) {
+        List<ObjectId> left = store.list(collection, ObjectId.MIN, TEMPORARY_END, 1);
+        while (!left.isEmpty()) {
             transaction.add(collection, new ObjectChange.Remove(left.getLast()));
-            left = store.list(collection, left.getLast(), ObjectId.MAX, 2);
+            left = store.list(collection, left.getLast(), TEMPORARY_END, 2);
             left = left.subList(1, left.size());
         }
-    }
-
-    private static boolean isTemporary(ObjectId object) {
-        return object.pool() < -1;
     }
 
     /**

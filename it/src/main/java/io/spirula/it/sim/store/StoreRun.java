@@ -56,6 +56,10 @@ public final class StoreRun {
     private final double smallShare;
     private final boolean isRaw;
     private final boolean rots;
+
+    /** Whether objects are listed between the transactions. Only some runs do so, because it hastens the commits. */
+    private final boolean lists;
+
     private final SortedMap<String, Integer> counts = new TreeMap<>();
     private SimulatedWorkers workers;
     private ExtentStore store;
@@ -84,6 +88,7 @@ public final class StoreRun {
         compression = new Compression(anyOf(Compression.Mode.values()), anyOf(Compression.Algorithm.values()), 0.875);
         smallShare = oneOf(0, 50, 95) / 100.0;
         rots = random.nextInt(4) == 0;
+        lists = seed % 4 == 1;
         workers = newWorkers();
         store = open();
     }
@@ -176,6 +181,9 @@ public final class StoreRun {
 
     private void act(PoolModel pool) {
         ObjectId object = pool.anyObject();
+        if (lists && random.nextInt(3) == 0) {
+            list(pool, object);
+        }
         switch (random.nextInt(20)) {
             case 0, 1, 2, 3, 4 -> read(pool, object);
             case 5 -> store.reclaim(1 + random.nextInt(5), () -> {});
@@ -273,6 +281,26 @@ public final class StoreRun {
                     if (expected != null) {
                         compareData(
                                 store, pool.collectionOf(object), object, offset, expected.data.read(offset, length));
+                    }
+                    return true;
+                },
+                _ -> readsInProgress--);
+    }
+
+    private void list(PoolModel pool, ObjectId object) {
+        ObjectId from = random.nextBoolean() ? ObjectId.MIN : object;
+        int max = oneOf(1, 3, 100);
+        readsInProgress++;
+        store.lookUp(
+                () -> {
+                    CollectionId id = pool.collectionOf(object);
+                    if (pool.latest().contains(id)) {
+                        require(
+                                store.list(id, from, ObjectId.MAX, max),
+                                pool.latest().objects(id).tailMap(from).keySet().stream()
+                                        .limit(max)
+                                        .toList(),
+                                "the objects of " + id + " from " + from);
                     }
                     return true;
                 },

@@ -79,6 +79,7 @@ public final class ExtentStore implements ObjectStore {
     private final Pending pending = new Pending();
     private final StoreParts parts;
     private final RemovedRecords removed;
+    private final Listings listings;
     private final Capacity capacity;
     private final Compactions compactions;
     private final DiskReads diskReads;
@@ -170,10 +171,11 @@ public final class ExtentStore implements ObjectStore {
         DataReader reader = new DataReader(reads, writeBack::unwritten, options.shardCacheBytes());
         parts = new StoreParts(reads, catalog, pending, reader, space, new PoolTotals(db), io, committer, writeBack);
         removed = new RemovedRecords(reads, catalog, pending);
+        listings = new Listings(parts);
         capacity = new Capacity(devices, parts, options.blockBytes(), workers, reactor, events);
         compactions = new Compactions(db, committer, workers, reactor);
         diskReads = new DiskReads(parts, workers, owner, reactor, events::eased);
-        submitter = new Submitter(parts, diskReads, capacity, compactions, reactor, this::fail);
+        submitter = new Submitter(parts, diskReads, listings, capacity, compactions, reactor, this::fail);
         if (!isReadOnly) {
             db.startCompactions(e -> reactor.execute(() -> fail(e)));
             timer = owner.schedule(TICK, this::tick);
@@ -293,10 +295,12 @@ public final class ExtentStore implements ObjectStore {
 
     private <T> void lookUp(Supplier<T> reading, Consumer<? super T> done, Attempt attempt) {
         T result;
+        boolean goesOn = false;
         Attempt before = reads.enter(attempt);
         try {
             result = reading.get();
         } catch (NotInMemory e) {
+            goesOn = true;
             if (e == behindBacklog) {
                 submitter.onProgress(() -> {
                     if (!closed) {
@@ -312,6 +316,9 @@ public final class ExtentStore implements ObjectStore {
             return;
         } finally {
             reads.enter(before);
+            if (!goesOn) {
+                listings.ended(attempt);
+            }
         }
         done.accept(result);
     }
@@ -508,18 +515,13 @@ public final class ExtentStore implements ObjectStore {
 
     private List<ObjectId> list(CollectionRange range, CollectionRange.Span part, int max) {
         int shard = range.shard();
-        boolean hasRemoved = catalog.removed().overlap(range);
         TreeSet<ObjectId> some = new TreeSet<>();
         long enough = (long) max + pending.gone(shard, part.first(), part.end());
         byte[] first = ObjectKeys.key(shard, part.first());
+        byte[] end = ObjectKeys.key(shard, part.end());
         try {
-            reads.eachRecord(first, ObjectKeys.key(shard, part.end()), (key, value) -> {
-                ObjectId object = ObjectKeys.object(key);
-                if (!hasRemoved || !catalog.removed().contain(new Ref(shard, object), value)) {
-                    some.add(object);
-                }
-                return some.size() < enough;
-            });
+            listings.keys(range, Family.OBJECTS, first, end, enough)
+                    .forEach(key -> some.add(ObjectKeys.object(key.toArray())));
         } catch (StoreException e) {
             fail(e); // the store no longer knows which objects exist
             throw e;
@@ -534,9 +536,8 @@ public final class ExtentStore implements ObjectStore {
         if (range == null) {
             return List.of();
         }
-        boolean hasRemoved = catalog.removed().overlap(range);
-        return SnapshotIndex.find(
-                parts, range, snapshot, from, max, object -> !hasRemoved || exists(collection, object));
+        parts.settleAll();
+        return SnapshotIndex.find(listings, range, snapshot, from, max);
     }
 
     @Override

@@ -34,9 +34,11 @@ public final class RemovedRanges {
         return limits.firstEntry();
     }
 
-    /** Returns whether the database may have records of removed objects in a collection's range. */
-    public boolean overlap(CollectionRange range) {
-        return limits.keySet().stream().anyMatch(range::overlaps);
+    /** Returns a copy with only the ranges that may have left records in a collection's range. */
+    RemovedRanges overlapping(CollectionRange range) {
+        RemovedRanges some = copy();
+        some.limits.keySet().removeIf(other -> !range.overlaps(other));
+        return some;
     }
 
     /** Returns whether the object with this number was removed with its collection. */
@@ -65,5 +67,15 @@ public final class RemovedRanges {
         RemovedRanges copy = new RemovedRanges();
         copy.limits.putAll(limits);
         return copy;
+    }
+
+    @Override
+    public boolean equals(Object o) {
+        return o instanceof RemovedRanges other && limits.equals(other.limits);
+    }
+
+    @Override
+    public int hashCode() {
+        return limits.hashCode();
     }
 }

@@ -12,7 +12,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -55,32 +54,22 @@ public final class SnapshotIndex {
                 .array();
     }
 
+    /** Returns the key of the object that an entry names. */
+    static byte[] objectKey(byte[] entry) {
+        return Arrays.copyOfRange(entry, PREFIX_BYTES, entry.length);
+    }
+
     /**
-     * Returns the first objects of a collection from {@code from} on that have a clone for the snapshot.
-     *
-     * @param isThere whether an object belongs to the collection. The index still has the objects of a removed
-     *     collection with the same range
+     * Returns the first objects of a collection from {@code from} on that have a clone for the snapshot. The database
+     * must have all submitted changes.
      */
-    static List<ObjectId> find(
-            StoreParts store,
-            CollectionRange range,
-            long snapshot,
-            ObjectId from,
-            int max,
-            Predicate<ObjectId> isThere) {
-        store.settleAll();
+    static List<ObjectId> find(Listings listings, CollectionRange range, long snapshot, ObjectId from, int max) {
         List<ObjectId> found = new ArrayList<>();
         for (CollectionRange.Span part : range.spans(from, ObjectId.MAX)) {
-            if (found.size() < max) {
-                byte[] first = key(snapshot, ObjectKeys.key(range.shard(), part.first()));
-                byte[] end = key(snapshot, ObjectKeys.key(range.shard(), part.end()));
-                store.reads().each(Family.COLLECTIONS, first, end, (key, value) -> {
-                    ObjectId object = ObjectKeys.object(Arrays.copyOfRange(key, PREFIX_BYTES, key.length));
-                    if (isThere.test(object)) {
-                        found.add(object);
-                    }
-                    return found.size() < max;
-                });
+            byte[] first = key(snapshot, ObjectKeys.key(range.shard(), part.first()));
+            byte[] end = key(snapshot, ObjectKeys.key(range.shard(), part.end()));
+            for (Bytes entry : listings.keys(range, Family.COLLECTIONS, first, end, max - found.size())) {
+                found.add(ObjectKeys.object(objectKey(entry.toArray())));
             }
         }
         return found;

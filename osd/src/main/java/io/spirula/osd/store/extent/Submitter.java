@@ -31,6 +31,7 @@ final class Submitter {
 
     private final StoreParts store;
     private final DiskReads reads;
+    private final Listings listings;
     private final Capacity capacity;
     private final Compactions compactions;
     private final Executor reactor;
@@ -47,9 +48,10 @@ final class Submitter {
 
     private boolean ended;
 
-    Submitter(StoreParts store, DiskReads reads, Capacity capacity, Compactions compactions, Executor reactor, Consumer<StoreException> failed) {
+    Submitter(StoreParts store, DiskReads reads, Listings listings, Capacity capacity, Compactions compactions, Executor reactor, Consumer<StoreException> failed) {
         this.store = store;
         this.reads = reads;
+        this.listings = listings;
         this.capacity = capacity;
         this.compactions = compactions;
         this.reactor = reactor;
@@ -226,6 +228,7 @@ final class Submitter {
             committed.run();
             resume();
         });
+        listings.submitted(batch);
         batch.clear(); // frees a large buffer before the committer makes its copies
         store.pending().add(built.changes(), number);
         for (long object : built.changes().omaps()) {

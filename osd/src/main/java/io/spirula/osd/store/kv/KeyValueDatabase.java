@@ -46,8 +46,8 @@ public interface KeyValueDatabase {
     }
 
     /**
-     * Visits pairs like {@link #each}, but stops at the first one that is not in memory. Returns the key at which to
-     * continue, or null if the range has ended.
+     * Visits pairs like {@link #each}, but stops at the first one that is not in memory. May also stop where many keys
+     * were deleted. Returns the key at which to continue, or null if the range has ended.
      */
     byte @Nullable [] eachInMemory(Family family, byte[] first, byte[] end, BiPredicate<byte[], byte[]> visitor);
 

@@ -53,6 +53,9 @@ final class RocksDatabase implements KeyValueDatabase, AutoCloseable {
     /** Far more bytes than any database has. */
     private static final long ENDLESS = 1L << 59;
 
+    /** The number of deleted and old keys in a row at which a listing of objects in memory stops. */
+    private static final int MAX_SKIPPED_KEYS = 256;
+
     /** The way in which a database is opened. */
     enum Mode {
         CREATE,
@@ -198,8 +201,10 @@ final class RocksDatabase implements KeyValueDatabase, AutoCloseable {
     private byte @Nullable [] each(
             Family family, byte[] first, byte[] last, ReadTier tier, BiPredicate<byte[], byte[]> visitor) {
         byte[] shown = null;
+        boolean isListing = family == Family.OBJECTS || family == Family.COLLECTIONS;
+        long maxSkipped = isListing && tier == ReadTier.BLOCK_CACHE_TIER ? MAX_SKIPPED_KEYS : 0;
         try (Slice end = new Slice(last);
-                ReadOptions range = new ReadOptions().setIterateUpperBound(end).setReadTier(tier);
+                ReadOptions range = new ReadOptions().setIterateUpperBound(end).setReadTier(tier).setMaxSkippableInternalKeys(maxSkipped);
                 RocksIterator at = db.newIterator(handle(family), range)) {
             for (at.seek(first); at.isValid(); at.next()) {
                 shown = at.key();

@@ -1,0 +1,207 @@
+package io.spirula.osd.store.extent;
+
+import io.spirula.common.encoding.Bytes;
+import io.spirula.osd.store.Attempt;
+import io.spirula.osd.store.CollectionRange;
+import io.spirula.osd.store.NotInMemory;
+import io.spirula.osd.store.StoreException;
+import io.spirula.osd.store.extent.Catalog.Ref;
+import io.spirula.osd.store.kv.Batch;
+import io.spirula.osd.store.kv.Family;
+import io.spirula.osd.store.kv.KeyValueDatabase;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.TreeMap;
+import java.util.function.BiPredicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Lists the keys of a collection's objects, in the records or in the {@link SnapshotIndex}. Between two of them there
+ * may be millions of keys that were deleted, or that a removed collection with the same range has left. So the reactor
+ * lists only what it finds quickly in memory. Another thread scans the rest, in windows. A window also gets the changes
+ * of later transactions, so it stays true until its look-up has ended.
+ */
+final class Listings {
+    /** The number of removed objects' keys after which the reactor leaves a listing to another thread. */
+    private static final int MAX_SKIPPED = 256;
+
+    /** The number of keys that are scanned for one window. A longer scan would look like a disk that hangs. */
+    private static final int MAX_SCANNED = 50_000;
+
+    /** Selects the keys of a family that belong to existing objects. Any thread may use it. */
+    private record Filter(KeyValueDatabase db, Family family, RemovedRanges removed) {
+        boolean accepts(byte[] key, byte[] value) {
+            if (removed.isEmpty()) {
+                return true;
+            }
+            byte[] object = family == Family.OBJECTS ? key : SnapshotIndex.objectKey(key);
+            byte[] record = family == Family.OBJECTS ? value : db.find(Family.OBJECTS, object);
+            return record != null && !removed.contain(Ref.of(object), record);
+        }
+
+        boolean needsReads() {
+            return family != Family.OBJECTS && !removed.isEmpty();
+        }
+    }
+
+    /** The accepted keys before {@code end}; null if the scan has failed. */
+    private record Scan(@Nullable List<Bytes> keys, Bytes end) {}
+
+    /** The keys from {@code first} on that another thread scans, at most up to {@code limit}. */
+    private static final class Window {
+        final Filter filter;
+        final Bytes first;
+        final Bytes limit;
+
+        /** The keys that transactions have changed since the window was opened, and whether they exist. */
+        final TreeMap<Bytes, Boolean> changes = new TreeMap<>();
+
+        volatile @Nullable Scan scan;
+
+        Window(Filter filter, Bytes first, Bytes limit) {
+            this.filter = filter;
+            this.first = first;
+            this.limit = limit;
+        }
+
+        boolean covers(Bytes key) {
+            Scan done = scan;
+            return first.compareTo(key) <= 0 && key.compareTo(done == null ? limit : done.end) < 0;
+        }
+    }
+
+    private final StoreParts store;
+    private final KeyValueDatabase db;
+    private final List<Window> open = new ArrayList<>();
+
+    Listings(StoreParts store) {
+        this.store = store;
+        db = store.reads().database();
+    }
+
+    /**
+     * Returns up to {@code max} keys from {@code first} (inclusive) to {@code end} (exclusive), in their order. They
+     * may lack the changes that the database does not have yet.
+     *
+     * @throws NotInMemory within an attempt
+     * @throws StoreException if it is uncertain which keys exist
+     */
+    List<Bytes> keys(CollectionRange range, Family family, byte[] first, byte[] end, long max) {
+        Filter filter = new Filter(db, family, store.catalog().removed().overlapping(range));
+        List<Bytes> keys = new ArrayList<>();
+        Bytes limit = Bytes.wrap(end);
+        for (Bytes from = Bytes.wrap(first); keys.size() < max && from.compareTo(limit) < 0; ) {
+            Scan next = store.reads().mayWait() ? new Scan(null, limit) : next(filter, from, limit, max - keys.size());
+            keys.addAll(next.keys != null ? next.keys : readHere(filter, from, limit, max - keys.size()));
+            from = next.end;
+        }
+        return keys;
+    }
+
+    private Scan next(Filter filter, Bytes from, Bytes limit, long max) {
+        for (Window window : open) {
+            Scan scan = window.scan;
+            if (scan != null && window.covers(from) && window.filter.equals(filter)) {
+                return scan.keys == null ? new Scan(null, limit) : current(window, scan.keys, scan.end, from, limit, max);
+            }
+        }
+        Scan quick = filter.needsReads() ? null : scanMemory(filter, from, limit, max);
+        if (quick != null) {
+            return quick;
+        }
+        Window window = new Window(filter, from, limit);
+        open.add(window);
+        long newest = store.committer().nextNumber() - 1;
+        throw new NotInMemory(window, () -> window.scan = scanDisk(window, newest, max));
+    }
+
+    /** Returns a part of a window's keys, with the changes since its scan. */
+    private static Scan current(Window window, List<Bytes> scanned, Bytes reached, Bytes from, Bytes limit, long max) {
+        Bytes end = reached.compareTo(limit) < 0 ? reached : limit;
+        TreeMap<Bytes, Boolean> all = new TreeMap<>(window.changes);
+        scanned.forEach(key -> all.putIfAbsent(key, true));
+        all.values().removeIf(exists -> !exists);
+        return new Scan(all.subMap(from, end).keySet().stream().limit(max).toList(), end);
+    }
+
+    /** Returns null if the keys are not found quickly. */
+    private @Nullable Scan scanMemory(Filter filter, Bytes from, Bytes limit, long max) {
+        List<Bytes> keys = new ArrayList<>();
+        int[] skipped = {0};
+        try {
+            byte[] rest = db.eachInMemory(filter.family, from.toArray(), limit.toArray(), (key, value) -> {
+                if (!filter.accepts(key, value)) {
+                    return ++skipped[0] < MAX_SKIPPED;
+                }
+                keys.add(Bytes.wrap(key));
+                return keys.size() < max;
+            });
+            return rest == null && skipped[0] < MAX_SKIPPED ? new Scan(keys, limit) : null;
+        } catch (StoreException e) {
+            return new Scan(null, limit);
+        }
+    }
+
+    /** Runs on another thread. */
+    private Scan scanDisk(Window window, long transaction, long max) {
+        List<Bytes> keys = new ArrayList<>();
+        int[] scanned = {0};
+        Bytes[] reached = {window.limit};
+        try {
+            store.committer().awaitApplied(transaction);
+            db.each(window.filter.family, window.first.toArray(), window.limit.toArray(), (key, value) -> {
+                if (window.filter.accepts(key, value)) {
+                    keys.add(Bytes.wrap(key));
+                }
+                boolean goesOn = keys.size() < max && ++scanned[0] < MAX_SCANNED;
+                if (!goesOn) {
+                    reached[0] = Bytes.wrap(KeyValueDatabase.after(key));
+                }
+                return goesOn;
+            });
+            return new Scan(keys, reached[0]);
+        } catch (StoreException e) {
+            return new Scan(null, window.limit); // The reactor meets the error again, and may get past damage.
+        }
+    }
+
+    /** Reads keys on the reactor, also those of damaged records. */
+    private List<Bytes> readHere(Filter filter, Bytes from, Bytes limit, long max) {
+        List<Bytes> keys = new ArrayList<>();
+        BiPredicate<byte[], byte[]> visitor = (key, value) -> {
+            if (filter.accepts(key, value)) {
+                keys.add(Bytes.wrap(key));
+            }
+            return keys.size() < max;
+        };
+        if (filter.family == Family.OBJECTS) {
+            store.reads().eachRecord(from.toArray(), limit.toArray(), visitor);
+        } else {
+            store.reads().each(filter.family, from.toArray(), limit.toArray(), visitor);
+        }
+        return keys;
+    }
+
+    /** Must be called with the batch of each transaction that is submitted. */
+    void submitted(Batch batch) {
+        if (open.isEmpty()) {
+            return;
+        }
+        batch.forEach((kind, family, key, _) -> {
+            if (family == Family.OBJECTS || family == Family.COLLECTIONS) {
+                for (Window window : open) {
+                    if (window.filter.family == family && window.covers(key)) {
+                        window.changes.put(Bytes.wrap(key.toArray()), kind == Batch.Kind.PUT);
+                    }
+                }
+            }
+        });
+    }
+
+    /** Must be called with the last attempt of each look-up. */
+    void ended(Attempt attempt) {
+        if (attempt != Attempt.FIRST) {
+            open.removeIf(attempt::hasRead);
+        }
+    }
+}
