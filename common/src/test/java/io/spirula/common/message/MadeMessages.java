@@ -129,7 +129,7 @@ final class MadeMessages {
                                         HealthChecks.Severity.WARN, "1 osds down", List.of("osd.1 is down"), 1)))),
                 new OsdBackoff(PG, 3, OsdBackoff.Op.BLOCK, 9, OBJECT, ObjectId.MAX),
                 new OsdFull(3, 9, 0x10),
-                new OsdSpace(100, 5, 3, 2),
+                new OsdSpace(100, 5, 3, 2, 40, true),
                 new OsdRepOpReply(1, 5, 4, ReqId.NONE, PG, 1, 0, VERSION, SHARD)
                         .with(List.of(new OsdRepOpReply(2, 5, 4, ReqId.NONE, PG, 1, -5, VERSION, SHARD))),
                 new OsdForceRecovery(FSID, List.of(PG), OsdForceRecovery.BACKFILL),

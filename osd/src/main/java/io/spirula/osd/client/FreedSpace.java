@@ -1,7 +1,6 @@
 package io.spirula.osd.client;
 
 import io.spirula.common.encoding.Bytes;
-import io.spirula.common.maps.pool.PgPool;
 import io.spirula.common.types.IntervalSet;
 import io.spirula.common.types.ObjectId;
 import io.spirula.osd.op.OpExecution;
@@ -20,14 +19,11 @@ import java.util.TreeSet;
 
 /**
  * Measures the stored bytes that a write removes or replaces, in the units of {@link OpExecution#storedBytes}. The
- * result errs on the low side, and is negative if a removal of data may take space.
+ * result errs on the low side, and is negative if a cut of compressed data may take space.
  */
 final class FreedSpace {
     private static final int BLOCK_BYTES = 4096;
     private static final int PAIR_BYTES = 2 * Integer.BYTES;
-
-    /** The most data that a store compresses as a whole. */
-    private static final int UNIT_BYTES = 64 << 10;
 
     /** The limits for the old omap values that are read. */
     private static final long VALUES_BYTES_MAX = 8 << 20;
@@ -71,12 +67,10 @@ final class FreedSpace {
         if (write.stats().objects < 0) {
             return own.size();
         }
-        long bytes = 0;
+        long bytes = mayBeCompressed ? -WriteSpace.of(pg.pool(), write).cutBytes() : 0;
         for (ObjectChange change : write.changes()) {
             switch (change) {
                 case ObjectChange.Write o -> bytes += replaced(o, own);
-                case ObjectChange.Zero o -> bytes -= cutAt(o.offset()) + cutAt(o.offset() + o.length());
-                case ObjectChange.Truncate o -> bytes -= cutAt(o.size());
                 case ObjectChange.OmapSet o -> {
                     keys.addAll(o.pairs().keys());
                     bytes += Integer.BYTES; // the count of the pairs, which is not stored
@@ -103,13 +97,6 @@ final class FreedSpace {
             }
         }
         return own;
-    }
-
-    /** Returns the space that a cut of the data may take. The rest of a compressed unit may not compress again. */
-    private long cutAt(long position) {
-        PgPool pool = pg.pool();
-        boolean isBetweenUnits = position == 0 || position % UNIT_BYTES == 0 && pool != null && !pool.isErasure();
-        return mayBeCompressed && !isBetweenUnits ? UNIT_BYTES : 0;
     }
 
     private long replaced(ObjectChange.Write change, IntervalSet own) {

@@ -13,6 +13,7 @@ import io.spirula.osd.pgcore.PgContext;
 import io.spirula.osd.pgcore.SpaceLedger;
 import io.spirula.osd.pgcore.SpaceLedger.Limit;
 import io.spirula.osd.pgcore.SpaceLedger.Room;
+import io.spirula.osd.pgcore.SpaceNeed;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.Set;
@@ -38,9 +39,6 @@ final class SpaceCheck {
 
     private static final Duration RETRY = Duration.ofSeconds(1);
 
-    /** The space of a write's log entry and of its object's record. */
-    private static final long OVERHEAD_BYTES = 1024;
-
     /** The object to which librbd moves an image before it removes it. It may not exist yet. */
     private static final Bytes RBD_TRASH = Bytes.of("rbd_trash");
 
@@ -58,7 +56,7 @@ final class SpaceCheck {
     private final ClientHost osd;
     private final SpaceLedger ledger;
     private final Set<Sender> dropped = new LinkedHashSet<>();
-    private long inFlightBytes;
+    private SpaceNeed inFlight = SpaceNeed.NONE;
     private long usedBytes;
     private long firstUseNanos;
 
@@ -70,8 +68,8 @@ final class SpaceCheck {
 
     /** Ends the writes in flight, because the interval has ended. The next members may have space. */
     void reset() {
-        ledger.end(inFlightBytes);
-        inFlightBytes = 0;
+        ledger.end(inFlight);
+        inFlight = SpaceNeed.NONE;
         dropped.forEach(sender -> osd.disconnect(sender.connection));
         dropped.clear();
     }
@@ -91,13 +89,13 @@ final class SpaceCheck {
      * @param again runs after {@link Room#LATER}, when the write should be checked again
      */
     Room check(ClientOp op, OpExecution execution, Runnable again) {
-        long bytes = bytes(execution);
+        SpaceNeed need = WriteSpace.of(pg.pool(), execution);
         boolean isPoolFull = poolHas(PoolFlag.FULL);
         boolean isForced = op.message().hasFlag(OsdOp.FLAG_FULL_FORCE);
         boolean isOfMds = isForced && isMds(op);
         boolean isStopped = isStoppedByPool(op);
         Limit limit = isOfMds ? Limit.RESERVE : Limit.FAILSAFE;
-        Room room = isStopped ? Room.NONE : ledger.room(pg.members().others(), bytes, limit);
+        Room room = isStopped ? Room.NONE : ledger.room(pg.members().others(), need, limit);
         if (room == Room.NOW && !isPoolFull) {
             usedBytes = 0;
         }
@@ -108,12 +106,12 @@ final class SpaceCheck {
             if (!isMeasured(op, execution, again)) {
                 return Room.LATER;
             }
-            room = roomToDelete(execution, op.growth == null ? bytes : op.growth.bytes, isOfMds);
+            room = roomToDelete(execution, need, op.growth == null ? need.bytes() : op.growth.bytes, isOfMds);
         }
         if (room == Room.LATER) {
-            ledger.await(bytes, again);
+            ledger.await(need, again);
         } else if (room == Room.NONE && !isTried && !isStopped) {
-            drop(op, bytes, limit);
+            drop(op, need, limit);
         }
         return room;
     }
@@ -127,18 +125,14 @@ final class SpaceCheck {
 
     /** Counts a write as in flight. Returns the task that must run when it is durable. */
     Runnable begin(OpExecution execution) {
-        long bytes = bytes(execution);
-        inFlightBytes += bytes;
-        ledger.begin(bytes);
+        SpaceNeed need = WriteSpace.of(pg.pool(), execution);
+        inFlight = inFlight.plus(need);
+        ledger.begin(need);
         return () -> {
-            long ended = Math.min(bytes, inFlightBytes);
-            inFlightBytes -= ended;
-            ledger.end(ended);
+            SpaceNeed before = inFlight;
+            inFlight = before.minus(need);
+            ledger.end(before.minus(inFlight));
         };
-    }
-
-    private static long bytes(OpExecution execution) {
-        return execution.storedBytes() + OVERHEAD_BYTES;
     }
 
     private static boolean storesNothing(OpExecution execution) {
@@ -156,7 +150,7 @@ final class SpaceCheck {
         boolean[] waits = {false};
         if (op.growth == null || op.growth.of != execution) {
             op.growth = null;
-            long created = execution.stats().objects > 0 ? OVERHEAD_BYTES : 0;
+            long created = execution.stats().objects > 0 ? WriteSpace.OVERHEAD_BYTES : 0;
             pg.store().lookUp(() -> FreedSpace.of(pg, execution), freed -> {
                 op.growth = new Growth(execution, created + execution.storedBytes() - freed);
                 if (waits[0]) {
@@ -169,7 +163,7 @@ final class SpaceCheck {
     }
 
     /** Returns whether a write that may belong to a deletion fits. If it does so now, charges its growth. */
-    private Room roomToDelete(OpExecution execution, long growth, boolean isOfMds) {
+    private Room roomToDelete(OpExecution execution, SpaceNeed need, long growth, boolean isOfMds) {
         long now = osd.clock().nanoTime();
         if (usedBytes == 0 || now - firstUseNanos > RENEWAL_NANOS) {
             usedBytes = 0;
@@ -178,14 +172,13 @@ final class SpaceCheck {
         if (!isOfMds && growth > 0 && usedBytes + growth > ALLOWANCE_BYTES) {
             return Room.NONE;
         }
-        long bytes = bytes(execution);
         Limit limit = growth > 0 && !isOfMds ? Limit.HALF_OF_THE_REST : Limit.RESERVE;
         Room room = storesNothing(execution) && growth <= 0
                 ? Room.NOW
-                : ledger.room(pg.members().others(), bytes, limit);
+                : ledger.room(pg.members().others(), need, limit);
         boolean overdraws = room == Room.NONE;
         if (overdraws) {
-            room = ledger.roomInReserve(bytes, growth);
+            room = ledger.roomInReserve(need.bytes(), growth);
         }
         if (room == Room.NOW) {
             usedBytes = isOfMds ? usedBytes : Math.max(0, usedBytes + growth);
@@ -194,11 +187,11 @@ final class SpaceCheck {
         return room;
     }
 
-    private void drop(ClientOp op, long bytes, Limit limit) {
+    private void drop(ClientOp op, SpaceNeed need, Limit limit) {
         if (dropped.add(Sender.of(op))) {
-            String line = pg + ": a write of " + bytes + " bytes waits until all OSDs have space";
+            String line = pg + ": a write of " + need.bytes() + " bytes waits until all OSDs have space";
             osd.logLimit().log(op.user(), LOG::warn, () -> line);
-            resendLater(Sender.of(op), bytes, limit);
+            resendLater(Sender.of(op), need, limit);
         }
     }
 
@@ -206,16 +199,16 @@ final class SpaceCheck {
      * Makes a client send its dropped writes again. A client does so after it has seen the pool full. If the map does
      * not mark the pool, only the loss of the connection has this effect.
      */
-    private void resendLater(Sender sender, long bytes, Limit limit) {
+    private void resendLater(Sender sender, SpaceNeed need, Limit limit) {
         pg.later(RETRY, () -> {
             if (sender.connection.isClosed() || poolHas(PoolFlag.FULL) && !sender.forces) {
                 dropped.remove(sender);
                 osd.shareMap(sender.connection);
-            } else if (ledger.room(pg.members().others(), bytes, limit) != Room.NONE) {
+            } else if (ledger.room(pg.members().others(), need, limit) != Room.NONE) {
                 dropped.remove(sender);
                 osd.disconnect(sender.connection);
             } else {
-                resendLater(sender, bytes, limit);
+                resendLater(sender, need, limit);
             }
         });
     }

@@ -22,7 +22,7 @@ final class StoreCapacity {
     private final OsdCore core;
     private final Boot boot;
     private Fullness fullness = Fullness.NONE;
-    private OsdSpace announced = new OsdSpace(0, 0, 0, 0);
+    private OsdSpace announced = new OsdSpace(0, 0, 0, 0, 0, false);
 
     StoreCapacity(OsdCore core, Boot boot) {
         this.core = core;
@@ -44,7 +44,9 @@ final class StoreCapacity {
                 usage.availableBytes(),
                 (long) (total * (1.0 - Fullness.fullRatio(map))),
                 (long) (total * Math.max(0, 1.0 - Fullness.failsafeRatio(map, failsafe))),
-                core.peers.count() + 1);
+                core.peers.count() + 1,
+ usage.databaseRoomBytes(),
+ usage.compressedBytes() > 0);
         if (isNews(now)) {
             announce(now);
         }
@@ -57,7 +59,10 @@ final class StoreCapacity {
     private boolean isNews(OsdSpace now) {
         long available = announced.availableBytes();
         long distance = Math.min(available, Math.abs(available - announced.failsafeBytes()));
+        long database = announced.databaseBytes();
         return Math.abs(now.availableBytes() - available) > Math.max(STEP_BYTES_MIN, distance / STEPS)
+                || Math.abs(now.databaseBytes() - database) > Math.max(STEP_BYTES_MIN, database / STEPS)
+                || now.hasCompressed() != announced.hasCompressed()
                 || now.isFull() != announced.isFull()
                 || now.senders() > announced.senders() * 3L / 2;
     }

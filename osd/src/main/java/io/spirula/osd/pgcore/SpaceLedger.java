@@ -14,7 +14,8 @@ import java.util.function.Supplier;
  * The free space of this OSD and its peers, and the writes in flight that will take some of it. A replica cannot refuse
  * a write, and a store that cannot allocate stops its OSD. So each OSD announces its free space, and each primary keeps
  * its writes in flight within its share of half of that. The other half covers the age of the announcement. On a disk
- * with space, the shares are larger than anything that clients can have in flight.
+ * with space, the shares are larger than anything that clients can have in flight. The same holds for the metadata
+ * of the writes, where a database has a device of its own.
  */
 public final class SpaceLedger {
     /** The part of a store's reserve that all primaries together may use with their last writes, and for deletions. */
@@ -28,7 +29,11 @@ public final class SpaceLedger {
         NOW,
         /** The write has to wait for writes in flight. */
         LATER,
-        NONE
+        NONE;
+
+        Room orWorse(Room other) {
+            return other.compareTo(this) > 0 ? other : this;
+        }
     }
 
     /** The points up to which writes may fill a store. */
@@ -55,9 +60,9 @@ public final class SpaceLedger {
     private final Executor reactor;
     private final Map<Integer, OsdSpace> peers = new HashMap<>();
     private final List<Runnable> waiters = new ArrayList<>();
-    private long inFlightBytes;
-    /** The bytes of the waiting writes. They count as in flight for later ones, which must not starve them. */
-    private long waitingBytes;
+    private SpaceNeed inFlight = SpaceNeed.NONE;
+    /** The waiting writes. They count as in flight for later ones, which must not starve them. */
+    private SpaceNeed waiting = SpaceNeed.NONE;
 
     private long overdrawnBytes;
     private boolean isWaking;
@@ -75,27 +80,41 @@ public final class SpaceLedger {
     }
 
     /** Returns whether this OSD can store data that it has received. */
-    public boolean fitsHere(long bytes, Limit limit) {
-        return bytes <= Math.max(0, limit.freeBytes(own.get()));
+    public boolean fitsHere(SpaceNeed need, Limit limit) {
+        OsdSpace space = own.get();
+        return need.bytesIn(space) <= Math.max(0, limit.freeBytes(space)) && need.metadataBytes() <= space.databaseBytes();
     }
 
-    /** Returns whether this OSD and the other members of a group can each store so many bytes. */
-    public Room room(List<PgShard> others, long bytes, Limit limit) {
-        Room worst = room(own.get(), bytes, limit);
+    /** Returns whether this OSD and the other members of a group can each store a write. */
+    public Room room(List<PgShard> others, SpaceNeed need, Limit limit) {
+        Room worst = room(own.get(), need, limit);
         for (PgShard other : others) {
             OsdSpace space = peers.get(other.osd());
             if (space != null && isUp.test(other.osd())) {
-                Room room = room(space, bytes, limit);
-                worst = room.compareTo(worst) > 0 ? room : worst;
+                worst = worst.orWorse(room(space, need, limit));
             }
         }
         return worst;
     }
 
-    private Room room(OsdSpace space, long bytes, Limit limit) {
+    private Room room(OsdSpace space, SpaceNeed need, Limit limit) {
+        return roomInStore(space, need.bytesIn(space), limit).orWorse(roomInDatabase(space, need.metadataBytes()));
+    }
+
+    /** The limits need no test here, because a store is as full as the fuller one of its devices. */
+    private Room roomInDatabase(OsdSpace space, long bytes) {
+        long share = space.databaseBytes() / Math.max(1, space.senders());
+        long pending = inFlight.metadataBytes() + waiting.metadataBytes();
+        if (bytes > share) {
+            return Room.NONE;
+        }
+        return pending == 0 || pending + bytes <= share / 2 ? Room.NOW : Room.LATER;
+    }
+
+    private Room roomInStore(OsdSpace space, long bytes, Limit limit) {
         long free = limit.freeBytes(space);
         long senders = Math.max(1, space.senders());
-        long pending = inFlightBytes + waitingBytes;
+        long pending = inFlight.bytesIn(space) + waiting.bytesIn(space);
         if (pending + bytes <= free / (2 * senders)) {
             return Room.NOW;
         }
@@ -119,7 +138,7 @@ public final class SpaceLedger {
         if (bytes > RESERVE_WINDOW_BYTES || growthBytes > 0 && overdrawnBytes + growthBytes > share) {
             return Room.NONE;
         }
-        return inFlightBytes + waitingBytes + bytes <= RESERVE_WINDOW_BYTES ? Room.NOW : Room.LATER;
+        return inFlight.bytes() + waiting.bytes() + bytes <= RESERVE_WINDOW_BYTES ? Room.NOW : Room.LATER;
     }
 
     /** Counts space that a write takes from the reserves, or with a negative number, space that a write frees. */
@@ -138,18 +157,18 @@ public final class SpaceLedger {
     }
 
     /** Runs {@code again} after a write in flight has ended. Must follow the answer {@link Room#LATER}. */
-    public void await(long bytes, Runnable again) {
-        waitingBytes += bytes;
+    public void await(SpaceNeed need, Runnable again) {
+        waiting = waiting.plus(need);
         waiters.add(again);
     }
 
-    public void begin(long bytes) {
-        inFlightBytes += bytes;
+    public void begin(SpaceNeed need) {
+        inFlight = inFlight.plus(need);
     }
 
     /** Ends writes that are durable on all members, or whose interval has ended. */
-    public void end(long bytes) {
-        inFlightBytes -= bytes;
+    public void end(SpaceNeed need) {
+        inFlight = inFlight.minus(need);
         if (!waiters.isEmpty() && !isWaking) {
             isWaking = true;
             reactor.execute(this::wake);
@@ -159,7 +178,7 @@ public final class SpaceLedger {
     private void wake() {
         List<Runnable> woken = List.copyOf(waiters);
         waiters.clear();
-        waitingBytes = 0;
+        waiting = SpaceNeed.NONE;
         isWaking = false;
         woken.forEach(Runnable::run);
     }

@@ -7,6 +7,7 @@ import io.spirula.common.message.pg.OsdPgPush;
 import io.spirula.common.pg.PushOp;
 import io.spirula.osd.pgcore.PgContext;
 import io.spirula.osd.pgcore.SpaceLedger;
+import io.spirula.osd.pgcore.SpaceNeed;
 import io.spirula.osd.store.ObjectStore;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -19,7 +20,7 @@ import java.util.List;
 final class RecoverySpace {
     private static final Duration RETRY = Duration.ofMillis(250);
 
-    private record Piece(long bytes, Runnable store) {}
+    private record Piece(SpaceNeed need, Runnable store) {}
 
     private final PgContext pg;
     private final ArrayDeque<Piece> waiting = new ArrayDeque<>(0);
@@ -50,29 +51,30 @@ final class RecoverySpace {
         whenFree(List.of(push), store);
     }
 
-    private static long bytes(PushOp push) {
-        return push.data().size() + ObjectStore.weight(push.omapEntries()) + ObjectStore.weight(push.attributes());
+    private static SpaceNeed need(PushOp push) {
+        long metadata = ObjectStore.weight(push.omapEntries()) + ObjectStore.weight(push.attributes());
+        return new SpaceNeed(push.data().size() + metadata, metadata, 0);
     }
 
     private void whenFree(List<PushOp> pushes, Runnable store) {
-        long bytes = pushes.stream().mapToLong(RecoverySpace::bytes).sum();
-        if (waiting.isEmpty() && fits(bytes)) {
+        SpaceNeed need = pushes.stream().map(RecoverySpace::need).reduce(SpaceNeed.NONE, SpaceNeed::plus);
+        if (waiting.isEmpty() && fits(need)) {
             store.run();
             return;
         }
         pushes.forEach(push -> LentBuffer.keep(push.data()));
-        waiting.add(new Piece(bytes, store));
+        waiting.add(new Piece(need, store));
         if (waiting.size() == 1) {
             pg.later(RETRY, this::retry);
         }
     }
 
-    private boolean fits(long bytes) {
-        return pg.osd().space().fitsHere(bytes, SpaceLedger.Limit.HALF_OF_THE_REST);
+    private boolean fits(SpaceNeed need) {
+        return pg.osd().space().fitsHere(need, SpaceLedger.Limit.HALF_OF_THE_REST);
     }
 
     private void retry() {
-        while (!waiting.isEmpty() && fits(waiting.getFirst().bytes)) {
+        while (!waiting.isEmpty() && fits(waiting.getFirst().need)) {
             try {
                 waiting.removeFirst().store.run();
             } catch (MalformedInput e) {

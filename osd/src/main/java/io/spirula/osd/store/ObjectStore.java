@@ -304,8 +304,10 @@ public interface ObjectStore extends AutoCloseable {
      *
      * @param totalBytes the store's capacity, including the used space
      * @param availableBytes the free part of the capacity, without the reserve for deletions and compactions
+     * @param databaseRoomBytes the further metadata that fits on the database's own device; Long.MAX_VALUE without one
+     * @param compressedBytes the length of all compressed data
      */
-    record Usage(long totalBytes, long availableBytes, long dataBytes, long omapBytes, long metadataBytes) {}
+    record Usage(long totalBytes, long availableBytes, long dataBytes, long omapBytes, long metadataBytes, long databaseRoomBytes, long compressedBytes) {}
 
     /** Receives the result of a read. */
     interface ReadDone {

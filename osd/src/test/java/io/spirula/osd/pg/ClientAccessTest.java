@@ -15,6 +15,7 @@ import io.spirula.common.message.op.ObjectOpArgs;
 import io.spirula.common.message.op.OsdOp;
 import io.spirula.common.message.op.OsdOpCode;
 import io.spirula.common.message.op.OsdOpReply;
+import io.spirula.common.message.osd.OsdSpace;
 import io.spirula.common.message.pg.OsdPgCreate2;
 import io.spirula.common.message.pg.OsdRepOp;
 import io.spirula.common.msgr.RequestCost;
@@ -29,6 +30,7 @@ import io.spirula.common.types.ShardPgId;
 import io.spirula.osd.client.ClientOp;
 import io.spirula.osd.op.OpLimits;
 import io.spirula.osd.pgcore.Fullness;
+import io.spirula.osd.pgcore.SpaceNeed;
 import io.spirula.osd.store.ChangesCodec;
 import io.spirula.osd.store.ObjectChange;
 import io.spirula.osd.store.OmapPairs;
@@ -38,6 +40,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -282,15 +285,15 @@ class ClientAccessTest {
     void aRemovalDoesNotOvertakeAWriteThatWaitedForSpaceUntilThePoolWasFull() {
         assertThat(result(writeAt(0, 1))).isZero();
         client.answers.clear();
-        long inFlightBytes = 1L << 40;
-        cluster.primary(pg).space.begin(inFlightBytes);
+        SpaceNeed inFlight = new SpaceNeed(1L << 40, 0, 0);
+        cluster.primary(pg).space.begin(inFlight);
         cluster.ask(client, cluster.map.epoch(), pg, object, 2, 0, writeAt(1, 1));
         cluster.ask(client, cluster.map.epoch(), pg, object, 3, 0, new ObjectOp(OsdOpCode.DELETE));
         cluster.settle();
         assertThat(client.answers).isEmpty();
 
         setPoolFull(true);
-        cluster.primary(pg).space.end(inFlightBytes);
+        cluster.primary(pg).space.end(inFlight);
         cluster.settle();
 
         assertThat(client.answers).as("the client repeats both, in order").isEmpty();
@@ -339,6 +342,53 @@ class ClientAccessTest {
         cluster.fullness = failsafe ? Fullness.FAILSAFE : Fullness.NONE;
 
         assertThat(List.of(0, 1, 2, 3)).map(_ -> tryWhileFull(write)).containsOnly(0);
+    }
+
+    /** Has the primary's peers announce this space. Returns how many of some writes it sends to them at once. */
+    private int writesInFlight(OsdSpace space, ObjectOp write) {
+        IntStream.range(0, 3).forEach(osd -> cluster.primary(pg).space.announced(osd, space));
+        client.answers.clear();
+        int[] sent = {0};
+        cluster.watched = message -> sent[0] += message instanceof OsdRepOp ? 1 : 0;
+        cluster.arrives = message -> !(message instanceof OsdRepOp);
+        for (int tid = 100; tid < 120; tid++) {
+            cluster.ask(client, cluster.map.epoch(), pg, object, tid, 0, write);
+        }
+        cluster.settle();
+        return sent[0] / 2;
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, 3", "false, 20"})
+    void aSmallDatabaseDeviceOfAPeerLimitsTheOmapsInFlightButNotTheData(boolean omap, int expected) {
+        OsdSpace space = new OsdSpace(1L << 40, 0, 0, 3, 10_000_000, false);
+
+        assertThat(writesInFlight(space, omap ? setPair(0, 500_000) : writeAt(0, 500_000)))
+                .isEqualTo(expected);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, 2", "false, 20"})
+    void aByteForCompressedDataOfAPeerCountsAsItsWholeUnit(boolean hasCompressed, int expected) {
+        assertThat(result(writeAt(1 << 20, 1))).isZero();
+        OsdSpace space = new OsdSpace(1_000_000, 0, 0, 3, Long.MAX_VALUE, hasCompressed);
+
+        assertThat(writesInFlight(space, writeAt(5, 1))).isEqualTo(expected);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, 8000000, false", "true, 100, true", "false, 8000000, true"})
+    void bytesThatCutCompressedDataAreLimitedWhileThereIsNoSpace(boolean isCompressed, int size, boolean allowed) {
+        assertThat(result(writeAt(size - 1, 1))).isZero();
+        cluster.hosts.forEach(host -> host.memory.reportCompressed(isCompressed ? 1 : 0));
+        setPoolFull(true);
+        int last = 0;
+
+        for (int unit = 0; unit < 65; unit++) {
+            last = tryWhileFull(writeAt((unit * 65_536L + 1) % size, 1));
+        }
+
+        assertThat(last).isEqualTo(allowed ? 0 : -Errno.ENOSPC);
     }
 
     @ParameterizedTest

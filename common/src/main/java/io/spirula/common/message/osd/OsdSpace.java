@@ -10,8 +10,10 @@ import io.spirula.common.message.MessageType;
  * @param fullBytes the free space below which the OSD is full
  * @param failsafeBytes the free space below which the OSD is beyond its failsafe ratio
  * @param senders the number of OSDs that share the free space, including the OSD itself
+ * @param databaseBytes the metadata that fits on the database's own device; Long.MAX_VALUE without such a device
+ * @param hasCompressed whether the store has compressed data, which takes more space after a change of a part
  */
-public record OsdSpace(long availableBytes, long fullBytes, long failsafeBytes, int senders) implements Message {
+public record OsdSpace(long availableBytes, long fullBytes, long failsafeBytes, int senders, long databaseBytes, boolean hasCompressed) implements Message {
     public static final MessageType<OsdSpace> TYPE = new MessageType<>(
             0x5f1,
             "MSpirulaOsdSpace",
@@ -20,8 +22,8 @@ public record OsdSpace(long availableBytes, long fullBytes, long failsafeBytes, 
             (m, out) -> out.u64(m.availableBytes)
                     .u64(m.fullBytes)
                     .u64(m.failsafeBytes)
-                    .u32(m.senders),
-            in -> new OsdSpace(in.u64(), in.u64(), in.u64(), in.i32()));
+                    .u32(m.senders).u64(m.databaseBytes).bool(m.hasCompressed),
+            in -> new OsdSpace(in.u64(), in.u64(), in.u64(), in.i32(), in.u64(), in.bool()));
 
     public boolean isFull() {
         return availableBytes < fullBytes;

@@ -39,6 +39,9 @@ final class Capacity {
     /** The number of seconds without a large write after which free blocks keep no space. */
     private static final int QUIET_SECONDS = 30;
 
+    /** New metadata takes so many times its size, because it also needs room for its compaction. */
+    private static final int METADATA_FACTOR = 2;
+
     /** The share of free space below which a store is tight. */
     private static final double TIGHT_BELOW = 0.2;
 
@@ -90,19 +93,22 @@ final class Capacity {
     ObjectStore.Usage usage() {
         Devices.Space space = measured.space;
         long data = store.space().usedBlocks() * BLOCK;
-        long promised = 2 * unmeasuredMetadata; // New metadata also needs room for its compaction.
+        long promised = METADATA_FACTOR * unmeasuredMetadata;
         long room = Math.max(0, space.dataRoom() - data - (space.metadataRoom() < 0 ? promised : 0));
         long own = space.metadataRoom() < 0 ? data + space.metadata() : data;
         long total = space.files() == null ? own + room : Math.clamp(limit, own, own + room);
         long withheld = (store.space().withheldBlocks() - discardedBlocks) * BLOCK;
         long free = Math.max(0, Math.min(total - own, room) - withheld);
+        long databaseRoom = Long.MAX_VALUE;
         if (space.metadataRoom() >= 0) { // The store is as full as the fuller one of its two devices.
-            double share = (double) Math.max(0, space.metadataRoom() - promised)
-                    / Math.max(1, space.metadataRoom() + space.metadata());
+            long left = Math.max(0, space.metadataRoom() - promised);
+            double share = (double) left / Math.max(1, space.metadataRoom() + space.metadata());
             free = Math.min(free, (long) (total * share));
+            databaseRoom = left / METADATA_FACTOR;
         }
         long omaps = Math.min(measured.omapBytes, space.metadata());
-        return new ObjectStore.Usage(total, free, store.pools().allocatedBytes(), omaps, space.metadata() - omaps);
+        PoolTotals pools = store.pools();
+        return new ObjectStore.Usage(total, free, pools.allocatedBytes(), omaps, space.metadata() - omaps, databaseRoom, pools.compressedBytes());
     }
 
     SortedMap<Long, PoolUsage> poolUsage() {

@@ -20,6 +20,7 @@ final class PoolTotals {
 
     private final SortedMap<Long, PoolUsage> pools = new TreeMap<>();
     private long allocatedBytes;
+    private long compressedBytes;
 
     PoolTotals(KeyValueDatabase db) {
         db.forEach(Family.COLLECTIONS, new byte[] {POOL}, new byte[] {POOL + 1}, (key, value) -> {
@@ -27,6 +28,7 @@ final class PoolTotals {
             PoolUsage usage = new PoolUsage(in.u64(), in.u64(), 0, in.u64(), in.u64(), in.u64());
             pools.put(ByteBuffer.wrap(key).getLong(1), usage);
             allocatedBytes += usage.allocated();
+            compressedBytes += usage.compressed();
         });
     }
 
@@ -43,14 +45,19 @@ final class PoolTotals {
         return allocatedBytes;
     }
 
+    long compressedBytes() {
+        return compressedBytes;
+    }
+
     void add(long pool, PoolUsage more, Batch batch) {
         set(pool, pools.getOrDefault(pool, PoolUsage.NONE).plus(more), batch);
     }
 
     void set(long pool, PoolUsage usage, Batch batch) {
         byte[] key = ByteBuffer.allocate(1 + Long.BYTES).put(POOL).putLong(pool).array();
-        allocatedBytes +=
-                usage.allocated() - pools.getOrDefault(pool, PoolUsage.NONE).allocated();
+        PoolUsage before = pools.getOrDefault(pool, PoolUsage.NONE);
+        allocatedBytes += usage.allocated() - before.allocated();
+        compressedBytes += usage.compressed() - before.compressed();
         if (usage.equals(PoolUsage.NONE)) {
             pools.remove(pool);
             batch.delete(Family.COLLECTIONS, key);

@@ -541,7 +541,8 @@ public final class MemoryStore implements ObjectStore {
     public Usage usage() {
         PoolUsage all = live.usage();
         long total = disk.totalBytes;
-        return new Usage(total, Math.max(0, total - all.allocated() - all.omap()), all.allocated(), all.omap(), 0);
+        long free = Math.max(0, total - all.allocated() - all.omap());
+        return new Usage(total, free, all.allocated(), all.omap(), 0, Long.MAX_VALUE, compressedBytes);
     }
 
     @Override

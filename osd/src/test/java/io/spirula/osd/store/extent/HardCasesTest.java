@@ -131,6 +131,7 @@ class HardCasesTest {
         commit(new ObjectChange.Write(FOO, 0, TEXT));
         PoolUsage alone = usage();
         assertThat(alone.compressedOriginal()).isEqualTo(TEXT.size());
+        assertThat(store.usage().compressedBytes()).isEqualTo(alone.compressed());
 
         commit(new ObjectChange.Clone(FOO, CLONE));
         assertThat(usage()).isEqualTo(alone.plus(PoolUsage.of(0, TEXT.size(), 0)));
