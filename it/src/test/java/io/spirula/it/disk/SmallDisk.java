@@ -62,18 +62,24 @@ final class SmallDisk implements AutoCloseable {
 
     /** Fills the disk except for a few mebibytes. */
     void fill() throws IOException {
+        fill(SPARE_BYTES);
+    }
+
+    /** Leaves at most so many bytes free, and not a mebibyte less. */
+    void fill(long spareBytes) throws IOException {
         try (RandomAccessFile ballast =
                 new RandomAccessFile(mounted.resolve("more-ballast").toFile(), "rw")) {
             byte[] mebibyte = new byte[1 << 20];
+            ballast.seek(ballast.length());
             try {
-                while (Files.getFileStore(mounted).getUsableSpace() > SPARE_BYTES) {
+                while (Files.getFileStore(mounted).getUsableSpace() > spareBytes) {
                     ballast.write(mebibyte);
                 }
             } catch (IOException e) { // RocksDB has just preallocated the rest for its log.
-                if (Files.getFileStore(mounted).getUsableSpace() > SPARE_BYTES) {
+                if (Files.getFileStore(mounted).getUsableSpace() > spareBytes) {
                     throw e;
                 }
-                ballast.setLength(Math.max(0, ballast.length() - SPARE_BYTES));
+                ballast.setLength(Math.max(0, ballast.length() - spareBytes));
             }
         }
     }

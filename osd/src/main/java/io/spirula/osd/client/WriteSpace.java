@@ -37,7 +37,8 @@ final class WriteSpace {
             switch (change) {
                 case ObjectChange.Write o -> {
                     largeBytes += Math.max(0, o.data().size() - SMALL_BYTES);
-                    cutBytes += cuts.at(o.offset()) + cuts.at(o.offset() + o.data().size());
+                    cutBytes +=
+                            cuts.at(o.offset()) + cuts.at(o.offset() + o.data().size());
                 }
                 case ObjectChange.Zero o -> cutBytes += cuts.at(o.offset()) + cuts.at(o.offset() + o.length());
                 case ObjectChange.Truncate o -> cutBytes += cuts.at(o.size());

@@ -45,8 +45,8 @@ final class StoreCapacity {
                 (long) (total * (1.0 - Fullness.fullRatio(map))),
                 (long) (total * Math.max(0, 1.0 - Fullness.failsafeRatio(map, failsafe))),
                 core.peers.count() + 1,
- usage.databaseRoomBytes(),
- usage.compressedBytes() > 0);
+                usage.databaseRoomBytes(),
+                usage.compressedBytes() > 0);
         if (isNews(now)) {
             announce(now);
         }

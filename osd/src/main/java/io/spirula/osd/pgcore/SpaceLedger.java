@@ -14,8 +14,8 @@ import java.util.function.Supplier;
  * The free space of this OSD and its peers, and the writes in flight that will take some of it. A replica cannot refuse
  * a write, and a store that cannot allocate stops its OSD. So each OSD announces its free space, and each primary keeps
  * its writes in flight within its share of half of that. The other half covers the age of the announcement. On a disk
- * with space, the shares are larger than anything that clients can have in flight. The same holds for the metadata
- * of the writes, where a database has a device of its own.
+ * with space, the shares are larger than anything that clients can have in flight. The same holds for the metadata of
+ * the writes, where a database has a device of its own.
  */
 public final class SpaceLedger {
     /** The part of a store's reserve that all primaries together may use with their last writes, and for deletions. */
@@ -82,7 +82,8 @@ public final class SpaceLedger {
     /** Returns whether this OSD can store data that it has received. */
     public boolean fitsHere(SpaceNeed need, Limit limit) {
         OsdSpace space = own.get();
-        return need.bytesIn(space) <= Math.max(0, limit.freeBytes(space)) && need.metadataBytes() <= space.databaseBytes();
+        return need.bytesIn(space) <= Math.max(0, limit.freeBytes(space))
+                && need.metadataBytes() <= space.databaseBytes();
     }
 
     /** Returns whether this OSD and the other members of a group can each store a write. */

@@ -307,7 +307,14 @@ public interface ObjectStore extends AutoCloseable {
      * @param databaseRoomBytes the further metadata that fits on the database's own device; Long.MAX_VALUE without one
      * @param compressedBytes the length of all compressed data
      */
-    record Usage(long totalBytes, long availableBytes, long dataBytes, long omapBytes, long metadataBytes, long databaseRoomBytes, long compressedBytes) {}
+    record Usage(
+            long totalBytes,
+            long availableBytes,
+            long dataBytes,
+            long omapBytes,
+            long metadataBytes,
+            long databaseRoomBytes,
+            long compressedBytes) {}
 
     /** Receives the result of a read. */
     interface ReadDone {

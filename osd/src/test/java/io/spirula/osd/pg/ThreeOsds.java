@@ -285,7 +285,8 @@ final class ThreeOsds {
         private final OpQueue queue = new OpQueue(this, load, Live.of(config, QueueSettings::of));
         private final Hedging hedging = new Hedging(this);
         final SpaceLedger space = new SpaceLedger(
-                () -> new OsdSpace((fullness == Fullness.FAILSAFE ? 2L : 50L) << 30, 5L << 30, 3L << 30, 3, Long.MAX_VALUE, false),
+                () -> new OsdSpace(
+                        (fullness == Fullness.FAILSAFE ? 2L : 50L) << 30, 5L << 30, 3L << 30, 3, Long.MAX_VALUE, false),
                 osd -> map.isUp(osd),
                 this);
         final PlacementGroups groups = new PlacementGroups(this);

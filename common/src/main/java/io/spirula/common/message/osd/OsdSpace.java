@@ -13,7 +13,9 @@ import io.spirula.common.message.MessageType;
  * @param databaseBytes the metadata that fits on the database's own device; Long.MAX_VALUE without such a device
  * @param hasCompressed whether the store has compressed data, which takes more space after a change of a part
  */
-public record OsdSpace(long availableBytes, long fullBytes, long failsafeBytes, int senders, long databaseBytes, boolean hasCompressed) implements Message {
+public record OsdSpace(
+        long availableBytes, long fullBytes, long failsafeBytes, int senders, long databaseBytes, boolean hasCompressed)
+        implements Message {
     public static final MessageType<OsdSpace> TYPE = new MessageType<>(
             0x5f1,
             "MSpirulaOsdSpace",
@@ -22,7 +24,9 @@ public record OsdSpace(long availableBytes, long fullBytes, long failsafeBytes, 
             (m, out) -> out.u64(m.availableBytes)
                     .u64(m.fullBytes)
                     .u64(m.failsafeBytes)
-                    .u32(m.senders).u64(m.databaseBytes).bool(m.hasCompressed),
+                    .u32(m.senders)
+                    .u64(m.databaseBytes)
+                    .bool(m.hasCompressed),
             in -> new OsdSpace(in.u64(), in.u64(), in.u64(), in.i32(), in.u64(), in.bool()));
 
     public boolean isFull() {

@@ -108,7 +108,14 @@ final class Capacity {
         }
         long omaps = Math.min(measured.omapBytes, space.metadata());
         PoolTotals pools = store.pools();
-        return new ObjectStore.Usage(total, free, pools.allocatedBytes(), omaps, space.metadata() - omaps, databaseRoom, pools.compressedBytes());
+        return new ObjectStore.Usage(
+                total,
+                free,
+                pools.allocatedBytes(),
+                omaps,
+                space.metadata() - omaps,
+                databaseRoom,
+                pools.compressedBytes());
     }
 
     SortedMap<Long, PoolUsage> poolUsage() {

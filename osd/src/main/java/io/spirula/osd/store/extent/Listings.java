@@ -102,7 +102,9 @@ final class Listings {
         for (Window window : open) {
             Scan scan = window.scan;
             if (scan != null && window.covers(from) && window.filter.equals(filter)) {
-                return scan.keys == null ? new Scan(null, limit) : current(window, scan.keys, scan.end, from, limit, max);
+                return scan.keys == null
+                        ? new Scan(null, limit)
+                        : current(window, scan.keys, scan.end, from, limit, max);
             }
         }
         Scan quick = filter.needsReads() ? null : scanMemory(filter, from, limit, max);

@@ -48,7 +48,14 @@ final class Submitter {
 
     private boolean ended;
 
-    Submitter(StoreParts store, DiskReads reads, Listings listings, Capacity capacity, Compactions compactions, Executor reactor, Consumer<StoreException> failed) {
+    Submitter(
+            StoreParts store,
+            DiskReads reads,
+            Listings listings,
+            Capacity capacity,
+            Compactions compactions,
+            Executor reactor,
+            Consumer<StoreException> failed) {
         this.store = store;
         this.reads = reads;
         this.listings = listings;

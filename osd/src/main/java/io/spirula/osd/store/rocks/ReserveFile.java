@@ -32,10 +32,11 @@ final class ReserveFile {
      * Deletes the file if its space is needed, and otherwise makes it as large as it has to be.
      *
      * @param wanted the space in bytes that a start may need
+     * @param needed the space in bytes that the store may need before the next call, at most {@code wanted}
      * @param usable the free space of the file system in bytes
      */
-    void adjust(long wanted, long usable) throws IOException {
-        if (bytes > 0 && usable < wanted / 2) {
+    void adjust(long wanted, long needed, long usable) throws IOException {
+        if (bytes > 0 && usable < needed) {
             LOG.warn("the file system of {} is full, so the store uses its reserve of {} bytes", path, bytes);
             Files.deleteIfExists(path);
             bytes = 0;

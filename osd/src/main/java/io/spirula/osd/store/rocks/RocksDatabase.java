@@ -21,6 +21,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.function.BiPredicate;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.AbstractNativeReference;
 import org.rocksdb.Cache;
@@ -31,6 +32,7 @@ import org.rocksdb.DBOptions;
 import org.rocksdb.Env;
 import org.rocksdb.FlushOptions;
 import org.rocksdb.LiveFileMetaData;
+import org.rocksdb.MutableColumnFamilyOptions;
 import org.rocksdb.Range;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.ReadTier;
@@ -56,6 +58,8 @@ final class RocksDatabase implements KeyValueDatabase, AutoCloseable {
     /** The number of deleted and old keys in a row at which a listing of objects in memory stops. */
     private static final int MAX_SKIPPED_KEYS = 256;
 
+    private static final String TOO_LITTLE_SPACE = "the disk has too little space for it";
+
     /** The way in which a database is opened. */
     enum Mode {
         CREATE,
@@ -75,6 +79,9 @@ final class RocksDatabase implements KeyValueDatabase, AutoCloseable {
     private final ReadOptions cached;
     private final ReadOptions flushed;
     private final WriteOptions unlogged;
+
+    /** Whether compactions may be waiting for space, so that writes do not wait for them. */
+    private volatile boolean lacksRoom;
 
     /** RocksDB's native objects, in the order of their creation. */
     private final List<AbstractNativeReference> owned;
@@ -204,7 +211,10 @@ final class RocksDatabase implements KeyValueDatabase, AutoCloseable {
         boolean isListing = family == Family.OBJECTS || family == Family.COLLECTIONS;
         long maxSkipped = isListing && tier == ReadTier.BLOCK_CACHE_TIER ? MAX_SKIPPED_KEYS : 0;
         try (Slice end = new Slice(last);
-                ReadOptions range = new ReadOptions().setIterateUpperBound(end).setReadTier(tier).setMaxSkippableInternalKeys(maxSkipped);
+                ReadOptions range = new ReadOptions()
+                        .setIterateUpperBound(end)
+                        .setReadTier(tier)
+                        .setMaxSkippableInternalKeys(maxSkipped);
                 RocksIterator at = db.newIterator(handle(family), range)) {
             for (at.seek(first); at.isValid(); at.next()) {
                 shown = at.key();
@@ -272,10 +282,39 @@ final class RocksDatabase implements KeyValueDatabase, AutoCloseable {
     /**
      * Makes compactions wait that may need more than so many bytes, because one that runs out of space ends all writes.
      * Flushes have no limit: RocksDB compares only compactions with the difference of the two values.
+     *
+     * <p>While a compaction may not fit, writes do not wait for it, because only deletions can make room. They do so
+     * again when the compactions have caught up. One thread at a time may call this.
+     *
+     * @param largestBytes the space that the largest compaction may need
      */
-    void limitCompactions(long bytes) {
+    void limitCompactions(long bytes, long largestBytes) {
         space.setCompactionBufferSize(ENDLESS - space.getTotalSize() - Math.max(0, bytes));
         space.setMaxAllowedSpaceUsage(ENDLESS);
+        boolean lacks =
+                bytes < largestBytes || lacksRoom && Stream.of(Family.values()).anyMatch(this::isFarBehind);
+        if (lacks != lacksRoom) {
+            for (Family family : Family.values()) {
+                setOptions(family, RocksTuning.stalls(family, !lacks));
+            }
+            lacksRoom = lacks;
+        }
+    }
+
+    private boolean isFarBehind(Family family) {
+        return files(family).stream().filter(file -> file.level() == 0).count() >= RocksTuning.slowdownFiles(family);
+    }
+
+    private void setOptions(Family family, MutableColumnFamilyOptions options) {
+        try {
+            db.setOptions(handle(family), options);
+        } catch (RocksDBException e) {
+            StoreException why = translate(e);
+            // After these two errors, the options are in effect. Only their copy in a file, which nobody reads, is old.
+            if (why.kind() != StoreException.Kind.NO_SPACE && why.kind() != StoreException.Kind.NO_DESCRIPTORS) {
+                throw why;
+            }
+        }
     }
 
     /** Runs {@code task} while background work does not change the files, so that they can be copied. */
@@ -302,6 +341,9 @@ final class RocksDatabase implements KeyValueDatabase, AutoCloseable {
     /** Compacts the whole family if the keys are null. */
     @Override
     public void compact(Family family, byte @Nullable [] first, byte @Nullable [] end) {
+        if (lacksRoom && isFarBehind(family)) { // RocksDB is already trying, and each try here would flush more files.
+            throw new StoreException(StoreException.Kind.NO_SPACE, TOO_LITTLE_SPACE);
+        }
         try (CompactRangeOptions options = new CompactRangeOptions()) {
             // A file that was only moved to the last level still has its deletions.
             options.setBottommostLevelCompaction(CompactRangeOptions.BottommostLevelCompaction.kForceOptimized);
@@ -309,7 +351,7 @@ final class RocksDatabase implements KeyValueDatabase, AutoCloseable {
         } catch (RocksDBException e) {
             if (e.getStatus() != null && e.getStatus().getCode() == Status.Code.Undefined) {
                 // The Java binding has no name for the refusal by limitCompactions.
-                throw new StoreException(StoreException.Kind.NO_SPACE, "the disk has too little space for it", e);
+                throw new StoreException(StoreException.Kind.NO_SPACE, TOO_LITTLE_SPACE, e);
             }
             throw translate(e);
         }

@@ -105,7 +105,7 @@ final class RocksDevices implements Devices {
         options = wanted.fittedTo(metadataDiskBytes);
         reserve = new ReserveFile(directory.metadata);
         dataReserve = device != null || sharesDisk ? null : new ReserveFile(path);
-        adjustReserves();
+        adjustReserves(startBytes());
         Path folder = StoreRebuild.currentDatabase(directory, isWritable);
         db = keep(RocksDatabase.open(folder, options, metadataDiskBytes, mode));
         journal = new JournalFiles("the store in " + path, openJournal(), options.journalBytes() / 2, openMark());
@@ -199,11 +199,12 @@ final class RocksDevices implements Devices {
         return Math.min(options.journalBytes() / 4, dataBytes / 16);
     }
 
-    private void adjustReserves() throws IOException {
+    /** @param neededBytes the space that the database may need before the next call */
+    private void adjustReserves(long neededBytes) throws IOException {
         if (isWritable) {
-            reserve.adjust(startBytes(), metadataDisk.getUsableSpace());
+            reserve.adjust(startBytes(), neededBytes, metadataDisk.getUsableSpace());
             if (dataReserve != null && dataDisk != null) {
-                dataReserve.adjust(replayBytes(), dataDisk.getUsableSpace());
+                dataReserve.adjust(replayBytes(), replayBytes() / 2, dataDisk.getUsableSpace());
             }
         }
     }
@@ -211,14 +212,16 @@ final class RocksDevices implements Devices {
     @Override
     public Space measure() {
         try {
-            adjustReserves();
+            adjustReserves(startBytes() / 2); // A running store flushes after each of the journal's two files.
             long journalBytes = journalBytes();
             long tables = db.fileBytes();
             long usable = metadataDisk.getUsableSpace();
             long forWrites = Math.max(0, options.journalBytes() - journalBytes) + options.memtableBytes();
-            db.limitCompactions(usable - options.memtableBytes() / 2);
             long forCompaction =
                     Math.min(tables, db.uncompactedBytes() + RocksTuning.lastLevelCompaction(metadataDiskBytes));
+            if (isWritable) {
+                db.limitCompactions(usable - options.memtableBytes() / 2, forCompaction);
+            }
             long forStart = Math.max(0, START_BYTES + options.journalBytes() - reserve.bytes());
             long room = usable - forWrites - forCompaction - forStart;
             long metadata = tables + journalBytes;

@@ -14,9 +14,18 @@ import org.rocksdb.DBOptions;
 import org.rocksdb.IndexType;
 import org.rocksdb.InfoLogLevel;
 import org.rocksdb.LRUCache;
+import org.rocksdb.MutableColumnFamilyOptions;
 
 /** Creates the RocksDB options of a {@link RocksDatabase}. */
 final class RocksTuning {
+    /** The bytes that await their compaction from which writes are delayed, and stopped. RocksDB's defaults. */
+    private static final long SLOWDOWN_BYTES = 64L << 30;
+
+    private static final long STOP_BYTES = 256L << 30;
+
+    /** More files than any database has. */
+    private static final int ENDLESS_FILES = 1 << 24;
+
     private RocksTuning() {}
 
     static DBOptions database(StoreOptions options, boolean create) {
@@ -57,6 +66,34 @@ final class RocksTuning {
         return 16 * fileBytes(diskBytes);
     }
 
+    /**
+     * Returns the number of files at level 0 from which they are compacted. In three families, new files overlap all
+     * old ones, so each compaction rewrites a whole level. Filters and the rarity of reads of logs make more files
+     * cheap.
+     */
+    private static int compactionFiles(Family family) {
+        return family == Family.OBJECTS || family == Family.EXTENTS || family == Family.PGLOG ? 16 : 4;
+    }
+
+    /** Returns the number of files at level 0 from which writes are delayed. */
+    static int slowdownFiles(Family family) {
+        return compactionFiles(family) + 16;
+    }
+
+    private static int stopFiles(Family family) {
+        return compactionFiles(family) + 32;
+    }
+
+    /** Returns the options with which writes wait for compactions that are late, or do not. */
+    static MutableColumnFamilyOptions stalls(Family family, boolean writesWait) {
+        return MutableColumnFamilyOptions.builder()
+                .setLevel0SlowdownWritesTrigger(writesWait ? slowdownFiles(family) : ENDLESS_FILES)
+                .setLevel0StopWritesTrigger(writesWait ? stopFiles(family) : ENDLESS_FILES)
+                .setSoftPendingCompactionBytesLimit(writesWait ? SLOWDOWN_BYTES : 0)
+                .setHardPendingCompactionBytesLimit(writesWait ? STOP_BYTES : 0)
+                .build();
+    }
+
     static ColumnFamilyOptions family(Family family, Cache cache, StoreOptions options, long diskBytes) {
         BlockBasedTableConfig table = new BlockBasedTableConfig()
                 .setBlockCache(cache)
@@ -86,13 +123,11 @@ final class RocksTuning {
                 .setTargetFileSizeBase(fileBytes(diskBytes))
                 .setMaxBytesForLevelBase(4 * fileBytes(diskBytes))
                 .setMaxCompactionBytes(16 * fileBytes(diskBytes));
-        if (family == Family.OBJECTS || family == Family.EXTENTS || family == Family.PGLOG) {
-            // New files overlap all old ones, so each compaction rewrites a whole level. Filters and the rarity of
-            // reads of logs make more files cheap.
-            o.setLevel0FileNumCompactionTrigger(16)
-                    .setLevel0SlowdownWritesTrigger(32)
-                    .setLevel0StopWritesTrigger(48);
-        }
+        o.setLevel0FileNumCompactionTrigger(compactionFiles(family))
+                .setLevel0SlowdownWritesTrigger(slowdownFiles(family))
+                .setLevel0StopWritesTrigger(stopFiles(family))
+                .setSoftPendingCompactionBytesLimit(SLOWDOWN_BYTES)
+                .setHardPendingCompactionBytesLimit(STOP_BYTES);
         if (family == Family.OMAP) {
             // After each removal of a range, the next read cuts all of the memtable's ranges where they overlap.
             o.setMemtableMaxRangeDeletions(1000);

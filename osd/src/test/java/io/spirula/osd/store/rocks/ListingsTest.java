@@ -48,7 +48,8 @@ class ListingsTest {
             throw e;
         });
         commit(new Transaction().add(new Transaction.CreateCollection(PG)));
-        commit(creation(IntStream.range(0, OLD_OBJECTS).mapToObj(ListingsTest::object).toList()));
+        commit(creation(
+                IntStream.range(0, OLD_OBJECTS).mapToObj(ListingsTest::object).toList()));
         commit(recreation());
         commit(creation(List.of(MIDDLE, LAST)));
     }

@@ -1,6 +1,7 @@
 package io.spirula.osd.store.rocks;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.osd.store.extent.StoreOptions;
@@ -8,6 +9,7 @@ import io.spirula.osd.store.kv.Batch;
 import io.spirula.osd.store.kv.Family;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 class RocksTuningTest {
@@ -59,6 +61,29 @@ class RocksTuningTest {
             db.write(batch);
             db.flush(true);
             assertThat(db.files(Family.PGLOG).getFirst().size()).isLessThan(100_000);
+        }
+    }
+
+    @Test
+    @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+    void writesDoNotWaitForCompactionsThatWaitForSpace(@TempDir Path directory) {
+        RocksStore.create(directory);
+        try (RocksDatabase db = StoreFiles.database(directory, StoreOptions.DEFAULT)) {
+            db.limitCompactions(0, 1 << 20);
+            db.startCompactions(_ -> {});
+            for (int i = 0; i < 60; i++) {
+                Batch batch = new Batch(1 << 10);
+                batch.put(Family.OMAP, key(0), Bytes.of("v" + i));
+                batch.put(Family.OMAP, key(1), Bytes.of("v" + i));
+                db.write(batch);
+                db.flush(true);
+            }
+            assertThatThrownBy(() -> db.compact(Family.OMAP, key(0), key(1))).hasMessageContaining("too little space");
+            assertThat(db.files(Family.OMAP)).hasSize(60);
+
+            db.limitCompactions(1 << 30, 1 << 20);
+
+            new TestReactor().tickUntil(() -> db.files(Family.OMAP).size() == 1);
         }
     }
 
