@@ -115,6 +115,9 @@ final class DataChanges {
             return data != null ? data : (Bytes) store.reads().fromDisk(key, () -> plan.execute(store.io()));
         } catch (StoreException e) {
             e.requireDamage();
+            if (!extent.isLost()) {
+                LOG.error("a write cannot keep the old data beside it: {}", e.getMessage());
+            }
             return null;
         }
     }

@@ -14,6 +14,8 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The sources of a range of an object's bytes: data in memory, and pieces of the data device with their checksums.
@@ -21,7 +23,11 @@ import org.jspecify.annotations.Nullable;
  * {@link StoreException} if data is damaged.
  */
 final class ReadPlan {
+    private static final Logger LOG = LoggerFactory.getLogger(ReadPlan.class);
     private static final int BLOCK = BlockFile.BLOCK;
+
+    /** The number of further reads after which a piece counts as damaged. Ceph: bluestore_retry_disk_reads. */
+    private static final int RETRIES = 3;
 
     /** The largest read in bytes that a client gets from the operating system's cache, even the first time. */
     private static final int MAX_CACHED_READ = 32 << 10;
@@ -250,8 +256,8 @@ final class ReadPlan {
     private void readInPlace(BlockIo io, List<Piece> some, ByteBuffer blocks) {
         List<BlockFile.Transfer> transfers = new ArrayList<>(some.size());
         some.forEach(piece -> transfers.add(new BlockFile.Transfer(piece.address * BLOCK, placeOf(piece, blocks))));
-        read(io, transfers);
-        some.forEach(piece -> verify(piece, placeOf(piece, blocks)));
+        boolean isRead = tryToRead(io, transfers);
+        some.forEach(piece -> verifyOrRetry(io, piece, placeOf(piece, blocks), isRead));
     }
 
     /** Reads a large piece through the cache. Returns false if that fails or a checksum is wrong. */
@@ -327,13 +333,11 @@ final class ReadPlan {
                     transfers.add(new BlockFile.Transfer(groups.get(i).getFirst().address * BLOCK, part));
                     buffer.position(buffer.position() + part.capacity());
                 }
-                if (!tryToRead(io, transfers)) {
-                    readWithoutGaps(io, groups.subList(from, from + transfers.size()), transfers);
-                }
+                boolean isRead = tryToRead(io, transfers);
                 for (BlockFile.Transfer one : transfers) {
                     for (Piece piece : groups.get(from)) {
                         ByteBuffer stored = partOf(one, piece);
-                        verify(piece, stored);
+                        verifyOrRetry(io, piece, stored, isRead);
                         deliver(piece, stored, out);
                     }
                     from++;
@@ -355,27 +359,42 @@ final class ReadPlan {
             io.file.readAll(transfers);
             return true;
         } catch (IOException e) {
-            return false; // The next read reports the error, unless it was in a gap.
+            LOG.warn("repeating a read of the block file: {}", e.getMessage());
+            return false;
         }
     }
 
-    private static void readWithoutGaps(BlockIo io, List<List<Piece>> groups, List<BlockFile.Transfer> transfers) {
-        List<BlockFile.Transfer> exact = new ArrayList<>();
-        for (int i = 0; i < groups.size(); i++) {
-            for (Piece piece : groups.get(i)) {
-                exact.add(new BlockFile.Transfer(piece.address * BLOCK, partOf(transfers.get(i), piece)));
+    /**
+     * Reads a piece again, by itself, unless it has been read and its checksums are right. An error may have been in
+     * another piece or in a gap, or on the way from the disk.
+     */
+    private void verifyOrRetry(BlockIo io, Piece piece, ByteBuffer stored, boolean isRead) {
+        if (isRead && firstWrong(piece, stored) < 0) {
+            return;
+        }
+        for (int retry = 1; ; retry++) {
+            try {
+                readAlone(io, piece, stored);
+                if (isRead || retry > 1) {
+                    LOG.warn("the block file's bytes from {} on were right at retry {}", piece.address * BLOCK, retry);
+                }
+                return;
+            } catch (StoreException e) {
+                if (retry == RETRIES) {
+                    throw e;
+                }
             }
         }
-        read(io, exact);
     }
 
-    private static void read(BlockIo io, List<BlockFile.Transfer> transfers) {
+    private void readAlone(BlockIo io, Piece piece, ByteBuffer stored) {
+        long position = piece.address * BLOCK;
         try {
-            io.file.readAll(transfers);
+            io.file.read(position, stored.slice());
         } catch (IOException e) {
-            throw StoreException.damaged(
-                    "cannot read the block file from " + transfers.getFirst().position() + " on: " + e.getMessage(), e);
+            throw StoreException.damaged("cannot read the block file from " + position + " on: " + e.getMessage(), e);
         }
+        verify(piece, stored);
     }
 
     private void deliver(Piece piece, ByteBuffer stored, ByteBuffer out) {

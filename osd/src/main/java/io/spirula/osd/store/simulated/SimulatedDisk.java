@@ -19,6 +19,7 @@ import java.util.random.RandomGenerator;
  *       of any write since. So writes tear, and reach the disk in any order.
  *   <li>From any operation on, all operations fail. The first one may have happened in part.
  *   <li>A write fails if the files would take more than the disk's capacity.
+ *   <li>A few reads in a row fail or return wrong bytes, although the stored data is right.
  *   <li>Bits rot. Blocks that were never written, or were discarded, have arbitrary contents.
  * </ul>
  *
@@ -113,6 +114,8 @@ public final class SimulatedDisk {
         /** The durable contents of each block that was written since the last sync, and all contents since then. */
         private final TreeMap<Long, List<byte[]>> unsynced = new TreeMap<>();
 
+        private int badReads;
+        private boolean reportsBadReads;
         private long length;
         private long reads;
         private long readBytes;
@@ -159,6 +162,14 @@ public final class SimulatedDisk {
                     rotten[(int) (position % BLOCK)] ^= 16;
                     return rotten;
                 });
+            }
+        }
+
+        /** Makes the next reads fail, or return wrong bytes if they are not {@code reported}. */
+        public void misread(int count, boolean reported) {
+            synchronized (SimulatedDisk.this) {
+                badReads = count;
+                reportsBadReads = reported;
             }
         }
 
@@ -214,11 +225,16 @@ public final class SimulatedDisk {
             synchronized (SimulatedDisk.this) {
                 reads++;
                 readBytes += target.remaining();
+                boolean isBad = badReads > 0;
+                badReads -= isBad ? 1 : 0;
+                if (isBad && reportsBadReads) {
+                    throw new IOException(Fault.EIO.message);
+                }
                 for (long block = position / BLOCK; target.hasRemaining(); block++) {
                     if (block * BLOCK >= length) {
                         throw new EOFException("the file ends at " + length);
                     }
-                    target.put(blocks.getOrDefault(block, NEVER_WRITTEN));
+                    target.put(isBad ? NEVER_WRITTEN : blocks.getOrDefault(block, NEVER_WRITTEN));
                 }
             }
         }

@@ -16,6 +16,7 @@ import io.spirula.osd.store.Compression;
 import io.spirula.osd.store.ObjectChange;
 import io.spirula.osd.store.ObjectStore;
 import io.spirula.osd.store.PoolUsage;
+import io.spirula.osd.store.StoreException;
 import io.spirula.osd.store.Transaction;
 import io.spirula.osd.store.rocks.ObjectStoreContract;
 import io.spirula.osd.store.rocks.TestReactor;
@@ -29,6 +30,7 @@ import java.util.Random;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
@@ -265,6 +267,33 @@ class HardCasesTest {
         }
 
         assertThat(read(FOO)).isEqualTo(Bytes.wrap(expected));
+    }
+
+    // Ceph: bluestore_retry_disk_reads
+    @ParameterizedTest
+    @CsvSource({"false, false", "false, true", "true, false", "true, true"})
+    void aPassingReadErrorCostsNoData(boolean isReported, boolean compresses) {
+        store.compress(_ -> compresses ? LZ4 : Compression.NONE);
+        commit(new ObjectChange.Write(FOO, 0, TEXT));
+
+        devices.data().misread(3, isReported);
+        commit(new ObjectChange.Write(FOO, 5000, Bytes.of("next")));
+
+        byte[] expected = TEXT.toArray();
+        expected[5000] = 'n';
+        devices.data().misread(3, isReported);
+        assertThat(read(FOO)).isEqualTo(Bytes.wrap(expected));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aReadErrorThatLastsCountsAsDamage(boolean isReported) {
+        commit(new ObjectChange.Write(FOO, 0, TEXT));
+
+        devices.data().misread(4, isReported);
+
+        assertThatThrownBy(() -> read(FOO)).isInstanceOf(StoreException.class).hasMessageContaining("block file");
+        assertThat(read(FOO)).isEqualTo(TEXT);
     }
 
     @Test
