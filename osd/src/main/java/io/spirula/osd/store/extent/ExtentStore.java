@@ -50,6 +50,8 @@ import java.util.function.LongFunction;
 import java.util.function.LongPredicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * An object store with its data in extents of a device, and all else in a key-value database. Every block of 4 KiB and
@@ -62,6 +64,7 @@ import org.jspecify.annotations.Nullable;
  * memory. The store has no threads, clock or files of its own, so the simulator runs it as it is.
  */
 public final class ExtentStore implements ObjectStore {
+    private static final Logger LOG = LoggerFactory.getLogger(ExtentStore.class);
     private static final Duration TICK = Duration.ofSeconds(1);
     private static final int MAX_SHARES = 10_000;
 
@@ -377,6 +380,9 @@ public final class ExtentStore implements ObjectStore {
             capacity.stop();
             parts.committer().halt(why);
             onFailure.accept(why);
+        } else if (!failed) {
+            failed = true;
+            LOG.error("the store failed while it closed, and may lack unacknowledged writes: {}", why.getMessage());
         }
     }
 
@@ -637,7 +643,11 @@ public final class ExtentStore implements ObjectStore {
         diskReads.close();
         submitter.finishBacklog();
         submitter.end();
-        parts.committer().close();
+        try {
+            parts.committer().close();
+        } catch (StoreException e) {
+            fail(e);
+        }
         compactions.stop();
         workers.close();
         devices.close();

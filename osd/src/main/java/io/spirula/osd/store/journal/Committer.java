@@ -245,13 +245,16 @@ public final class Committer {
         workers.signal();
     }
 
-    /** Commits all queued transactions, unless the store fails. No completion runs. Must be called on the reactor. */
+    /**
+     * Commits all queued transactions. No completion runs. Must be called on the reactor.
+     *
+     * @throws StoreException if the store fails, or has failed, before all are committed
+     */
     public void close() {
         try {
             awaitApplied(added);
+        } finally {
             halt(StoreException.io("the store is closed"));
-        } catch (StoreException e) {
-            halt(e);
         }
     }
 

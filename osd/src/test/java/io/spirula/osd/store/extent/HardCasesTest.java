@@ -7,6 +7,9 @@ import static io.spirula.osd.store.rocks.ObjectStoreContract.pattern;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.AppenderBase;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.types.ObjectId;
 import io.spirula.common.types.PgId;
@@ -21,6 +24,7 @@ import io.spirula.osd.store.Transaction;
 import io.spirula.osd.store.rocks.ObjectStoreContract;
 import io.spirula.osd.store.rocks.TestReactor;
 import io.spirula.osd.store.simulated.SimulatedDevices;
+import io.spirula.osd.store.simulated.SimulatedDisk;
 import io.spirula.osd.store.simulated.SimulatedWorkers;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -32,6 +36,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.slf4j.LoggerFactory;
 
 /**
  * Tests cases in which stores of this kind are known to fail. Each test ends with a check of the store, which counts
@@ -294,6 +299,42 @@ class HardCasesTest {
 
         assertThatThrownBy(() -> read(FOO)).isInstanceOf(StoreException.class).hasMessageContaining("block file");
         assertThat(read(FOO)).isEqualTo(TEXT);
+    }
+
+    /** Closes the store, and returns the lines that this thread has logged meanwhile. */
+    private List<String> logOfClose() {
+        Logger log = (Logger) LoggerFactory.getLogger(ExtentStore.class);
+        Thread own = Thread.currentThread();
+        List<String> lines = new ArrayList<>();
+        AppenderBase<ILoggingEvent> appender = new AppenderBase<>() {
+            @Override
+            protected void append(ILoggingEvent event) {
+                if (Thread.currentThread().equals(own)) {
+                    lines.add(event.getFormattedMessage());
+                }
+            }
+        };
+        appender.start();
+        log.addAppender(appender);
+        store.close();
+        log.detachAppender(appender);
+        return lines;
+    }
+
+    @Test
+    void aWriteThatFailsWhileTheStoreClosesIsLogged() {
+        store.submit(new Transaction().add(PG, new ObjectChange.Touch(FOO)), () -> {});
+        devices.disk().failAfter(0, SimulatedDisk.Fault.EIO);
+
+        assertThat(logOfClose()).singleElement().asString().contains("Input/output error");
+    }
+
+    @Test
+    void aTransactionOfTheBacklogThatFailsWhileTheStoreClosesIsLogged() {
+        store.submit(new Transaction().add(PG, new ObjectChange.Write(FOO, 0, pattern(1, DEVICE))), () -> {});
+        store.submit(new Transaction().add(PG, new ObjectChange.Write(BAR, 0, TEXT)), () -> {});
+
+        assertThat(logOfClose()).singleElement().asString().contains("all blocks of the data device are in use");
     }
 
     @Test
