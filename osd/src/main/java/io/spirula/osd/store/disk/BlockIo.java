@@ -29,6 +29,9 @@ public final class BlockIo {
     /** The number of large buffers that may wait to be sent. Further reads copy their data to the heap. */
     private static final int MAX_LENT = 16;
 
+    /** The number of large buffers for reads that copy their data. Further ones wait, but no write does. */
+    static final int MAX_READ_BUFFERS = 8;
+
     /** The number of large reads that are remembered. It is a prime, so that regular addresses spread evenly. */
     private static final int RECENT_READS = 509;
 
@@ -40,6 +43,7 @@ public final class BlockIo {
     private final Queue<ByteBuffer> small = new ConcurrentLinkedQueue<>();
     private final Queue<ByteBuffer> large = new ConcurrentLinkedQueue<>();
     private final Semaphore lendable = new Semaphore(MAX_LENT);
+    private final Semaphore readable = new Semaphore(MAX_READ_BUFFERS, true);
 
     /** The complements of the first addresses of large reads. A write to an address removes it. */
     private final AtomicLongArray recentReads = new AtomicLongArray(RECENT_READS);
@@ -49,13 +53,30 @@ public final class BlockIo {
         operations = new DiskOperations(nanoTime);
     }
 
-    /** Returns a buffer for so many bytes, or the largest one. The caller {@linkplain #giveBack gives it back}. */
+    /**
+     * Returns a buffer for a read of so many bytes, or the largest one. May wait for a large one until another read has
+     * ended. The caller {@linkplain #giveBack gives it back} before it takes the next one.
+     */
     public ByteBuffer take(long bytes) {
+        if (bytes > SMALL_BUFFER) {
+            readable.acquireUninterruptibly(); // The limit for the age of the disk's operations applies.
+        }
+        return fromPool(bytes);
+    }
+
+    public void giveBack(ByteBuffer buffer) {
+        toPool(buffer);
+        if (buffer.capacity() > SMALL_BUFFER) {
+            readable.release();
+        }
+    }
+
+    private ByteBuffer fromPool(long bytes) {
         ByteBuffer buffer = (bytes <= SMALL_BUFFER ? small : large).poll();
         return buffer != null ? buffer.clear() : BlockFile.buffer(bytes <= SMALL_BUFFER ? SMALL_BUFFER : LARGE_BUFFER);
     }
 
-    public void giveBack(ByteBuffer buffer) {
+    private void toPool(ByteBuffer buffer) {
         (buffer.capacity() == SMALL_BUFFER ? small : large).add(buffer);
     }
 
@@ -67,9 +88,9 @@ public final class BlockIo {
         if (!lendable.tryAcquire()) {
             return null;
         }
-        ByteBuffer buffer = take(LARGE_BUFFER);
+        ByteBuffer buffer = fromPool(LARGE_BUFFER);
         return new Loan(buffer, () -> {
-            giveBack(buffer);
+            toPool(buffer);
             lendable.release();
         });
     }
@@ -89,7 +110,7 @@ public final class BlockIo {
         for (BlockWrite one : writes) {
             copied += asItIs(one.data()) == null ? one.data().size() : 0;
         }
-        ByteBuffer buffer = take(copied);
+        ByteBuffer buffer = fromPool(copied);
         try (var _ = operations.begin()) {
             Gathering gathering = new Gathering(buffer);
             for (BlockWrite one : writes) {
@@ -100,7 +121,7 @@ public final class BlockIo {
         } catch (IOException e) {
             throw StoreException.failed("write the block file", e);
         } finally {
-            giveBack(buffer);
+            toPool(buffer);
             Reference.reachabilityFence(writes);
         }
     }
