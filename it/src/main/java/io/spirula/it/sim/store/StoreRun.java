@@ -41,6 +41,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class StoreRun {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
+
+    /** The memory of a check, which is so small that it needs several passes. */
+    private static final int CHECK_BYTES = 256;
     private static final int LIVES = 5;
 
     /** A record has at most 64 holes. Objects with fewer extents than this have never had so many. */
@@ -382,7 +385,7 @@ public final class StoreRun {
         if (hasRottenCounts) {
             recount();
         }
-        StoreCheck.run(devices, line -> {
+        StoreCheck.run(devices, CHECK_BYTES, line -> {
             if (!(hasRottenShards || hasRottenData && line.matches(".*(checksum of the block|lost to damage).*"))) {
                 throw new SimulationFailure("the check of the store finds: " + line);
             }
@@ -412,7 +415,7 @@ public final class StoreRun {
     private void recount() {
         JournalReplay.run(devices.journal(), devices.database())
                 .finish(new BlockIo(devices.data(), () -> 0), devices.newIdentifier());
-        Recount.correct(devices.database(), devices.regionPages(), _ -> {});
+        Recount.correct(devices.database(), devices.regionPages(), CHECK_BYTES, _ -> {});
         devices.database().flush(true);
         hasRottenCounts = false;
         count("recounts");

@@ -6,10 +6,11 @@ import io.spirula.osd.store.kv.Batch;
 import io.spirula.osd.store.kv.KeyValueDatabase;
 import io.spirula.osd.store.space.CountPage;
 import io.spirula.osd.store.space.SpaceRecords;
-import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -17,14 +18,14 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Counts the references to blocks, and the space of pools, anew from all objects of a store that is not open. Only
- * checks and repairs do that. It reads all records once for each 4 TiB of the device, which bounds its memory.
+ * checks and repairs do that. Each pass over the records counts as many regions as fit into its memory.
  */
 public final class Recount {
     private static final int PAGE = CountPage.BLOCKS;
-    private static final long PAGES_AT_ONCE = 1 << 20;
 
     private final KeyValueDatabase db;
     private final int regionPages;
+    private final long memoryBytes;
     private final Consumer<String> differences;
     private final boolean corrects;
     private final Batch batch = new Batch(64 << 10);
@@ -33,78 +34,113 @@ public final class Recount {
     /** The stored summaries that have not been compared yet; null for a damaged one. */
     private final TreeMap<Integer, SpaceRecords.@Nullable Region> regions = new TreeMap<>();
 
-    /** The counted pages of the current part of the device. */
-    private final TreeMap<Long, CountPage> pages = new TreeMap<>();
+    /** The counts of one region, and the space that pools take in it. */
+    private final class Counted {
+        final CountPage[] pages = new CountPage[regionPages];
+        final Map<Long, PoolUsage> pools = new HashMap<>();
+        long weight;
 
-    /** The page behind the last one that an object or a summary uses. */
-    private long endPage;
+        Counted() {
+            Arrays.fill(pages, CountPage.FREE);
+        }
 
-    private Recount(KeyValueDatabase db, int regionPages, Consumer<String> differences, boolean corrects) {
+        /** Adds a reference to some blocks of a page. Returns the number of those that had none. */
+        int add(int page, int from, int to) {
+            CountPage before = pages[page];
+            pages[page] = before.plus(from, to, 1);
+            int more = pages[page].weight() - (before.used() == 0 ? 0 : before.weight());
+            weight += more;
+            passBytes += more;
+            return pages[page].used() - before.used();
+        }
+    }
+
+    // The regions that the current pass counts, their counts, and the memory of these.
+    private int passFirst;
+    private int passEnd;
+    private final TreeMap<Integer, Counted> counted = new TreeMap<>();
+    private long passBytes;
+
+    /** The region behind the last one that an object or a summary uses. */
+    private int endRegion;
+
+    private Recount(
+            KeyValueDatabase db, int regionPages, long memoryBytes, Consumer<String> differences, boolean corrects) {
         this.db = db;
         this.regionPages = regionPages;
+        this.memoryBytes = memoryBytes;
         this.differences = differences;
         this.corrects = corrects;
     }
 
     /** Passes a line for each stored count that is wrong to {@code differences}. */
-    static void compare(KeyValueDatabase db, int regionPages, Consumer<String> differences) {
-        new Recount(db, regionPages, differences, false).run();
+    static void compare(KeyValueDatabase db, int regionPages, long memoryBytes, Consumer<String> differences) {
+        new Recount(db, regionPages, memoryBytes, differences, false).run();
     }
 
     /** Like {@link #compare}, and stores the right counts. Each region changes atomically. Does not flush. */
-    public static void correct(KeyValueDatabase db, int regionPages, Consumer<String> differences) {
-        new Recount(db, regionPages, differences, true).run();
+    public static void correct(KeyValueDatabase db, int regionPages, long memoryBytes, Consumer<String> differences) {
+        new Recount(db, regionPages, memoryBytes, differences, true).run();
     }
 
     private void run() {
         SpaceRecords.eachRegion(db, regions::put);
-        endPage = regions.isEmpty() ? 1 : (regions.lastKey() + 1L) * regionPages;
-        long step = PAGES_AT_ONCE / regionPages * regionPages;
-        for (long first = 0; first < endPage; first += step) {
-            long from = first;
-            new StoredObjects(db).forEach(object -> count(object, from, from + step), _ -> {});
-            for (long page = first; page < Math.min(endPage, first + step); page += regionPages) {
-                compareRegion(page);
+        endRegion = regions.isEmpty() ? 1 : regions.lastKey() + 1;
+        for (; passFirst < endRegion; passFirst = passEnd) {
+            passEnd = Integer.MAX_VALUE;
+            passBytes = 0;
+            new StoredObjects(db).forEach(this::count, _ -> {});
+            for (int region = passFirst; region < Math.min(endRegion, passEnd); region++) {
+                compareRegion(region, Objects.requireNonNullElseGet(counted.remove(region), Counted::new));
             }
-            pages.clear();
         }
         comparePools();
     }
 
-    private void count(StoredObjects.Stored object, long firstPage, long lastPage) {
+    private void count(StoredObjects.Stored object) {
         Onode onode = object.onode();
-        PoolUsage usage = firstPage > 0 ? PoolUsage.NONE : PoolUsage.of(onode.small.size(), onode.storedBytes(), 0);
-        for (BlockExtent extent : object.extents()) {
-            BlockRange range = extent.onDevice();
-            endPage = Math.max(endPage, Math.ceilDiv(range.end(), PAGE));
-            int first = 0;
-            for (long page = Math.max(firstPage, range.address() / PAGE);
-                    page < lastPage && page * PAGE < range.end();
-                    page++) {
-                CountPage before = pages.getOrDefault(page, CountPage.FREE);
-                int from = (int) Math.max(0, range.address() - page * PAGE);
-                CountPage after = before.plus(from, (int) Math.min(PAGE, range.end() - page * PAGE), 1);
-                pages.put(page, after);
-                first += after.used() - before.used();
-            }
-            usage = usage.plus(ExtentWriter.usageOf(extent, first));
+        long pool = PoolTotals.poolOf(object.ref().object());
+        if (passFirst == 0) {
+            pools.merge(pool, PoolUsage.of(onode.small.size(), onode.storedBytes(), 0), PoolUsage::plus);
         }
-        pools.merge(PoolTotals.poolOf(object.ref().object()), usage, PoolUsage::plus);
+        for (BlockExtent extent : object.extents()) {
+            count(extent, pool);
+            while (passBytes > memoryBytes && counted.size() > 1) {
+                Map.Entry<Integer, Counted> later = counted.pollLastEntry();
+                passEnd = later.getKey();
+                passBytes -= later.getValue().weight;
+            }
+        }
     }
 
-    private void compareRegion(long firstPage) {
-        Map<Long, @Nullable CountPage> stored = new HashMap<>();
-        SpaceRecords.eachPage(db, firstPage, firstPage + regionPages, stored::put);
-        List<CountPage> counted = new ArrayList<>();
-        for (long page = firstPage; page < firstPage + regionPages; page++) {
-            counted.add(pages.getOrDefault(page, CountPage.FREE));
-            if (!counted.getLast().equals(stored.getOrDefault(page, CountPage.FREE))) {
-                SpaceRecords.put(page, counted.getLast(), batch);
+    /** A compressed extent is within one page, so its sizes are added once. */
+    private void count(BlockExtent extent, long pool) {
+        BlockRange range = extent.onDevice();
+        for (long page = range.address() / PAGE; page * PAGE < range.end(); page++) {
+            int region = Math.toIntExact(page / regionPages);
+            endRegion = Math.max(endRegion, region + 1);
+            if (passFirst <= region && region < passEnd) {
+                Counted counts = counted.computeIfAbsent(region, _ -> new Counted());
+                int from = (int) Math.max(0, range.address() - page * PAGE);
+                int to = (int) Math.min(PAGE, range.end() - page * PAGE);
+                int blocks = counts.add((int) (page % regionPages), from, to);
+                counts.pools.merge(pool, ExtentWriter.usageOf(extent, blocks), PoolUsage::plus);
             }
         }
-        int region = (int) (firstPage / regionPages);
+    }
+
+    private void compareRegion(int region, Counted counts) {
+        counts.pools.forEach((pool, usage) -> pools.merge(pool, usage, PoolUsage::plus));
+        long firstPage = (long) region * regionPages;
+        Map<Long, @Nullable CountPage> stored = new HashMap<>();
+        SpaceRecords.eachPage(db, firstPage, firstPage + regionPages, stored::put);
+        for (int i = 0; i < regionPages; i++) {
+            if (!counts.pages[i].equals(stored.getOrDefault(firstPage + i, CountPage.FREE))) {
+                SpaceRecords.put(firstPage + i, counts.pages[i], batch);
+            }
+        }
         SpaceRecords.Region old = regions.getOrDefault(region, SpaceRecords.Region.FREE);
-        SpaceRecords.Region exact = SpaceRecords.summarize(counted, old != null && old.hasHomes());
+        SpaceRecords.Region exact = SpaceRecords.summarize(List.of(counts.pages), old != null && old.hasHomes());
         if (!batch.isEmpty() || old == null || old.used() != exact.used() || old.longestFree() < exact.longestFree()) {
             differences.accept("the reference counts of region " + region + " are wrong: objects use " + exact.used()
                     + " blocks" + (old == null ? "" : ", and " + old.used() + " count as used"));
@@ -116,11 +152,11 @@ public final class Recount {
     private void comparePools() {
         PoolTotals stored = new PoolTotals(db);
         stored.all().keySet().forEach(pool -> pools.putIfAbsent(pool, PoolUsage.NONE));
-        pools.forEach((pool, counted) -> {
+        pools.forEach((pool, exact) -> {
             PoolUsage old = stored.all().getOrDefault(pool, PoolUsage.NONE);
-            if (!old.equals(counted)) {
-                differences.accept("the totals of pool " + pool + " are wrong: " + old + " instead of " + counted);
-                stored.set(pool, counted, batch);
+            if (!old.equals(exact)) {
+                differences.accept("the totals of pool " + pool + " are wrong: " + old + " instead of " + exact);
+                stored.set(pool, exact, batch);
             }
         });
         write();

@@ -8,9 +8,9 @@ import io.spirula.osd.store.extent.Catalog.Ref;
 import io.spirula.osd.store.journal.JournalReplay;
 import io.spirula.osd.store.kv.Family;
 import io.spirula.osd.store.kv.KeyValueDatabase;
+import io.spirula.osd.store.kv.OmapPages;
 import io.spirula.osd.store.kv.OverlayDatabase;
 import java.nio.ByteBuffer;
-import java.util.Arrays;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -22,6 +22,9 @@ import java.util.stream.LongStream;
  * reports one line for each problem.
  */
 public final class StoreCheck {
+    /** The memory in bytes for the tables of a check or a rebuild. They need more passes over a larger store. */
+    public static final long MEMORY_BYTES = Runtime.getRuntime().maxMemory() / 4;
+
     private static final byte[] LAST = {-1};
 
     /** The number of objects, blocks and bytes that were checked, and of problems that were found. */
@@ -33,11 +36,6 @@ public final class StoreCheck {
     private final Catalog catalog;
     private final TreeMap<Long, BlockWrite> unwritten = new TreeMap<>();
 
-    // The numbers that begin the keys of omaps and of shards.
-    private final LongStream.Builder omaps = LongStream.builder();
-    private final LongStream.Builder sharded = LongStream.builder();
-
-    private final LongStream.Builder numbers = LongStream.builder();
     private long objects;
     private long blocks;
     private long bytes;
@@ -59,10 +57,15 @@ public final class StoreCheck {
      * @throws StoreException if the store's database cannot be read
      */
     public static Result run(Devices devices, Consumer<String> report) {
+        return run(devices, MEMORY_BYTES, report);
+    }
+
+    /** Checks a store with so much memory for its tables. */
+    public static Result run(Devices devices, long memoryBytes, Consumer<String> report) {
         StoreCheck check = new StoreCheck(devices, report);
         new StoredObjects(check.db).forEach(check::object, check::problem);
-        check.numbers();
-        Recount.compare(check.db, devices.regionPages(), check::problem);
+        check.numbers(memoryBytes);
+        Recount.compare(check.db, devices.regionPages(), memoryBytes, check::problem);
         return new Result(check.objects, check.blocks, check.bytes, check.problems);
     }
 
@@ -76,11 +79,6 @@ public final class StoreCheck {
         Onode onode = stored.onode();
         String name = "object " + ref.object();
         objects++;
-        numbers.add(onode.number);
-        LongStream.of(onode.omapNumbers()).forEach(omaps);
-        if (onode.hasShardKeys()) {
-            sharded.add(onode.number);
-        }
         if (!catalog.removed().contain(ref, onode.number) && !catalog.ranges().contains(ref.shard(), ref.object())) {
             problem(name + " is in no collection");
         }
@@ -109,24 +107,29 @@ public final class StoreCheck {
         }
     }
 
-    private void numbers() {
-        long[] all = numbers.build().sorted().toArray();
-        for (int i = 1; i < all.length; i++) {
-            if (all[i] == all[i - 1]) {
-                problem("two objects have the number " + Long.toHexString(all[i]));
-            }
-        }
-        long[] withOmap = omaps.build().sorted().toArray();
-        orphans(Family.OMAP, withOmap, "an omap");
-        orphans(Family.PGLOG, withOmap, "an omap");
-        orphans(Family.EXTENTS, sharded.build().sorted().toArray(), "an extent map");
+    private void numbers(long memoryBytes) {
+        StoredObjects all = new StoredObjects(db);
+        all.numbers(
+                onode -> LongStream.of(onode.number),
+                memoryBytes,
+                part -> part.eachRepeated(n -> problem("two objects have the number " + Long.toHexString(n))));
+        all.numbers(onode -> LongStream.of(onode.omapNumbers()), memoryBytes, part -> {
+            orphans(Family.OMAP, part, "an omap");
+            orphans(Family.PGLOG, part, "an omap");
+        });
+        all.numbers(
+                onode -> onode.hasShardKeys() ? LongStream.of(onode.number) : LongStream.empty(),
+                memoryBytes,
+                part -> orphans(Family.EXTENTS, part, "an extent map"));
     }
 
-    private void orphans(Family family, long[] used, String what) {
+    private void orphans(Family family, SortedNumbers used, String what) {
         long[] reported = {-1};
-        db.forEach(family, ObjectKeys.FIRST, LAST, (key, value) -> {
+        byte[] first = used.first() == 0 ? ObjectKeys.FIRST : OmapPages.start(used.first());
+        byte[] end = used.last() == Long.MAX_VALUE ? LAST : OmapPages.start(used.last() + 1);
+        db.forEach(family, first, end, (key, value) -> {
             long number = key.length < Long.BYTES ? 0 : ByteBuffer.wrap(key).getLong();
-            if (number != reported[0] && Arrays.binarySearch(used, number) < 0) {
+            if (number != reported[0] && !used.contains(number)) {
                 reported[0] = number;
                 problem(what + " with the number " + Long.toHexString(number) + " belongs to no object");
             }

@@ -10,9 +10,11 @@ import io.spirula.osd.store.kv.ReactorReads;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.LongStream;
 
 /** Walks over all objects in the database of a store that is not open, with their extents. */
-record StoredObjects(KeyValueDatabase db) {
+public record StoredObjects(KeyValueDatabase db) {
     /**
      * An object with a readable record.
      *
@@ -36,6 +38,20 @@ record StoredObjects(KeyValueDatabase db) {
             visitor.accept(withExtents(ref, onode));
             return true;
         });
+    }
+
+    /** Passes some numbers of all readable records to {@code action}, {@linkplain SortedNumbers#inParts in parts}. */
+    public void numbers(Function<Onode, LongStream> which, long memoryBytes, Consumer<SortedNumbers> action) {
+        SortedNumbers.inParts(
+                sink -> new ReactorReads(db).eachRecord(ObjectKeys.FIRST, ObjectKeys.END, (_, value) -> {
+                    Onode onode = Onode.unlessDamaged(value);
+                    if (onode != null) {
+                        which.apply(onode).forEach(sink);
+                    }
+                    return true;
+                }),
+                memoryBytes,
+                action);
     }
 
     private Stored withExtents(Ref ref, Onode onode) {

@@ -14,7 +14,10 @@ import io.spirula.osd.store.extent.Onode;
 import io.spirula.osd.store.extent.Recount;
 import io.spirula.osd.store.extent.RemovedRanges;
 import io.spirula.osd.store.extent.SnapshotIndex;
+import io.spirula.osd.store.extent.SortedNumbers;
+import io.spirula.osd.store.extent.StoreCheck;
 import io.spirula.osd.store.extent.StoreOptions;
+import io.spirula.osd.store.extent.StoredObjects;
 import io.spirula.osd.store.journal.JournalReplay;
 import io.spirula.osd.store.kv.Batch;
 import io.spirula.osd.store.kv.Family;
@@ -26,7 +29,6 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
@@ -78,6 +80,10 @@ public final class StoreRebuild {
      * the store has either the old database or the new one.
      */
     public static void run(Path directory, StoreOptions options) {
+        run(directory, options, StoreCheck.MEMORY_BYTES);
+    }
+
+    static void run(Path directory, StoreOptions options, long memoryBytes) {
         try (RocksDevices devices = RocksDevices.open(directory, options, RocksDatabase.Mode.DAMAGED)) {
             JournalReplay.run(devices.journal(), devices.database())
                     .finish(new BlockIo(devices.data(), () -> 0), devices.newIdentifier());
@@ -85,7 +91,7 @@ public final class StoreRebuild {
             try (RocksDatabase copy =
                     RocksDatabase.open(current.resolveSibling(NEW), devices.options(), RocksDatabase.Mode.CREATE)) {
                 copy.startCompactions(_ -> {}); // The next write reports the error.
-                new StoreRebuild(devices.database(), copy).copyAll();
+                new StoreRebuild(devices.database(), copy).copyAll(memoryBytes);
             } catch (RuntimeException e) {
                 StoreDirectory.deleteFolder(current.resolveSibling(NEW));
                 throw e;
@@ -117,43 +123,52 @@ public final class StoreRebuild {
         return current;
     }
 
-    private void copyAll() {
-        LongStream.Builder numbers = LongStream.builder();
-        catalog.own().values().forEach(numbers::add);
+    private void copyAll(long memoryBytes) {
         // The catalog was readable, so only the index of snapshots can have gaps.
         boolean needsIndex = !ReadablePairs.each(
                         old, Family.COLLECTIONS, (key, value) -> put(Family.COLLECTIONS, key, value))
                 .isEmpty();
         List<Gap> lostObjects = ReadablePairs.each(old, Family.OBJECTS, (key, record) -> {
             put(Family.OBJECTS, key, record);
-            Onode onode = Onode.unlessDamaged(record);
+            Onode onode = needsIndex ? Onode.unlessDamaged(record) : null;
             if (onode != null) {
-                onode.numbers().forEach(numbers::add);
-                if (needsIndex) {
-                    SnapshotIndex.update(batch, Ref.of(key), null, onode.attributes.get(SnapSet.ATTRIBUTE));
-                }
+                SnapshotIndex.update(batch, Ref.of(key), null, onode.attributes.get(SnapSet.ATTRIBUTE));
             }
         });
-        long[] used = numbers.build().sorted().toArray();
-        copyUsed(Family.EXTENTS, used);
-        List<Gap> lostPairs = copyUsed(Family.OMAP, used);
-        List<Gap> lostLogs = copyUsed(Family.PGLOG, used);
+        rewriteOwnRecords();
+        write();
+        List<Gap> lostPairs = new ArrayList<>();
+        List<Gap> lostLogs = new ArrayList<>();
+        new StoredObjects(copy).numbers(Onode::numbers, memoryBytes, used -> {
+            copyUsed(Family.EXTENTS, used, new ArrayList<>());
+            copyUsed(Family.OMAP, used, lostPairs);
+            copyUsed(Family.PGLOG, used, lostLogs);
+        });
         write();
         long omaps = lostPairs.isEmpty() ? 0 : markOmaps(lostPairs);
         List<String> incomplete = markOwnObjects(lostObjects, lostPairs, lostLogs);
         write();
-        Recount.correct(copy, RocksDevices.REGION_PAGES, _ -> {});
+        Recount.correct(copy, RocksDevices.REGION_PAGES, memoryBytes, _ -> {});
         copy.flush(true);
         LOG.warn("rebuilt the store's database: {} omaps are damaged, and these are incomplete: {}", omaps, incomplete);
     }
 
-    /** Copies the pairs of a family whose keys begin with a number that an object uses. */
-    private List<Gap> copyUsed(Family family, long[] used) {
-        return ReadablePairs.each(old, family, (key, value) -> {
-            if (Arrays.binarySearch(used, ByteBuffer.wrap(key).getLong()) >= 0) {
+    /** Writes the records of the OSD's own objects anew, because their numbers are all that they have. */
+    private void rewriteOwnRecords() {
+        catalog.own().forEach((ref, number) -> {
+            Onode onode = new Onode(number);
+            onode.hasOmap = true;
+            batch.putChecked(Family.OBJECTS, ref.key(), onode.encode());
+        });
+    }
+
+    /** Copies the pairs of a family whose keys begin with a number that an object uses, and adds the family's gaps. */
+    private void copyUsed(Family family, SortedNumbers used, List<Gap> gaps) {
+        gaps.addAll(ReadablePairs.each(old, family, (key, value) -> {
+            if (used.contains(ByteBuffer.wrap(key).getLong())) {
                 put(family, key, value);
             }
-        });
+        }));
     }
 
     /** Marks the omaps of clients' objects that have lost pairs as damaged, and returns their number. */
@@ -164,22 +179,20 @@ public final class StoreRebuild {
             if (onode != null && !catalog.own().containsKey(Ref.of(key)) && lacksPairs(Family.OMAP, onode, gaps)) {
                 onode.isOmapDamaged = true;
                 batch.putChecked(Family.OBJECTS, key, onode.encode());
+                writeIfFull();
                 count[0]++;
             }
         });
         return count[0];
     }
 
-    /** Writes the records of the OSD's own objects anew, and marks the incomplete ones. Returns the names of these. */
+    /** Marks the incomplete ones among the OSD's own objects, and returns their names. */
     private List<String> markOwnObjects(List<Gap> lostObjects, List<Gap> lostPairs, List<Gap> lostLogs) {
         List<String> incomplete = new ArrayList<>();
         catalog.own().forEach((ref, number) -> {
-            Onode onode = new Onode(number);
-            onode.hasOmap = true;
-            batch.putChecked(Family.OBJECTS, ref.key(), onode.encode());
             Family family = OmapWriter.family(ref.object());
             CollectionRange group = family == Family.PGLOG ? collectionOf(ref) : null;
-            if (lacksPairs(family, onode, family == Family.PGLOG ? lostLogs : lostPairs)
+            if (lacksPairs(family, number, family == Family.PGLOG ? lostLogs : lostPairs)
                     || group != null && lacksObjects(group, lostObjects)) {
                 batch.put(family, OmapPages.key(number, ObjectStore.INCOMPLETE), Bytes.EMPTY);
                 incomplete.add(
@@ -233,6 +246,10 @@ public final class StoreRebuild {
 
     private void put(Family family, byte[] key, byte[] value) {
         batch.put(family, key, Bytes.wrap(value));
+        writeIfFull();
+    }
+
+    private void writeIfFull() {
         if (batch.size() >= BATCH_BYTES) {
             write();
         }

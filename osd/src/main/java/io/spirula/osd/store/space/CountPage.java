@@ -76,7 +76,7 @@ public final class CountPage {
     }
 
     /** Returns about the memory in bytes, with that of a cache's entry. */
-    int weight() {
+    public int weight() {
         return 128 + Integer.BYTES * runs.length;
     }
 

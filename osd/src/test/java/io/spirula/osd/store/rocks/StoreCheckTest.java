@@ -14,6 +14,7 @@ import io.spirula.osd.store.StoreException;
 import io.spirula.osd.store.Transaction;
 import io.spirula.osd.store.extent.ExtentStore;
 import io.spirula.osd.store.extent.ObjectKeys;
+import io.spirula.osd.store.extent.Onode;
 import io.spirula.osd.store.extent.StoreCheck;
 import io.spirula.osd.store.extent.StoreOptions;
 import io.spirula.osd.store.kv.Batch;
@@ -84,6 +85,29 @@ class StoreCheckTest {
 
         assertThat(problems(RocksStore::check)).hasSize(2).allMatch(line -> line.contains("belongs to no object"));
         assertThat(problems(RocksStore::repair)).isEmpty();
+    }
+
+    @Test
+    void aCheckWithLittleMemoryFindsTheSameProblems() {
+        damage(batch -> {
+            for (int i = 0; i < 100; i++) {
+                Onode onode = new Onode(1000 + 2 * (i * 37 % 90));
+                onode.hasOmap = true;
+                byte[] key = ObjectKeys.key(ShardPgId.NO_SHARD, ObjectStoreContract.object("o" + i, i));
+                batch.putChecked(Family.OBJECTS, key, onode.encode());
+                batch.put(Family.OMAP, ByteBuffer.allocate(10).putLong(1000 + i).array(), Bytes.EMPTY);
+            }
+        });
+
+        List<String> found = problems((path, report) -> {
+            try (RocksDevices devices = RocksDevices.open(path, OPTIONS, RocksDatabase.Mode.READ)) {
+                return StoreCheck.run(devices, 1, report);
+            }
+        });
+
+        assertThat(found).filteredOn(line -> line.contains("two objects")).hasSize(10);
+        assertThat(found).filteredOn(line -> line.contains("belongs to no")).hasSize(50);
+        assertThat(found).isEqualTo(problems(RocksStore::check));
     }
 
     @Test

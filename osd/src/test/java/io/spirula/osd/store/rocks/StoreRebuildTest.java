@@ -40,6 +40,9 @@ class StoreRebuildTest {
     private static final ObjectId OWN = object("", 0);
     private static final Bytes A = Bytes.of("a");
 
+    /** The memory of a rebuild, which is so small that it needs several passes. */
+    private static final int MEMORY_BYTES = 8 * COUNT;
+
     @TempDir
     Path temporary;
 
@@ -211,7 +214,7 @@ class StoreRebuildTest {
             assertThat(StoreFiles.flip(copy, ".sst", value) + StoreFiles.flip(copy, "block", value))
                     .isEqualTo(1);
             List<String> before = readable(copy);
-            StoreRebuild.run(copy, OPTIONS);
+            StoreRebuild.run(copy, OPTIONS, MEMORY_BYTES);
             assertThat(readable(copy)).as("round %d", round).containsAll(before);
             assertHasNoDamagedFile(copy);
         }
@@ -244,7 +247,7 @@ class StoreRebuildTest {
             Files.write(file, bytes);
             unlessDamaged(() -> readable(copy));
             failures.clear();
-            StoreRebuild.run(copy, OPTIONS);
+            StoreRebuild.run(copy, OPTIONS, MEMORY_BYTES);
             rebuilt += readable(copy).size() > 2 * COUNT ? 1 : 0;
             assertHasNoDamagedFile(copy);
             assertThat(failures).isEmpty();
