@@ -11,7 +11,7 @@ import io.spirula.osd.store.ObjectChange;
 /** Executes the operations that change an object's bytes, create it or remove it. */
 final class DataWrites {
     /** The number of bytes that the store frees with the work of writing one. */
-    private static final int FREED_PER_WORK = 16;
+    static final int FREED_PER_WORK = 16;
 
     private DataWrites() {}
 

@@ -12,8 +12,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Limits and charges the stored metadata that a write makes the store copy. Every write stores the object's record
- * anew, with all attributes, and a clone or a rollback copies a whole omap within one transaction.
+ * Limits and charges what a write makes the store copy. Every write stores the object's record anew, with all
+ * attributes, and a clone or a rollback copies a whole omap and all extents within one transaction.
  */
 final class StoredMetadata {
     private static final long RECORD_BYTES_MAX = 4 << 20;
@@ -27,6 +27,11 @@ final class StoredMetadata {
 
     /** The weight of a rollback without its omap. */
     private static final int ROLLBACK_BYTES = 4 << 20;
+
+    /** The size of the two compressed units in which a change of data may begin and end. */
+    private static final int EDGES_BYTES = 128 << 10;
+
+    private static final int FEW_CHANGES = 32;
 
     private final OpExecution x;
     private final SnapContext snaps;
@@ -57,7 +62,11 @@ final class StoredMetadata {
                 sources.add(change.object());
             }
         }
-        long rollbackBytes = (long) sources.size() * ROLLBACK_BYTES;
+        int rollbacks = sources.size();
+        long restoredBytes = 0;
+        for (ObjectId source : sources) {
+            restoredBytes += Math.max(0, x.store().size(x.collection(), source));
+        }
         boolean clones = x.context.exists()
                 && !snaps.snaps().isEmpty()
                 && Long.compareUnsigned(
@@ -70,6 +79,9 @@ final class StoredMetadata {
         for (ObjectId source : sources) {
             record = Math.max(record, x.store().recordBytes(x.collection(), source));
         }
+        if (rollbacks > 1 && restoredBytes > x.limits().maxRequestBytes()) {
+            return -Errno.EFBIG;
+        }
         if (added > 0 && record + added > RECORD_BYTES_MAX || clones && isHistoryTooLong()) {
             return -Errno.EFBIG;
         }
@@ -77,17 +89,36 @@ final class StoredMetadata {
             record += newSnapshots() * (OpBudget.PAIR_BYTES + x.id().nameBytes());
         }
         clonedBytes = clones || !sources.isEmpty() ? CLONE_BYTES + record : 0;
-        if (record <= SMALL_RECORD_BYTES && sources.isEmpty()) {
+        long unpackedBytes = unpackedBytes(changes, Math.max(x.context.state().size, restoredBytes));
+        if (unpackedBytes > x.limits().maxRequestBytes()) {
+            return -Errno.EMSGSIZE;
+        }
+        if (record <= SMALL_RECORD_BYTES && sources.isEmpty() && unpackedBytes == 0) {
             return 0;
         }
         if (!x.mayProceed()) {
             return OpExecution.SUSPENDED;
         }
-        long room = 2 * (x.limits().maxRequestBytes() - rollbackBytes); // A copied omap is in no message.
+        // A copied omap is in no message.
+        long room = 2 * (x.limits().maxRequestBytes() - (long) rollbacks * ROLLBACK_BYTES);
         measureOmaps(sources, room);
         x.budget.computed(record + omapBytes);
-        x.budget.cost.allocate(2 * (record + omapBytes));
+        x.budget.cost.work(restoredBytes / DataWrites.FREED_PER_WORK);
+        x.budget.cost.allocate(2 * (record + omapBytes + unpackedBytes));
         return omapBytes > room ? -Errno.EFBIG : 0;
+    }
+
+    /** Returns the most old data that many changes make the store decompress, or 0 for a few changes. */
+    private static long unpackedBytes(List<ObjectChange> changes, long objectBytes) {
+        int count = 0;
+        for (ObjectChange change : changes) {
+            if (change instanceof ObjectChange.Write
+                    || change instanceof ObjectChange.Zero
+                    || change instanceof ObjectChange.Truncate) {
+                count++;
+            }
+        }
+        return count <= FEW_CHANGES ? 0 : Math.min(objectBytes, (long) count * EDGES_BYTES);
     }
 
     /** Returns the metadata that clones and rollbacks copy, after {@link #check}. */

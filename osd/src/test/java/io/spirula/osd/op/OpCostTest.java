@@ -21,6 +21,7 @@ import io.spirula.common.types.Errno;
 import io.spirula.common.types.ObjectId;
 import io.spirula.osd.cls.ObjectClasses;
 import java.lang.management.ManagementFactory;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -263,6 +264,35 @@ class OpCostTest {
         assertThat(object.result(rollback, OneObject.xattr(OsdOpCode.SETXATTR, "b", value)))
                 .isEqualTo(-Errno.EFBIG);
         assertThat(object.result(rollback)).isZero();
+    }
+
+    @Test
+    void aVectorRepeatsOnlyRollbacksOfSmallObjects() {
+        var rollback = new ObjectOp(OsdOpCode.ROLLBACK, new ObjectOpArgs.Snap(1), Bytes.EMPTY);
+        OneObject large = new OneObject(ObjectClasses.NONE, OpLimits.of(Config.defaults(), 40 << 20));
+        object.run(OneObject.write(1 << 20, "x"));
+        large.run(OneObject.write(100 << 20, "x"));
+        for (OneObject one : List.of(object, large)) {
+            one.snaps = new SnapContext(1, List.of(1L));
+            one.run(OneObject.remove());
+        }
+
+        assertThat(object.result(Collections.nCopies(39, rollback).toArray(ObjectOp[]::new)))
+                .isZero();
+        assertThat(large.result(rollback, rollback)).isEqualTo(-Errno.EFBIG);
+        assertThat(large.result(rollback)).isZero();
+    }
+
+    @Test
+    void manySmallChangesCountWithTheDataThatTheyMayDecompress() {
+        OneObject one = new OneObject(ObjectClasses.NONE, OpLimits.of(Config.defaults(), 40 << 20));
+        ObjectOp[] many = Collections.nCopies(1000, OneObject.write(1, "x")).toArray(ObjectOp[]::new);
+        one.run(OneObject.write(32 << 20, "x"));
+        assertThat(one.result(many)).isZero();
+
+        one.run(OneObject.write(100 << 20, "x"));
+        assertThat(one.result(many)).isEqualTo(-Errno.EMSGSIZE);
+        assertThat(one.result(Arrays.copyOf(many, 300))).isZero();
     }
 
     @Test

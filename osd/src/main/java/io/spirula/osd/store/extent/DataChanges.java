@@ -15,6 +15,7 @@ import io.spirula.osd.store.kv.Family;
 import io.spirula.osd.store.space.SpaceChanges;
 import java.nio.IntBuffer;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -35,6 +36,9 @@ final class DataChanges {
     /** The number of a transaction's writes that another thread compresses. Each costs the transaction an attempt. */
     private static final int MAX_COMPRESSED_ELSEWHERE = 8;
 
+    /** The number of a transaction's units that the reactor compresses. Further ones are stored as they are. */
+    private static final int MAX_COMPRESSED_HERE = 256;
+
     final SpaceChanges space;
     private final StoreParts store;
     private final ObjectStore.Staged staged;
@@ -51,6 +55,7 @@ final class DataChanges {
     int step;
 
     private int compressedElsewhere;
+    private int compressedHere;
 
     DataChanges(StoreParts store, ObjectStore.Staged staged) {
         this.store = store;
@@ -168,6 +173,10 @@ final class DataChanges {
                 .toList());
         Object key = List.of(step, units.getFirst().first(), units.getLast().end(), how);
         boolean isElsewhere = units.size() > 1 && compressedElsewhere++ < MAX_COMPRESSED_ELSEWHERE;
+        compressedHere += isElsewhere ? 0 : units.size();
+        if (!isElsewhere && compressedHere > MAX_COMPRESSED_HERE) {
+            return Collections.nCopies(units.size(), Bytes.EMPTY);
+        }
         Object result = isElsewhere ? store.reads().fromDisk(key, work) : work.get();
         return ((Compressed) Objects.requireNonNull(result)).units;
     }

@@ -338,6 +338,22 @@ class HardCasesTest {
     }
 
     @Test
+    void thousandsOfChangesOfOneCompressedUnitDoNotEachStoreItAnew() {
+        store.compress(_ -> LZ4);
+        commit(new ObjectChange.Write(FOO, 0, TEXT));
+        Transaction changes = new Transaction();
+        for (int i = 0; i < 4000; i++) {
+            changes.add(PG, new ObjectChange.Write(FOO, 4 * i, Bytes.of("text")));
+        }
+        long before = devices.data().counts().writtenBytes();
+
+        commit(changes);
+
+        assertThat(devices.data().counts().writtenBytes() - before).isLessThan(2 << 20);
+        assertThat(read(FOO)).isEqualTo(TEXT);
+    }
+
+    @Test
     void aFailedRemovalOfACollectionHidesNoObject() {
         commit(new ObjectChange.Touch(BAR));
 
