@@ -402,6 +402,10 @@ public final class OsdMain {
     }
 
     private ObjectStore openStore(NettyReactor reactor, Consumer<RuntimeException> failed) throws InterruptedException {
+        List<String> unused = StoreFacts.unusedPlaces(folder, disk, config);
+        if (!unused.isEmpty() && RocksStore.exists(disk)) {
+            LOG.warn("the store in {} stays where it was created, so these have no effect: {}", disk, unused);
+        }
         StoreOptions rocks = limits();
         try {
             return DaemonProgram.on(

@@ -1,20 +1,29 @@
 package io.spirula.osd.daemon;
 
+import static io.spirula.common.config.OsdConf.BLUESTORE_BLOCK_DB_PATH;
+import static io.spirula.common.config.OsdConf.BLUESTORE_BLOCK_PATH;
+
 import io.spirula.common.admin.CephRelease;
+import io.spirula.common.config.Config;
+import io.spirula.common.config.Setting;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The entries of {@code ceph osd metadata} that describe an OSD's folder: its path, its devices, and its creation.
  * Ceph: BlueStore::collect_metadata, and the files next to its block device.
  */
 final class StoreFacts {
+    private static final Logger LOG = LoggerFactory.getLogger(StoreFacts.class);
     private static final List<String> WRITTEN = List.of("created_at", "ceph_version_when_created");
 
     private StoreFacts() {}
@@ -36,10 +45,36 @@ final class StoreFacts {
             try {
                 facts.put(name, Files.readString(folder.resolve(name)).strip());
             } catch (IOException e) {
-                // OSDs that were created by earlier versions do not have this file.
+                LOG.warn("the OSD's metadata lacks {}: {}", name, e.toString());
             }
         }
         return facts;
+    }
+
+    /** Returns the links in an OSD's folder and the options that name a place which its store does not use. */
+    static List<String> unusedPlaces(Path folder, Path store, Config config) {
+        List<String> unused = new ArrayList<>();
+        for (String name : List.of("block", "block.db", "block.wal")) {
+            Path link = folder.resolve(name);
+            if (Files.isSymbolicLink(link) && !isSame(link, store.resolve(name))) {
+                unused.add(link.toString());
+            }
+        }
+        for (Setting<String> option : List.of(BLUESTORE_BLOCK_PATH, BLUESTORE_BLOCK_DB_PATH)) {
+            Path used = store.resolve(option.equals(BLUESTORE_BLOCK_PATH) ? "block" : "block.db");
+            if (!config.get(option).isEmpty() && !isSame(Path.of(config.get(option)), used)) {
+                unused.add(option.name() + " = " + config.get(option));
+            }
+        }
+        return unused;
+    }
+
+    private static boolean isSame(Path one, Path other) {
+        try {
+            return Files.isSameFile(one, other);
+        } catch (IOException e) {
+            return false; // One of them does not exist.
+        }
     }
 
     /**
