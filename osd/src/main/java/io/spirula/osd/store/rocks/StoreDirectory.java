@@ -91,9 +91,11 @@ final class StoreDirectory implements AutoCloseable {
             if (device != null) {
                 DeviceLabel.requireBlank(device, id);
             }
+            createPrivate(path);
+            if (!Files.exists(metadata)) {
+                createPrivate(metadata);
+            }
             for (Path directory : new LinkedHashSet<>(List.of(path, metadata))) {
-                Files.createDirectories(directory);
-                Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwx------"));
                 write(directory.resolve(ID), id);
             }
             write(path.resolve(LOCK), "");
@@ -112,6 +114,12 @@ final class StoreDirectory implements AutoCloseable {
         }
     }
 
+    /** Makes a directory that only its owner can use, and returns it. */
+    static Path createPrivate(Path directory) throws IOException {
+        Files.createDirectories(directory);
+        return Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwx------"));
+    }
+
     private static void requireUnused(Path database, String id) throws IOException {
         if (Files.exists(database) && !Files.isDirectory(database)) {
             throw StoreException.io(database + " is not a directory: journal and database need a file system, so make"
@@ -123,14 +131,16 @@ final class StoreDirectory implements AutoCloseable {
         }
     }
 
+    /** The directory may be an operator's, which others can read. So the files with objects' data are private. */
     private static void createMetadata(Path metadata) throws IOException {
         Path folder = metadata.resolve("db");
         deleteFolder(folder); // An interrupted creation has left it.
-        try (RocksDatabase db = RocksDatabase.open(folder, StoreOptions.DEFAULT, RocksDatabase.Mode.CREATE)) {
+        try (RocksDatabase db = RocksDatabase.open(createPrivate(folder), StoreOptions.DEFAULT, RocksDatabase.Mode.CREATE)) {
             ExtentStore.format(db, new SecureRandom().nextLong());
         }
         for (String name : JOURNAL) {
             write(metadata.resolve(name), "");
+            Files.setPosixFilePermissions(metadata.resolve(name), PosixFilePermissions.fromString("rw-------"));
         }
     }
 

@@ -88,12 +88,12 @@ public final class StoreRebuild {
             JournalReplay.run(devices.journal(), devices.database())
                     .finish(new BlockIo(devices.data(), () -> 0), devices.newIdentifier());
             Path current = devices.directory().database();
-            try (RocksDatabase copy =
-                    RocksDatabase.open(current.resolveSibling(NEW), devices.options(), RocksDatabase.Mode.CREATE)) {
+            Path fresh = StoreDirectory.createPrivate(current.resolveSibling(NEW));
+            try (RocksDatabase copy = RocksDatabase.open(fresh, devices.options(), RocksDatabase.Mode.CREATE)) {
                 copy.startCompactions(_ -> {}); // The next write reports the error.
                 new StoreRebuild(devices.database(), copy).copyAll(memoryBytes);
             } catch (RuntimeException e) {
-                StoreDirectory.deleteFolder(current.resolveSibling(NEW));
+                StoreDirectory.deleteFolder(fresh);
                 throw e;
             }
             devices.database().close();

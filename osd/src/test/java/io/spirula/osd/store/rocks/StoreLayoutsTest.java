@@ -28,6 +28,7 @@ import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -109,6 +110,26 @@ class StoreLayoutsTest {
             assertThat(ObjectStoreContract.read(store, reactor, PG, FOO, 4096, 0))
                     .isEqualTo(DATA.slice(4096, 295_904));
         }
+    }
+
+    @Test
+    void anExistingDirectoryKeepsItsModeAndShowsNoData() throws IOException {
+        Path fast = Files.createDirectory(temporary.resolve("fast"));
+        Files.setPosixFilePermissions(fast, PosixFilePermissions.fromString("rwxr-xr-x"));
+
+        Path directory = filled(null, fast);
+        assertThat(modeOf(fast.resolve("db"))).isEqualTo("rwx------");
+        StoreRebuild.run(directory, OPTIONS);
+
+        assertThat(modeOf(fast)).isEqualTo("rwxr-xr-x");
+        assertThat(modeOf(fast.resolve("db"))).isEqualTo("rwx------");
+        for (String name : StoreDirectory.JOURNAL) {
+            assertThat(modeOf(fast.resolve(name))).isEqualTo("rw-------");
+        }
+    }
+
+    private static String modeOf(Path path) throws IOException {
+        return PosixFilePermissions.toString(Files.getPosixFilePermissions(path));
     }
 
     @Test
