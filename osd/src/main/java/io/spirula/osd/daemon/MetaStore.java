@@ -46,6 +46,7 @@ public final class MetaStore {
 
     private final int found;
     private OsdSuperblock superblock;
+    private boolean hasTrimmed;
 
     private MetaStore(ObjectStore store, OsdSuperblock superblock) {
         this.store = store;
@@ -182,10 +183,14 @@ public final class MetaStore {
         return put(FULL, key(epoch), full);
     }
 
-    /** Removes the maps older than {@code oldest}. */
+    /** Removes the maps older than {@code oldest}, the first time also those of {@linkplain #olderMap imports}. */
     void trim(int oldest, Transaction transaction) {
         if (oldest <= superblock.oldestMap() || superblock.oldestMap() == 0) {
             return;
+        }
+        if (!hasTrimmed) {
+            hasTrimmed = true;
+            transaction.add(CollectionId.META, new ObjectChange.OmapRemoveRange(FULL, key(0), key(oldest())));
         }
         List<Bytes> keys = new ArrayList<>();
         for (int epoch = superblock.oldestMap(); epoch < oldest; epoch++) {

@@ -118,6 +118,21 @@ class MapFeedTest {
         assertThat(told.incrementals()).hasSize(10);
     }
 
+    @Test
+    void theOldMapOfAnImportedGroupGoesWithTheFirstTrimAfterTheStart() {
+        follow(first, 200, 50);
+        store.submit(new Transaction().add(MetaStore.olderMap(1, first.encoded())), () -> {});
+        MetaStore meta = MetaStore.open(store);
+        assertThat(meta.full(1)).isNotNull();
+
+        Transaction transaction = new Transaction();
+        meta.trim(51, transaction);
+        store.submit(transaction, () -> {});
+
+        assertThat(meta.full(1)).isNull();
+        assertThat(meta.full(51)).isNotNull();
+    }
+
     /**
      * Seed 503457 of the simulator: a member had left and come back in the maps that were left out, so that its group
      * never began anew.
