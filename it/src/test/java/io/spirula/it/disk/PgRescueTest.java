@@ -15,6 +15,8 @@ import io.spirula.it.tier.SystemTier;
 import io.spirula.librados.IoCtx;
 import io.spirula.librados.Rados;
 import io.spirula.librados.RadosInternals;
+import io.spirula.osd.store.extent.StoreCheck;
+import io.spirula.osd.store.rocks.RocksStore;
 import io.spirula.tools.ceph.CephCommand;
 import io.spirula.tools.objectstore.ObjectstoreTool;
 import io.spirula.tools.vstart.Folders;
@@ -240,6 +242,25 @@ class PgRescueTest {
         assertThat(load(other).err()).contains("lacks maps");
         tool(other, "import", "--file", export.toString(), "--force").ok();
         cluster.vstart("start", "osd." + other);
+        verify();
+    }
+
+    @Test
+    void anImportCompressesAsThePoolSays() throws IOException {
+        int osd = startWithOneCopy();
+        byte[] text = "text".repeat(8 << 20).getBytes(UTF_8);
+        ceph("osd pool set P compression_mode force");
+        io().writeFull("text", text);
+        cluster.vstart("stop", "osd." + osd);
+        tool(osd, "export-remove", "--pgid", pg, "--file", export.toString()).ok();
+
+        load(osd).ok();
+
+        StoreCheck.Result checked = RocksStore.check(folder(osd).resolve("store"), _ -> {});
+        assertThat(checked.problems()).isZero();
+        assertThat(checked.bytes()).isLessThan(text.length);
+        cluster.vstart("start", "osd." + osd);
+        assertThat(Bytes.wrap(io().read("text"))).isEqualTo(Bytes.wrap(text));
         verify();
     }
 

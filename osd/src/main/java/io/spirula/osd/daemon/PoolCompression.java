@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
  * An OSD's defaults for compression, which the options of a pool override one by one. Source:
  * BlueStore::set_collection_opts.
  */
-record PoolCompression(String mode, String algorithm, double requiredRatio) {
-    static PoolCompression of(Config config) {
+public record PoolCompression(String mode, String algorithm, double requiredRatio) {
+    public static PoolCompression of(Config config) {
         return new PoolCompression(
                 config.get(BLUESTORE_COMPRESSION_MODE),
                 config.get(BLUESTORE_COMPRESSION_ALGORITHM),
@@ -23,7 +23,7 @@ record PoolCompression(String mode, String algorithm, double requiredRatio) {
     }
 
     /** Returns the compression of a pool. The fast snappy stands for lz4, and the thorough zlib for zstd. */
-    Compression in(@Nullable PgPool pool) {
+    public Compression in(@Nullable PgPool pool) {
         if (pool == null) {
             return Compression.NONE;
         }

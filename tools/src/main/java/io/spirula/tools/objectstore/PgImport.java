@@ -1,5 +1,6 @@
 package io.spirula.tools.objectstore;
 
+import io.spirula.common.config.Config;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.MalformedInput;
 import io.spirula.common.maps.OsdMap;
@@ -9,11 +10,13 @@ import io.spirula.common.pg.SnapSet;
 import io.spirula.common.types.ObjectId;
 import io.spirula.common.types.ShardPgId;
 import io.spirula.osd.daemon.MetaStore;
+import io.spirula.osd.daemon.PoolCompression;
 import io.spirula.osd.peering.PgCompleteness;
 import io.spirula.osd.peering.PgPeering;
 import io.spirula.osd.pglog.PgMeta;
 import io.spirula.osd.store.CollectionId;
 import io.spirula.osd.store.CollectionRange;
+import io.spirula.osd.store.Compression;
 import io.spirula.osd.store.ObjectChange;
 import io.spirula.osd.store.ObjectStore;
 import io.spirula.osd.store.Transaction;
@@ -72,7 +75,11 @@ record PgImport(OfflineStore store, boolean force, boolean isDryRun, PrintStream
         }
     }
 
-    /** Adds the creation of the PG to a transaction. Throws CommandFailed if the OSD could not start with the PG. */
+    /**
+     * Adds the creation of the PG to a transaction, and has the store compress as the pool's properties say.
+     *
+     * @throws CommandFailed if the OSD could not start with the PG
+     */
     private CollectionRange admit(ObjectStore objects, ExportFile.Begin begin, Transaction transaction) {
         ShardPgId pg = begin.pg();
         MetaStore meta = MetaStore.open(objects);
@@ -83,9 +90,12 @@ record PgImport(OfflineStore store, boolean force, boolean isDryRun, PrintStream
             throw new CommandFailed("Export PG's map_epoch " + begin.newestEpoch() + " > OSD's epoch " + meta.newest()
                     + ": use another OSD, or start this one first, so that it gets the newer maps");
         }
-        if (pgNum(meta.full(meta.newest()), pg) == 0) {
+        PgPool pool = poolOf(meta.full(meta.newest()), pg);
+        if (pool == null) {
             throw new CommandFailed(NO_POOL, "Pool " + pg.pg().pool() + " no longer exists");
         }
+        Compression compression = PoolCompression.of(Config.defaults()).in(pool);
+        objects.compress(_ -> compression);
         List<ShardPgId> others = objects.collections().stream()
                 .map(CollectionId::pg)
                 .filter(Objects::nonNull)
@@ -143,10 +153,14 @@ record PgImport(OfflineStore store, boolean force, boolean isDryRun, PrintStream
 
     /** Returns the number of PGs in the pool, or 0 without the map or the pool. */
     private static int pgNum(@Nullable Bytes map, ShardPgId pg) {
-        PgPool pool = map == null || map.isEmpty()
+        PgPool pool = poolOf(map, pg);
+        return pool == null ? 0 : pool.pgNum();
+    }
+
+    private static @Nullable PgPool poolOf(@Nullable Bytes map, ShardPgId pg) {
+        return map == null || map.isEmpty()
                 ? null
                 : OsdMap.CODEC.fromBytes(map).pool(pg.pg().pool());
-        return pool == null ? 0 : pool.pgNum();
     }
 
     private void copy(ExportFile.Reader file, ShardPgId pg, CollectionRange range) throws IOException {
