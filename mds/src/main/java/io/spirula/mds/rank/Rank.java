@@ -201,20 +201,8 @@ public final class Rank {
         }
     }
 
-    /** Takes the journal over. Earlier builds had ranks above 0 that served nothing, and stored nothing. */
     private void takeOver() {
-        Runnable read = () -> fs.journal().catchUp(() -> fs.journal().takeOver(this::loadSubtrees));
-        if (number() == 0) {
-            read.run();
-            return;
-        }
-        fs.tables().readAll(Table.GLOBALS, globals -> {
-            if (fs.numbers().isIn(globals)) {
-                read.run();
-            } else {
-                fs.journal().create(read);
-            }
-        });
+        fs.journal().catchUp(() -> fs.journal().takeOver(this::loadSubtrees));
     }
 
     private void loadSubtrees() {
@@ -230,8 +218,7 @@ public final class Rank {
     private void load() {
         fs.tables().readAll(Table.GLOBALS, globals -> {
             fs.snapshots().load(globals);
-            boolean hasNeverServed = number() != 0 && fs.subtrees().clock() == 0;
-            fs.numbers().load(globals, state == MdsState.CREATING || hasNeverServed);
+            fs.numbers().load(globals, state == MdsState.CREATING);
             events.load(globals);
             fs.reads().load(globals);
             repairMark.load(globals);

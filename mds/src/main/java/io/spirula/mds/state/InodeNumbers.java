@@ -58,11 +58,6 @@ public final class InodeNumbers {
         return (int) Math.max(0, ino / FIRST - 1);
     }
 
-    /** Returns whether the table has a limit of this rank. */
-    public boolean isIn(Map<Bytes, Bytes> globals) {
-        return globals.containsKey(key);
-    }
-
     /** Throws MalformedInput if the limit is lost, because new files would then get the objects of existing ones. */
     public void load(Map<Bytes, Bytes> globals, boolean isNewRank) {
         Bytes record = globals.get(key);

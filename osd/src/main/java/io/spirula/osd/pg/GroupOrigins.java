@@ -1,7 +1,6 @@
 package io.spirula.osd.pg;
 
 import io.spirula.common.maps.OsdMap;
-import io.spirula.common.maps.PgLineage;
 import io.spirula.common.pg.PastIntervals;
 import io.spirula.common.pg.PgHistory;
 import io.spirula.common.pg.PgShard;
@@ -14,7 +13,6 @@ import io.spirula.osd.peering.PgPeering;
 import io.spirula.osd.recovery.RecoveringObjects;
 import io.spirula.osd.store.CollectionId;
 import io.spirula.osd.store.Transaction;
-import java.util.List;
 
 /** Creates new placement groups and loads stored ones. {@link PoolResizing} creates those that split off others. */
 record GroupOrigins(PgHost host) {
@@ -86,10 +84,6 @@ record GroupOrigins(PgHost host) {
         PeeringMap map = PeeringMap.of(from, id.pg());
         PgPeering peering = PgPeering.load(shard(id), host.store(), stored, map, env(id));
         Transaction leftovers = new Transaction();
-        if (then != null) { // stores of earlier versions do not have the collection's number of bits
-            int bits = PgLineage.bits(id.pg().seed(), map.pgNum());
-            leftovers.add(new Transaction.ResizeCollection(CollectionId.of(id), bits, List.of()));
-        }
         RecoveringObjects.removeLeftovers(host.store(), CollectionId.of(id), leftovers);
         if (!leftovers.isEmpty()) {
             host.store().submit(leftovers, () -> {});

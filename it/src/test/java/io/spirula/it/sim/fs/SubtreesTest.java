@@ -282,18 +282,6 @@ class SubtreesTest {
     }
 
     @Test
-    void aRankThatAnEarlierBuildHasLeftWithoutAJournalBeginsToServe() {
-        SimMds spare = holderOf(2);
-        spare.host.crash();
-        fs.remove("journal-2.*|sessions.2");
-        removeKey("globals.0", Bytes.of("inode_limit.2"));
-        spare.restart();
-
-        assertThat(set("top/d", "ceph.dir.pin", "2")).isZero();
-        awaitRank("top/d", 2);
-    }
-
-    @Test
     void aRankThatHasLostItsWholeJournalStaysDown() {
         SimMds holder = holderOf(1);
         holder.host.crash();
