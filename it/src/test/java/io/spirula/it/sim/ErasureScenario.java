@@ -1,6 +1,5 @@
 package io.spirula.it.sim;
 
-import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.message.mon.LogEntry;
@@ -15,21 +14,18 @@ import io.spirula.librados.IoCtx;
 import io.spirula.librados.Rados;
 import io.spirula.osd.store.CollectionId;
 import io.spirula.osd.store.memory.MemoryStore;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BooleanSupplier;
 
 /** A simulated cluster with an erasure-coded pool that has one placement group. */
 @SuppressWarnings("NullAway.Init") // start sets the fields
-abstract class ErasureScenario {
+abstract class ErasureScenario extends ClusterScenario {
     static final Bytes OBJECT = Bytes.of("o");
 
-    final Simulation simulation = new Simulation(5);
     final TreeMap<String, String> options = new TreeMap<>();
     /** The reports of damaged shards in the cluster's log. */
     final List<String> repairs = new ArrayList<>();
@@ -39,6 +35,15 @@ abstract class ErasureScenario {
     IoCtx pool;
     AsyncIoCtx io;
     PgId pg;
+
+    ErasureScenario() {
+        super(5);
+    }
+
+    @Override
+    SimCluster cluster() {
+        return cluster;
+    }
 
     /** @param profile the parameters of the code, separated by spaces */
     void start(int osds, String profile, boolean overwrites) {
@@ -67,16 +72,6 @@ abstract class ErasureScenario {
         io = pool.async();
         pg = new PgId(pool.poolId(), 0);
         await("the pool is clean", cluster::isClean);
-    }
-
-    void await(String what, BooleanSupplier condition) {
-        assertThat(simulation.runUntil(condition, Duration.ofMinutes(5)))
-                .as(() -> what + ": " + cluster.state())
-                .isTrue();
-    }
-
-    <T> T await(CompletableFuture<T> future) {
-        return simulation.await(future, Duration.ofMinutes(5));
     }
 
     void command(String json) {

@@ -21,7 +21,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -29,18 +28,26 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests a cluster in which one OSD is much smaller than the others. */
 @SuppressWarnings("NullAway.Init") // start sets the fields
-class FullClusterTest {
+class FullClusterTest extends ClusterScenario {
     private static final int MIB = 1 << 20;
     private static final long SMALL_DISK_BYTES = 20 * MIB;
     private static final Bytes DATA = Bytes.zeros(MIB / 4);
 
-    private final Simulation simulation = new Simulation(7);
     private final SimCluster cluster = new SimCluster(simulation, 3, new TreeMap<>());
     private final SimOsd small = cluster.osds().get(2);
     private AsyncRados client;
     private AsyncIoCtx io;
     private long pool;
     private long mostUsedBytes;
+
+    FullClusterTest() {
+        super(7);
+    }
+
+    @Override
+    SimCluster cluster() {
+        return cluster;
+    }
 
     private void start(String type) {
         small.contents().resize(SMALL_DISK_BYTES);
@@ -63,16 +70,6 @@ class FullClusterTest {
     private void command(String members) {
         await(client.monCommand("{\"prefix\":" + members.replace('\'', '"') + "}"))
                 .orThrow();
-    }
-
-    private void await(String what, BooleanSupplier condition) {
-        assertThat(simulation.runUntil(condition, Duration.ofMinutes(5)))
-                .as(() -> what + ": " + cluster.state())
-                .isTrue();
-    }
-
-    private <T> T await(CompletableFuture<T> future) {
-        return simulation.await(future, Duration.ofMinutes(5));
     }
 
     private boolean has(PoolFlag flag) {

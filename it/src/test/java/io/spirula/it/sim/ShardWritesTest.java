@@ -24,20 +24,18 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests which members of an erasure-coded group take part in a write, and that it survives their failures. */
-class ShardWritesTest {
+class ShardWritesTest extends ClusterScenario {
     private static final Bytes OBJECT = Bytes.of("o");
     private static final int UNIT = 4096;
     /** A time after which the members have forgotten how to undo the writes. */
     private static final Duration SETTLED = Duration.ofSeconds(5);
 
-    private final Simulation simulation = new Simulation(7);
     private final SimCluster cluster = new SimCluster(simulation, 6, new TreeMap<>());
     private final CompletableFuture<Rados> connected =
             cluster.patientClient(new SimHost(simulation, "client")).connectAsync();
@@ -47,6 +45,15 @@ class ShardWritesTest {
 
     @SuppressWarnings("NullAway.Init") // create sets it
     private AsyncIoCtx io;
+
+    ShardWritesTest() {
+        super(7);
+    }
+
+    @Override
+    SimCluster cluster() {
+        return cluster;
+    }
 
     /** Creates a pool with one placement group that serves with any k members, and the object. */
     private void create(int dataShards, int codingShards) {
@@ -72,16 +79,6 @@ class ShardWritesTest {
         random.nextBytes(expected);
         await(io.writeFull(OBJECT, Bytes.copyOf(expected)));
         simulation.runFor(SETTLED);
-    }
-
-    private void await(String what, BooleanSupplier condition) {
-        assertThat(simulation.runUntil(condition, Duration.ofMinutes(5)))
-                .as(() -> what + ": " + cluster.state())
-                .isTrue();
-    }
-
-    private <T> T await(CompletableFuture<T> future) {
-        return simulation.await(future, Duration.ofMinutes(5));
     }
 
     /** Overwrites the first unit of a data shard. */

@@ -19,7 +19,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -29,8 +28,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Tests objects of which only an outdated copy is available. The results must be equal to those of stock Ceph, which
  * are recorded.
  */
-class UnfoundTest {
-    private final Simulation simulation = new Simulation(3);
+class UnfoundTest extends ClusterScenario {
     private final SimCluster cluster = new SimCluster(simulation, 2, new TreeMap<>());
     private final CompletableFuture<Rados> connected =
             cluster.client(new SimHost(simulation, "client")).connectAsync();
@@ -40,6 +38,15 @@ class UnfoundTest {
     private SimOsd current = cluster.osds().getFirst();
     private SimOsd behind = cluster.osds().getFirst();
     private SimOsd asked = cluster.osds().getFirst();
+
+    UnfoundTest() {
+        super(3);
+    }
+
+    @Override
+    SimCluster cluster() {
+        return cluster;
+    }
 
     @BeforeEach
     void theOnlyOsdLeftHasAnOutdatedCopy() {
@@ -78,16 +85,6 @@ class UnfoundTest {
     private boolean has(long bit) {
         PgStats stats = cluster.pgMap().pgs().get(pg);
         return stats != null && stats.mapping().acting().equals(acting()) && (stats.state() & bit) != 0;
-    }
-
-    private void await(String what, BooleanSupplier condition) {
-        assertThat(simulation.runUntil(condition, Duration.ofMinutes(5)))
-                .as(() -> what + ": " + cluster.state())
-                .isTrue();
-    }
-
-    private <T> T await(CompletableFuture<T> future) {
-        return simulation.await(future, Duration.ofMinutes(5));
     }
 
     private void command(String json) {

@@ -29,7 +29,6 @@ final class StoreBenchmark {
     private static final Bytes INFO = ObjectStoreContract.pattern(1, 250);
     private static final Bytes SNAPSET = ObjectStoreContract.pattern(2, 35);
     private static final Bytes ENTRY = ObjectStoreContract.pattern(3, 250);
-    private static final Bytes FAST_INFO = ObjectStoreContract.pattern(4, 380);
 
     private final TestReactor reactor;
     private final Random random = new Random(1);
@@ -105,7 +104,6 @@ final class StoreBenchmark {
         attributes.put(Bytes.of("snapset"), SNAPSET);
         TreeMap<Bytes, Bytes> log = new TreeMap<>();
         log.put(key(version), ENTRY);
-        log.put(Bytes.of("_fastinfo"), FAST_INFO);
         Transaction t = new Transaction()
                 .add(PG, new ObjectChange.Write(object, offset, Bytes.wrap(data)))
                 .add(PG, new ObjectChange.SetAttributes(object, attributes))
