@@ -1,6 +1,5 @@
 package io.spirula.it.sim;
 
-
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.message.mon.LogEntry;
 import io.spirula.common.message.mon.LogMessage;

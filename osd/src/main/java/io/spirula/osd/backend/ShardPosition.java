@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The attribute that tells which shard of an erasure-coded object a member has. Checksums do not tell that a store's
  * bytes are those of another shard, and decoding them would result in wrong data. The primary sends the attribute
- * together with the shard, and each member compares it with its own position. An object whose data was never
- * written may lack the attribute.
+ * together with the shard, and each member compares it with its own position. An object whose data was never written
+ * may lack the attribute.
  */
 public final class ShardPosition {
     static final Bytes ATTRIBUTE = Bytes.of("shard");

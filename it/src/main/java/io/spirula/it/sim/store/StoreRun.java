@@ -44,6 +44,7 @@ public final class StoreRun {
 
     /** The memory of a check, which is so small that it needs several passes. */
     private static final int CHECK_BYTES = 256;
+
     private static final int LIVES = 5;
 
     /** A record has at most 64 holes. Objects with fewer extents than this have never had so many. */

@@ -135,7 +135,8 @@ final class StoreDirectory implements AutoCloseable {
     private static void createMetadata(Path metadata) throws IOException {
         Path folder = metadata.resolve("db");
         deleteFolder(folder); // An interrupted creation has left it.
-        try (RocksDatabase db = RocksDatabase.open(createPrivate(folder), StoreOptions.DEFAULT, RocksDatabase.Mode.CREATE)) {
+        try (RocksDatabase db =
+                RocksDatabase.open(createPrivate(folder), StoreOptions.DEFAULT, RocksDatabase.Mode.CREATE)) {
             ExtentStore.format(db, new SecureRandom().nextLong());
         }
         for (String name : JOURNAL) {

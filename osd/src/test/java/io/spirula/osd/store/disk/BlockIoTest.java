@@ -22,7 +22,7 @@ class BlockIoTest {
         CompletableFuture<ByteBuffer> next = new CompletableFuture<>();
         Thread reader = Thread.ofPlatform().daemon().start(() -> next.complete(io.take(LARGE)));
         while (reader.isAlive() && reader.getState() != Thread.State.WAITING) {
-            Thread.yield();
+            Thread.onSpinWait();
         }
 
         io.giveBack(io.take(BlockFile.BLOCK));
