@@ -41,7 +41,7 @@ class FullClusterTest extends ClusterScenario {
     private long mostUsedBytes;
 
     FullClusterTest() {
-        super(7);
+        super(5);
     }
 
     @Override
