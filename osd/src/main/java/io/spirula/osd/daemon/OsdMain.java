@@ -160,6 +160,10 @@ public final class OsdMain {
         }
         Path device = placeOf("block", BLUESTORE_BLOCK_PATH);
         Path database = placeOf("block.db", BLUESTORE_BLOCK_DB_PATH);
+        String unused = unusedPlaces();
+        if (unused != null) {
+            throw new ConfigException(unused);
+        }
         Uuid cluster = clusterFsid();
         Uuid named = DaemonOptions.uuid("osd_uuid", config.get(OSD_UUID));
         Uuid fsid = named == null ? Uuid.random(new SecureRandom()) : named;
@@ -208,6 +212,14 @@ public final class OsdMain {
         } catch (IOException e) {
             throw new OsdException("can't follow " + link + ": " + e, e);
         }
+    }
+
+    /** Returns a line about links and options that name other places than an existing store has, or null. */
+    private @Nullable String unusedPlaces() {
+        List<String> unused = StoreFacts.unusedPlaces(folder, disk, config);
+        return unused.isEmpty() || !RocksStore.exists(disk)
+                ? null
+                : "the store in " + disk + " stays where it was created, and does not use " + String.join(", ", unused);
     }
 
     private void makeOnDisk(Uuid cluster, Uuid fsid, @Nullable Path device, @Nullable Path database)
@@ -402,9 +414,9 @@ public final class OsdMain {
     }
 
     private ObjectStore openStore(NettyReactor reactor, Consumer<RuntimeException> failed) throws InterruptedException {
-        List<String> unused = StoreFacts.unusedPlaces(folder, disk, config);
-        if (!unused.isEmpty() && RocksStore.exists(disk)) {
-            LOG.warn("the store in {} stays where it was created, so these have no effect: {}", disk, unused);
+        String unused = unusedPlaces();
+        if (unused != null) {
+            LOG.warn(unused);
         }
         StoreOptions rocks = limits();
         try {
