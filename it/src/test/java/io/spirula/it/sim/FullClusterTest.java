@@ -41,7 +41,7 @@ class FullClusterTest extends ClusterScenario {
     private long mostUsedBytes;
 
     FullClusterTest() {
-        super(5);
+        super(7);
     }
 
     @Override
@@ -120,9 +120,12 @@ class FullClusterTest extends ClusterScenario {
         assertThat(mostUsedBytes).isBetween(SMALL_DISK_BYTES * 95 / 100, SMALL_DISK_BYTES);
     }
 
-    @Test
-    void recoveryStopsAtAFullOsdAndContinuesWhenItHasSpace() {
+    /** Large pushes stop fitting before the OSD is full. Small ones are many at a time. */
+    @ParameterizedTest
+    @ValueSource(ints = {1, 10})
+    void recoveryStopsAtAFullOsdAndContinuesWhenItHasSpace(int objectsInAPush) {
         start("replicated");
+        command("'config set','who':'osd','name':'osd_max_push_objects','value':'" + objectsInAPush + "'");
         command("'osd set','key':'noout'");
         small.crash();
         await("it is down", () -> cluster.osdMap().isDown(small.id()));

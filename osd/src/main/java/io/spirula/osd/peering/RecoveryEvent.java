@@ -40,11 +40,11 @@ public sealed interface RecoveryEvent extends PeeringEvent.OfRecovery {
      */
     record RemotePreempted() implements RecoveryEvent {}
 
-    /** A member has become full during recovery. */
-    record RecoveryTooFull() implements RecoveryEvent {}
-
-    /** On a replica that is being backfilled: its store has become too full. */
-    record BackfillTooFull() implements RecoveryEvent {}
+    /**
+     * On a primary: a member has no space for the recovery. On a replica: this OSD has none for the recovery or the
+     * backfill. Ceph: RecoveryTooFull, BackfillTooFull.
+     */
+    record TooFull() implements RecoveryEvent {}
 
     /**
      * An operator prioritizes this group's recovery or backfill over that of other groups, or withdraws that. Ceph:

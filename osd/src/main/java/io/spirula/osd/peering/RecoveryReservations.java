@@ -78,7 +78,7 @@ record RecoveryReservations(PgCore core, Supplier<PeeringState> recovered) {
                 state instanceof RecoveryState.Recovering ? goOn(state) : state;
             case RecoveryEvent.Backfilled e -> state instanceof RecoveryState.Backfilling ? goOn(state) : state;
             case RecoveryEvent.Unfound e -> pause(state, Pause.UNFOUND);
-            case RecoveryEvent.RecoveryTooFull _
+            case RecoveryEvent.TooFull _
             when state instanceof RecoveryState.Recovering -> {
                 core.out.reserve(new Effects.Reservation.Retry(new RecoveryEvent.DoRecovery(), false));
                 yield pause(state, Pause.TOOFULL);
@@ -150,10 +150,12 @@ record RecoveryReservations(PgCore core, Supplier<PeeringState> recovered) {
                     default -> state;
                 };
             case REJECT_TOOFULL, REVOKE_TOOFULL -> {
-                if (!message.backfill() || !isAsked(state, from)) {
+                if (message.backfill() != isBackfill(state) || !isAsked(state, from)) {
                     yield state;
                 }
-                core.out.reserve(new Effects.Reservation.Retry(new RecoveryEvent.RequestBackfill(), true));
+                RecoveryEvent again =
+                        message.backfill() ? new RecoveryEvent.RequestBackfill() : new RecoveryEvent.DoRecovery();
+                core.out.reserve(new Effects.Reservation.Retry(again, message.backfill()));
                 yield pause(state, Pause.TOOFULL);
             }
             case REVOKE -> isAsked(state, from) && message.backfill() == isBackfill(state) ? beginAgain(state) : state;
@@ -243,7 +245,7 @@ record RecoveryReservations(PgCore core, Supplier<PeeringState> recovered) {
             when waits -> tell(backfill, backfill && e.tooFull() ? Kind.REJECT_TOOFULL : Kind.GRANT);
             // A waiting replica's reservation may be granted and preempted before the replica handles the grant.
             case RecoveryEvent.RemotePreempted e when waits || holds -> tell(backfill, Kind.REVOKE);
-            case RecoveryEvent.BackfillTooFull e when holds && backfill -> tell(true, Kind.REVOKE_TOOFULL);
+            case RecoveryEvent.TooFull e when holds -> tell(backfill, Kind.REVOKE_TOOFULL);
             default -> state; // a primary's event, or one for an earlier reservation
         };
     }

@@ -20,8 +20,9 @@ public record ReserveMessage(boolean backfill, Kind kind, int priority) {
         REVOKE
     }
 
-    /** The kinds in the order of their numbers in the wire format. */
-    private static final List<Kind> RECOVERY_KINDS = List.of(Kind.REQUEST, Kind.GRANT, Kind.RELEASE, Kind.REVOKE);
+    /** The kinds in the order of their numbers in the wire format. Ceph lacks the last one. */
+    private static final List<Kind> RECOVERY_KINDS =
+            List.of(Kind.REQUEST, Kind.GRANT, Kind.RELEASE, Kind.REVOKE, Kind.REVOKE_TOOFULL);
 
     private static final List<Kind> BACKFILL_KINDS = List.of(Kind.values());
 

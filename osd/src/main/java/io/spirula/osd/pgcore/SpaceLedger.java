@@ -64,6 +64,7 @@ public final class SpaceLedger {
     /** The waiting writes. They count as in flight for later ones, which must not starve them. */
     private SpaceNeed waiting = SpaceNeed.NONE;
 
+    private SpaceNeed claimed = SpaceNeed.NONE;
     private long overdrawnBytes;
     private boolean isWaking;
 
@@ -79,11 +80,22 @@ public final class SpaceLedger {
         peers.put(osd, space);
     }
 
-    /** Returns whether this OSD can store data that it has received. */
+    /** Returns whether this OSD can store data that it has received, beside all {@linkplain #claimHere claims}. */
     public boolean fitsHere(SpaceNeed need, Limit limit) {
         OsdSpace space = own.get();
-        return need.bytesIn(space) <= Math.max(0, limit.freeBytes(space))
-                && need.metadataBytes() <= space.databaseBytes();
+        SpaceNeed all = need.plus(claimed);
+        return all.bytesIn(space) <= Math.max(0, limit.freeBytes(space))
+                && all.metadataBytes() <= space.databaseBytes();
+    }
+
+    /** Claims this OSD's space for received data that is on its way into the store, until the result is run. */
+    public Runnable claimHere(SpaceNeed need) {
+        claimed = claimed.plus(need);
+        return () -> claimed = claimed.minus(need);
+    }
+
+    public boolean hasClaims() {
+        return !claimed.equals(SpaceNeed.NONE);
     }
 
     /** Returns whether this OSD and the other members of a group can each store a write. */

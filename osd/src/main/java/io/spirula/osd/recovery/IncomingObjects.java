@@ -95,6 +95,7 @@ final class IncomingObjects {
             List<ObjectChange.Write> writes,
             BiConsumer<ObjectStore.Staged, Set<RecoveryBase>> ready) {
         int interval = pg.interval();
+        Runnable submitted = driver.space.claim(pushes);
         pushes.forEach(push -> LentBuffer.retain(push.data()));
         Supplier<Set<RecoveryBase>> check = () -> pg.isStillIn(interval) ? basesHere(pushes) : Set.of();
         BiConsumer<ObjectStore.Staged, Set<RecoveryBase>> checked = (staged, bases) -> {
@@ -103,6 +104,7 @@ final class IncomingObjects {
                     ready.accept(staged, bases);
                 }
             } finally {
+                submitted.run();
                 pushes.forEach(push -> LentBuffer.release(push.data()));
             }
         };
@@ -158,7 +160,7 @@ final class IncomingObjects {
         if (pg.state() instanceof ReplicaState.RepRecovering s
                 && s.backfill()
                 && pg.osd().fullness().compareTo(Fullness.BACKFILLFULL) >= 0) {
-            pg.handle(new RecoveryEvent.BackfillTooFull());
+            pg.handle(new RecoveryEvent.TooFull());
         }
     }
 

@@ -204,7 +204,7 @@ public final class RecoveryDriver implements RecoveryThrottle.Work {
             return 0;
         }
         if (pg.state() instanceof RecoveryState.Recovering && space.isAnyMemberFull()) {
-            pg.handle(new RecoveryEvent.RecoveryTooFull());
+            pg.handle(new RecoveryEvent.TooFull());
             return 0;
         }
         boolean backfill = pg.state() instanceof RecoveryState.Backfilling && mayBackfill();

@@ -5,6 +5,7 @@ import io.spirula.common.encoding.MalformedInput;
 import io.spirula.common.maps.OsdState;
 import io.spirula.common.message.pg.OsdPgPush;
 import io.spirula.common.pg.PushOp;
+import io.spirula.osd.peering.RecoveryEvent;
 import io.spirula.osd.pgcore.PgContext;
 import io.spirula.osd.pgcore.SpaceLedger;
 import io.spirula.osd.pgcore.SpaceNeed;
@@ -56,8 +57,17 @@ final class RecoverySpace {
         return new SpaceNeed(push.data().size() + metadata, metadata, 0);
     }
 
+    private static SpaceNeed need(List<PushOp> pushes) {
+        return pushes.stream().map(RecoverySpace::need).reduce(SpaceNeed.NONE, SpaceNeed::plus);
+    }
+
+    /** Counts pushes against this OSD's space until the result is run, when the store counts them itself. */
+    Runnable claim(List<PushOp> pushes) {
+        return pg.osd().space().claimHere(need(pushes));
+    }
+
     private void whenFree(List<PushOp> pushes, Runnable store) {
-        SpaceNeed need = pushes.stream().map(RecoverySpace::need).reduce(SpaceNeed.NONE, SpaceNeed::plus);
+        SpaceNeed need = need(pushes);
         if (waiting.isEmpty() && fits(need)) {
             store.run();
             return;
@@ -83,6 +93,9 @@ final class RecoverySpace {
         }
         if (!waiting.isEmpty()) {
             pg.later(RETRY, this::retry);
+            if (!pg.osd().space().hasClaims()) { // On a small disk, a piece may not fit although the OSD is not full.
+                pg.handle(new RecoveryEvent.TooFull());
+            }
         }
     }
 }
