@@ -8,12 +8,14 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -26,6 +28,7 @@ public final class DaemonProgram {
     private static final Logger LOG = LoggerFactory.getLogger(DaemonProgram.class);
     private static final long STOP_SECONDS = 10;
     private static final int ABORTED = 134;
+    private static final int CAUSES_MAX = 16;
 
     /** The program's main method, which returns the exit code. */
     public interface Body {
@@ -121,9 +124,19 @@ public final class DaemonProgram {
     }
 
     private int broken(Throwable why) {
+        if (lacksDescriptors(why)) {
+            return fail("the process has run out of file descriptors: raise its limit of open files (ulimit -n)");
+        }
         LOG.error("fatal error, stopping", why);
         System.err.println(name + ": fatal error, stopping: " + why);
         return ABORTED;
+    }
+
+    /** Netty and the JDK report EMFILE with exceptions of many types, so only the message identifies it. */
+    private static boolean lacksDescriptors(Throwable why) {
+        return Stream.iterate(why, Objects::nonNull, Throwable::getCause)
+                .limit(CAUSES_MAX)
+                .anyMatch(cause -> String.valueOf(cause.getMessage()).contains("Too many open files"));
     }
 
     /**
