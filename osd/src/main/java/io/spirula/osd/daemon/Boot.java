@@ -255,7 +255,7 @@ final class Boot {
         m.put("default_device_class", core.settings.deviceClass());
         String rotational = core.settings.isRotating() ? "1" : "0";
         m.put("rotational", rotational);
-        m.put("journal_rotational", rotational);
+        m.putIfAbsent("journal_rotational", rotational);
         return m;
     }
 

@@ -164,6 +164,10 @@ public final class OsdMain {
         if (unused != null) {
             throw new ConfigException(unused);
         }
+        if (database != null && Files.notExists(database)) {
+            throw new OsdException(
+                    "the directory for the database, " + database + ", is missing: mount its disk, or create it");
+        }
         Uuid cluster = clusterFsid();
         Uuid named = DaemonOptions.uuid("osd_uuid", config.get(OSD_UUID));
         Uuid fsid = named == null ? Uuid.random(new SecureRandom()) : named;

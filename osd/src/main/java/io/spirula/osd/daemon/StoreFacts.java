@@ -41,6 +41,13 @@ final class StoreFacts {
         facts.put("devices", String.join(",", device.disks()));
         facts.put("device_ids", "");
         facts.put("device_paths", "");
+        Path database = folder.resolve("store/block.db");
+        if (Files.isSymbolicLink(database)) {
+            BlockDevice fast = BlockDevice.under(database);
+            facts.put("bluefs_dedicated_db", "1");
+            facts.put("bluefs_db_devices", String.join(",", fast.disks()));
+            facts.put("journal_rotational", fast.rotational() ? "1" : "0");
+        }
         for (String name : WRITTEN) {
             try {
                 facts.put(name, Files.readString(folder.resolve(name)).strip());
