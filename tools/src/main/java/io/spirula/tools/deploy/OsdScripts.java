@@ -24,6 +24,10 @@ final class OsdScripts {
             fail() { echo "$*" >&2; exit 1; }
             label() { blkid -p -s LABEL -o value "$1" || true; }
             fs_uuid() { blkid -p -s UUID -o value "$1"; }
+            add_to_fstab() {
+              [ -z "$(tail -c 1 /etc/fstab 2> /dev/null)" ] || echo >> /etc/fstab # the last line has no line break
+              echo "UUID=$1 $2 ext4 noatime,nofail 0 2" >> /etc/fstab
+            }
             db_root() { if [ -b "$db" ]; then echo "/var/lib/ceph/db/$(fs_uuid "$db")"; else readlink -m "$db"; fi; }
             """.formatted(
                         Scripts.quoted(layout.data()),
@@ -41,7 +45,7 @@ final class OsdScripts {
               [ "$(label "$db")" = spirula-db ] || mkfs.ext4 -q -m 0 -L spirula-db "$db" >&2
               root=$(db_root)
               if ! grep -qs " $root " /etc/fstab; then
-                echo "UUID=$(fs_uuid "$db") $root ext4 noatime,nofail 0 2" >> /etc/fstab
+                add_to_fstab "$(fs_uuid "$db")" "$root"
                 systemctl daemon-reload
               fi
               install -d -m 755 /var/lib/ceph/db "$root"
@@ -146,7 +150,7 @@ final class OsdScripts {
             if [ -b "$path" ]; then
               if ! grep -q "^UUID=$uuid " /etc/fstab; then
                 sed -i "\\\\|[[:space:]]$folder[[:space:]]|d" /etc/fstab
-                echo "UUID=$uuid $folder ext4 noatime,nofail 0 2" >> /etc/fstab
+                add_to_fstab $uuid $folder
                 systemctl daemon-reload # or systemd unmounts the folder, because the previous disk is gone
               fi
               [ -L $folder ] && rm $folder
@@ -186,10 +190,15 @@ final class OsdScripts {
             """.formatted(id, uuid, keyring.strip()) + unit();
     }
 
-    /** Makes the OSD's unit depend on its database and its raw disk, permits only that disk, and starts the unit. */
+    /** Makes the OSD's unit depend on its mounts and its raw disk, permits only that disk, and starts the unit. */
     private static String unit() {
         return """
             settings=/etc/systemd/system/ceph-osd@$id.service.d
+            rm -f $settings/folder.conf
+            if [ -L $folder ]; then # RequiresMountsFor of the packaged unit does not follow the link
+              mkdir -p $settings
+              printf '[Unit]\\nRequiresMountsFor=%s\\n' "$(readlink $folder)" > $settings/folder.conf
+            fi
             [ -L $folder/block.db ] || rm -f $settings/devices.conf
             if [ -n "$db" ]; then
               mkdir -p $settings

@@ -31,7 +31,8 @@ class OsdScriptsTest {
         Files.writeString(root.resolve("bin/ceph-osd"), """
             #!/bin/sh -e
             cd %s/ceph/osd/ceph-$2
-            mkdir store block.db/made
+            mkdir store
+            [ ! -L block.db ] || mkdir block.db/made
             [ ! -L block ] || echo spirula 1<> block
             """.formatted(root));
         ok("chmod 755 %1$s/bin %1$s/bin/ceph-osd".formatted(root));
@@ -107,6 +108,26 @@ class OsdScriptsTest {
 
     private Path settings(int id) {
         return root.resolve("systemd/system/ceph-osd@" + id + ".service.d/devices.conf");
+    }
+
+    @Test
+    void anOsdWaitsForTheMountOfItsDirectoryUntilItGetsADisk() {
+        Path settings = settings(0).resolveSibling("folder.conf");
+        add(0, new OsdLayout("/srv/slow/osd", false, null));
+        assertThat(settings).content().contains("RequiresMountsFor=" + root.resolve("slow/osd") + "\n");
+        add(0, new OsdLayout(disk(), false, null));
+        assertThat(settings).doesNotExist();
+    }
+
+    @Test
+    void aLastLineOfFstabWithoutALineBreakStaysAsItIs() throws IOException {
+        String last = "/dev/sda1 / ext4 defaults 0 1";
+        List<OsdLayout> layouts = List.of(new OsdLayout(disk(), false, null), new OsdLayout(disk(), true, disk()));
+        for (int id = 0; id < layouts.size(); id++) {
+            Files.writeString(root.resolve("fstab"), last);
+            add(id, layouts.get(id));
+            assertThat(Files.readAllLines(root.resolve("fstab"))).hasSize(2).startsWith(last);
+        }
     }
 
     @Test
