@@ -149,7 +149,8 @@ public final class ObjectstoreTool {
         }
         Path directory = Files.isDirectory(data.resolve("store")) ? data.resolve("store") : data;
         if (!Files.isDirectory(directory)) {
-            throw new CommandFailed("data-path: " + data + " No such file or directory");
+            String reason = Files.exists(data) ? "is not an OSD's directory (osd_data)" : "No such file or directory";
+            throw new CommandFailed("data-path: " + data + " " + reason);
         }
         if (file != null && !(operation != null && WITH_FILE.contains(operation))) {
             throw new CommandFailed("--file option only applies to import, export and export-remove");
