@@ -99,9 +99,6 @@ final class OsdScripts {
               if [ -n "$(wipefs --no-act --parsable "$1")" ] || [ "$(lsblk --noheadings --output NAME "$1" | wc -l)" != 1 ]; then
                 fail "$1 has data or partitions. If nobody needs them: wipefs --all $1"
               fi
-              if head -c 64 "$1" | grep -qai spirula; then # wipefs does not know an OSD's label
-                fail "$1 has the data of an OSD. If nobody needs it: dd if=/dev/zero of=$1 bs=1M count=1"
-              fi
             }
             require_folder() {
               if [ -e "$1" ] && ! [ -d "$1" ]; then fail "$1 is neither a disk nor a folder"; fi

@@ -142,8 +142,8 @@ class OsdScriptsTest {
         ok("ln -s " + empty + " /srv/alias");
         assertIsRefused(new OsdLayout(empty, true, "/srv/alias"), "are the same");
         assertIsRefused(new OsdLayout("/srv/osd", true, empty), "needs a whole disk");
-        ok("wipefs --all " + used + "; echo spirula > " + used);
-        assertIsRefused(new OsdLayout(used, false, null), "has the data of an OSD");
+        ok("wipefs --all " + used + "; echo bluestore block device > " + used);
+        assertIsRefused(new OsdLayout(used, false, null), used + " has data");
     }
 
     @Test

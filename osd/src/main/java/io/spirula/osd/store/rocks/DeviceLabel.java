@@ -22,15 +22,24 @@ final class DeviceLabel {
     /** The size in bytes of the smallest device. */
     private static final long LEAST = 16 << 20;
 
-    private static final String PREFIX = "spirula data device\n";
+    /**
+     * The first bytes, which are those of BlueStore's devices. By them, blkid knows that an OSD has the device, and
+     * mkfs and LVM do not take it for an empty one. wipefs erases them up to the line break.
+     */
+    private static final Bytes SIGNATURE = Bytes.of("bluestore block device");
 
-    /** The first bytes of BlueStore's devices. */
-    private static final String BLUESTORE = "bluestore block device\n";
+    /** The line that follows the one with the store's id, where BlueStore's label has binary data. */
+    private static final String KIND = "spirula data device";
 
     private DeviceLabel() {}
 
     private static Bytes of(String id) {
-        return Bytes.of(PREFIX + id + "\n");
+        return Bytes.of(SIGNATURE.utf8() + "\n" + id + "\n" + KIND + "\n");
+    }
+
+    /** Returns whether the first bytes of a device are zeros, apart from what wipefs has left of a label. */
+    private static boolean isBlank(Bytes start) {
+        return start.utf8().matches("\0{" + SIGNATURE.size() + "}(\n[-0-9a-f]+\n" + KIND + "\n)?\0*");
     }
 
     private static Bytes read(Path device) throws IOException {
@@ -55,8 +64,8 @@ final class DeviceLabel {
                 throw StoreException.io(device + " has " + file.size() + " bytes, but a data device needs " + LEAST);
             }
         }
-        if (!start.equals(Bytes.zeros(BYTES)) && !start.startsWith(of(id))) {
-            boolean isOsd = start.startsWith(Bytes.of(PREFIX)) || start.startsWith(Bytes.of(BLUESTORE));
+        if (!isBlank(start) && !start.startsWith(of(id))) {
+            boolean isOsd = start.startsWith(SIGNATURE);
             throw StoreException.io(device + " holds " + (isOsd ? "another OSD" : "a file system or other data")
                     + ": if that is not needed any more, overwrite the first MiB of the device with zeros");
         }

@@ -165,6 +165,22 @@ class StoreLayoutsTest {
     }
 
     @Test
+    void aDeviceHasTheSignatureThatBlkidKnowsAndIsFreeOnceThatIsErased() throws IOException {
+        Path device = device("disk");
+        filled(device, null);
+        String signature = "bluestore block device";
+        try (RandomAccessFile file = new RandomAccessFile(device.toFile(), "rw")) {
+            assertThat(file.readLine()).isEqualTo(signature);
+            file.seek(0);
+            file.write(new byte[signature.length()]); // as wipefs does
+        }
+
+        RocksStore.create(temporary.resolve("other"), device, null);
+
+        open(temporary.resolve("other")).close();
+    }
+
+    @Test
     void aDeviceOrDirectoryWithOtherDataIsRefusedUntouched() throws IOException {
         Path used = device("used");
         filled(used, temporary.resolve("fast"));
@@ -283,6 +299,9 @@ class StoreLayoutsTest {
             commit(store, removal);
 
             reactor.tickUntil(() -> store.usage().omapBytes() < 10_000 && allocatedBytes(directory) < 1 << 20);
+            // The compaction may have ended between the measurement of the pool and that of the whole store.
+            reactor.tickUntil(
+                    () -> store.poolUsage().getOrDefault(1L, PoolUsage.NONE).omap() == 0);
 
             assertThat(store.poolUsage()).containsExactly(Map.entry(1L, PoolUsage.of(303_104, 300_000, 0)));
         }
