@@ -31,6 +31,12 @@ class StoreSimulationTest {
         assertThat(StoreRun.of(1878)).containsKey("recounts");
     }
 
+    /** A read that was planned before a change of collections did not keep the next writes from its blocks. */
+    @Test
+    void aReadThatStartsLateFindsItsBlocksUnchanged() {
+        assertThat(StoreRun.of(103_086)).containsKey("reads");
+    }
+
     @Test
     void aSeedDecidesTheWholeRun() {
         assertThat(StoreRun.of(7)).isEqualTo(StoreRun.of(7));

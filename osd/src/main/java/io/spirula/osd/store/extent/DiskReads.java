@@ -13,6 +13,7 @@ import io.spirula.osd.store.disk.DiskOperations;
 import io.spirula.osd.store.disk.PageWaits;
 import io.spirula.osd.store.disk.Workers;
 import io.spirula.osd.store.extent.Catalog.Ref;
+import io.spirula.osd.store.journal.WriteBack;
 import io.spirula.osd.store.kv.Family;
 import io.spirula.osd.store.kv.KeyValueDatabase;
 import io.spirula.osd.store.kv.OmapListings;
@@ -136,7 +137,7 @@ final class DiskReads {
         } finally {
             store.reads().enter(before);
         }
-        execute(plan, done);
+        execute(plan, store.writeBack().readBegins(), done);
     }
 
     private void planLater(Unplanned read, Attempt attempt, NotInMemory missing) {
@@ -161,10 +162,7 @@ final class DiskReads {
             Onode onode = Objects.requireNonNull(store.catalog().find(read.ref));
             ReadPlan plan = store.reader().plan(onode, read.offset, read.length, read.done.isForClient());
             long seen = store.writeBack().readBegins();
-            rest = () -> {
-                execute(plan, read.done);
-                store.writeBack().readEnded(seen);
-            };
+            rest = () -> execute(plan, seen, read.done);
         } catch (StoreException e) {
             rest = () -> read.done.failed(e);
         } finally {
@@ -200,19 +198,19 @@ final class DiskReads {
         }
     }
 
-    private void execute(ReadPlan plan, ObjectStore.ReadDone done) {
+    /** @param seen the result of {@link WriteBack#readBegins} at the time when the plan was made */
+    private void execute(ReadPlan plan, long seen, ObjectStore.ReadDone done) {
         Bytes data;
         try {
             data = plan.executeAtOnce(store.io());
         } catch (StoreException e) {
-            done.failed(e);
+            finish(seen, () -> done.failed(e));
             return;
         }
         if (data != null) {
-            done.done(data);
+            finish(seen, () -> done.done(data));
             return;
         }
-        long seen = store.writeBack().readBegins();
         if (!plan.usesCache() || !awaitPage(plan, seen, done)) {
             readElsewhere(plan, seen, done);
         }
