@@ -80,12 +80,15 @@ final class DiskReads {
         });
     }
 
-    /** Does the reads that an attempt was missing, and passes their results to {@code then}. */
+    /**
+     * Does the reads that an attempt was missing, and passes their results to {@code then}. Drops them if the store has
+     * failed meanwhile: a read may have waited for a commit, whose error is for the store's failure handler alone.
+     */
     void read(NotInMemory e, Consumer<Map<Object, @Nullable Object>> then) {
         runReader(() -> {
             Map<Object, @Nullable Object> results = Attempt.read(e.missing);
             reactor.execute(() -> {
-                if (!closed) {
+                if (!closed && !store.committer().isHalted()) {
                     then.accept(results);
                 }
             });

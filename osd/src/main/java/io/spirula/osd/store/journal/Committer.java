@@ -239,6 +239,10 @@ public final class Committer {
         }
     }
 
+    public boolean isHalted() {
+        return failure.get() != null;
+    }
+
     /** Stops committing after a failure of the store. No completion runs after this call. */
     public void halt(StoreException why) {
         failure.compareAndSet(null, why);

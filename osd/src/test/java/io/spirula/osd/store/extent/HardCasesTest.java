@@ -30,7 +30,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
+import java.util.TreeMap;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -116,6 +118,32 @@ class HardCasesTest {
     }
 
     // Ceph: pull request 38438
+    @Test
+    void aLookUpThatWaitsForAFailingCommitLeavesTheErrorToTheFailureHandler() {
+        store.close();
+        List<StoreException> failures = new ArrayList<>();
+        workers = new SimulatedWorkers(reactor, this::startTask);
+        store = ExtentStore.open(devices, workers, OPTIONS, reactor, failures::add);
+        commit(new ObjectChange.Touch(FOO));
+        devices.disk().failAfter(0, SimulatedDisk.Fault.EIO);
+        List<Object> answers = new ArrayList<>();
+
+        store.submit(
+                new Transaction()
+                        .add(
+                                PG,
+                                new ObjectChange.OmapSet(
+                                        FOO, new TreeMap<>(Map.of(TEXT.slice(0, 4), TEXT.slice(0, 4))))),
+                () -> {});
+        store.lookUp(() -> store.omap(PG, FOO, null, 10), answers::add);
+        reactor.runUntil(() -> !failures.isEmpty());
+        reactor.runReady();
+
+        assertThat(failures).hasSize(1);
+        assertThat(answers).isEmpty();
+        crash();
+    }
+
     @Test
     void aLargeWriteGetsTheLastBlocksThoughNoTwoAreAdjacent() {
         commit(new ObjectChange.Write(FOO, 0, pattern(1, DEVICE)));
