@@ -20,6 +20,8 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -54,8 +56,9 @@ class DamagedDatabaseTest {
         cluster.vstart("restart", "osd.0"); // writes all data to table files
         awaitClean();
         String pid = cluster.pid("osd.0");
-        assertThat(zero(0, "name-200.")).as("the record and the log entry").isGreaterThanOrEqualTo(2);
-        assertThat(zero(0, "data-100.") + zero(0, "omap-300.")).isEqualTo(2);
+        zeroRecordAndLogEntries(0);
+        assertThat(zero(0, "objects", "data-100\\.") + zero(0, "omap", "omap-300\\."))
+                .isEqualTo(2);
         cluster.shell().run("ceph", "tell", "osd.0", "compact");
         await("log last 200", log -> log.contains("this copy needs backfill"));
         awaitClean();
@@ -90,7 +93,7 @@ class DamagedDatabaseTest {
         int osd = Integer.parseInt(place.replaceFirst("(?s).*acting \\(\\[(\\d+).*", "$1"));
         cluster.vstart("restart", "osd." + osd);
         cluster.vstart("stop", "osd." + osd);
-        assertThat(zero(osd, "name-200.")).isPositive();
+        zeroRecordAndLogEntries(osd);
         cluster.vstart("start", "osd." + osd);
         String incomplete = await("pg ls incomplete", list -> list.contains(pg + " "));
 
@@ -137,15 +140,23 @@ class DamagedDatabaseTest {
         assertThat(io.omap(Bytes.of(name(number)))).isEqualTo(Map.of(Bytes.of("key"), text("omap", number)));
     }
 
-    /** Zeroes the sector with the first occurrence of a text in each table file. Returns the number of sectors. */
-    private int zero(int osd, String text) throws IOException {
+    private void zeroRecordAndLogEntries(int osd) throws IOException {
+        assertThat(zero(osd, "objects", "name-200\\.")).as("the record").isPositive();
+        // Logs are compressed, so only the first name of each block can be found.
+        assertThat(zero(osd, "pglog", "name-2\\d\\d\\.")).as("log entries").isPositive();
+    }
+
+    /** Zeroes the sector with the first match in each table file of a column family. Returns the number of sectors. */
+    private int zero(int osd, String family, String regex) throws IOException {
         int count = 0;
         try (Stream<Path> files = Files.list(cluster.folder().resolve("osd." + osd + "/store/db"))) {
             for (Path file : files.filter(f -> f.toString().endsWith(".sst")).toList()) {
-                int at = Files.readString(file, StandardCharsets.ISO_8859_1).indexOf(text);
-                if (at >= 0) {
+                String table = Files.readString(file, StandardCharsets.ISO_8859_1);
+                Matcher found = Pattern.compile(regex).matcher(table);
+                if (table.contains("name" + family)
+                        && found.find()) { // The file's property rocksdb.column.family.name.
                     try (RandomAccessFile open = new RandomAccessFile(file.toFile(), "rw")) {
-                        open.seek(at / SECTOR * SECTOR);
+                        open.seek(found.start() / SECTOR * SECTOR);
                         open.write(new byte[SECTOR]);
                     }
                     count++;
