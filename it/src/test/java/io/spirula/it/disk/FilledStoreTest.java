@@ -27,7 +27,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Lets another program fill the file system of an OSD's store. Requires root to mount a small file system. */
+/** Tests a store whose file system another program has filled. Requires root to mount a small file system. */
 class FilledStoreTest {
     private static final int MIB = 1 << 20;
     private static final CollectionId PG = CollectionId.of(ShardPgId.replica(new PgId(1, 0)));

@@ -56,8 +56,8 @@ final class TrainingLoad {
     }
 
     /**
-     * Has osd.0, which records, read blocks that no cache has. The JVM notes a method only after thousands of calls, so
-     * this load is counted instead of timed, and the other OSDs stop being primaries.
+     * Reads uncached blocks from osd.0, which records the AOT cache. The JVM notes a method only after thousands of
+     * calls, so this load is counted instead of timed, and the other OSDs stop being primaries.
      */
     private static void coldReads(Rados rados, AsyncIoCtx pool) {
         for (int osd = 1; osd <= 2; osd++) {

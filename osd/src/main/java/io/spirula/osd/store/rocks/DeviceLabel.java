@@ -24,7 +24,7 @@ final class DeviceLabel {
 
     /**
      * The first bytes, which are those of BlueStore's devices. By them, blkid knows that an OSD has the device, and
-     * mkfs and LVM do not take it for an empty one. wipefs erases them up to the line break.
+     * mkfs does not take it for an empty one. wipefs erases them up to the line break.
      */
     private static final Bytes SIGNATURE = Bytes.of("bluestore block device");
 
