@@ -29,6 +29,7 @@
     <module>erasure</module>
     <module>common</module>
     <module>librados</module>
+    <module>mgr</module>
     <module>mon</module>
     <module>osd</module>
     <module>mds</module>

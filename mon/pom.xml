@@ -8,7 +8,7 @@
   </parent>
   <artifactId>spirula-mon</artifactId>
   <name>Spirula mon</name>
-  <description>The monitor daemon, with the manager role.</description>
+  <description>The monitor daemon.</description>
 
   <properties>
     <module.name>io.spirula.mon</module.name>
@@ -18,6 +18,9 @@
     <dependency><groupId>io.spirula</groupId><artifactId>spirula-common</artifactId></dependency>
     <dependency><groupId>io.spirula</groupId><artifactId>spirula-erasure</artifactId></dependency>
     <dependency><groupId>org.rocksdb</groupId><artifactId>rocksdbjni</artifactId></dependency>
+    <dependency><groupId>io.spirula</groupId><artifactId>spirula-common</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
+    <!-- The tests of the daemon run it with its manager, as every monitor's process does. -->
+    <dependency><groupId>io.spirula</groupId><artifactId>spirula-mgr</artifactId><scope>test</scope></dependency>
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><scope>test</scope></dependency>
   </dependencies>
 </project>

@@ -17,6 +17,8 @@
 
   <dependencies>
     <dependency><groupId>io.spirula</groupId><artifactId>spirula-librados</artifactId></dependency>
+    <dependency><groupId>io.spirula</groupId><artifactId>spirula-mgr</artifactId></dependency>
+    <dependency><groupId>io.spirula</groupId><artifactId>spirula-mds</artifactId></dependency>
     <!-- All stores are in memory. RocksDB and the compressors would add 80 MB to every application's tests. -->
     <dependency><groupId>io.spirula</groupId><artifactId>spirula-mon</artifactId>
       <exclusions><exclusion><groupId>org.rocksdb</groupId><artifactId>rocksdbjni</artifactId></exclusion></exclusions>

@@ -21,6 +21,7 @@
   <dependencies>
     <dependency><groupId>io.spirula</groupId><artifactId>spirula-librados</artifactId></dependency>
     <dependency><groupId>io.spirula</groupId><artifactId>spirula-mon</artifactId></dependency>
+    <dependency><groupId>io.spirula</groupId><artifactId>spirula-mgr</artifactId></dependency>
     <dependency><groupId>io.spirula</groupId><artifactId>spirula-osd</artifactId></dependency>
     <dependency><groupId>io.spirula</groupId><artifactId>spirula-mds</artifactId></dependency>
     <dependency><groupId>io.spirula</groupId><artifactId>spirula-rgw</artifactId></dependency>

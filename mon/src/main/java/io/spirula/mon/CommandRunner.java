@@ -1,5 +1,7 @@
 package io.spirula.mon;
 
+import static io.spirula.common.control.Refusals.refuseIf;
+
 import io.spirula.common.auth.AuthenticatedPeer;
 import io.spirula.common.command.CommandCall;
 import io.spirula.common.command.CommandSpec;
@@ -7,6 +9,8 @@ import io.spirula.common.command.CommandTable;
 import io.spirula.common.command.NoEffect;
 import io.spirula.common.command.Outcome;
 import io.spirula.common.command.Refusal;
+import io.spirula.common.control.Permit;
+import io.spirula.common.control.RequestQueue;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.MalformedInput;
 import io.spirula.common.env.Clock;
@@ -17,17 +21,18 @@ import io.spirula.common.msgr.Connection;
 import io.spirula.common.types.EntityName;
 import io.spirula.common.types.Errno;
 import io.spirula.mon.log.LogService;
+import io.spirula.mon.mgrmap.ManagerReportCache;
 import io.spirula.mon.service.Proposals;
 import io.spirula.mon.session.CommandText;
 import io.spirula.mon.session.MonOps;
-import io.spirula.mon.session.RequestQueue;
 import java.time.DateTimeException;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -45,25 +50,46 @@ public final class CommandRunner {
 
     /** The commands that need data which only the leader has, such as statistics, health or clocks. */
     private static final Set<String> OF_THE_LEADER =
-            Set.of("status", "health", "df", "report", "time-sync-status", "osd pool stats", "features");
+            Set.of("status", "health", "df", "report", "time-sync-status", "features");
+
+    /** The commands of the monitors that show statistics or depend on them. They wait for a current report. */
+    private static final Set<String> WITH_STATISTICS = Set.of(
+            "status",
+            "health",
+            "health mute",
+            "df",
+            "report",
+            "osd stat",
+            "osd pool get-quota",
+            "fs new",
+            "fs add_data_pool");
+
+    /** The manager, which runs the commands that are marked as its own. */
+    public interface Manager {
+        /** @param allowed tells whether the sender may use the command with given arguments, such as a pool */
+        void run(CommandCall call, Predicate<Map<String, String>> allowed, Consumer<Outcome> reply);
+    }
 
     private final CommandTable table;
     private final Proposals proposals;
     private final LogService log;
     private final BiConsumer<LogEntry.Level, String> managerAudit;
-    private final Map<String, ModuleHandler> delegated = new HashMap<>();
+    private final Manager manager;
+    private final ManagerReportCache reports;
     private final RequestQueue queue;
     private final LogLimit reads;
     private final LogLimit denials;
     private final LogLimit failures;
     private @Nullable Outcome descriptions;
 
-    /** @param manager writes the manager's lines of the audit log */
+    /** @param managerAudit writes the manager's lines of the audit log */
     public CommandRunner(
             CommandTable table,
             Proposals proposals,
             LogService log,
-            BiConsumer<LogEntry.Level, String> manager,
+            Manager manager,
+            ManagerReportCache reports,
+            BiConsumer<LogEntry.Level, String> managerAudit,
             RequestQueue queue,
             Clock clock) {
         this.queue = queue;
@@ -73,17 +99,14 @@ public final class CommandRunner {
         this.table = table;
         this.proposals = proposals;
         this.log = log;
-        managerAudit = manager;
+        this.manager = manager;
+        this.reports = reports;
+        this.managerAudit = managerAudit;
     }
 
     /** Returns the queue through which the requests of clients must pass. */
     public RequestQueue queue() {
         return queue;
-    }
-
-    /** Registers a module's handler in place of the table's handler. The table still describes the command. */
-    public void delegate(String prefix, ModuleHandler handler) {
-        delegated.put(prefix, handler);
     }
 
     public void run(
@@ -186,26 +209,46 @@ public final class CommandRunner {
             }
             reply.accept(NoEffect.noted(outcome, idle));
         };
-        ModuleHandler module = delegated.get(spec.prefix());
-        Runnable work = module != null && call.mismatch(spec) == null
-                ? () -> module.handle(call, arguments -> permit.allows(spec, arguments), answer)
+        Runnable work = spec.isForManager()
+                ? () -> manager.run(
+                        call, arguments -> permit.allows(spec, arguments), o -> fromManager(call, o, answer))
                 : () -> carryOut(command, call, answer);
         Runnable charged = () -> queue.runFor(key, work);
-        boolean queued = spec.isWrite() ? proposals.whenWriteable(charged) : proposals.whenReadable(charged);
-        if (!queued) {
-            reply.accept(BUSY);
+        Runnable start = () -> {
+            if (!(spec.isWrite() ? proposals.whenWriteable(charged) : proposals.whenReadable(charged))) {
+                reply.accept(BUSY);
+            }
+        };
+        if (WITH_STATISTICS.contains(spec.prefix())) {
+            reports.refresh(spec.prefix().equals("report"), nanos -> {
+                queue.chargeTime(key, nanos);
+                start.run();
+            });
+        } else {
+            start.run();
         }
     }
 
-    /** Runs a command that only reads, for another part of this process. The audit log does not mention it. */
-    public void ask(CommandCall call, Consumer<Outcome> reply) {
+    /** Passes on the manager's answer, which comes after the command's changes have been committed. */
+    private void fromManager(CommandCall call, Outcome outcome, Consumer<Outcome> reply) {
+        if (outcome.afterCommit()) {
+            queue.chargeCommit(call.sender().name());
+            finished(call);
+        }
+        reply.accept(outcome);
+    }
+
+    /**
+     * Adds the changes of a command of the manager to the pending ones. The manager may use values that the signature
+     * does not offer to operators, such as {@code pg_num_actual}. Must be called when a proposal is possible.
+     *
+     * @throws Refusal if the command is refused
+     */
+    public Outcome runForManager(CommandCall call) {
         CommandTable.Command command = table.find(call);
-        if (command == null || command.spec().isWrite()) {
-            throw new IllegalArgumentException("no command that only reads: " + call.prefix());
-        }
-        if (!proposals.whenReadable(() -> carryOut(command, call, reply))) {
-            reply.accept(BUSY);
-        }
+        refuseIf(command == null, Errno.EINVAL, "command not known");
+        log.audit(LogEntry.Level.INFO, line(call) + ": dispatch");
+        return Objects.requireNonNull(command).handler().handle(call);
     }
 
     /**
@@ -255,10 +298,14 @@ public final class CommandRunner {
         queue.chargeCommit(call.sender().name());
         proposals.hurry();
         proposals.whenCommitted(() -> {
-            String text = MonOps.SECRET.contains(call.prefix()) ? " " : " cmd='" + words(call) + "': finished";
-            log.audit(LogEntry.Level.INFO, call.sender() + text);
+            finished(call);
             reply.accept(answer);
         });
+    }
+
+    private void finished(CommandCall call) {
+        String text = MonOps.SECRET.contains(call.prefix()) ? " " : " cmd='" + words(call) + "': finished";
+        log.audit(LogEntry.Level.INFO, call.sender() + text);
     }
 
     /**

@@ -5,10 +5,12 @@ import io.spirula.common.auth.caps.MonCaps;
 import io.spirula.common.command.CommandCall;
 import io.spirula.common.command.CommandSpec;
 import io.spirula.common.command.Outcome;
+import io.spirula.common.control.ManagerModules;
+import io.spirula.common.control.OptionAccess;
+import io.spirula.common.control.Permit;
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.mgrlink.ModuleClient;
 import io.spirula.common.types.Errno;
-import io.spirula.mon.cluster.ModuleKey;
-import io.spirula.mon.config.OptionAccess;
 import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -89,16 +91,17 @@ public record KeyPermit(Destination destination, MonCaps mon, MgrCaps mgr) imple
                         || !OptionAccess.isTuning(
                                         arguments.getOrDefault("name", "").replace(' ', '_'))
                                 && !namesArgument(spec, arguments, "name");
-            case "auth get-or-create" -> ModuleKey.isReserved(arguments.getOrDefault("entity", ""));
+            case "auth get-or-create" -> ModuleClient.isReserved(arguments.getOrDefault("entity", ""));
             case "auth rotate" ->
-                ModuleKey.isReserved(arguments.getOrDefault("entity", "")) || !namesArgument(spec, arguments, "entity");
+                ModuleClient.isReserved(arguments.getOrDefault("entity", ""))
+                        || !namesArgument(spec, arguments, "entity");
             case "fs authorize" -> {
                 // Daemons trust each other by the type of their names, whatever their capabilities are.
                 String entity = arguments.getOrDefault("entity", "");
-                yield !entity.startsWith("client.") || ModuleKey.isReserved(entity);
+                yield !entity.startsWith("client.") || ModuleClient.isReserved(entity);
             }
             case "fs subvolume authorize" ->
-                ModuleKey.isReserved("client." + arguments.get("auth_id")) || isSet(arguments, "allow_existing_id");
+                ModuleClient.isReserved("client." + arguments.get("auth_id")) || isSet(arguments, "allow_existing_id");
             // OSD capabilities refer to the names and tags of pools. Gateways give new pools their first tag.
             case "osd pool rename",
                     "fs rename",

@@ -1,5 +1,6 @@
 package io.spirula.mon;
 
+import io.spirula.common.control.DaemonConfigs;
 import io.spirula.common.maps.mon.MonMap;
 import io.spirula.common.message.Message;
 import io.spirula.common.message.mgr.MgrReport;
@@ -13,16 +14,27 @@ import io.spirula.common.message.quorum.MonProbe;
 import io.spirula.common.message.quorum.MonSync;
 import io.spirula.common.message.quorum.TimeCheck2;
 import io.spirula.common.msgr.Connection;
-import io.spirula.mon.cluster.Services;
+import io.spirula.mon.auth.AuthService;
+import io.spirula.mon.log.LogService;
+import io.spirula.mon.monmap.MonmapService;
 import io.spirula.mon.quorum.Membership;
 import io.spirula.mon.quorum.Peers;
 import io.spirula.mon.quorum.SeedMap;
 import io.spirula.mon.quorum.TimeCheck;
+import io.spirula.mon.service.Proposals;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Handles the messages from other monitors: elections, Paxos, time checks and requests to join. */
-public record MonPeers(Membership membership, Peers peers, TimeCheck timeCheck, Services services) {
+public record MonPeers(
+        Membership membership,
+        Peers peers,
+        TimeCheck timeCheck,
+        MonmapService monmap,
+        AuthService auth,
+        LogService log,
+        DaemonConfigs monitorConfigs,
+        Proposals proposals) {
     private static final Logger LOG = LoggerFactory.getLogger(MonPeers.class);
 
     boolean isInQuorum() {
@@ -54,10 +66,10 @@ public record MonPeers(Membership membership, Peers peers, TimeCheck timeCheck, 
             case TimeCheck2 m -> timeCheck.receive(peers.rank(connection), m);
             case MonJoin m -> join(m);
             case MonGlobalId m -> globalIds(connection);
-            case LogAck m -> services.log().acknowledged(m);
+            case LogAck m -> log.acknowledged(m);
             case MgrReport m -> {
-                if (services.proposals().isLeading()) {
-                    services.daemonConfigs().reported("mon." + m.daemonName(), m.config());
+                if (proposals.isLeading()) {
+                    monitorConfigs.reported("mon." + m.daemonName(), m.config());
                 }
             }
             default -> LOG.debug("ignored a message of {}: monitors do not handle {}", connection, message.type());
@@ -69,18 +81,18 @@ public record MonPeers(Membership membership, Peers peers, TimeCheck timeCheck, 
      * when the cluster was created. A peon forwards the request to the leader. Ceph: MonmapMonitor::prepare_join.
      */
     private void join(MonJoin m) {
-        if (!m.fsid().equals(services.monmap().map().fsid())) {
+        if (!m.fsid().equals(monmap.map().fsid())) {
             return;
         }
-        if (!services.proposals().isLeading()) {
+        if (!proposals.isLeading()) {
             tellLeader(m);
             return;
         }
-        services.proposals().whenWriteable(() -> {
-            MonMap map = services.monmap().pendingMap();
+        proposals.whenWriteable(() -> {
+            MonMap map = monmap.pendingMap();
             MonMap with = SeedMap.placed(map, m.name(), m.addrs());
             if (with != map) {
-                services.monmap().change(with);
+                monmap.change(with);
             }
         });
     }
@@ -88,8 +100,8 @@ public record MonPeers(Membership membership, Peers peers, TimeCheck timeCheck, 
     private void globalIds(Connection connection) {
         int rank = peers.rank(connection);
         if (rank >= 0) {
-            String name = services.monmap().map().ranks().get(rank);
-            services.proposals().whenWriteable(() -> services.auth().reserveGlobalIds(name));
+            String name = monmap.map().ranks().get(rank);
+            proposals.whenWriteable(() -> auth.reserveGlobalIds(name));
         }
     }
 }

@@ -8,6 +8,7 @@ import io.spirula.common.auth.caps.MonCaps;
 import io.spirula.common.command.CommandCall;
 import io.spirula.common.command.CommandTable;
 import io.spirula.common.command.Outcome;
+import io.spirula.common.control.Permit;
 import io.spirula.common.encoding.Encoder;
 import io.spirula.common.env.Clock;
 import io.spirula.common.env.LogLimit;
@@ -43,16 +44,25 @@ import io.spirula.common.msgr.Connection;
 import io.spirula.common.msgr.Dispatcher;
 import io.spirula.common.types.EntityType;
 import io.spirula.common.types.Errno;
-import io.spirula.mon.cluster.Services;
+import io.spirula.mon.auth.AuthService;
+import io.spirula.mon.config.ConfigKeyService;
+import io.spirula.mon.config.ConfigService;
+import io.spirula.mon.health.HealthService;
 import io.spirula.mon.log.LogService;
 import io.spirula.mon.mdsmap.MdsBeacons;
+import io.spirula.mon.mdsmap.MdsmapService;
+import io.spirula.mon.mgrmap.MgrmapService;
+import io.spirula.mon.monmap.MonmapService;
 import io.spirula.mon.osdmap.OsdReports;
+import io.spirula.mon.osdmap.OsdmapService;
+import io.spirula.mon.paxos.PaxosDriver;
 import io.spirula.mon.pool.PoolRequests;
 import io.spirula.mon.quorum.Peers;
 import io.spirula.mon.service.PaxosService;
+import io.spirula.mon.service.Proposals;
 import io.spirula.mon.session.MonOps;
 import io.spirula.mon.session.Session;
-import io.spirula.mon.store.KeyValueStore;
+import io.spirula.mon.session.Sessions;
 import java.util.ArrayDeque;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -71,8 +81,18 @@ public final class Monitor implements Dispatcher {
 
     private static final Logger LOG = LoggerFactory.getLogger(Monitor.class);
 
-    private final Services services;
-    private final MonAuthServer auth;
+    private final MonmapService monmap;
+    private final OsdmapService osdmap;
+    private final MdsmapService mdsmap;
+    private final MgrmapService mgrmap;
+    private final AuthService auth;
+    private final ConfigService options;
+    private final LogService log;
+    private final HealthService health;
+    private final Sessions sessions;
+    private final Proposals proposals;
+    private final PaxosDriver paxos;
+    private final MonAuthServer authServer;
     private final CommandRunner commands;
     private final CommandTable own;
     private final OsdReports osdReports;
@@ -85,40 +105,60 @@ public final class Monitor implements Dispatcher {
     private final Subscriptions subscriptions;
     private final ArrayDeque<Waiting> waiting = new ArrayDeque<>();
 
+    private long quorumsLeft;
+
     /** A request that arrived while there was no quorum. */
     private record Waiting(Session session, Message message, MonOps.Op op) {}
 
     public Monitor(
-            Services services,
-            MonAuthServer auth,
+            MonmapService monmap,
+            OsdmapService osdmap,
+            MdsmapService mdsmap,
+            MgrmapService mgrmap,
+            AuthService auth,
+            ConfigService options,
+            ConfigKeyService configKeys,
+            LogService log,
+            HealthService health,
+            Sessions sessions,
+            Proposals proposals,
+            PaxosDriver paxos,
+            MonAuthServer authServer,
             CommandRunner commands,
             CommandTable own,
             OsdReports osdReports,
+            PoolRequests poolRequests,
             MdsBeacons mdsBeacons,
             MonPeers peers,
             MonOps ops,
-            KeyValueStore store,
             Clock clock) {
         lines = new LogLimit(clock);
-        subscriptions = new Subscriptions(services, commands, this::drop);
-        this.services = services;
+        subscriptions = new Subscriptions(
+                monmap, osdmap, mdsmap, mgrmap, options, configKeys, log, sessions, commands, this::drop);
+        this.monmap = monmap;
+        this.osdmap = osdmap;
+        this.mdsmap = mdsmap;
+        this.mgrmap = mgrmap;
         this.auth = auth;
+        this.options = options;
+
+        this.log = log;
+        this.health = health;
+        this.sessions = sessions;
+        this.proposals = proposals;
+        this.paxos = paxos;
+        this.authServer = authServer;
         this.commands = commands;
         this.own = own;
         this.osdReports = osdReports;
-        poolRequests = new PoolRequests(
-                services,
-                store,
-                clock,
-                (call, reply) -> commands.run(call, Permit.EVERYTHING, reply),
-                commands::denied);
+        this.poolRequests = poolRequests;
         this.mdsBeacons = mdsBeacons;
         this.peers = peers;
         this.ops = ops;
         requests = new Requests(
                 this::lead,
                 peers.peers()::send,
-                (session, first) -> services.osdmap().sendIncrements(session, Math.max(first, session.osdEpoch() + 1)),
+                (session, first) -> osdmap.sendIncrements(session, Math.max(first, session.osdEpoch() + 1)),
                 ops,
                 commands.queue(),
                 clock);
@@ -145,13 +185,13 @@ public final class Monitor implements Dispatcher {
             return;
         }
         connection.attach(session);
-        services.sessions().add(session);
+        sessions.add(session);
     }
 
     @Override
     public void reset(Connection connection) {
         if (connection.attachment() instanceof Session session) {
-            services.sessions().remove(session);
+            sessions.remove(session);
             requests.sessionGone(session);
             connection.attach(null);
         }
@@ -218,7 +258,7 @@ public final class Monitor implements Dispatcher {
      * to the new leader.
      */
     public void quorum(int epoch, int leader, boolean ourselves, MonFeatures ofLeader) {
-        services.sessions().listClientsSoon();
+        sessions.listClientsSoon();
         requests.leaderIs(epoch, leader, ourselves, ofLeader);
         for (Waiting w = waiting.poll(); w != null; w = waiting.poll()) {
             if (w.session.connection().isClosed()) {
@@ -230,29 +270,30 @@ public final class Monitor implements Dispatcher {
     }
 
     public void noQuorum() {
+        quorumsLeft++;
         requests.leaderLost();
     }
 
     public void tick() {
-        services.sessions().listClientsSoon();
+        sessions.listClientsSoon();
         requests.tick();
         poolRequests.tick();
         if (peers.isInQuorum()) {
-            services.sessions().subscribers("osdmap", services.osdmap()::sendMaps);
+            sessions.subscribers("osdmap", osdmap::sendMaps);
         }
         commands.queue().tick();
-        services.sessions().all().stream().filter(this::isOutdated).forEach(this::drop);
+        sessions.all().stream().filter(this::isOutdated).forEach(this::drop);
     }
 
     private boolean isOutdated(Session session) {
-        return session.isOutdated(services.auth().keyServer().findAllowed(session.name()));
+        return session.isOutdated(auth.keyServer().findAllowed(session.name()));
     }
 
     /** Closes all sessions after a long time without a quorum, so that clients try other monitors. */
     public void dropSessions() {
         waiting.forEach(w -> ops.finished(w.op));
         waiting.clear();
-        services.sessions().all().forEach(this::drop);
+        sessions.all().forEach(this::drop);
     }
 
     private void drop(Session session, String why) {
@@ -294,7 +335,7 @@ public final class Monitor implements Dispatcher {
     }
 
     private void whenReadable(MonOps.Op op, Runnable work) {
-        boolean queued = services.proposals().whenReadable(() -> {
+        boolean queued = proposals.whenReadable(() -> {
             work.run();
             ops.finished(op);
         });
@@ -310,12 +351,11 @@ public final class Monitor implements Dispatcher {
     private boolean serveAtOnce(Session session, Message message) {
         switch (message) {
             case MonSubscribe m -> subscriptions.subscribe(session, m);
-            case MonGetMap m ->
-                session.send(new MonMapMessage(services.monmap().map().encoded()));
+            case MonGetMap m -> session.send(new MonMapMessage(monmap.map().encoded()));
             case MonGetOsdMap m -> sendOsdMaps(session, m);
             case MonGetPurgedSnaps m -> sendPurgedSnaps(session, m);
             case Auth m -> renew(session, m);
-            case GetConfig m -> services.config().send(session);
+            case GetConfig m -> options.send(session);
             case Ping m -> pong(session);
             default -> {
                 return false;
@@ -327,7 +367,7 @@ public final class Monitor implements Dispatcher {
     /** Handles, on the leader, a request from any monitor's client. */
     private void lead(Session session, Message message) {
         switch (message) {
-            case MonCommand m -> run(session, m, o -> session.send(answer(m, o)));
+            case MonCommand m -> runAsLeader(session, m);
             case LogMessage m -> log(session, m);
             case Statfs m when permits(session, m, "pg", "r") -> poolRequests.statfs(session, m);
             case Statfs m -> session.finished();
@@ -353,6 +393,16 @@ public final class Monitor implements Dispatcher {
         }
     }
 
+    /** Drops a reply that comes after an election, such as the manager's, because the command has been sent again. */
+    private void runAsLeader(Session session, MonCommand m) {
+        long began = quorumsLeft;
+        run(session, m, o -> {
+            if (began == quorumsLeft) {
+                session.send(answer(m, o));
+            }
+        });
+    }
+
     private void command(Session session, MonCommand m, MonOps.Op op) {
         op.mark("mon:dispatch_op");
         run(session, m, o -> {
@@ -362,7 +412,7 @@ public final class Monitor implements Dispatcher {
     }
 
     private MonCommandAck answer(MonCommand m, Outcome o) {
-        return new MonCommandAck(m.tid(), services.paxosVersion(), o.result(), o.text(), m.command(), o.output());
+        return new MonCommandAck(m.tid(), paxos.lastCommitted(), o.result(), o.text(), m.command(), o.output());
     }
 
     /** Handles another monitor's message. Those about the quorum itself go to {@link MonPeers}. */
@@ -381,9 +431,9 @@ public final class Monitor implements Dispatcher {
     }
     /** Adds entries to the cluster log, on the leader. Acknowledges them after they have been committed. */
     public void log(LogMessage m, Consumer<LogAck> acknowledge) {
-        services.proposals().whenWriteable(() -> {
-            LogAck ack = services.log().take(m);
-            services.proposals().whenCommitted(() -> acknowledge.accept(ack));
+        proposals.whenWriteable(() -> {
+            LogAck ack = log.take(m);
+            proposals.whenCommitted(() -> acknowledge.accept(ack));
         });
     }
 
@@ -398,8 +448,8 @@ public final class Monitor implements Dispatcher {
     /** Replies to {@code ceph ping} with this monitor's health and state as JSON. */
     private void pong(Session session) {
         String state = "{\"health\":{\"status\":\""
-                + services.health().status() + "\"},\"mon_status\":{\"state\":\""
-                + services.quorum().get().state() + "\"}}";
+                + health.status() + "\"},\"mon_status\":{\"state\":\""
+                + peers.membership().state() + "\"}}";
         session.send(new Ping(new Encoder().string(state).toBytes()));
     }
 
@@ -419,14 +469,13 @@ public final class Monitor implements Dispatcher {
 
     private void sendPurgedSnaps(Session session, MonGetPurgedSnaps m) {
         if (permits(session, m, "osd", "r")) {
-            session.send(services.osdmap().purgedSnaps(m));
+            session.send(osdmap.purgedSnaps(m));
         }
     }
 
     private void sendOsdMaps(Session session, MonGetOsdMap m) {
         if (permits(session, m, "osd", "r")) {
-            session.send(
-                    services.osdmap().maps(m.fullFirst(), m.fullLast(), m.incrementalFirst(), m.incrementalLast()));
+            session.send(osdmap.maps(m.fullFirst(), m.fullLast(), m.incrementalFirst(), m.incrementalLast()));
         }
     }
 
@@ -438,7 +487,7 @@ public final class Monitor implements Dispatcher {
         MgrCaps mgr = session.caps().managesKeys()
                 ? MgrCaps.ALL
                 : MgrCaps.of(
-                        services.auth().caps(session.name(), "mgr"),
+                        auth.caps(session.name(), "mgr"),
                         session.connection().socketAddr().ip());
         return new KeyPermit(destination, session.caps(), mgr);
     }
@@ -456,7 +505,7 @@ public final class Monitor implements Dispatcher {
     }
 
     private void renew(Session session, Auth m) {
-        MonAuthServer.RenewalReply reply = auth.renew(session.peer(), m.payload());
+        MonAuthServer.RenewalReply reply = authServer.renew(session.peer(), m.payload());
         session.send(new AuthReply(m.protocol(), reply.result(), session.peer().globalId(), reply.payload(), ""));
     }
 
@@ -474,10 +523,10 @@ public final class Monitor implements Dispatcher {
             return;
         }
         PaxosService service = switch (m.what()) {
-            case "osdmap" -> services.osdmap();
-            case "monmap" -> services.monmap();
-            case "mgrmap" -> services.mgrmap();
-            case "mdsmap", "fsmap" -> services.mdsmap();
+            case "osdmap" -> osdmap;
+            case "monmap" -> monmap;
+            case "mgrmap" -> mgrmap;
+            case "mdsmap", "fsmap" -> mdsmap;
             default -> null;
         };
         session.send(

@@ -5,11 +5,15 @@ import io.spirula.common.encoding.Encoder;
 import io.spirula.common.message.mon.MonSubscribe;
 import io.spirula.common.message.mon.ServiceMapMessage;
 import io.spirula.common.types.EntityName;
-import io.spirula.mon.cluster.Services;
 import io.spirula.mon.config.ConfigKeyService;
+import io.spirula.mon.config.ConfigService;
 import io.spirula.mon.log.LogService;
 import io.spirula.mon.mdsmap.MdsmapService;
+import io.spirula.mon.mgrmap.MgrmapService;
+import io.spirula.mon.monmap.MonmapService;
+import io.spirula.mon.osdmap.OsdmapService;
 import io.spirula.mon.session.Session;
+import io.spirula.mon.session.Sessions;
 import java.util.Map;
 import java.util.function.BiConsumer;
 import org.slf4j.Logger;
@@ -20,7 +24,17 @@ import org.slf4j.LoggerFactory;
  *
  * @param closer ends a session for a reason
  */
-record Subscriptions(Services services, CommandRunner commands, BiConsumer<Session, String> closer) {
+record Subscriptions(
+        MonmapService monmap,
+        OsdmapService osdmap,
+        MdsmapService mdsmap,
+        MgrmapService mgrmap,
+        ConfigService options,
+        ConfigKeyService configKeys,
+        LogService log,
+        Sessions sessions,
+        CommandRunner commands,
+        BiConsumer<Session, String> closer) {
     private static final Logger LOG = LoggerFactory.getLogger(Subscriptions.class);
     private static final int MAX_NAME = 256;
     private static final int LOG_SUBSCRIPTIONS_OF_A_KEY_MAX = 16;
@@ -48,7 +62,7 @@ record Subscriptions(Services services, CommandRunner commands, BiConsumer<Sessi
                     closer.accept(session, "too many of its sessions watch the log");
                     return;
                 }
-                services.log().subscribed(session, what);
+                log.subscribed(session, what);
                 continue;
             }
             if (!session.subscribe(what, e.getValue().start(), e.getValue().onetime())) {
@@ -60,7 +74,7 @@ record Subscriptions(Services services, CommandRunner commands, BiConsumer<Sessi
     }
 
     private long logSubscriptions(EntityName key) {
-        return services.sessions().all().stream()
+        return sessions.all().stream()
                 .filter(s -> s.name().equals(key))
                 .flatMap(s -> s.subscriptions().keySet().stream())
                 .filter(LogService::isLogSubscription)
@@ -70,13 +84,13 @@ record Subscriptions(Services services, CommandRunner commands, BiConsumer<Sessi
     /** Sends the current data for a new subscription, if there is any. */
     private void send(Session session, String what) {
         switch (what) {
-            case "monmap" -> services.monmap().sendMap(session);
-            case "osdmap" -> services.osdmap().sendMaps(session);
-            case "mgrmap" -> services.mgrmap().sendMap(session);
-            case "osd_pg_creates" -> services.osdmap().sendCreates(session);
+            case "monmap" -> monmap.sendMap(session);
+            case "osdmap" -> osdmap.sendMaps(session);
+            case "mgrmap" -> mgrmap.sendMap(session);
+            case "osd_pg_creates" -> osdmap.sendCreates(session);
             case "config" -> {
-                services.config().send(session);
-                session.sent("config", services.config().version());
+                options.send(session);
+                session.sent("config", options.version());
             }
             case "servicemap" -> {
                 session.send(new ServiceMapMessage(emptyServiceMap()));
@@ -84,9 +98,9 @@ record Subscriptions(Services services, CommandRunner commands, BiConsumer<Sessi
             }
             default -> {
                 if (ConfigKeyService.isSubscription(what)) {
-                    services.configKeys().send(session, what);
+                    configKeys.send(session, what);
                 } else if (MdsmapService.isSubscription(what)) {
-                    services.mdsmap().send(session, what);
+                    mdsmap.send(session, what);
                 } else {
                     session.subscriptions().remove(what);
                     LOG.debug("{} subscribes to {}, which does not exist", session.name(), what);
@@ -98,7 +112,7 @@ record Subscriptions(Services services, CommandRunner commands, BiConsumer<Sessi
     /** Returns an empty service map. Ceph: ServiceMap, version 1. */
     private Bytes emptyServiceMap() {
         Encoder out = new Encoder();
-        out.struct(1, 1, o -> o.u64(1).time(services.monmap().map().created()).u32(0));
+        out.struct(1, 1, o -> o.u64(1).time(monmap.map().created()).u32(0));
         return out.toBytes();
     }
 }

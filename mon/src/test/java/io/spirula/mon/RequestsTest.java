@@ -7,7 +7,9 @@ import io.spirula.common.auth.AuthenticatedPeer;
 import io.spirula.common.command.Json;
 import io.spirula.common.config.CephConf;
 import io.spirula.common.config.Config;
+import io.spirula.common.control.RequestQueue;
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.env.ManualReactor;
 import io.spirula.common.maps.mon.MonMap;
 import io.spirula.common.message.Message;
 import io.spirula.common.message.Payload;
@@ -27,9 +29,7 @@ import io.spirula.common.types.EntityType;
 import io.spirula.common.types.Uuid;
 import io.spirula.mon.session.ForwardedConnection;
 import io.spirula.mon.session.MonOps;
-import io.spirula.mon.session.RequestQueue;
 import io.spirula.mon.session.Session;
-import io.spirula.mon.session.Sessions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -55,7 +55,7 @@ class RequestsTest {
             (rank, message) -> forwarded.add(message),
             (s, e) -> {},
             ops,
-            new RequestQueue(reactor, new Sessions(), () -> 0),
+            new RequestQueue(reactor, () -> 0, () -> 0),
             reactor.clock());
 
     @BeforeEach

@@ -38,7 +38,8 @@ public final class OsdTree {
                 || (id >= 0 ? kind.test(map.osd(id)) : crush.leaves(id).stream().anyMatch(this::isShown));
     }
 
-    private List<CrushTree.Node> nodes() {
+    /** Returns the buckets and OSDs that the tree shows, each bucket before its children. */
+    public List<CrushTree.Node> nodes() {
         List<CrushTree.Node> all = CrushTree.of(crush, root == null ? crush.nonShadowRoots() : List.of(root));
         return all.stream().filter(node -> isShown(node.id())).toList();
     }
@@ -103,7 +104,8 @@ public final class OsdTree {
         return pool == ChooseArgs.DEFAULT ? "(compat)" : map.poolNames().getOrDefault(pool, Long.toString(pool));
     }
 
-    private void dump(CrushTree.Node node, Formatter f) {
+    /** Writes one node as an object. */
+    public void dump(CrushTree.Node node, Formatter f) {
         f.object("item", () -> {
             dumpFields(map, node, f);
             if (node.isBucket()) {

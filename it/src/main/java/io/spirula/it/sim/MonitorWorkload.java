@@ -160,7 +160,7 @@ public final class MonitorWorkload {
                 return false;
             }
             leader |= status.state() == MonState.LEADER
-                    && monitor.daemon().services().paxos().isWriteable();
+                    && monitor.daemon().paxos().isWriteable();
         }
         return leader;
     }
@@ -168,7 +168,7 @@ public final class MonitorWorkload {
     private String state() {
         StringBuilder out = new StringBuilder();
         for (SimMonitor m : monitors) {
-            long last = m.daemon().services().paxos().lastCommitted();
+            long last = m.daemon().paxos().lastCommitted();
             out.append(m.name() + (m.host().isUp() ? " " + m.status() + " last " + last : " down") + "; ");
         }
         var waiting = clients.stream().filter(c -> c.busy).map(c -> c.host + ": " + c.now);
@@ -251,7 +251,7 @@ public final class MonitorWorkload {
     }
 
     private boolean couldLead(SimMonitor candidate) {
-        MonMap map = candidate.daemon().services().monmap().map();
+        MonMap map = candidate.daemon().monmap().map();
         return linked(candidate) > monitors.size() / 2
                 && !map.disallowedLeaders().contains(candidate.name());
     }

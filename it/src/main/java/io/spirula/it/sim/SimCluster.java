@@ -7,7 +7,7 @@ import io.spirula.common.types.EntityAddr;
 import io.spirula.it.cluster.ClusterBlueprint;
 import io.spirula.librados.Rados;
 import io.spirula.librados.RadosBuilder;
-import io.spirula.mon.mgr.PgMap;
+import io.spirula.mgr.stats.PgMap;
 import io.spirula.mon.quorum.MonState;
 import io.spirula.osd.pg.PlacementGroup;
 import java.time.Duration;
@@ -107,7 +107,7 @@ public final class SimCluster {
 
     /** Returns the leading monitor's OSD map. */
     public OsdMap osdMap() {
-        return leader().daemon().services().osdmap().map();
+        return leader().daemon().osdmap().map();
     }
 
     /** Cuts an OSD off from all other OSDs, and from the monitors if {@code alsoFromMonitor} is set. */
@@ -159,7 +159,7 @@ public final class SimCluster {
     }
 
     public PgMap pgMap() {
-        return leader().daemon().services().pgMap();
+        return leader().manager().reports().pgMap();
     }
 
     /**

@@ -1,9 +1,14 @@
 package io.spirula.it.sim;
 
+import io.spirula.common.config.Config;
 import io.spirula.common.maps.mon.MonMap;
+import io.spirula.common.mgrlink.ManagerLink;
+import io.spirula.common.mgrlink.MonitorLink;
 import io.spirula.common.types.EntityName;
 import io.spirula.common.types.EntityType;
 import io.spirula.it.cluster.ClusterBlueprint;
+import io.spirula.mgr.daemon.MgrDaemon;
+import io.spirula.mgr.daemon.ModuleClients;
 import io.spirula.mon.daemon.MonDaemon;
 import io.spirula.mon.quorum.QuorumStatus;
 import io.spirula.mon.store.KeyValueStore;
@@ -12,10 +17,15 @@ import io.spirula.mon.store.StoreTransaction;
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Function;
 import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
 
-/** A simulated monitor. After each crash, a new daemon starts with the data that the disk had made durable. */
+/**
+ * A simulated monitor with its manager, whose tasks are events of the same host. After each crash, a new daemon starts
+ * with the data that the disk had made durable.
+ */
 public final class SimMonitor {
     private record Write(StoreTransaction transaction, Runnable durable) {}
 
@@ -29,6 +39,8 @@ public final class SimMonitor {
     private final MemoryKeyValueStore store = new MemoryKeyValueStore();
     private final ArrayDeque<Write> uncommitted = new ArrayDeque<>();
     private MonDaemon daemon;
+    private @Nullable MgrDaemon manager;
+    private @Nullable Config managerConfig;
     private Runnable afterWrite = () -> {};
 
     /** @param firstMap returns the monitor map with which the monitor's store is created */
@@ -79,10 +91,19 @@ public final class SimMonitor {
                 this::commit,
                 network.messengers(host),
                 blueprint.config(new EntityName(EntityType.MON, name())),
-                Map.of("hostname", host.name()));
+                Map.of("hostname", host.name()),
+                this::createManager);
         MonDaemon started = new MonDaemon(name(), env);
         host.execute(started::start);
         return started;
+    }
+
+    private MgrDaemon createManager(MonitorLink link, ManagerLink.Context context) {
+        // The modules' clients have threads, which would make a run depend on more than its seed.
+        manager = new MgrDaemon(
+                new MgrDaemon.Env(host, random, network.messengers(host), ModuleClients.NONE), link, context);
+        managerConfig = context.config();
+        return manager;
     }
 
     private void commit(StoreTransaction transaction, Runnable durable) {
@@ -105,8 +126,16 @@ public final class SimMonitor {
         return daemon;
     }
 
+    public MgrDaemon manager() {
+        return Objects.requireNonNull(manager);
+    }
+
+    Config managerConfig() {
+        return Objects.requireNonNull(managerConfig);
+    }
+
     QuorumStatus status() {
-        return daemon.services().quorum().get();
+        return daemon.quorum();
     }
 
     public void crash() {

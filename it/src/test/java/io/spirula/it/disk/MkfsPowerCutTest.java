@@ -7,10 +7,10 @@ import io.spirula.common.auth.CryptoKey;
 import io.spirula.common.auth.EntityAuth;
 import io.spirula.common.auth.Keyring;
 import io.spirula.common.types.EntityName;
-import io.spirula.mon.daemon.MonMain;
 import io.spirula.mon.store.RocksKeyValueStore;
 import io.spirula.osd.daemon.OsdMain;
 import io.spirula.osd.store.rocks.RocksStore;
+import io.spirula.tools.launch.MonCommand;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -33,7 +33,7 @@ class MkfsPowerCutTest {
         Path conf = configure(temp, data);
         try (SmallDisk disk = SmallDisk.mount(temp, data, 256)) {
             Files.createDirectories(data.resolve("mon"));
-            assertThat(MonMain.run(List.of("--mkfs", "-i", "a", "-c", conf.toString()), DaemonLog.NONE, daemon -> {}))
+            assertThat(MonCommand.run(List.of("--mkfs", "-i", "a", "-c", conf.toString()), DaemonLog.NONE))
                     .isZero();
             try (SmallDisk cut = disk.afterPowerCut(Files.createDirectories(after.resolve("mon")))) {
                 RocksKeyValueStore.open(cut.folder().resolve("mon/store.db")).close();

@@ -56,7 +56,8 @@ class SampleTest {
         link(known, repository, "io");
         link(known.resolve("io"), repository.resolve("io"), "spirula");
         install(repository, "spirula", ROOT);
-        for (String module : List.of("bom", "crush", "erasure", "common", "librados", "mon", "osd", "rgw", "testing")) {
+        for (String module : List.of(
+                "bom", "crush", "erasure", "common", "librados", "mgr", "mon", "osd", "mds", "rgw", "testing")) {
             install(repository, "spirula-" + module, ROOT.resolve(module));
         }
         return repository;

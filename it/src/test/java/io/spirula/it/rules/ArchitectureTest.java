@@ -34,6 +34,7 @@ class ArchitectureTest {
                     "io.spirula.erasure..",
                     "io.spirula.common..",
                     "io.spirula.mon..",
+                    "io.spirula.mgr..",
                     "io.spirula.osd..",
                     "io.spirula.mds..",
                     "io.spirula.librados..",
@@ -46,6 +47,9 @@ class ArchitectureTest {
                     "io.spirula.rgw.kafka..",
                     "io.spirula.rgw.store.file..",
                     "..daemon..")))
+            // The manager's blocking clients, and the lock of a page that the threads of requests share.
+            .and(not(resideInAPackage("io.spirula.mgr..client..")))
+            .and(not(HasName.Predicates.nameMatching("io\\.spirula\\.mgr\\.prometheus\\.SharedPage")))
             // The real devices of the stores. The simulator has others.
             .and(not(resideInAPackage("io.spirula.osd.store.rocks..")))
             .and(not(HasName.Predicates.nameMatching("io\\.spirula\\.mon\\.store\\.Rocks.*")))
@@ -55,14 +59,15 @@ class ArchitectureTest {
 
     @ParameterizedTest
     @CsvSource({
-        "crush,   'common,librados,mon,osd,rgw,mds,tools,it,erasure'",
-        "erasure, 'common,librados,mon,osd,rgw,mds,tools,it,crush'",
-        "common,  'librados,mon,osd,rgw,mds,tools,it,erasure'",
-        "librados,'mon,osd,rgw,mds,tools,it,erasure'",
-        "mon,     'librados,osd,rgw,mds,tools,it'",
-        "osd,     'librados,mon,rgw,mds,tools,it'",
-        "rgw,     'mon,osd,mds,tools,it,erasure'",
-        "mds,     'mon,osd,rgw,tools,it,erasure'",
+        "crush,   'common,librados,mon,mgr,osd,rgw,mds,tools,it,erasure'",
+        "erasure, 'common,librados,mon,mgr,osd,rgw,mds,tools,it,crush'",
+        "common,  'librados,mon,mgr,osd,rgw,mds,tools,it,erasure'",
+        "librados,'mon,mgr,osd,rgw,mds,tools,it,erasure'",
+        "mon,     'librados,mgr,osd,rgw,mds,tools,it'",
+        "mgr,     'mon,osd,rgw,mds,tools,it'",
+        "osd,     'librados,mon,mgr,rgw,mds,tools,it'",
+        "rgw,     'mon,mgr,osd,mds,tools,it,erasure'",
+        "mds,     'mon,mgr,osd,rgw,tools,it,erasure'",
         "tools,   'it'",
         // The two packages of the module testing.
         "it.cluster, 'tools,it.gateway,it.sim,it.thrash,it.containers,it.bench'",

@@ -4,7 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.common.command.CommandSpec;
 import io.spirula.common.command.NoEffect;
-import io.spirula.mon.service.CommandCatalog;
+import io.spirula.mgr.daemon.MgrDaemon;
+import io.spirula.mon.daemon.MonDaemon;
 import java.io.IOException;
 import java.io.InputStream;
 import java.lang.classfile.ClassFile;
@@ -179,11 +180,15 @@ class CommandArgumentsTest {
     @Test
     void theMonitorsAndTheManagerReadEveryArgument() throws IOException {
         Set<String> ofVolumes = constants(methods.keySet().stream()
-                .filter(m -> m.owner.matches(".*/(mon/volume|tools/cephfs)/.*"))
+                .filter(m -> m.owner.matches(".*/(mgr/volumes/.*|mon/fs/(SubvolumeKeys|VolumePools))"))
                 .collect(Collectors.toSet()));
         List<String> ignored = new ArrayList<>();
-        for (String line :
-                Files.readAllLines(CHECKOUT.resolve("mon/src/main/resources/io/spirula/mon/service/commands.tsv"))) {
+        List<String> lines = new ArrayList<>();
+        for (String daemon : List.of("mon", "mgr")) {
+            lines.addAll(Files.readAllLines(
+                    CHECKOUT.resolve(daemon + "/src/main/resources/io/spirula/" + daemon + "/daemon/commands.tsv")));
+        }
+        for (String line : lines) {
             String[] columns = line.split("\t", -1);
             if (!line.startsWith("#")) {
                 CommandSpec spec = CommandSpec.parse(columns[4], "", "", "", Integer.parseInt(columns[2]));
@@ -216,7 +221,8 @@ class CommandArgumentsTest {
 
     @Test
     void everySettingIsHonoredOrSaidToHaveNoEffect() {
-        assertThat(CommandCatalog.specs().filter(spec -> HONORED.containsKey(spec.prefix())))
+        assertThat(Stream.concat(MonDaemon.commands(), MgrDaemon.specs())
+                        .filter(spec -> HONORED.containsKey(spec.prefix())))
                 .hasSize(3)
                 .allSatisfy(spec -> {
                     String honored = HONORED.getOrDefault(spec.prefix(), "").replace(' ', '|');

@@ -69,8 +69,8 @@ class FirstQuorumTest {
         assertThat(simulation.runUntil(
                         () -> monitors.stream()
                                 .filter(m -> m.host().isUp())
-                                .map(m -> m.daemon().services())
-                                .allMatch(s -> s.quorum().get().quorum().size() == members
+                                .map(m -> m.daemon())
+                                .allMatch(s -> s.quorum().quorum().size() == members
                                         && s.monmap().map().epoch() > 0),
                         PATIENCE))
                 .as("there is a quorum of " + members)
@@ -80,7 +80,7 @@ class FirstQuorumTest {
     private void requireRightNames(int placed) {
         for (SimMonitor monitor : monitors) {
             if (monitor.host().isUp()) {
-                MonMap map = monitor.daemon().services().monmap().map();
+                MonMap map = monitor.daemon().monmap().map();
                 assertThat(map.size()).isEqualTo(3);
                 assertThat(map.members().stream()
                                 .filter(m -> m.isPlaced() && m.name().length() == 1)

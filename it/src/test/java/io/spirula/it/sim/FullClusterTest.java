@@ -2,6 +2,7 @@ package io.spirula.it.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.spirula.common.control.PoolSpace;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.maps.pool.PoolFlag;
 import io.spirula.common.message.op.OsdOp;
@@ -12,7 +13,6 @@ import io.spirula.librados.AsyncRados;
 import io.spirula.librados.RadosException;
 import io.spirula.librados.RadosInternals;
 import io.spirula.librados.WriteOperation;
-import io.spirula.mon.cluster.PoolSpace;
 import io.spirula.osd.store.ObjectStore;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,8 +1,8 @@
 package io.spirula.mon.auth;
 
-import static io.spirula.mon.service.Refusals.invalidIf;
-import static io.spirula.mon.service.Refusals.orMissing;
-import static io.spirula.mon.service.Refusals.refuseIf;
+import static io.spirula.common.control.Refusals.invalidIf;
+import static io.spirula.common.control.Refusals.orMissing;
+import static io.spirula.common.control.Refusals.refuseIf;
 
 import io.spirula.common.auth.EntityAuth;
 import io.spirula.common.auth.KeyPolicy;
@@ -10,6 +10,7 @@ import io.spirula.common.auth.KeyType;
 import io.spirula.common.command.CommandCall;
 import io.spirula.common.command.Outcome;
 import io.spirula.common.command.Refusal;
+import io.spirula.common.control.CommandCatalog;
 import io.spirula.common.maps.mon.MonMap;
 import io.spirula.common.types.EntityName;
 import io.spirula.common.types.EntityType;
@@ -17,7 +18,6 @@ import io.spirula.common.types.Errno;
 import io.spirula.mon.config.ConfigService;
 import io.spirula.mon.monmap.MonmapService;
 import io.spirula.mon.quorum.QuorumStatus;
-import io.spirula.mon.service.CommandCatalog;
 import java.util.List;
 import java.util.function.Supplier;
 import java.util.stream.Stream;

@@ -3,17 +3,20 @@ package io.spirula.mon.cluster;
 import io.spirula.common.command.Json;
 import io.spirula.common.maps.ReleaseFeatures;
 import io.spirula.common.types.EntityType;
+import io.spirula.mon.quorum.QuorumStatus;
 import io.spirula.mon.session.ConnectedFeatures;
+import io.spirula.mon.session.Sessions;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 
 /** Counts monitors, daemons and clients by their features, as {@code ceph features} prints them. Ceph: FeatureMap. */
 public final class FeatureMap {
     private FeatureMap() {}
 
-    public static Json of(Services services) {
-        ConnectedFeatures connected = services.sessions().features();
-        int monitors = Math.max(1, services.quorum().get().quorum().size());
+    public static Json of(Sessions sessions, Supplier<QuorumStatus> quorum) {
+        ConnectedFeatures connected = sessions.features();
+        int monitors = Math.max(1, quorum.get().quorum().size());
         Json all = Json.object().put("mon", List.of(feature(0x3f01cfbdfffdffffL, monitors)));
         for (EntityType type : List.of(EntityType.OSD, EntityType.MDS, EntityType.CLIENT)) {
             Map<Long, Long> counts = connected.of(type);

@@ -1,4 +1,4 @@
 /**
- * Access to all services of a monitor, and summaries that are computed from several of them, such as the space in use.
+ * Summaries that are computed from several services: the managers with their standbys, and the features of all peers.
  */
 package io.spirula.mon.cluster;

@@ -1,8 +1,8 @@
 package io.spirula.mon.config;
 
-import static io.spirula.mon.service.Refusals.invalidIf;
-import static io.spirula.mon.service.Refusals.orInvalid;
-import static io.spirula.mon.service.Refusals.orMissing;
+import static io.spirula.common.control.Refusals.invalidIf;
+import static io.spirula.common.control.Refusals.orInvalid;
+import static io.spirula.common.control.Refusals.orMissing;
 
 import io.spirula.common.command.CommandCall;
 import io.spirula.common.command.Json;
@@ -14,13 +14,14 @@ import io.spirula.common.config.OptionCheck;
 import io.spirula.common.config.OptionDescription;
 import io.spirula.common.config.OptionTable;
 import io.spirula.common.config.OptionType;
+import io.spirula.common.control.Answers;
+import io.spirula.common.control.CommandCatalog;
+import io.spirula.common.control.OptionAccess;
 import io.spirula.common.format.TextTable;
 import io.spirula.common.maps.mon.MonMap;
 import io.spirula.common.types.EntityName;
 import io.spirula.common.types.EntityType;
 import io.spirula.common.types.Errno;
-import io.spirula.mon.service.Answers;
-import io.spirula.mon.service.CommandCatalog;
 import java.util.Comparator;
 import java.util.List;
 import java.util.NavigableMap;

@@ -1,6 +1,6 @@
 package io.spirula.mon.config;
 
-import static io.spirula.mon.service.Refusals.invalidIf;
+import static io.spirula.common.control.Refusals.invalidIf;
 
 import io.spirula.common.command.CommandCall;
 import io.spirula.common.command.Json;
@@ -11,9 +11,9 @@ import io.spirula.common.config.InvalidValue;
 import io.spirula.common.config.Option;
 import io.spirula.common.config.OptionCheck;
 import io.spirula.common.config.OptionTable;
+import io.spirula.common.control.CommandCatalog;
+import io.spirula.common.control.Stamps;
 import io.spirula.common.types.Errno;
-import io.spirula.mon.service.CommandCatalog;
-import io.spirula.mon.service.Stamps;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -1,16 +1,16 @@
 package io.spirula.mon.config;
 
 import static io.spirula.common.config.MonConf.MON_CONFIG_KEY_MAX_ENTRY_SIZE;
-import static io.spirula.mon.service.Refusals.orMissing;
-import static io.spirula.mon.service.Refusals.refuseIf;
+import static io.spirula.common.control.Refusals.orMissing;
+import static io.spirula.common.control.Refusals.refuseIf;
 
 import io.spirula.common.command.CommandCall;
 import io.spirula.common.command.Json;
 import io.spirula.common.command.Outcome;
 import io.spirula.common.config.Config;
+import io.spirula.common.control.CommandCatalog;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.types.Errno;
-import io.spirula.mon.service.CommandCatalog;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;

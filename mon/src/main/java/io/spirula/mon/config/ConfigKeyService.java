@@ -5,11 +5,13 @@ import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Decoder;
 import io.spirula.common.encoding.Encoder;
 import io.spirula.common.message.mon.KvData;
+import io.spirula.common.mgrlink.MonitorState;
 import io.spirula.mon.service.PaxosService;
 import io.spirula.mon.session.Session;
 import io.spirula.mon.session.Sessions;
 import io.spirula.mon.store.KeyValueStore;
 import io.spirula.mon.store.StoreTransaction;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -23,11 +25,9 @@ import org.jspecify.annotations.Nullable;
  * version contains the changes that it made. Ceph: KVMonitor.
  */
 public final class ConfigKeyService extends PaxosService {
-    /** The start of the keys with the dashboard's accounts and secrets, which give every right. */
-    public static final String DASHBOARD = "mgr/dashboard/";
 
     /** The starts of the keys that the monitors and the manager act on with their own rights. */
-    private static final List<String> RESERVED = List.of("config/", "config-history/", "mgr/");
+    private static final List<String> RESERVED = List.of("config/", "config-history/", MonitorState.STORE_PREFIX);
 
     private static final String SUBSCRIPTION = "kv:";
 
@@ -38,6 +38,9 @@ public final class ConfigKeyService extends PaxosService {
 
     /** The changed values by key; empty for a removed key. */
     private final NavigableMap<String, Optional<Bytes>> pending = new TreeMap<>();
+
+    private NavigableMap<String, Bytes> ofManager = Collections.emptyNavigableMap();
+    private long ofManagerVersion;
 
     public ConfigKeyService(KeyValueStore store, Sessions sessions) {
         super("kv", store);
@@ -85,6 +88,28 @@ public final class ConfigKeyService extends PaxosService {
             }
         });
         return all;
+    }
+
+    /** Returns an immutable copy of the committed values of the manager's modules. */
+    public NavigableMap<String, Bytes> managerValues() {
+        if (ofManagerVersion != version()) {
+            Map<String, Optional<Bytes>> news = new TreeMap<>();
+            boolean isIncremental = ofManagerVersion > 0
+                    && ofManagerVersion < version()
+                    && collect(ofManagerVersion + 1, MonitorState.STORE_PREFIX, news);
+            if (!isIncremental) {
+                TreeMap<String, Bytes> all = new TreeMap<>();
+                scan(MonitorState.STORE_PREFIX, all::put);
+                ofManager = Collections.unmodifiableNavigableMap(all);
+            } else if (!news.isEmpty()) {
+                TreeMap<String, Bytes> all = new TreeMap<>(ofManager);
+                news.forEach((key, value) ->
+                        all.compute(key, (k, old) -> value.map(Bytes::compact).orElse(null)));
+                ofManager = Collections.unmodifiableNavigableMap(all);
+            }
+            ofManagerVersion = version();
+        }
+        return ofManager;
     }
 
     /** Gives all keys with one prefix another one. */

@@ -3,12 +3,14 @@ package io.spirula.mon.config;
 import io.spirula.common.command.CommandCall;
 import io.spirula.common.config.Config;
 import io.spirula.common.config.OptionCheck;
+import io.spirula.common.control.OptionAccess;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Decoder;
 import io.spirula.common.encoding.Encoder;
 import io.spirula.common.env.Clock;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.message.mon.ConfigMessage;
+import io.spirula.common.mgrlink.MonitorState;
 import io.spirula.common.types.EntityName;
 import io.spirula.common.types.EntityType;
 import io.spirula.crush.CrushContent;
@@ -105,6 +107,13 @@ public final class ConfigService extends PaxosService {
     /** Returns all options that are set, by key. A key consists of the target and the option. */
     NavigableMap<String, Entry> entries() {
         return entries;
+    }
+
+    /** Returns the committed entries, without their masks. */
+    public List<MonitorState.CentralOption> options() {
+        return entries.values().stream()
+                .map(e -> new MonitorState.CentralOption(e.target.section(), e.option, e.value))
+                .toList();
     }
 
     /**

@@ -1,17 +1,17 @@
 package io.spirula.mon.crush;
 
-import static io.spirula.mon.service.Refusals.invalidIf;
-import static io.spirula.mon.service.Refusals.orMissing;
+import static io.spirula.common.control.Refusals.invalidIf;
+import static io.spirula.common.control.Refusals.orMissing;
 
 import io.spirula.common.command.CommandCall;
 import io.spirula.common.command.Outcome;
 import io.spirula.common.command.Refusal;
+import io.spirula.common.control.Answers;
+import io.spirula.common.control.CommandCatalog;
 import io.spirula.common.types.Errno;
 import io.spirula.crush.CrushEditException;
 import io.spirula.crush.CrushEditor;
 import io.spirula.crush.CrushMap;
-import io.spirula.mon.service.Answers;
-import io.spirula.mon.service.CommandCatalog;
 import java.util.Map;
 import java.util.Optional;
 

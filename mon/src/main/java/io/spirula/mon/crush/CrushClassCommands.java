@@ -1,19 +1,19 @@
 package io.spirula.mon.crush;
 
-import static io.spirula.mon.service.Refusals.invalidIf;
-import static io.spirula.mon.service.Refusals.refuseIf;
+import static io.spirula.common.control.Refusals.invalidIf;
+import static io.spirula.common.control.Refusals.refuseIf;
 
 import io.spirula.common.command.CommandCall;
 import io.spirula.common.command.Json;
 import io.spirula.common.command.Outcome;
 import io.spirula.common.command.Refusal;
+import io.spirula.common.control.Answers;
+import io.spirula.common.control.CommandCatalog;
+import io.spirula.common.control.OsdIds;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.types.Errno;
 import io.spirula.crush.CrushMap;
-import io.spirula.mon.osdmap.OsdIds;
 import io.spirula.mon.osdmap.OsdmapService;
-import io.spirula.mon.service.Answers;
-import io.spirula.mon.service.CommandCatalog;
 import java.util.ArrayList;
 import java.util.List;
 

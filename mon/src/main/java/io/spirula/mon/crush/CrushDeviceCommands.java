@@ -1,20 +1,20 @@
 package io.spirula.mon.crush;
 
 import static io.spirula.common.config.OsdConf.OSD_CRUSH_UPDATE_WEIGHT_SET;
-import static io.spirula.mon.service.Refusals.orMissing;
-import static io.spirula.mon.service.Refusals.refuseIf;
+import static io.spirula.common.control.Refusals.orMissing;
+import static io.spirula.common.control.Refusals.refuseIf;
 
 import io.spirula.common.command.CommandCall;
 import io.spirula.common.command.Json;
 import io.spirula.common.command.Outcome;
 import io.spirula.common.command.Refusal;
 import io.spirula.common.config.Config;
+import io.spirula.common.control.Answers;
+import io.spirula.common.control.CommandCatalog;
+import io.spirula.common.control.OsdIds;
 import io.spirula.common.types.Errno;
 import io.spirula.crush.CrushEditor;
-import io.spirula.mon.osdmap.OsdIds;
 import io.spirula.mon.osdmap.OsdmapService;
-import io.spirula.mon.service.Answers;
-import io.spirula.mon.service.CommandCatalog;
 import java.util.Map;
 
 /** The commands that add OSDs to the CRUSH map and change weights. Source of their answers: mon/OSDMonitor.cc. */

@@ -1,6 +1,6 @@
 package io.spirula.mon.crush;
 
-import static io.spirula.mon.service.Refusals.invalidIf;
+import static io.spirula.common.control.Refusals.invalidIf;
 
 import io.spirula.common.command.CommandCall;
 import io.spirula.common.command.Refusal;

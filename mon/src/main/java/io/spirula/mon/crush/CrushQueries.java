@@ -1,19 +1,19 @@
 package io.spirula.mon.crush;
 
-import static io.spirula.mon.service.Refusals.orMissing;
+import static io.spirula.common.control.Refusals.orMissing;
 
 import io.spirula.common.command.CommandCall;
 import io.spirula.common.command.Json;
 import io.spirula.common.command.Outcome;
+import io.spirula.common.control.Answers;
+import io.spirula.common.control.CommandCatalog;
+import io.spirula.common.control.MapPrinting;
 import io.spirula.common.maps.CrushTable;
 import io.spirula.common.maps.FormatterSink;
 import io.spirula.crush.Bucket;
 import io.spirula.crush.CrushDump;
 import io.spirula.crush.CrushMap;
 import io.spirula.crush.CrushTree;
-import io.spirula.mon.service.Answers;
-import io.spirula.mon.service.CommandCatalog;
-import io.spirula.mon.service.MapPrinting;
 import java.util.List;
 import java.util.stream.IntStream;
 

@@ -1,12 +1,15 @@
 package io.spirula.mon.crush;
 
-import static io.spirula.mon.service.Refusals.invalidIf;
-import static io.spirula.mon.service.Refusals.refuseIf;
+import static io.spirula.common.control.Refusals.invalidIf;
+import static io.spirula.common.control.Refusals.refuseIf;
 
 import io.spirula.common.command.CommandCall;
 import io.spirula.common.command.Json;
 import io.spirula.common.command.Outcome;
 import io.spirula.common.config.Config;
+import io.spirula.common.control.Answers;
+import io.spirula.common.control.CommandCatalog;
+import io.spirula.common.control.MapPrinting;
 import io.spirula.common.maps.FormatterSink;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.types.Errno;
@@ -16,9 +19,6 @@ import io.spirula.crush.CrushMap;
 import io.spirula.crush.Rule;
 import io.spirula.mon.osdmap.ErasureCodeProfile;
 import io.spirula.mon.osdmap.OsdmapService;
-import io.spirula.mon.service.Answers;
-import io.spirula.mon.service.CommandCatalog;
-import io.spirula.mon.service.MapPrinting;
 import java.util.NavigableMap;
 
 /** The commands that manage CRUSH rules. Source of their answers: mon/OSDMonitor.cc. */

@@ -1,18 +1,18 @@
 package io.spirula.mon.crush;
 
-import static io.spirula.mon.service.Refusals.invalidIf;
+import static io.spirula.common.control.Refusals.invalidIf;
 
 import io.spirula.common.command.CommandCall;
 import io.spirula.common.command.Json;
 import io.spirula.common.command.Outcome;
 import io.spirula.common.command.Refusal;
+import io.spirula.common.control.Answers;
+import io.spirula.common.control.CommandCatalog;
+import io.spirula.common.control.MapPrinting;
 import io.spirula.common.types.Errno;
 import io.spirula.crush.CrushDump;
 import io.spirula.crush.CrushEditor;
 import io.spirula.crush.Tunables;
-import io.spirula.mon.service.Answers;
-import io.spirula.mon.service.CommandCatalog;
-import io.spirula.mon.service.MapPrinting;
 
 /** The commands that show and change the CRUSH map's tunables. Source of their answers: mon/OSDMonitor.cc. */
 public record CrushTunableCommands(CrushEdits crush) {

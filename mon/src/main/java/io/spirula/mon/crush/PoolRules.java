@@ -1,7 +1,7 @@
 package io.spirula.mon.crush;
 
-import static io.spirula.mon.service.Refusals.invalidIf;
-import static io.spirula.mon.service.Refusals.orInvalid;
+import static io.spirula.common.control.Refusals.invalidIf;
+import static io.spirula.common.control.Refusals.orInvalid;
 
 import io.spirula.common.command.Refusal;
 import io.spirula.common.maps.OsdMap;

@@ -1,14 +1,19 @@
 package io.spirula.mon.daemon;
 
+import io.spirula.common.control.Answers;
+import io.spirula.common.control.FsMapText;
+import io.spirula.common.control.Stamps;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.maps.fs.FsMap;
 import io.spirula.common.maps.mgr.MgrMap;
 import io.spirula.common.maps.mon.MonMap;
-import io.spirula.mon.cluster.Services;
+import io.spirula.mon.health.HealthService;
 import io.spirula.mon.log.LogService;
-import io.spirula.mon.mdsmap.FsMapText;
-import io.spirula.mon.service.Answers;
-import io.spirula.mon.service.Stamps;
+import io.spirula.mon.mdsmap.MdsmapService;
+import io.spirula.mon.mgrmap.MgrmapService;
+import io.spirula.mon.monmap.MonmapService;
+import io.spirula.mon.osdmap.OsdmapService;
+import io.spirula.mon.service.Proposals;
 import java.time.Duration;
 import java.util.stream.Collectors;
 
@@ -17,28 +22,46 @@ import java.util.stream.Collectors;
  * about each new version. Source: on_active of Ceph's monitor services.
  */
 final class MapLogger {
-    private final Services services;
+    private final MonmapService monmap;
+    private final OsdmapService osdmap;
+    private final MdsmapService mdsmap;
+    private final MgrmapService mgrmap;
     private final LogService log;
+    private final HealthService health;
+    private final Proposals proposals;
 
-    MapLogger(Services services) {
-        this.services = services;
-        log = services.log();
-        services.osdmap().listen(map -> ifLeading(() -> osdmap(map)));
-        services.mdsmap().listen(map -> ifLeading(() -> fsmap(map)));
-        services.mgrmap().listen(map -> ifLeading(() -> mgrmap(map)));
+    MapLogger(
+            MonmapService monmap,
+            OsdmapService osdmap,
+            MdsmapService mdsmap,
+            MgrmapService mgrmap,
+            LogService log,
+            HealthService health,
+            Proposals proposals) {
+        this.monmap = monmap;
+        this.osdmap = osdmap;
+        this.mdsmap = mdsmap;
+        this.mgrmap = mgrmap;
+        this.log = log;
+        this.health = health;
+        this.proposals = proposals;
+
+        osdmap.listen(map -> ifLeading(() -> osdmap(map)));
+        mdsmap.listen(map -> ifLeading(() -> fsmap(map)));
+        mgrmap.listen(map -> ifLeading(() -> mgrmap(map)));
     }
 
     private void ifLeading(Runnable line) {
-        if (services.proposals().isLeading()) {
+        if (proposals.isLeading()) {
             line.run();
         }
     }
 
     void begin() {
-        monmap(services.monmap().map());
-        fsmap(services.mdsmap().map());
-        osdmap(services.osdmap().map());
-        mgrmap(services.mgrmap().map());
+        monmap(monmap.map());
+        fsmap(mdsmap.map());
+        osdmap(osdmap.map());
+        mgrmap(mgrmap.map());
     }
 
     private void monmap(MonMap map) {
@@ -59,9 +82,7 @@ final class MapLogger {
     }
 
     private void mgrmap(MgrMap map) {
-        String since = "since "
-                + Stamps.span(
-                        Duration.between(map.activeChange(), services.health().now()));
+        String since = "since " + Stamps.span(Duration.between(map.activeChange(), health.now()));
         String active = map.activeGid() == 0
                 ? "no daemons active (" + since + ")"
                 : map.activeName() + "(active, " + (map.available() ? "" : "starting, ") + since + ")";

@@ -2,7 +2,6 @@ package io.spirula.mon.daemon;
 
 import static io.spirula.common.config.GlobalConf.AUTH_ALLOW_INSECURE_GLOBAL_ID_RECLAIM;
 import static io.spirula.common.config.MgrConf.MGR_NAME;
-import static io.spirula.common.config.MgrConf.MGR_PROGRESS_ENABLED;
 import static io.spirula.common.config.MonConf.MON_CLOCK_DRIFT_ALLOWED;
 import static io.spirula.common.config.MonConf.MON_INITIAL_MEMBERS;
 import static io.spirula.common.config.MonConf.MON_MIN_OSDMAP_EPOCHS;
@@ -14,10 +13,19 @@ import io.spirula.common.auth.Keyring;
 import io.spirula.common.auth.MonAuthClient;
 import io.spirula.common.auth.MonAuthServer;
 import io.spirula.common.auth.TicketTimes;
+import io.spirula.common.command.CommandCall;
+import io.spirula.common.command.CommandSpec;
 import io.spirula.common.command.CommandTable;
+import io.spirula.common.command.Outcome;
 import io.spirula.common.config.Config;
 import io.spirula.common.config.ConfigReport;
 import io.spirula.common.config.Live;
+import io.spirula.common.control.Alarm;
+import io.spirula.common.control.Answers;
+import io.spirula.common.control.CommandCatalog;
+import io.spirula.common.control.DaemonConfigs;
+import io.spirula.common.control.Permit;
+import io.spirula.common.control.RequestQueue;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.env.Clock;
 import io.spirula.common.env.Reactor;
@@ -28,6 +36,8 @@ import io.spirula.common.message.mon.LogAck;
 import io.spirula.common.message.mon.LogEntry;
 import io.spirula.common.message.mon.LogMessage;
 import io.spirula.common.message.quorum.MonGlobalId;
+import io.spirula.common.mgrlink.ManagerLink;
+import io.spirula.common.mgrlink.ManagerReport;
 import io.spirula.common.msgr.LocalAddresses;
 import io.spirula.common.msgr.Messenger;
 import io.spirula.common.msgr.MessengerFactory;
@@ -44,25 +54,16 @@ import io.spirula.mon.MonPeers;
 import io.spirula.mon.Monitor;
 import io.spirula.mon.auth.AuthService;
 import io.spirula.mon.backup.BackupCommand;
-import io.spirula.mon.cluster.Services;
 import io.spirula.mon.config.ConfigKeyService;
 import io.spirula.mon.config.ConfigService;
 import io.spirula.mon.health.HealthMutes;
 import io.spirula.mon.health.HealthService;
 import io.spirula.mon.log.LogService;
-import io.spirula.mon.manager.AbsentCommands;
-import io.spirula.mon.manager.CrashCommands;
-import io.spirula.mon.manager.DaemonConfigCommands;
 import io.spirula.mon.mdsmap.FsHealth;
 import io.spirula.mon.mdsmap.MdsBeacons;
 import io.spirula.mon.mdsmap.MdsmapService;
 import io.spirula.mon.mdsmap.Ranks;
-import io.spirula.mon.mgr.DaemonConfigs;
-import io.spirula.mon.mgr.DaemonHealth;
-import io.spirula.mon.mgr.MdsCounters;
-import io.spirula.mon.mgr.PgMap;
-import io.spirula.mon.mgr.Progress;
-import io.spirula.mon.mgr.ServiceDaemons;
+import io.spirula.mon.mgrmap.ManagerReportCache;
 import io.spirula.mon.mgrmap.MgrmapService;
 import io.spirula.mon.monitors.ElectionAdmin;
 import io.spirula.mon.monitors.MonitorAdmin;
@@ -74,27 +75,22 @@ import io.spirula.mon.osdmap.OsdmapService;
 import io.spirula.mon.paxos.PaxosDriver;
 import io.spirula.mon.paxos.PaxosSettings;
 import io.spirula.mon.pool.PoolQuotas;
+import io.spirula.mon.pool.PoolRequests;
 import io.spirula.mon.pool.RemovedSnaps;
 import io.spirula.mon.quorum.Membership;
 import io.spirula.mon.quorum.MonState;
 import io.spirula.mon.quorum.Peers;
+import io.spirula.mon.quorum.QuorumStatus;
 import io.spirula.mon.quorum.SeedMap;
 import io.spirula.mon.quorum.StoreSync;
 import io.spirula.mon.quorum.TimeCheck;
-import io.spirula.mon.rbd.Images;
-import io.spirula.mon.service.Alarm;
-import io.spirula.mon.service.Answers;
-import io.spirula.mon.service.CommandCatalog;
 import io.spirula.mon.service.PaxosService;
 import io.spirula.mon.service.Proposals;
 import io.spirula.mon.session.MonOps;
-import io.spirula.mon.session.RequestQueue;
 import io.spirula.mon.session.Sessions;
-import io.spirula.mon.status.Commands;
 import io.spirula.mon.store.Committer;
 import io.spirula.mon.store.KeyValueStore;
 import io.spirula.mon.store.StoreTransaction;
-import io.spirula.mon.volume.Subvolumes;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.List;
@@ -102,6 +98,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.SortedSet;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 
@@ -113,10 +111,10 @@ public final class MonDaemon {
     private static final Duration TICK = Duration.ofSeconds(5);
     private static final Duration FAREWELL = Duration.ofSeconds(1);
 
-    /** The limits of the monitor and of the manager. Only bytes count, because each waiting request adds some. */
-    static final MessengerOptions MESSENGERS = MessengerOptions.mon().withHeldMax(20L << 20, 0);
+    /** The limits of the monitor's messenger. Only bytes count, because each waiting request adds some. */
+    private static final MessengerOptions MESSENGERS = MessengerOptions.mon().withHeldMax(20L << 20, 0);
 
-    /** The environment that a monitor needs: reactor, store, network and configuration. */
+    /** The environment that a monitor needs: reactor, store, network, configuration and the manager in its process. */
     public record Env(
             Reactor reactor,
             RandomGenerator random,
@@ -124,7 +122,8 @@ public final class MonDaemon {
             Committer committer,
             MessengerFactory messengers,
             Config config,
-            Map<String, String> metadata) {
+            Map<String, String> metadata,
+            ManagerLink.Factory manager) {
         public Clock clock() {
             return reactor.clock();
         }
@@ -133,14 +132,24 @@ public final class MonDaemon {
     private final Env env;
     private final String name;
     private final OwnAddresses addresses;
-    private final Services services;
+    private final MonmapService monmap;
+    private final OsdmapService osdmap;
+    private final AuthService auth;
+    private final MgrmapService mgrmap;
+    private final MdsmapService mdsmap;
+    private final ConfigService options;
+    private final LogService log;
+    private final HealthService health;
+    private final ManagerReportCache reports;
+    private final Sessions sessions;
+    private final Proposals proposals;
+    private final PaxosDriver paxos;
     private final List<PaxosService> all;
     private final OsdReports osdReports;
     private final PoolQuotas poolQuotas;
     private final RemovedSnaps removedSnaps;
-    private final CrashCommands crashes;
     private final Ranks ranks;
-    private final ResidentManager manager;
+    private final ManagerHost manager;
     private final Monitor monitor;
     private final MonPeers peers;
     private final Membership membership;
@@ -150,7 +159,7 @@ public final class MonDaemon {
     private final ConfigReport configReport;
     private final MapLogger mapLogger;
     private final MonitorAdmin.Elections elections;
-    private final MetricsModule metrics;
+
     private Consumer<String> whenOut = why -> stop();
     private final Alarm timer;
     private long leftNanos;
@@ -177,13 +186,12 @@ public final class MonDaemon {
         EntityAddrs addrs = addresses.announced();
         MonMap initialMap = stored.epoch() == 0 ? SeedMap.expecting(stored, firstMembers(config), name, addrs) : stored;
         Uuid fsid = initialMap.fsid();
-        Sessions sessions = new Sessions();
+        sessions = new Sessions();
         EntityName self = new EntityName(EntityType.MON, name);
 
-        MonmapService monmap = new MonmapService(store, clock, sessions, initialMap);
-        OsdmapService osdmap =
-                new OsdmapService(store, clock, fsid, sessions, () -> InitialMaps.osdMap(fsid, config, clock));
-        AuthService auth = new AuthService(
+        monmap = new MonmapService(store, clock, sessions, initialMap);
+        osdmap = new OsdmapService(store, clock, fsid, sessions, () -> InitialMaps.osdMap(fsid, config, clock));
+        auth = new AuthService(
                 name,
                 store,
                 clock,
@@ -191,24 +199,21 @@ public final class MonDaemon {
                 Live.of(config, TicketTimes::of),
                 () -> monmap.map().keyPolicy(),
                 initialKeyring);
-        MgrmapService mgrmap = new MgrmapService(store, clock, sessions);
-        MdsmapService mdsmap = new MdsmapService(store, clock, config, sessions, osdmap);
+        mgrmap = new MgrmapService(store, clock, sessions);
+        mdsmap = new MdsmapService(store, clock, config, sessions, osdmap);
         ConfigKeyService configKeys = new ConfigKeyService(store, sessions);
-        ConfigService configService =
-                new ConfigService(store, configKeys, sessions, clock, osdmap::map, List.of(config, managerConfig));
-        configService.preload();
-        LogService log = new LogService(
+        options = new ConfigService(store, configKeys, sessions, clock, osdmap::map, List.of(config, managerConfig));
+        options.preload();
+        log = new LogService(
                 store, reactor, fsid, sessions, self, () -> monmap.map().rank(name), addrs, config);
         HealthMutes healthMutes = new HealthMutes(store, clock, log);
-        all = List.of(monmap, osdmap, auth, mgrmap, mdsmap, configService, configKeys, healthMutes, log);
-        PaxosDriver paxos = new PaxosDriver(store, env.committer(), reactor, PaxosSettings.of(config));
-        Proposals proposals = new Proposals(paxos, reactor, all);
-        PgMap pgMap = new PgMap();
-        DaemonHealth daemonHealth = new DaemonHealth();
-        HealthService health =
-                new HealthService(osdmap, mgrmap, pgMap, daemonHealth, log, healthMutes, config, managerConfig, clock);
-        poolQuotas = new PoolQuotas(osdmap, pgMap, log);
-        removedSnaps = new RemovedSnaps(osdmap, pgMap, config);
+        all = List.of(monmap, osdmap, auth, mgrmap, mdsmap, options, configKeys, healthMutes, log);
+        paxos = new PaxosDriver(store, env.committer(), reactor, PaxosSettings.of(config));
+        proposals = new Proposals(paxos, reactor, all);
+        reports = new ManagerReportCache(reactor, this::requestReport, osdmap::created);
+        health = new HealthService(osdmap, mgrmap, reports, log, healthMutes, config, clock);
+        poolQuotas = new PoolQuotas(osdmap, reports, log);
+        removedSnaps = new RemovedSnaps(osdmap, reports, config);
         osdReports = new OsdReports(osdmap, proposals, log, clock, config);
 
         AuthSettings settings = AuthSettings.configured(EntityType.MON, config);
@@ -244,27 +249,9 @@ public final class MonDaemon {
         paxos.sendWith(reach::send);
         paxos.tellWithLeases(sessions::report, sessions::reported);
         paxos.listen(proposals, membership::bootstrap);
-        services = new Services(
-                monmap,
-                osdmap,
-                auth,
-                mgrmap,
-                mdsmap,
-                configService,
-                configKeys,
-                log,
-                health,
-                pgMap,
-                daemonHealth,
-                new DaemonConfigs(),
-                new MdsCounters(),
-                new Progress(clock, env.random(), () -> managerConfig.get(MGR_PROGRESS_ENABLED)),
-                new ServiceDaemons(clock),
-                sessions,
-                proposals,
-                paxos,
-                membership::status,
-                timeCheck::status);
+        Supplier<QuorumStatus> quorum = membership::status;
+        Supplier<TimeCheck.Status> clocks = timeCheck::status;
+        DaemonConfigs monitorConfigs = new DaemonConfigs();
 
         CommandTable table = new CommandTable();
         adminTable = new CommandTable();
@@ -272,49 +259,115 @@ public final class MonDaemon {
                 table,
                 proposals,
                 log,
+                this::runInManager,
+                reports,
                 this::auditManager,
-                new RequestQueue(reactor, sessions, services::paxosVersion),
+                new RequestQueue(reactor, sessions::count, paxos::lastCommitted),
                 clock);
-        peers = new MonPeers(membership, reach, timeCheck, services);
+        peers = new MonPeers(membership, reach, timeCheck, monmap, auth, log, monitorConfigs, proposals);
         MonOps ops = new MonOps(config, clock);
         ranks = new Ranks(mdsmap, proposals, log, config, reactor);
         MdsBeacons beacons = new MdsBeacons(mdsmap, proposals, ranks, log, fsid);
         health.addChecks(add -> FsHealth.check(mdsmap.map(), beacons, add));
-        monitor =
-                new Monitor(services, authServer, commands, adminTable, osdReports, beacons, peers, ops, store, clock);
+        PoolRequests poolRequests = new PoolRequests(
+                osdmap,
+                mdsmap,
+                auth,
+                proposals,
+                reports,
+                store,
+                clock,
+                (call, reply) -> commands.run(call, Permit.EVERYTHING, reply),
+                commands::denied);
+        monitor = new Monitor(
+                monmap,
+                osdmap,
+                mdsmap,
+                mgrmap,
+                auth,
+                options,
+                configKeys,
+                log,
+                health,
+                sessions,
+                proposals,
+                paxos,
+                authServer,
+                commands,
+                adminTable,
+                osdReports,
+                poolRequests,
+                beacons,
+                peers,
+                ops,
+                clock);
         messenger.setDispatcher(monitor);
 
-        manager = new ResidentManager(name, env, managerConfig, services, commands, authClient);
         Traffic traffic = new Traffic();
         messenger.countIn(traffic);
         MonitorAdmin admin = new MonitorAdmin(
-                services, table, ops, config, List.of(paxos.counters().group(), traffic.group()));
+                monmap,
+                osdmap,
+                reports,
+                sessions,
+                table,
+                ops,
+                config,
+                List.of(paxos.counters().group(), traffic.group()));
         admin.register(adminTable);
         new ElectionAdmin(membership.connectivity(), membership).register(adminTable);
         elections = admin.elections();
-        metrics = new MetricsModule(name, services, manager::imageSamples, managerConfig, admin.counters(), reactor);
-        crashes = new CrashCommands(configKeys, managerConfig, clock);
-        health.addChecks(crashes::check);
-        CommandCatalog catalog = new CommandCatalog();
-        crashes.register(catalog);
-        new DaemonConfigCommands(services.daemonConfigs(), List.of(config, managerConfig)).register(catalog);
-        new Commands(name, services, config, managerConfig, clock, env.metadata(), manager::send).register(catalog);
-        manager.register(catalog);
-        metrics.register(catalog);
+        manager = new ManagerHost(
+                name,
+                env,
+                managerConfig,
+                monmap,
+                mgrmap,
+                log,
+                reports,
+                monitorConfigs,
+                proposals,
+                new MonitorStates(
+                        monmap, osdmap, mdsmap, mgrmap, auth, options, configKeys, health, monitorConfigs, quorum),
+                new ManagerChanges(osdmap, mdsmap, mgrmap, auth, options, configKeys, proposals, commands),
+                admin.counters(),
+                new QuorumCommands(name, monmap, sessions, quorum, clocks)::monStatus);
+        CommandCatalog catalog = new CommandCatalog(MonDaemon.class);
+        new MonitorCommands(
+                        name,
+                        monmap,
+                        osdmap,
+                        mdsmap,
+                        mgrmap,
+                        auth,
+                        options,
+                        configKeys,
+                        log,
+                        health,
+                        reports,
+                        sessions,
+                        paxos,
+                        quorum,
+                        clocks,
+                        config,
+                        clock,
+                        env.metadata())
+                .register(catalog);
         catalog.on("mon backup", new BackupCommand(store, osdmap, clock)::handle);
         new StoreScrub(store, reactor, log::log, config.get(MON_SCRUB_MAX_KEYS).intValue()).register(catalog);
-        catalog.addTo(table, AbsentCommands::handler);
-        osdmap.listen(map -> pgMap.follow(map, clock.now()));
+        manager.describe(table);
+        catalog.addTo(table);
+        proposals.listen(manager::committed);
         osdmap.listen(map -> messenger.requireFeatures(map.requiredFeatures()));
-        osdmap.listen(map -> configService.placesChanged());
-        osdmap.listen(map -> services.progress().follow(map, proposals.isLeading()));
-        osdmap.trimUpTo(pgMap::minLastEpochClean, () -> config.get(MON_MIN_OSDMAP_EPOCHS));
+        osdmap.listen(map -> options.placesChanged());
+
+        osdmap.trimUpTo(() -> reports.digest().minLastEpochClean(), () -> config.get(MON_MIN_OSDMAP_EPOCHS));
         log.joins(() -> membership.state().isInQuorum(), this::submitLog);
-        mapLogger = new MapLogger(services);
+        mapLogger = new MapLogger(monmap, osdmap, mdsmap, mgrmap, log, health, proposals);
         configReport = new ConfigReport(config);
         auth.wantsGlobalIds(this::askForGlobalIds);
         auth.serves(() -> membership.state().isInQuorum());
-        health.addChecks(new QuorumHealth(name, services, config)::check);
+        health.addChecks(new QuorumHealth(name, monmap, monitorConfigs, quorum, clocks, config)::check);
         monmap.listen(() -> reactor.execute(() -> membership.bootstrap("the monitor map changed")));
     }
 
@@ -350,9 +403,9 @@ public final class MonDaemon {
      */
     public void start() {
         if (!StoreSync.isUnfinished(env.store())) {
-            services.proposals().load();
+            proposals.load();
         }
-        services.auth().started(true);
+        auth.started(true);
         env.config().started();
         listen();
         leftNanos = env.clock().nanoTime();
@@ -376,7 +429,7 @@ public final class MonDaemon {
                     e.getCause());
         }
         boolean anywhere = at.withPort(0).isBlank();
-        manager.bind(anywhere ? announced.host() : at.host());
+        manager.start(anywhere ? announced.host() : at.host());
     }
 
     /**
@@ -390,61 +443,50 @@ public final class MonDaemon {
         };
     }
 
-    /** Enables the background removal of rbd images. Without this call, the manager refuses such tasks. */
-    public void removeImagesWith(Images.Connector connector) {
-        manager.removeImagesWith(connector);
-    }
-
-    /** Enables the commands for subvolumes. Without this call, the manager refuses them. */
-    public void manageSubvolumesWith(Subvolumes.Connector connector) {
-        manager.manageSubvolumesWith(connector);
-    }
-
     /** Notifies the other parts of this monitor when it joins or leaves the quorum. */
     private final class QuorumListener implements Membership.Listener {
         @Override
         public void leads(int epoch, SortedSet<Integer> quorum) {
             elections.all().increment();
             elections.won().increment();
-            services.proposals().lead();
-            services.sessions().forgetElsewhere();
+            proposals.lead();
+            sessions.forgetElsewhere();
             osdReports.begin();
             ranks.begin();
-            manager.activate();
+            manager.elected();
             timeCheck.lead(epoch, membership.rank(), membership.others());
-            services.proposals().whenWriteable(() -> lead(quorum));
+            proposals.whenWriteable(() -> lead(quorum));
             inQuorum(epoch);
         }
 
         private void lead(SortedSet<Integer> elected) {
             // A change by the previous leader may have removed monitors from the map.
-            SortedSet<Integer> quorum = elected.headSet(services.monmap().map().size());
+            SortedSet<Integer> quorum = elected.headSet(monmap.map().size());
+            manager.activate();
             manager.publish();
-            services.monmap().bringUpToDate();
+            monmap.bringUpToDate();
             StoreTransaction metadata = new StoreTransaction();
-            services.monmap().rememberMetadata(name, env.metadata(), metadata);
+            monmap.rememberMetadata(name, env.metadata(), metadata);
             membership.elector().peerMetadata().forEach((rank, m) -> {
                 if (quorum.contains(rank)) {
-                    services.monmap()
-                            .rememberMetadata(services.monmap().map().ranks().get(rank), m, metadata);
+                    monmap.rememberMetadata(monmap.map().ranks().get(rank), m, metadata);
                 }
             });
-            services.proposals().commitBeside(metadata);
-            services.auth().tick();
-            List<String> names = QuorumCommands.names(services.monmap().map(), quorum);
-            services.log()
-                    .info("mon." + name + " is new leader, mons " + String.join(",", names) + " in quorum (ranks "
-                            + Answers.joined(quorum) + ")");
+            proposals.commitBeside(metadata);
+            auth.tick();
+            List<String> names = QuorumCommands.names(monmap.map(), quorum);
+            log.info("mon." + name + " is new leader, mons " + String.join(",", names) + " in quorum (ranks "
+                    + Answers.joined(quorum) + ")");
             mapLogger.begin();
             if (quorum.size() > 1) {
-                services.health().sayOverall();
+                reports.refresh(false, nanos -> health.sayOverall());
             }
         }
 
         @Override
         public void callsElection() {
             elections.called().increment();
-            services.log().info("mon." + name + " calling monitor election");
+            log.info("mon." + name + " calling monitor election");
         }
 
         @Override
@@ -452,10 +494,9 @@ public final class MonDaemon {
             elections.all().increment();
             elections.lost().increment();
             manager.deactivate();
-            services.progress().end();
             timeCheck.stop();
             inQuorum(epoch);
-            if (services.auth().needsGlobalIds()) {
+            if (auth.needsGlobalIds()) {
                 askForGlobalIds();
             }
             reportConfig(configReport.whole());
@@ -468,25 +509,26 @@ public final class MonDaemon {
                     leader,
                     membership.state() == MonState.LEADER,
                     membership.elector().featuresOf(leader));
-            services.log().quorumFormed();
+            log.quorumFormed();
             manager.quorumFormed();
         }
 
         @Override
         public void left() {
             leftNanos = env.clock().nanoTime();
-            services.proposals().lost();
+            proposals.lost();
             ranks.stop();
-            manager.stopTasks();
+            manager.pause();
             timeCheck.stop();
             monitor.noQuorum();
         }
 
         @Override
         public void storeReplaced() {
-            services.auth().started(false);
-            services.proposals().load();
-            services.auth().started(true);
+            auth.started(false);
+            proposals.load();
+            auth.started(true);
+            manager.sendState();
         }
 
         @Override
@@ -510,17 +552,25 @@ public final class MonDaemon {
                     + there + " now: start it again, and it listens there";
             // The map may have come from another monitor. It must be in the store, because the next start may find no
             // other monitor.
-            env.committer().commit(NewStore.seen(services.monmap().map()), () -> leave(why));
+            env.committer().commit(NewStore.seen(monmap.map()), () -> leave(why));
         }
     }
 
     /** Passes this monitor's entries for the cluster log to the leader. */
     private void submitLog(LogMessage lines, Consumer<LogAck> acknowledge) {
-        if (services.proposals().isLeading()) {
+        if (proposals.isLeading()) {
             monitor.log(lines, acknowledge);
         } else {
             peers.tellLeader(lines);
         }
+    }
+
+    private void runInManager(CommandCall call, Predicate<Map<String, String>> allowed, Consumer<Outcome> reply) {
+        manager.run(call, allowed, reply);
+    }
+
+    private void requestReport(boolean withPgDump, Consumer<ManagerReport> reply) {
+        manager.requestReport(withPgDump, reply);
     }
 
     private void auditManager(LogEntry.Level level, String text) {
@@ -534,10 +584,10 @@ public final class MonDaemon {
             return;
         }
         askedForIdsNanos = now;
-        if (services.proposals().isLeading()) {
-            services.proposals().whenWriteable(() -> services.auth().reserveGlobalIds(name));
+        if (proposals.isLeading()) {
+            proposals.whenWriteable(() -> auth.reserveGlobalIds(name));
         } else {
-            peers.tellLeader(new MonGlobalId(services.auth().lastGlobalId()));
+            peers.tellLeader(new MonGlobalId(auth.lastGlobalId()));
         }
     }
 
@@ -572,21 +622,22 @@ public final class MonDaemon {
         if (!membership.state().isInQuorum() && env.clock().nanoTime() - leftNanos > 2 * lease) {
             monitor.dropSessions();
         }
-        if (services.proposals().isLeading()) {
-            services.proposals().whenWriteable(() -> {
+        if (proposals.isLeading()) {
+            proposals.whenWriteable(() -> {
                 all.forEach(PaxosService::tick);
                 osdReports.tick();
-                poolQuotas.tick();
-                removedSnaps.tick();
-                crashes.tick();
-                manager.tick();
-                services.health().tick();
             });
-            services.pgMap().sample(env.clock().now());
-            services.progress().tick(services.osdmap().map(), services.pgMap().pgs());
+            reports.refresh(
+                    false,
+                    nanos -> proposals.whenWriteable(() -> {
+                        poolQuotas.tick();
+                        removedSnaps.tick();
+                        health.tick();
+                        manager.sendState();
+                    }));
         } else if (membership.state() == MonState.PEON) {
             reportConfig(configReport.news());
-            if (services.auth().needsGlobalIds()) {
+            if (auth.needsGlobalIds()) {
                 askForGlobalIds();
             }
         }
@@ -607,17 +658,59 @@ public final class MonDaemon {
         return messenger.addrs();
     }
 
-    /** Returns the pages with metrics, which have to be started. */
-    MetricsModule metrics() {
-        return metrics;
-    }
-
     /** Returns the commands for this particular monitor, for its admin socket. */
     public CommandTable adminCommands() {
         return adminTable;
     }
 
-    public Services services() {
-        return services;
+    /** Returns the monitors' commands. */
+    public static Stream<CommandSpec> commands() {
+        return new CommandCatalog(MonDaemon.class).specs();
+    }
+
+    // The remaining methods let simulators and tests inspect the monitor. They must be called on its reactor.
+
+    public QuorumStatus quorum() {
+        return membership.status();
+    }
+
+    public PaxosDriver paxos() {
+        return paxos;
+    }
+
+    public MonmapService monmap() {
+        return monmap;
+    }
+
+    public OsdmapService osdmap() {
+        return osdmap;
+    }
+
+    public MdsmapService mdsmap() {
+        return mdsmap;
+    }
+
+    public MgrmapService mgrmap() {
+        return mgrmap;
+    }
+
+    public AuthService auth() {
+        return auth;
+    }
+
+    public ConfigService options() {
+        return options;
+    }
+
+    public LogService log() {
+        return log;
+    }
+
+    public HealthService health() {
+        return health;
+    }
+
+    public Sessions sessions() {
+        return sessions;
     }
 }

@@ -12,6 +12,9 @@ import io.spirula.common.daemon.DaemonOptions;
 import io.spirula.common.daemon.DaemonProgram;
 import io.spirula.common.daemon.HostAddresses;
 import io.spirula.common.daemon.HostFacts;
+import io.spirula.common.env.Reactor;
+import io.spirula.common.mgrlink.ManagerLink;
+import io.spirula.common.msgr.MessengerFactory;
 import io.spirula.common.msgr.netty.NettyMessenger;
 import io.spirula.common.msgr.netty.NettyReactor;
 import io.spirula.common.types.EntityType;
@@ -24,7 +27,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -41,14 +43,21 @@ public final class MonMain {
     private static final String INJECT = "--inject-monmap";
     private static final Set<String> OWN_OPTIONS = Set.of("--monmap", EXTRACT, INJECT);
 
+    /** Provides the manager of a monitor's process. The launcher knows both daemons; they do not know each other. */
+    @FunctionalInterface
+    public interface ManagerProvider {
+        /** Returns the factory for a manager that runs on a reactor of its own, with messengers on that reactor. */
+        ManagerLink.Factory on(Reactor reactor, RandomGenerator random, MessengerFactory messengers);
+    }
+
     private MonMain() {}
 
     /**
      * Runs the program and returns its exit code.
      *
-     * @param clients gives the manager its access to rbd images and to subvolumes
+     * @param managers creates the manager of the monitor's process
      */
-    public static int run(List<String> args, DaemonLog log, Consumer<MonDaemon> clients) {
+    public static int run(List<String> args, DaemonLog log, ManagerProvider managers) {
         DaemonProgram program = new DaemonProgram("ceph-mon", Set.of(StoreFailure.class));
         return program.run(() -> {
             DaemonOptions options = DaemonOptions.parse(args, EntityType.MON, OWN_OPTIONS, System.getenv());
@@ -73,7 +82,7 @@ public final class MonMain {
                 }
                 return 0;
             }
-            return serve(program, options.config(), folder, log, clients);
+            return serve(program, options.config(), folder, log, managers);
         });
     }
 
@@ -84,14 +93,14 @@ public final class MonMain {
         }
     }
 
-    private static int serve(
-            DaemonProgram program, Config given, Path folder, DaemonLog log, Consumer<MonDaemon> clients)
+    private static int serve(DaemonProgram program, Config given, Path folder, DaemonLog log, ManagerProvider managers)
             throws InterruptedException {
         String name = given.name().id();
         program.heedSignals(log);
         RocksKeyValueStore store = RocksKeyValueStore.open(folder.resolve("store.db"));
         Config config = MonDaemon.isPlaced(store, name) ? given : HostAddresses.withPublic(given);
         NettyReactor reactor = NettyReactor.start("mon", program::die);
+        NettyReactor managerReactor = NettyReactor.start("mgr", program::die);
         CommitThread commits = new CommitThread(store, reactor, program::failed);
         RandomGenerator random = new SecureRandom();
 
@@ -100,18 +109,15 @@ public final class MonMain {
                 random,
                 store,
                 commits,
-                NettyMessenger.factory(reactor, random)
-                        .adjusted(o ->
-                                o.withHeap(Runtime.getRuntime().maxMemory()).withPorts(HostAddresses.ports(config))),
+                messengers(reactor, random, config),
                 config,
-                metadata());
+                metadata(),
+                managers.on(managerReactor, random, messengers(managerReactor, random, config)));
         try {
             MonDaemon daemon = DaemonProgram.on(reactor, () -> {
                 MonDaemon d = new MonDaemon(name, env);
                 d.whenOut(why -> program.failed(new StoreFailure(why)));
-                clients.accept(d);
                 d.start();
-                d.metrics().start();
                 return d;
             });
             LOG.info("mon.{} listens on {}", name, daemon.addrs());
@@ -120,18 +126,25 @@ public final class MonMain {
             program.awaitStop();
             desk.close();
             DaemonProgram.on(reactor, () -> {
-                daemon.metrics().close();
                 daemon.stop();
                 return daemon;
             });
+            // The manager stops in a task of its own reactor.
+            DaemonProgram.on(managerReactor, () -> daemon);
         } finally {
             commits.close();
+            managerReactor.close();
             reactor.close();
             store.close();
         }
         program.rethrow();
         LOG.info("mon.{} stopped", name);
         return 0;
+    }
+
+    private static MessengerFactory messengers(NettyReactor reactor, RandomGenerator random, Config config) {
+        return NettyMessenger.factory(reactor, random)
+                .adjusted(o -> o.withHeap(Runtime.getRuntime().maxMemory()).withPorts(HostAddresses.ports(config)));
     }
 
     /** Returns the properties of the monitor and its host, as {@code ceph mon metadata} shows them. */

@@ -6,22 +6,29 @@ import static io.spirula.common.config.MonConf.MON_WARN_ON_INSECURE_GLOBAL_ID_RE
 import static io.spirula.common.config.MonConf.MON_WARN_ON_OSD_DOWN_OUT_INTERVAL_ZERO;
 
 import io.spirula.common.config.Config;
+import io.spirula.common.control.DaemonConfigs;
+import io.spirula.common.control.Warnings;
 import io.spirula.common.maps.HealthCheck;
 import io.spirula.common.maps.mon.MonMap;
-import io.spirula.mon.cluster.Services;
-import io.spirula.mon.health.Warnings;
-import io.spirula.mon.mgr.DaemonConfigs;
 import io.spirula.mon.monitors.QuorumCommands;
+import io.spirula.mon.monmap.MonmapService;
 import io.spirula.mon.quorum.QuorumStatus;
 import io.spirula.mon.quorum.TimeCheck;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * The health checks of the monitors themselves, which the leader performs. Ceph: HealthMonitor::check_leader_health.
  */
-record QuorumHealth(String name, Services services, Config config) {
+record QuorumHealth(
+        String name,
+        MonmapService monmap,
+        DaemonConfigs monitorConfigs,
+        Supplier<QuorumStatus> quorum,
+        Supplier<TimeCheck.Status> clocks,
+        Config config) {
     void check(Consumer<HealthCheck> checks) {
         down(checks);
         skew(checks);
@@ -34,8 +41,8 @@ record QuorumHealth(String name, Services services, Config config) {
      * this (CVE-2021-20288). Ceph: HealthMonitor::check_member_health.
      */
     private void reclaim(Consumer<HealthCheck> checks) {
-        List<String> who = services.quorum().get().quorum().stream()
-                .map(services.monmap().map().ranks()::get)
+        List<String> who = quorum.get().quorum().stream()
+                .map(monmap.map().ranks()::get)
                 .filter(this::allowsInsecureReclaim)
                 .map(n -> "mon." + n + " has auth_allow_insecure_global_id_reclaim set to true")
                 .toList();
@@ -50,7 +57,7 @@ record QuorumHealth(String name, Services services, Config config) {
         if (monitor.equals(name)) {
             return config.get(AUTH_ALLOW_INSECURE_GLOBAL_ID_RECLAIM);
         }
-        DaemonConfigs.State reported = services.daemonConfigs().of("mon." + monitor);
+        DaemonConfigs.State reported = monitorConfigs.of("mon." + monitor);
         // Daemons do not report options at their defaults. The default forbids it.
         return reported != null
                 && reported.values().containsKey(option)
@@ -69,8 +76,8 @@ record QuorumHealth(String name, Services services, Config config) {
     }
 
     private void down(Consumer<HealthCheck> checks) {
-        MonMap map = services.monmap().map();
-        QuorumStatus status = services.quorum().get();
+        MonMap map = monmap.map();
+        QuorumStatus status = quorum.get();
         List<String> detail = new ArrayList<>();
         List<String> in = QuorumCommands.names(map, status.quorum());
         for (int rank = 0; rank < map.size(); rank++) {
@@ -86,8 +93,8 @@ record QuorumHealth(String name, Services services, Config config) {
     }
 
     private void skew(Consumer<HealthCheck> checks) {
-        MonMap map = services.monmap().map();
-        TimeCheck.Status status = services.clocks().get();
+        MonMap map = monmap.map();
+        TimeCheck.Status status = clocks.get();
         List<String> names = new ArrayList<>();
         List<String> detail = new ArrayList<>();
         status.skews().forEach((rank, skew) -> {

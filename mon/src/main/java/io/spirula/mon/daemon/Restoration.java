@@ -2,6 +2,7 @@ package io.spirula.mon.daemon;
 
 import io.spirula.common.auth.EntityAuth;
 import io.spirula.common.auth.Keyring;
+import io.spirula.common.control.OsdIds;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.maps.Osd;
 import io.spirula.common.maps.OsdMap;
@@ -16,7 +17,6 @@ import io.spirula.mon.backup.Backup;
 import io.spirula.mon.mdsmap.FsRestoration;
 import io.spirula.mon.mgrmap.MgrmapService;
 import io.spirula.mon.monmap.MonmapService;
-import io.spirula.mon.osdmap.OsdIds;
 import io.spirula.mon.store.KeyValueStore;
 import io.spirula.mon.store.MemoryKeyValueStore;
 import io.spirula.mon.store.StoreFailure;

@@ -1,5 +1,6 @@
 package io.spirula.mon.election;
 
+import io.spirula.common.control.Alarm;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.env.Reactor;
 import io.spirula.common.maps.CephRelease;
@@ -7,7 +8,6 @@ import io.spirula.common.maps.mon.MonMap;
 import io.spirula.common.message.Message;
 import io.spirula.common.message.quorum.MonElection;
 import io.spirula.common.message.quorum.MonFeatures;
-import io.spirula.mon.service.Alarm;
 import io.spirula.mon.store.Committer;
 import io.spirula.mon.store.KeyValueStore;
 import io.spirula.mon.store.StoreTransaction;

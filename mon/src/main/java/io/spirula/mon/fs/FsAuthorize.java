@@ -1,7 +1,7 @@
 package io.spirula.mon.fs;
 
-import static io.spirula.mon.service.Refusals.invalidIf;
-import static io.spirula.mon.service.Refusals.refuseIf;
+import static io.spirula.common.control.Refusals.invalidIf;
+import static io.spirula.common.control.Refusals.refuseIf;
 
 import io.spirula.common.auth.EntityAuth;
 import io.spirula.common.auth.caps.MonCaps;
@@ -12,7 +12,9 @@ import io.spirula.common.maps.fs.FsMap;
 import io.spirula.common.types.EntityName;
 import io.spirula.common.types.Errno;
 import io.spirula.mon.auth.AuthCommands;
-import io.spirula.mon.cluster.Services;
+import io.spirula.mon.auth.AuthService;
+import io.spirula.mon.config.ConfigService;
+import io.spirula.mon.mdsmap.MdsmapService;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -22,11 +24,11 @@ import org.jspecify.annotations.Nullable;
  * The command {@code fs authorize}, which creates a key for directories of a file system, or adds to one. Source:
  * mon/AuthMonitor.cc.
  */
-public record FsAuthorize(Services services) {
+public record FsAuthorize(MdsmapService mdsmap, AuthService auth, ConfigService options) {
 
     public Outcome handle(CommandCall call) {
         String name = call.string("filesystem");
-        if (!FsGrants.meansAll(name) && services.mdsmap().map().idOf(name) == FsMap.NONE) {
+        if (!FsGrants.meansAll(name) && mdsmap.map().idOf(name) == FsMap.NONE) {
             return Outcome.refused(Errno.EINVAL, "filesystem " + CommandCall.shown(name) + " does not exist.");
         }
         List<FsGrants.Directory> directories = directories(call.strings("caps"));
@@ -38,12 +40,12 @@ public record FsAuthorize(Services services) {
         }
         List<String> words = new ArrayList<>();
         caps.forEach((service, text) -> words.addAll(List.of(service, text)));
-        return new AuthCommands(services.auth(), services.config()).grant(call, words);
+        return new AuthCommands(auth, options).grant(call, words);
     }
 
     private @Nullable EntityAuth find(String entity) {
         try {
-            return services.auth().find(EntityName.parse(entity));
+            return auth.find(EntityName.parse(entity));
         } catch (IllegalArgumentException e) {
             throw new Refusal(Errno.EINVAL, "bad entity name");
         }

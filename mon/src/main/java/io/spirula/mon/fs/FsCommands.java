@@ -1,14 +1,16 @@
 package io.spirula.mon.fs;
 
-import static io.spirula.mon.service.Refusals.invalidIf;
-import static io.spirula.mon.service.Refusals.orMissing;
-import static io.spirula.mon.service.Refusals.refuseIf;
-import static io.spirula.mon.service.Refusals.requireSure;
+import static io.spirula.common.control.Refusals.invalidIf;
+import static io.spirula.common.control.Refusals.orMissing;
+import static io.spirula.common.control.Refusals.refuseIf;
+import static io.spirula.common.control.Refusals.requireSure;
 
 import io.spirula.common.auth.EntityAuth;
 import io.spirula.common.command.CommandCall;
 import io.spirula.common.command.Outcome;
 import io.spirula.common.command.Refusal;
+import io.spirula.common.control.CommandCatalog;
+import io.spirula.common.control.PgDigest;
 import io.spirula.common.encoding.Sorted;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.maps.fs.FsMap;
@@ -16,14 +18,16 @@ import io.spirula.common.maps.fs.MdsCompat;
 import io.spirula.common.maps.fs.MdsMap;
 import io.spirula.common.maps.pool.PgPool;
 import io.spirula.common.maps.pool.PoolFlag;
-import io.spirula.common.pg.ObjectStats;
 import io.spirula.common.types.EntityName;
 import io.spirula.common.types.Errno;
-import io.spirula.mon.cluster.Services;
+import io.spirula.mon.auth.AuthService;
 import io.spirula.mon.config.ConfigKeyService;
+import io.spirula.mon.config.ConfigService;
+import io.spirula.mon.health.HealthService;
 import io.spirula.mon.mdsmap.FsRestoration;
 import io.spirula.mon.mdsmap.MdsmapService;
-import io.spirula.mon.service.CommandCatalog;
+import io.spirula.mon.mgrmap.ManagerReportCache;
+import io.spirula.mon.osdmap.OsdmapService;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Objects;
@@ -33,7 +37,15 @@ import java.util.TreeMap;
 /**
  * The commands that create and remove file systems, and change their pools. Source of their answers: mon/FSCommands.cc.
  */
-public record FsCommands(Services services, MdsmapService mdsmap, FsLookup lookup) {
+public record FsCommands(
+        OsdmapService osdmap,
+        MdsmapService mdsmap,
+        AuthService auth,
+        ConfigService options,
+        ConfigKeyService configKeys,
+        HealthService health,
+        ManagerReportCache reports,
+        FsLookup lookup) {
     private static final String APPLICATION = "cephfs";
     private static final String SURE = "Add --yes-i-really-mean-it if you are sure you wish to continue.";
 
@@ -55,15 +67,13 @@ public record FsCommands(Services services, MdsmapService mdsmap, FsLookup looku
     }
 
     private long poolNamed(String name) {
-        long id = services.osdmap().pendingMap().poolId(name);
+        long id = osdmap.pendingMap().poolId(name);
         refuseIf(id < 0, Errno.ENOENT, "pool '" + name + "' does not exist");
         return id;
     }
 
     private long poolNamedOrNumbered(String text) {
-        return FsLookup.isNumber(text) && services.osdmap().pendingMap().poolId(text) < 0
-                ? Long.parseLong(text)
-                : poolNamed(text);
+        return FsLookup.isNumber(text) && osdmap.pendingMap().poolId(text) < 0 ? Long.parseLong(text) : poolNamed(text);
     }
 
     private Outcome create(CommandCall call) {
@@ -103,7 +113,7 @@ public record FsCommands(Services services, MdsmapService mdsmap, FsLookup looku
         FsMap map = mdsmap.pending();
         boolean force = call.flag("force");
         invalidIf(metadata == data, "the metadata pool and the data pool must be different pools");
-        if (!force && services.pgMap().pool(metadata).get(ObjectStats.Counter.OBJECTS) > 0) {
+        if (!force && reports.digest().pool(metadata).objects() > 0) {
             throw new Refusal(
                     Errno.EINVAL,
                     "pool '" + call.string("metadata") + "' already contains some objects. Use an empty pool instead.");
@@ -138,12 +148,12 @@ public record FsCommands(Services services, MdsmapService mdsmap, FsLookup looku
      * Returns whether a pool has been a metadata pool, and is not known to be empty. A new leader has no statistics.
      */
     private boolean mayHoldFileSystem(long id) {
-        OsdMap map = services.osdmap().pendingMap();
+        OsdMap map = osdmap.pendingMap();
         if (FsRestoration.tag(map, id, "metadata") == null) {
             return false;
         }
-        return services.pgMap().pool(id).get(ObjectStats.Counter.OBJECTS) > 0
-                || !services.pgMap().hasAllReports(id);
+        PgDigest.Pool pool = reports.digest().pool(id);
+        return pool.objects() > 0 || !pool.isComplete();
     }
 
     private MdsMap fresh(String name, long metadata, List<Long> data) {
@@ -151,7 +161,7 @@ public record FsCommands(Services services, MdsmapService mdsmap, FsLookup looku
             fs.epoch = mdsmap.pending().epoch();
             fs.name = name;
             fs.enabled = true;
-            fs.created = services.health().now();
+            fs.created = health.now();
             fs.compat = mdsmap.pending().defaultCompat().plus(MdsCompat.INLINE);
             fs.metadataPool = metadata;
             fs.dataPools.addAll(data);
@@ -159,7 +169,7 @@ public record FsCommands(Services services, MdsmapService mdsmap, FsLookup looku
     }
 
     private void checkPool(long id, Use use, boolean force) {
-        OsdMap map = services.osdmap().pendingMap();
+        OsdMap map = osdmap.pendingMap();
         PgPool pool = orMissing(map.pool(id), "pool id '" + id + "' does not exist");
         String it = "pool '" + map.poolName(id) + "' (id '" + id + "')";
         String erasure = it + " is an erasure-coded pool";
@@ -182,7 +192,7 @@ public record FsCommands(Services services, MdsmapService mdsmap, FsLookup looku
 
     /** Marks a pool as a file system's, which capabilities such as {@code tag cephfs data=NAME} match. */
     private void tag(long id, String key, String name) {
-        PgPool pool = Objects.requireNonNull(services.osdmap().pendingMap().pool(id));
+        PgPool pool = Objects.requireNonNull(osdmap.pendingMap().pool(id));
         PgPool.Builder changed = tagged(id, key, name);
         if (key.equals("metadata")) {
             changed.options(pool.options()
@@ -190,11 +200,11 @@ public record FsCommands(Services services, MdsmapService mdsmap, FsLookup looku
                     .with("pg_num_min", 16L)
                     .with("pg_autoscale_bias", 4.0));
         }
-        services.osdmap().changePool(id, changed);
+        osdmap.changePool(id, changed);
     }
 
     private PgPool.Builder tagged(long id, String key, String name) {
-        PgPool pool = Objects.requireNonNull(services.osdmap().pendingMap().pool(id));
+        PgPool pool = Objects.requireNonNull(osdmap.pendingMap().pool(id));
         TreeMap<String, NavigableMap<String, String>> applications = new TreeMap<>(pool.applications());
         TreeMap<String, String> keys = new TreeMap<>(applications.getOrDefault(APPLICATION, Sorted.none()));
         keys.put(key, name);
@@ -286,12 +296,12 @@ public record FsCommands(Services services, MdsmapService mdsmap, FsLookup looku
                 Errno.EPERM,
                 "CephFS '" + from + "' doesn't refuse clients. Before renaming a CephFS, flag"
                         + " 'refuse_client_session' must be set. See `ceph fs set`.");
-        fs.dataPools().forEach(pool -> services.osdmap().changePool(pool, tagged(pool, "data", to)));
-        services.osdmap().changePool(fs.metadataPool(), tagged(fs.metadataPool(), "metadata", to));
+        fs.dataPools().forEach(pool -> osdmap.changePool(pool, tagged(pool, "data", to)));
+        osdmap.changePool(fs.metadataPool(), tagged(fs.metadataPool(), "metadata", to));
         mdsmap.change(id, b -> b.name = to);
         renameInSubvolumeKeys(from, to);
-        services.configKeys().move(ConfigKeyService.tenantsOf(from), ConfigKeyService.tenantsOf(to));
-        services.config().replaceValue("mds_join_fs", from, to);
+        configKeys.move(ConfigKeyService.tenantsOf(from), ConfigKeyService.tenantsOf(to));
+        options.replaceValue("mds_join_fs", from, to);
         return Outcome.committed("File system is renamed. cephx credentials authorized to old file system name"
                 + " need to be reauthorized to new file system name.");
     }
@@ -299,16 +309,16 @@ public record FsCommands(Services services, MdsmapService mdsmap, FsLookup looku
     /** The grants of {@code fs subvolume authorize} follow a rename, as Ceph's do, which name no file system. */
     private void renameInSubvolumeKeys(String from, String to) {
         String prefix = ConfigKeyService.tenantsOf(from);
-        for (String record : services.configKeys().allLatest(prefix).keySet()) {
+        for (String record : configKeys.allLatest(prefix).keySet()) {
             EntityName name = EntityName.client(record.substring(prefix.length()));
-            EntityAuth known = services.auth().find(name);
+            EntityAuth known = auth.find(name);
             if (known != null) {
                 SortedMap<String, String> caps = new TreeMap<>(known.caps());
                 caps.computeIfPresent(
                         "mds",
                         (_, grants) -> grants.replace(
                                 " fsname=" + from + " path=/volumes/", " fsname=" + to + " path=/volumes/"));
-                services.auth().put(name, new EntityAuth(known.key(), caps));
+                auth.put(name, new EntityAuth(known.key(), caps));
             }
         }
     }

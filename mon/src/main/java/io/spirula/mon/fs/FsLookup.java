@@ -1,19 +1,18 @@
 package io.spirula.mon.fs;
 
-import static io.spirula.mon.service.Refusals.invalidIf;
-import static io.spirula.mon.service.Refusals.refuseIf;
+import static io.spirula.common.control.Refusals.invalidIf;
+import static io.spirula.common.control.Refusals.refuseIf;
 
 import io.spirula.common.command.CommandCall;
 import io.spirula.common.command.Refusal;
 import io.spirula.common.maps.fs.FsMap;
 import io.spirula.common.maps.fs.MdsInfo;
 import io.spirula.common.types.Errno;
-import io.spirula.mon.cluster.Services;
 import io.spirula.mon.mdsmap.MdsmapService;
 import org.jspecify.annotations.Nullable;
 
 /** Finds the file systems, ranks and daemons that a command names, among those that its sender may see. */
-public record FsLookup(Services services) {
+public record FsLookup(MdsmapService mdsmap) {
     /** A rank of a file system. Ceph: mds_role_t. */
     record Role(int id, int rank) {
         @Override
@@ -23,15 +22,15 @@ public record FsLookup(Services services) {
     }
 
     FsMap visible(CommandCall call, FsMap map) {
-        return MdsmapService.visible(map, call.sender().caps());
+        return map.limitedTo(call.sender().caps()::seesFileSystem);
     }
 
     FsMap committed(CommandCall call) {
-        return visible(call, services.mdsmap().map());
+        return visible(call, mdsmap.map());
     }
 
     FsMap pending(CommandCall call) {
-        return visible(call, services.mdsmap().pending());
+        return visible(call, mdsmap.pending());
     }
 
     /** Returns the id of the file system in the argument fs_name. Throws a Refusal unless the sender may change it. */
@@ -51,7 +50,7 @@ public record FsLookup(Services services) {
     /** Throws a Refusal if the recovery from a daemon's failure would take long, unless the sender is sure. */
     void checkFailure(CommandCall call, MdsInfo daemon) {
         refuseIf(
-                services.mdsmap().isSlowToReplace(daemon) && !call.flag("yes_i_really_mean_it"),
+                mdsmap.isSlowToReplace(daemon) && !call.flag("yes_i_really_mean_it"),
                 Errno.EPERM,
                 "MDS has one of two health warnings which could extend recovery: MDS_TRIM or MDS_CACHE_OVERSIZED."
                         + " MDS failover is not recommended since it might cause unexpected file system"

@@ -1,11 +1,16 @@
 package io.spirula.mon.fs;
 
-import static io.spirula.mon.service.Refusals.orMissing;
-import static io.spirula.mon.service.Refusals.refuseIf;
+import static io.spirula.common.control.Refusals.orMissing;
+import static io.spirula.common.control.Refusals.refuseIf;
 
 import io.spirula.common.command.CommandCall;
 import io.spirula.common.command.Json;
 import io.spirula.common.command.Outcome;
+import io.spirula.common.control.Answers;
+import io.spirula.common.control.CommandCatalog;
+import io.spirula.common.control.FsMapJson;
+import io.spirula.common.control.FsMapText;
+import io.spirula.common.control.MapPrinting;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.maps.fs.FsFeatures;
@@ -14,14 +19,9 @@ import io.spirula.common.maps.fs.MdsInfo;
 import io.spirula.common.maps.fs.MdsMap;
 import io.spirula.common.message.CompatSet;
 import io.spirula.common.types.Errno;
-import io.spirula.mon.cluster.Services;
-import io.spirula.mon.mdsmap.FsMapJson;
-import io.spirula.mon.mdsmap.FsMapText;
 import io.spirula.mon.mdsmap.MdsmapService;
-import io.spirula.mon.service.Answers;
-import io.spirula.mon.service.CommandCatalog;
+import io.spirula.mon.osdmap.OsdmapService;
 import io.spirula.mon.service.DaemonMetadata;
-import io.spirula.mon.service.MapPrinting;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -29,7 +29,7 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /** The commands that show file systems and metadata servers. Source of their answers: mon/MDSMonitor.cc. */
-public record FsQueries(Services services, MdsmapService mdsmap, FsLookup lookup) {
+public record FsQueries(OsdmapService osdmap, MdsmapService mdsmap, FsLookup lookup) {
 
     public void register(CommandCatalog commands) {
         commands.on("mds stat", this::stat);
@@ -67,7 +67,8 @@ public record FsQueries(Services services, MdsmapService mdsmap, FsLookup lookup
 
     private Outcome stat(CommandCall call) {
         FsMap map = lookup.committed(call);
-        return answer(call, FsMapText.summary(map), FsMapJson.withEpochs(map, mdsmap));
+        return answer(
+                call, FsMapText.summary(map), FsMapJson.withEpochs(map, mdsmap.firstCommitted(), mdsmap.version()));
     }
 
     private Outcome dump(CommandCall call) {
@@ -87,7 +88,7 @@ public record FsQueries(Services services, MdsmapService mdsmap, FsLookup lookup
     }
 
     private Outcome list(CommandCall call) {
-        OsdMap pools = services.osdmap().map();
+        OsdMap pools = osdmap.map();
         StringBuilder text = new StringBuilder();
         List<Object> list = new ArrayList<>();
         for (MdsMap fs : lookup.committed(call).fileSystems().values()) {

@@ -1,18 +1,18 @@
 package io.spirula.mon.fs;
 
-import static io.spirula.mon.service.Refusals.invalidIf;
-import static io.spirula.mon.service.Refusals.refuseIf;
+import static io.spirula.common.control.Refusals.invalidIf;
+import static io.spirula.common.control.Refusals.refuseIf;
 
 import io.spirula.common.command.CommandCall;
 import io.spirula.common.command.Outcome;
 import io.spirula.common.command.Refusal;
+import io.spirula.common.control.CommandCatalog;
 import io.spirula.common.maps.CephRelease;
 import io.spirula.common.maps.fs.FsFeatures;
 import io.spirula.common.maps.fs.MdsMap;
 import io.spirula.common.message.CompatSet;
 import io.spirula.common.types.Errno;
 import io.spirula.mon.mdsmap.MdsmapService;
-import io.spirula.mon.service.CommandCatalog;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;

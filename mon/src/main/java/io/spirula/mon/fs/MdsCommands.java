@@ -1,25 +1,25 @@
 package io.spirula.mon.fs;
 
-import static io.spirula.mon.service.Refusals.orInvalid;
-import static io.spirula.mon.service.Refusals.refuseIf;
-import static io.spirula.mon.service.Refusals.requireSure;
+import static io.spirula.common.control.Refusals.orInvalid;
+import static io.spirula.common.control.Refusals.refuseIf;
+import static io.spirula.common.control.Refusals.requireSure;
 
 import io.spirula.common.command.CommandCall;
 import io.spirula.common.command.Outcome;
 import io.spirula.common.command.Refusal;
+import io.spirula.common.control.CommandCatalog;
+import io.spirula.common.control.FsMapText;
 import io.spirula.common.maps.fs.FsMap;
 import io.spirula.common.maps.fs.MdsInfo;
 import io.spirula.common.message.CompatSet;
 import io.spirula.common.types.Errno;
-import io.spirula.mon.cluster.Services;
-import io.spirula.mon.mdsmap.FsMapText;
+import io.spirula.mon.log.LogService;
 import io.spirula.mon.mdsmap.MdsmapService;
 import io.spirula.mon.mdsmap.Roles;
-import io.spirula.mon.service.CommandCatalog;
 import org.jspecify.annotations.Nullable;
 
 /** The commands that change the roles of metadata servers. Source of their answers: mon/MDSMonitor.cc. */
-public record MdsCommands(Services services, MdsmapService mdsmap, FsLookup lookup) {
+public record MdsCommands(MdsmapService mdsmap, LogService log, FsLookup lookup) {
 
     public void register(CommandCatalog commands) {
         commands.on("mds freeze", this::freeze);
@@ -69,9 +69,8 @@ public record MdsCommands(Services services, MdsmapService mdsmap, FsLookup look
         }
         lookup.checkFailure(call, daemon);
         mdsmap.fail(daemon);
-        services.log()
-                .info("daemon mds." + daemon.name() + " marked failed by "
-                        + call.sender().entity());
+        log.info("daemon mds." + daemon.name() + " marked failed by "
+                + call.sender().entity());
         return Outcome.committed("failed mds gid " + daemon.gid());
     }
 

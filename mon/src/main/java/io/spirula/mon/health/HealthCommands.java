@@ -1,24 +1,24 @@
 package io.spirula.mon.health;
 
-import static io.spirula.mon.service.Refusals.invalidIf;
-import static io.spirula.mon.service.Refusals.refuseIf;
+import static io.spirula.common.control.Refusals.invalidIf;
+import static io.spirula.common.control.Refusals.refuseIf;
 
 import io.spirula.common.command.CommandCall;
 import io.spirula.common.command.Json;
 import io.spirula.common.command.Outcome;
 import io.spirula.common.config.InvalidValue;
 import io.spirula.common.config.OptionType;
+import io.spirula.common.control.CommandCatalog;
+import io.spirula.common.control.HealthMute;
+import io.spirula.common.control.Stamps;
 import io.spirula.common.env.Clock;
 import io.spirula.common.maps.HealthCheck;
 import io.spirula.common.types.Errno;
-import io.spirula.mon.service.CommandCatalog;
-import io.spirula.mon.service.Stamps;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.SortedMap;
 
 /** The commands of {@code ceph health}, which show health checks and mute them. Source: mon/HealthMonitor.cc. */
 public record HealthCommands(HealthService health, Clock clock) {
@@ -41,7 +41,7 @@ public record HealthCommands(HealthService health, Clock clock) {
                 .append('\n');
         if (detail) {
             checks.forEach((code, check) -> {
-                HealthMutes.Mute mute = health.mutes().all().get(code);
+                HealthMute mute = health.mutes().all().get(code);
                 String severity = check.severity().equals(HealthCheck.ERR) ? "[ERR] " : "[WRN] ";
                 out.append((mute == null ? "" : muted(mute)) + severity + code + ": " + check.summary() + "\n");
                 check.detail().forEach(d -> out.append("    ").append(d).append('\n'));
@@ -50,11 +50,11 @@ public record HealthCommands(HealthService health, Clock clock) {
         return Outcome.output(out.toString());
     }
 
-    private String muted(HealthMutes.Mute mute) {
+    private String muted(HealthMute mute) {
         return "(MUTED" + (mute.ends() ? " ttl " + left(mute) : "") + (mute.sticky() ? ", STICKY" : "") + ") ";
     }
 
-    private String left(HealthMutes.Mute mute) {
+    private String left(HealthMute mute) {
         return Stamps.span(Duration.between(clock.now(), mute.until()));
     }
 
@@ -71,37 +71,7 @@ public record HealthCommands(HealthService health, Clock clock) {
     }
 
     public Json json(boolean detail) {
-        return json(health.checks(), detail);
-    }
-
-    /** Returns the given failed checks in the form of {@code ceph health}. */
-    public Json json(SortedMap<String, HealthCheck> checks, boolean detail) {
-        Json all = Json.object();
-        Map<String, HealthMutes.Mute> mutes = health.mutes().all();
-        checks.forEach((code, check) -> {
-            boolean isMuted = mutes.containsKey(code);
-            Json one = Json.object()
-                    .put("severity", check.severity())
-                    .put(
-                            "summary",
-                            Json.object().put("message", check.summary()).put("count", check.count()));
-            if (detail) {
-                one.put("detail", Json.list(check.detail(), d -> Json.object().put("message", d)));
-            }
-            all.put(code, one.put("muted", isMuted));
-        });
-        return Json.object()
-                .put("status", health.statusOf(checks))
-                .put("checks", all)
-                .put("mutes", Json.list(mutes.values(), HealthCommands::json));
-    }
-
-    private static Json json(HealthMutes.Mute mute) {
-        Json json = Json.object().put("code", mute.code());
-        if (mute.ends()) {
-            json.put("ttl", Stamps.iso(mute.until()));
-        }
-        return json.put("sticky", mute.sticky()).put("summary", mute.summary()).put("count", mute.count());
+        return health.of(health.checks()).json(detail);
     }
 
     private Outcome mute(CommandCall call) {
@@ -121,7 +91,7 @@ public record HealthCommands(HealthService health, Clock clock) {
         boolean sticky = call.flag("sticky");
         refuseIf(check == null && !sticky, Errno.ENOENT, "health alert " + code + " is not currently raised");
         health.mutes()
-                .mute(new HealthMutes.Mute(
+                .mute(new HealthMute(
                         code, until, sticky, check == null ? "" : check.summary(), check == null ? 0 : check.count()));
         return Outcome.committed("");
     }

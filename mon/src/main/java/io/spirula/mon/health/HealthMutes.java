@@ -1,17 +1,16 @@
 package io.spirula.mon.health;
 
+import io.spirula.common.control.HealthMute;
+import io.spirula.common.control.Stamps;
 import io.spirula.common.encoding.Bytes;
-import io.spirula.common.encoding.Codec;
 import io.spirula.common.encoding.Decoder;
 import io.spirula.common.encoding.Encoder;
 import io.spirula.common.env.Clock;
 import io.spirula.common.maps.HealthCheck;
 import io.spirula.mon.log.LogService;
 import io.spirula.mon.service.PaxosService;
-import io.spirula.mon.service.Stamps;
 import io.spirula.mon.store.KeyValueStore;
 import io.spirula.mon.store.StoreTransaction;
-import java.time.Instant;
 import java.util.Collections;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -22,33 +21,11 @@ import java.util.TreeMap;
  * passes or has become worse. Ceph: HealthMonitor.
  */
 public final class HealthMutes extends PaxosService {
-    /**
-     * A muted health check.
-     *
-     * @param until the time when the mute ends, or the epoch for never
-     * @param summary the summary of the check when it was muted or last updated
-     * @param count the number of affected things at that time
-     */
-    record Mute(String code, Instant until, boolean sticky, String summary, long count) {
-        static final Codec<Mute> CODEC = Codec.struct(1, 1, Mute::encode, Mute::decode);
-
-        private void encode(Encoder out) {
-            out.string(code).time(until).bool(sticky).string(summary).u64(count);
-        }
-
-        private static Mute decode(Decoder in) {
-            return new Mute(in.string(), in.time(), in.bool(), in.string(), in.u64());
-        }
-
-        boolean ends() {
-            return until.getEpochSecond() > 0;
-        }
-    }
 
     private final Clock clock;
     private final LogService log;
-    private NavigableMap<String, Mute> mutes = Collections.emptyNavigableMap();
-    private NavigableMap<String, Mute> pending = new TreeMap<>();
+    private NavigableMap<String, HealthMute> mutes = Collections.emptyNavigableMap();
+    private NavigableMap<String, HealthMute> pending = new TreeMap<>();
 
     public HealthMutes(KeyValueStore store, Clock clock, LogService log) {
         super("health", store);
@@ -57,16 +34,16 @@ public final class HealthMutes extends PaxosService {
     }
 
     /** Returns all muted health checks by their codes. */
-    NavigableMap<String, Mute> all() {
+    NavigableMap<String, HealthMute> all() {
         return mutes;
     }
 
     @Override
     protected void updateFromPaxos(long version) {
         Bytes stored = stored(Long.toString(version));
-        TreeMap<String, Mute> read = new TreeMap<>();
+        TreeMap<String, HealthMute> read = new TreeMap<>();
         if (stored != null) {
-            new Decoder(stored).list(d -> d.get(Mute.CODEC)).forEach(m -> read.put(m.code, m));
+            new Decoder(stored).list(d -> d.get(HealthMute.CODEC)).forEach(m -> read.put(m.code(), m));
         }
         mutes = Collections.unmodifiableNavigableMap(read);
     }
@@ -78,7 +55,7 @@ public final class HealthMutes extends PaxosService {
 
     @Override
     protected void encodePending(StoreTransaction transaction, long version) {
-        Encoder all = new Encoder().list(pending.values(), (m, o) -> o.put(Mute.CODEC, m));
+        Encoder all = new Encoder().list(pending.values(), (m, o) -> o.put(HealthMute.CODEC, m));
         transaction.put(prefix(), Long.toString(version), all.toBytes());
     }
 
@@ -87,9 +64,9 @@ public final class HealthMutes extends PaxosService {
         return 10;
     }
 
-    void mute(Mute mute) {
+    void mute(HealthMute mute) {
         propose();
-        pending.put(mute.code, mute);
+        pending.put(mute.code(), mute);
     }
 
     /** Removes the mute of a check, or all mutes if the code is empty. */
@@ -104,22 +81,22 @@ public final class HealthMutes extends PaxosService {
 
     /** Removes the mutes that end now, given the failed checks. Must be called when a proposal is possible. */
     void tick(Map<String, HealthCheck> checks) {
-        for (Mute mute : new TreeMap<>(pending).values()) {
-            HealthCheck check = checks.get(mute.code);
-            if (mute.ends() && !clock.now().isBefore(mute.until)) {
-                end(mute, "passed TTL " + Stamps.iso(mute.until));
-            } else if (!mute.sticky && check == null) {
+        for (HealthMute mute : new TreeMap<>(pending).values()) {
+            HealthCheck check = checks.get(mute.code());
+            if (mute.ends() && !clock.now().isBefore(mute.until())) {
+                end(mute, "passed TTL " + Stamps.iso(mute.until()));
+            } else if (!mute.sticky() && check == null) {
                 end(mute, "health alert cleared");
-            } else if (!mute.sticky && check != null && check.count() > mute.count) {
-                end(mute, "count increased from " + mute.count + " to " + check.count());
-            } else if (!mute.sticky && check != null && check.count() < mute.count) {
-                mute(new Mute(mute.code, mute.until, false, check.summary(), check.count()));
+            } else if (!mute.sticky() && check != null && check.count() > mute.count()) {
+                end(mute, "count increased from " + mute.count() + " to " + check.count());
+            } else if (!mute.sticky() && check != null && check.count() < mute.count()) {
+                mute(new HealthMute(mute.code(), mute.until(), false, check.summary(), check.count()));
             }
         }
     }
 
-    private void end(Mute mute, String why) {
-        log.info("Health alert mute " + mute.code + " cleared (" + why + ")");
-        unmute(mute.code);
+    private void end(HealthMute mute, String why) {
+        log.info("Health alert mute " + mute.code() + " cleared (" + why + ")");
+        unmute(mute.code());
     }
 }

@@ -10,14 +10,14 @@ import static io.spirula.common.config.MonConf.MON_WARN_ON_POOL_PG_NUM_NOT_POWER
 
 import io.spirula.common.config.Config;
 import io.spirula.common.config.Setting;
+import io.spirula.common.control.ClusterHealth;
 import io.spirula.common.env.Clock;
 import io.spirula.common.maps.HealthCheck;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.maps.OsdMapHealth;
 import io.spirula.common.message.mon.LogEntry;
 import io.spirula.mon.log.LogService;
-import io.spirula.mon.mgr.DaemonHealth;
-import io.spirula.mon.mgr.PgMap;
+import io.spirula.mon.mgrmap.ManagerReportCache;
 import io.spirula.mon.mgrmap.MgrmapService;
 import io.spirula.mon.osdmap.OsdmapService;
 import java.time.Duration;
@@ -34,8 +34,8 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /**
- * Determines the health of the cluster from the maps, the statistics and the daemons' reports. Writes changes to the
- * cluster log. Ceph: HealthMonitor.
+ * Determines the health of the cluster from the maps and the manager's report. Writes changes to the cluster log. Ceph:
+ * HealthMonitor.
  */
 public final class HealthService {
     /** The options that disable checks of the OSD map. */
@@ -48,13 +48,10 @@ public final class HealthService {
 
     private final OsdmapService osdmap;
     private final MgrmapService mgrmap;
-    private final PgMap pgMap;
-    private final DaemonHealth daemons;
+    private final ManagerReportCache reports;
     private final LogService log;
     private final HealthMutes mutes;
     private final Config config;
-    /** The options for the checks of PG statistics, which upstream Ceph runs in the manager. */
-    private final Config managerConfig;
 
     private final Clock clock;
     private SortedMap<String, HealthCheck> before = Collections.emptySortedMap();
@@ -66,27 +63,23 @@ public final class HealthService {
     public HealthService(
             OsdmapService osdmap,
             MgrmapService mgrmap,
-            PgMap pgMap,
-            DaemonHealth daemons,
+            ManagerReportCache reports,
             LogService log,
             HealthMutes mutes,
             Config config,
-            Config managerConfig,
             Clock clock) {
         this.osdmap = osdmap;
         this.mgrmap = mgrmap;
-        this.pgMap = pgMap;
-        this.daemons = daemons;
+        this.reports = reports;
         this.log = log;
         this.mutes = mutes;
         this.config = config;
-        this.managerConfig = managerConfig;
         this.clock = clock;
         looked = osdmap.map();
         saidNanos = clock.nanoTime();
     }
 
-    /** Adds a source of further checks, such as those of the quorum, of crashes or of file systems. */
+    /** Adds a source of further checks, such as those of the quorum or of file systems. */
     public void addChecks(Consumer<Consumer<HealthCheck>> source) {
         sources.add(source);
     }
@@ -111,17 +104,18 @@ public final class HealthService {
         return statusOf(checks());
     }
 
-    /** Returns the worst severity of those of the given checks that are not muted. */
-    public String statusOf(SortedMap<String, HealthCheck> all) {
+    private String statusOf(SortedMap<String, HealthCheck> all) {
         return status(audible(all));
     }
 
-    /**
-     * Returns the checks that had failed at the last {@link #tick}. Computing them takes long in a cluster with many
-     * placement groups.
-     */
-    public SortedMap<String, HealthCheck> lastChecks() {
-        return Collections.unmodifiableSortedMap(before);
+    /** Returns the health with the checks that had failed at the last {@link #tick}. */
+    public ClusterHealth last() {
+        return of(before);
+    }
+
+    /** Returns the health that follows from some failed checks and the current mutes. */
+    ClusterHealth of(SortedMap<String, HealthCheck> checks) {
+        return new ClusterHealth(statusOf(checks), checks, mutes.all());
     }
 
     /** Returns all failed checks by their codes. */
@@ -135,15 +129,9 @@ public final class HealthService {
             }
         });
         Consumer<HealthCheck> add = check -> checks.put(check.code(), check);
-        HealthInput input = new HealthInput(map, pgMap, managerConfig, clock.now());
-        PgHealth.check(input, add);
-        PoolHealth.check(input, add);
-        ScrubHealth.check(input, add);
-        SnapTrimHealth.check(input, add);
-        PingHealth.check(input, add);
-        daemons.check(add);
+        reports.latest().checks().forEach(add);
         sources.forEach(source -> source.accept(add));
-        if (!mgrmap.map().available()) {
+        if (!mgrmap.map().available() || reports.isOverdue()) {
             add.accept(new HealthCheck("MGR_DOWN", HealthCheck.WARN, "no active mgr", 0, List.of()));
         }
         return checks;

@@ -1,9 +1,10 @@
 package io.spirula.mon.health;
 
+import io.spirula.common.control.OsdIds;
+import io.spirula.common.control.Warnings;
 import io.spirula.common.maps.HealthCheck;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.crush.CrushMap;
-import io.spirula.mon.osdmap.OsdIds;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

@@ -3,7 +3,6 @@ package io.spirula.mon.mdsmap;
 import static io.spirula.common.config.MonConf.MON_MAX_MDSMAP_EPOCHS;
 import static io.spirula.common.config.MonConf.MON_MDS_BLOCKLIST_INTERVAL;
 
-import io.spirula.common.auth.caps.MonCaps;
 import io.spirula.common.config.Config;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.env.Clock;
@@ -164,14 +163,9 @@ public final class MdsmapService extends PaxosService {
         return SUBSCRIPTION.matcher(what).matches();
     }
 
-    /** Returns a map without the file systems that capabilities hide. */
-    public static FsMap visible(FsMap all, MonCaps caps) {
-        return all.with(b -> b.fileSystems.values().removeIf(fs -> !caps.seesFileSystem(fs.name())));
-    }
-
     /** Sends a subscriber its map if that is newer than the last one it received. */
     public void send(Session session, String what) {
-        FsMap seen = visible(map, session.caps());
+        FsMap seen = map.limitedTo(session.caps()::seesFileSystem);
         switch (what) {
             case "fsmap" ->
                 session.sendIfNewer(what, seen.epoch(), () -> new FsMapMessage(seen.epoch(), seen.encoded()));

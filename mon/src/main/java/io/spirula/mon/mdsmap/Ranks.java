@@ -4,12 +4,12 @@ import static io.spirula.common.config.MdsConf.MDS_BEACON_GRACE;
 import static io.spirula.common.config.MdsConf.MDS_BEACON_INTERVAL;
 
 import io.spirula.common.config.Config;
+import io.spirula.common.control.Alarm;
 import io.spirula.common.env.Reactor;
 import io.spirula.common.maps.fs.MdsInfo;
 import io.spirula.common.maps.fs.MdsMap;
 import io.spirula.common.maps.fs.MdsState;
 import io.spirula.common.monclient.ClusterLog;
-import io.spirula.mon.service.Alarm;
 import io.spirula.mon.service.Proposals;
 import java.time.Duration;
 import java.util.List;

@@ -1,5 +1,6 @@
 package io.spirula.mon.mgrmap;
 
+import io.spirula.common.control.ManagerModules;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.env.Clock;
 import io.spirula.common.maps.CephRelease;
@@ -30,25 +31,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class MgrmapService extends PaxosService {
     private static final String PREFIX = "mgr";
-
-    /** The manager modules that are always enabled in pacific. Their work is built into Spirula's manager. */
-    public static final List<String> ALWAYS_ON = List.of(
-            "balancer",
-            "crash",
-            "devicehealth",
-            "orchestrator",
-            "pg_autoscaler",
-            "progress",
-            "rbd_support",
-            "status",
-            "telemetry",
-            "volumes");
-
-    /** The manager module that serves metrics. */
-    public static final String PROMETHEUS = "prometheus";
-
-    /** The manager modules that can be enabled in addition. */
-    public static final List<String> OPTIONAL = List.of("dashboard", "iostat", "nfs", PROMETHEUS, "restful");
 
     private final Clock clock;
     private final Sessions sessions;
@@ -104,18 +86,18 @@ public final class MgrmapService extends PaxosService {
 
     /** Returns the modules that are always enabled, by release of the manager. */
     private static NavigableMap<Integer, NavigableSet<String>> alwaysOn() {
-        TreeSet<String> nautilus = new TreeSet<>(ALWAYS_ON);
+        TreeSet<String> nautilus = new TreeSet<>(ManagerModules.ALWAYS_ON);
         nautilus.removeAll(List.of("orchestrator", "pg_autoscaler", "telemetry"));
         nautilus.add("orchestrator_cli");
         return new TreeMap<>(Map.of(
                 CephRelease.NAUTILUS.number(), nautilus,
-                CephRelease.OCTOPUS.number(), new TreeSet<>(ALWAYS_ON),
-                CephRelease.PACIFIC.number(), new TreeSet<>(ALWAYS_ON)));
+                CephRelease.OCTOPUS.number(), new TreeSet<>(ManagerModules.ALWAYS_ON),
+                CephRelease.PACIFIC.number(), new TreeSet<>(ManagerModules.ALWAYS_ON)));
     }
 
     /** Publishes the address of the active manager. */
     public void activate(String name, long gid, EntityAddrs addrs, long features) {
-        List<MgrModule> modules = Stream.concat(ALWAYS_ON.stream(), OPTIONAL.stream())
+        List<MgrModule> modules = Stream.concat(ManagerModules.ALWAYS_ON.stream(), ManagerModules.OPTIONAL.stream())
                 .sorted()
                 .map(m -> new MgrModule(m, true, "", Collections.emptyNavigableMap()))
                 .toList();
@@ -131,7 +113,8 @@ public final class MgrmapService extends PaxosService {
         propose();
     }
 
-    private MgrMap latest() {
+    /** Returns the map with the pending changes. */
+    public MgrMap latest() {
         return pending == null ? map : pending;
     }
 

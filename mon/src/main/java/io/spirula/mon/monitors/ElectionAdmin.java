@@ -4,9 +4,9 @@ import io.spirula.common.command.CommandCall;
 import io.spirula.common.command.CommandTable;
 import io.spirula.common.command.Json;
 import io.spirula.common.command.Outcome;
+import io.spirula.common.control.MapPrinting;
 import io.spirula.mon.election.Connectivity;
 import io.spirula.mon.quorum.Membership;
-import io.spirula.mon.service.MapPrinting;
 
 /**
  * The commands about elections for this particular monitor: its connectivity scores, and whether it takes part. Source:

@@ -1,30 +1,34 @@
 package io.spirula.mon.monitors;
 
-import static io.spirula.mon.service.Refusals.invalidIf;
-import static io.spirula.mon.service.Refusals.orMissing;
-import static io.spirula.mon.service.Refusals.refuseIf;
+import static io.spirula.common.control.Refusals.invalidIf;
+import static io.spirula.common.control.Refusals.orMissing;
+import static io.spirula.common.control.Refusals.refuseIf;
 
 import io.spirula.common.command.CommandCall;
 import io.spirula.common.command.Json;
 import io.spirula.common.command.Outcome;
+import io.spirula.common.control.Answers;
+import io.spirula.common.control.CommandCatalog;
+import io.spirula.common.control.ManagerModules;
+import io.spirula.common.control.MapPrinting;
 import io.spirula.common.maps.mgr.MgrMap;
 import io.spirula.common.maps.mon.MonMap;
 import io.spirula.common.types.EntityAddr;
 import io.spirula.common.types.Errno;
 import io.spirula.mon.cluster.Managers;
-import io.spirula.mon.cluster.Services;
 import io.spirula.mon.mgrmap.MgrmapService;
-import io.spirula.mon.service.Answers;
-import io.spirula.mon.service.CommandCatalog;
+import io.spirula.mon.monmap.MonmapService;
+import io.spirula.mon.quorum.QuorumStatus;
 import io.spirula.mon.service.DaemonMetadata;
-import io.spirula.mon.service.MapPrinting;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 
 /** The commands of {@code ceph mgr}, which show and change managers. Source of their answers: mon/MgrMonitor.cc. */
-public record MonCommands(Services services, Map<String, String> metadata) {
+public record MonCommands(
+        MonmapService monmap, MgrmapService mgrmap, Supplier<QuorumStatus> quorum, Map<String, String> metadata) {
     /** The properties in the metadata that only monitors have, because a manager has no store. */
     private static final List<String> OF_MONITORS =
             List.of("compression_algorithms", "device_ids", "device_paths", "devices");
@@ -36,8 +40,7 @@ public record MonCommands(Services services, Map<String, String> metadata) {
         commands.on("mgr module enable", this::enable);
         commands.on("mgr module disable", this::disable);
         commands.json("mgr module ls", this::mgrModules);
-        commands.json(
-                "mgr services", c -> Answers.object(services.mgrmap().map().services()));
+        commands.json("mgr services", c -> Answers.object(mgrmap.map().services()));
         commands.json("mgr metadata", this::mgrMetadata);
         commands.json(
                 "mgr count-metadata", c -> DaemonMetadata.count(processes().values(), c.string("property")));
@@ -45,11 +48,11 @@ public record MonCommands(Services services, Map<String, String> metadata) {
     }
 
     private Map<String, Map<String, String>> processes() {
-        return new Managers(services).metadata(metadata);
+        return new Managers(monmap, mgrmap, quorum).metadata(metadata);
     }
 
     private Object mgrStat(CommandCall call) {
-        MgrMap map = new Managers(services).map();
+        MgrMap map = new Managers(monmap, mgrmap, quorum).map();
         return Json.object()
                 .put("epoch", map.epoch())
                 .put("available", map.available())
@@ -59,7 +62,7 @@ public record MonCommands(Services services, Map<String, String> metadata) {
 
     private Outcome mgrDump(CommandCall call) {
         long epoch = call.integer("epoch", 0);
-        MgrMap map = epoch != 0 ? services.mgrmap().mapOf(epoch) : new Managers(services).map();
+        MgrMap map = epoch != 0 ? mgrmap.mapOf(epoch) : new Managers(monmap, mgrmap, quorum).map();
         return Json.answer(call, MapPrinting.dumped(orMissing(map, "there is no map for epoch " + epoch)::dump));
     }
 
@@ -68,7 +71,7 @@ public record MonCommands(Services services, Map<String, String> metadata) {
      * again.
      */
     private Outcome mgrFail(CommandCall call) {
-        MgrMap map = new Managers(services).map();
+        MgrMap map = new Managers(monmap, mgrmap, quorum).map();
         String who = call.string("who", map.activeName());
         if (map.standbys().values().stream()
                 .anyMatch(s -> who.equals(s.name()) || who.equals(Long.toString(s.gid())))) {
@@ -78,14 +81,14 @@ public record MonCommands(Services services, Map<String, String> metadata) {
         if (!who.equals(map.activeName()) && !who.equals(Long.toString(map.activeGid()))) {
             return Outcome.text("Daemon not found '" + who + "', already failed?");
         }
-        services.mgrmap().beginAnew();
+        mgrmap.beginAnew();
         return Outcome.committed("");
     }
 
     private Outcome enable(CommandCall call) {
         String module = module(call);
-        MgrMap map = services.mgrmap().map();
-        if (MgrmapService.ALWAYS_ON.contains(module)) {
+        MgrMap map = mgrmap.map();
+        if (ManagerModules.ALWAYS_ON.contains(module)) {
             return Outcome.text("module '" + module + "' is already enabled (always-on)");
         }
         if (map.modules().contains(module)) {
@@ -93,20 +96,20 @@ public record MonCommands(Services services, Map<String, String> metadata) {
         }
         boolean force = call.string("force").equals("--force");
         refuseIf(
-                !MgrmapService.OPTIONAL.contains(module) && !force,
+                !ManagerModules.OPTIONAL.contains(module) && !force,
                 Errno.ENOENT,
                 "all mgr daemons do not support module '" + module + "', pass --force to force enablement");
-        services.mgrmap().enable(module, true);
+        mgrmap.enable(module, true);
         return Outcome.committed("");
     }
 
     private Outcome disable(CommandCall call) {
         String module = module(call);
-        invalidIf(MgrmapService.ALWAYS_ON.contains(module), "module '" + module + "' cannot be disabled (always-on)");
-        if (!services.mgrmap().map().modules().contains(module)) {
+        invalidIf(ManagerModules.ALWAYS_ON.contains(module), "module '" + module + "' cannot be disabled (always-on)");
+        if (!mgrmap.map().modules().contains(module)) {
             return Outcome.text("module '" + module + "' is already disabled");
         }
-        services.mgrmap().enable(module, false);
+        mgrmap.enable(module, false);
         return Outcome.committed("");
     }
 
@@ -117,8 +120,8 @@ public record MonCommands(Services services, Map<String, String> metadata) {
     }
 
     private Object mgrModules(CommandCall call) {
-        Set<String> enabled = services.mgrmap().map().modules();
-        List<Json> disabled = MgrmapService.OPTIONAL.stream()
+        Set<String> enabled = mgrmap.map().modules();
+        List<Json> disabled = ManagerModules.OPTIONAL.stream()
                 .filter(m -> !enabled.contains(m))
                 .map(m -> Json.object()
                         .put("name", m)
@@ -127,7 +130,7 @@ public record MonCommands(Services services, Map<String, String> metadata) {
                         .put("module_options", Json.object()))
                 .toList();
         return Json.object()
-                .put("always_on_modules", MgrmapService.ALWAYS_ON)
+                .put("always_on_modules", ManagerModules.ALWAYS_ON)
                 .put("enabled_modules", enabled)
                 .put("disabled_modules", disabled);
     }
@@ -141,8 +144,8 @@ public record MonCommands(Services services, Map<String, String> metadata) {
     }
 
     private Json mgrMetadata(String name, Map<String, String> ofProcess) {
-        MgrMap map = services.mgrmap().map();
-        MonMap monitors = services.monmap().map();
+        MgrMap map = mgrmap.map();
+        MonMap monitors = monmap.map();
         Map<String, String> all = new TreeMap<>(ofProcess);
         all.keySet().removeAll(OF_MONITORS);
         EntityAddr addr = name.equals(map.activeName())

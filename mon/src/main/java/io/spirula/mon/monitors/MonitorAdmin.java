@@ -6,6 +6,7 @@ import io.spirula.common.command.CommandTable;
 import io.spirula.common.command.Json;
 import io.spirula.common.command.Outcome;
 import io.spirula.common.config.Config;
+import io.spirula.common.control.MapPrinting;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.maps.ReleaseFeatures;
 import io.spirula.common.metrics.Counter;
@@ -16,10 +17,12 @@ import io.spirula.common.pg.ObjectStats;
 import io.spirula.common.pg.PgState;
 import io.spirula.common.pg.stats.StoreStatfs;
 import io.spirula.common.types.Errno;
-import io.spirula.mon.cluster.Services;
-import io.spirula.mon.service.MapPrinting;
+import io.spirula.mon.mgrmap.ManagerReportCache;
+import io.spirula.mon.monmap.MonmapService;
+import io.spirula.mon.osdmap.OsdmapService;
 import io.spirula.mon.session.MonOps;
 import io.spirula.mon.session.Session;
+import io.spirula.mon.session.Sessions;
 import java.util.List;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -29,7 +32,10 @@ import java.util.function.Supplier;
  * without a quorum. Source: mon/Monitor.cc, AdminHook.
  */
 public final class MonitorAdmin {
-    private final Services services;
+    private final MonmapService monmap;
+    private final OsdmapService osdmap;
+    private final ManagerReportCache reports;
+    private final Sessions sessions;
     private final CommandTable cluster;
     private final PerfRegistry counters = new PerfRegistry();
     private final AdminCommands admin;
@@ -40,8 +46,19 @@ public final class MonitorAdmin {
      * @param cluster the monitors' commands, of which some are also available here
      * @param more performance counters of other packages
      */
-    public MonitorAdmin(Services services, CommandTable cluster, MonOps ops, Config config, List<PerfCounters> more) {
-        this.services = services;
+    public MonitorAdmin(
+            MonmapService monmap,
+            OsdmapService osdmap,
+            ManagerReportCache reports,
+            Sessions sessions,
+            CommandTable cluster,
+            MonOps ops,
+            Config config,
+            List<PerfCounters> more) {
+        this.monmap = monmap;
+        this.osdmap = osdmap;
+        this.reports = reports;
+        this.sessions = sessions;
         this.cluster = cluster;
         this.ops = ops;
         PerfCounters monitor = monitor();
@@ -83,7 +100,7 @@ public final class MonitorAdmin {
     }
 
     private Outcome sessions(CommandCall call) {
-        return Json.answer(call, Json.list(services.sessions().all(), MonitorAdmin::session));
+        return Json.answer(call, Json.list(sessions.all(), MonitorAdmin::session));
     }
 
     private static Json session(Session s) {
@@ -123,26 +140,23 @@ public final class MonitorAdmin {
         group.gauge(
                 "num_sessions",
                 Description.shown("Open sessions", "sess", PerfCounters.SHOWN),
-                () -> services.sessions().all().size());
-        group.total(
-                "session_add",
-                Description.shown("Created sessions", "sadd", 8),
-                () -> services.sessions().added());
+                () -> sessions.all().size());
+        group.total("session_add", Description.shown("Created sessions", "sadd", 8), () -> sessions.added());
         group.total(
                 "session_rm",
                 Description.shown("Removed sessions", "srm", 8),
-                () -> services.sessions().added() - services.sessions().all().size());
+                () -> sessions.added() - sessions.all().size());
         return group;
     }
 
     private OsdMap map() {
-        return services.osdmap().map();
+        return osdmap.map();
     }
 
     private PerfCounters cluster() {
         PerfCounters group = new PerfCounters("cluster");
-        Supplier<StoreStatfs> space = () -> services.pgMap().space(map());
-        gauge(group, "num_mon", "Monitors", () -> services.monmap().map().size());
+        Supplier<StoreStatfs> space = () -> reports.digest().space(map());
+        gauge(group, "num_mon", "Monitors", () -> monmap.map().size());
         gauge(group, "num_osd", "OSDs", () -> map().numOsds());
         gauge(group, "num_osd_up", "OSDs that are up", () -> map().numUpOsds());
         gauge(group, "num_osd_in", "OSD in state \"in\" (they are in cluster)", () -> map().numInOsds());
@@ -150,7 +164,7 @@ public final class MonitorAdmin {
         bytes(group, "osd_bytes", "Total capacity of cluster", () -> space.get().total());
         bytes(group, "osd_bytes_avail", "Available space", () -> space.get().available());
         gauge(group, "num_pool", "Pools", () -> map().pools().size());
-        gauge(group, "num_pg", "Placement groups", () -> services.pgMap().pgs().size());
+        gauge(group, "num_pg", "Placement groups", () -> reports.digest().numPgs());
         gauge(
                 group,
                 "num_pg_active_clean",
@@ -177,10 +191,10 @@ public final class MonitorAdmin {
     }
 
     private long groups(long states) {
-        return services.pgMap().count(state -> (state & states) == states);
+        return reports.digest().count(state -> (state & states) == states);
     }
 
     private long total(ObjectStats.Counter counter) {
-        return services.pgMap().total().get(counter);
+        return reports.digest().total().get(counter);
     }
 }

@@ -1,34 +1,36 @@
 package io.spirula.mon.monitors;
 
-import static io.spirula.mon.service.Refusals.invalidIf;
-import static io.spirula.mon.service.Refusals.orInvalid;
-import static io.spirula.mon.service.Refusals.orMissing;
+import static io.spirula.common.control.Refusals.invalidIf;
+import static io.spirula.common.control.Refusals.orInvalid;
+import static io.spirula.common.control.Refusals.orMissing;
 
 import io.spirula.common.command.CommandCall;
 import io.spirula.common.command.Json;
 import io.spirula.common.command.Outcome;
 import io.spirula.common.config.ConfigException;
 import io.spirula.common.config.MonHosts;
+import io.spirula.common.control.Answers;
+import io.spirula.common.control.CommandCatalog;
+import io.spirula.common.control.MapPrinting;
 import io.spirula.common.maps.mon.MonInfo;
 import io.spirula.common.maps.mon.MonMap;
 import io.spirula.common.types.EntityAddr;
 import io.spirula.common.types.EntityAddrs;
 import io.spirula.common.types.Errno;
-import io.spirula.mon.cluster.Services;
-import io.spirula.mon.service.Answers;
-import io.spirula.mon.service.CommandCatalog;
+import io.spirula.mon.monmap.MonmapService;
+import io.spirula.mon.quorum.QuorumStatus;
 import io.spirula.mon.service.DaemonMetadata;
-import io.spirula.mon.service.MapPrinting;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 
 /**
  * The commands of {@code ceph mon} that show and change the monitor map and show the monitors' metadata. Source of
  * their answers: mon/MonmapMonitor.cc.
  */
-public record MonmapCommands(Services services) {
+public record MonmapCommands(MonmapService monmap, Supplier<QuorumStatus> quorum) {
     /** The default port of msgr2. Ceph: CEPH_MON_PORT_IANA. */
     private static final int MSGR2_PORT = 3300;
 
@@ -47,11 +49,11 @@ public record MonmapCommands(Services services) {
     }
 
     private MonMap map() {
-        return services.monmap().map();
+        return monmap.map();
     }
 
     private Map<String, String> metadata(String monitor) {
-        return services.monmap().metadata(monitor);
+        return monmap.metadata(monitor);
     }
 
     private List<Map<String, String>> allMetadata() {
@@ -92,7 +94,7 @@ public record MonmapCommands(Services services) {
         }
         Object json = MapPrinting.dumped(f -> {
             map.dumpWithNewerMembers(f);
-            f.array("quorum", () -> services.quorum().get().quorum().forEach(rank -> f.put("mon", rank)));
+            f.array("quorum", () -> quorum.get().quorum().forEach(rank -> f.put("mon", rank)));
         });
         return Json.answer(call, json).withText(text);
     }
@@ -105,7 +107,7 @@ public record MonmapCommands(Services services) {
     /** Returns the map of the epoch that a command names, or the newest. */
     private MonMap map(CommandCall call) {
         long epoch = MapPrinting.epoch(call, 0);
-        return epoch > 0 ? orMissing(services.monmap().mapOf(epoch), "there is no map for epoch " + epoch) : map();
+        return epoch > 0 ? orMissing(monmap.mapOf(epoch), "there is no map for epoch " + epoch) : map();
     }
 
     /**
@@ -128,7 +130,7 @@ public record MonmapCommands(Services services) {
     }
 
     private Outcome add(CommandCall call) {
-        MonMap map = services.monmap().pendingMap();
+        MonMap map = monmap.pendingMap();
         String name = call.string("name");
         EntityAddrs addrs = addrs(call.string("addr"));
         EntityAddrs known = map.addrs(name);
@@ -144,18 +146,18 @@ public record MonmapCommands(Services services) {
         if (call.has("location")) {
             added = added.withLocation(MonmapSettings.location(call, "location"));
         }
-        services.monmap().change(map.with(added));
+        monmap.change(map.with(added));
         return Outcome.committed("adding mon." + name + " at " + addrs);
     }
 
     private Outcome remove(CommandCall call) {
-        MonMap map = services.monmap().pendingMap();
+        MonMap map = monmap.pendingMap();
         String name = call.string("name");
         if (map.rank(name) < 0) {
             return Outcome.text("mon." + name + " does not exist or has already been removed");
         }
         invalidIf(map.size() == 1, "error: refusing removal of last monitor " + name);
-        services.monmap().change(map.without(name));
+        monmap.change(map.without(name));
         return Outcome.committed("");
     }
 }

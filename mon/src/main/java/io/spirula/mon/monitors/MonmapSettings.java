@@ -1,18 +1,19 @@
 package io.spirula.mon.monitors;
 
-import static io.spirula.mon.service.Refusals.invalidIf;
-import static io.spirula.mon.service.Refusals.orMissing;
-import static io.spirula.mon.service.Refusals.refuseIf;
+import static io.spirula.common.control.Refusals.invalidIf;
+import static io.spirula.common.control.Refusals.orMissing;
+import static io.spirula.common.control.Refusals.refuseIf;
 
 import io.spirula.common.command.CommandCall;
 import io.spirula.common.command.Json;
 import io.spirula.common.command.Outcome;
+import io.spirula.common.control.CommandCatalog;
 import io.spirula.common.maps.mon.MonInfo;
 import io.spirula.common.maps.mon.MonMap;
 import io.spirula.common.types.EntityAddrs;
 import io.spirula.common.types.Errno;
-import io.spirula.mon.cluster.Services;
-import io.spirula.mon.service.CommandCatalog;
+import io.spirula.mon.monmap.MonmapService;
+import io.spirula.mon.osdmap.OsdmapService;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -27,7 +28,7 @@ import java.util.stream.LongStream;
  * The commands that change settings in the monitor map: features, the election strategy, and a monitor's rank, weight,
  * addresses and location. Source of their answers: mon/MonmapMonitor.cc.
  */
-public record MonmapSettings(Services services) {
+public record MonmapSettings(MonmapService monmap, OsdmapService osdmap) {
     private static final List<String> STRATEGIES = List.of("", "classic", "disallow", "connectivity");
 
     public void register(CommandCatalog commands) {
@@ -51,7 +52,7 @@ public record MonmapSettings(Services services) {
         for (String argument : List.of("tiebreaker_mon", "dividing_bucket")) {
             call.string(argument);
         }
-        int rule = services.osdmap().map().crushMap().ruleId(call.string("new_crush_rule"));
+        int rule = osdmap.map().crushMap().ruleId(call.string("new_crush_rule"));
         return rule < 0
                 ? Outcome.refused(Errno.ENOENT, "unrecognized crush rule " + -Errno.ENOENT)
                 : Outcome.refused(Errno.EINVAL, "Monitors must use the connectivity strategy to enable stretch mode");
@@ -76,7 +77,7 @@ public record MonmapSettings(Services services) {
         }
         String list = "[" + String.join(",", all) + "]";
         return Outcome.output("all features\n\tsupported: " + list + "\n\tpersistent: " + list
-                + "\non current monmap (epoch " + services.monmap().map().epoch() + ")\n\tpersistent: " + list
+                + "\non current monmap (epoch " + monmap.map().epoch() + ")\n\tpersistent: " + list
                 + "\n\trequired: " + list + "\n");
     }
 
@@ -116,7 +117,7 @@ public record MonmapSettings(Services services) {
 
     private Outcome change(CommandCall call, UnaryOperator<MonInfo> how) {
         call.require("name");
-        MonMap map = services.monmap().pendingMap();
+        MonMap map = monmap.pendingMap();
         MonInfo before = known(map, call.string("name"));
         MonInfo after = how.apply(before);
         return after.equals(before) ? Outcome.text("") : commit(map.replacing(after));
@@ -130,7 +131,7 @@ public record MonmapSettings(Services services) {
 
     private Outcome addrs(CommandCall call) {
         call.require("name", "addrs");
-        MonMap map = services.monmap().pendingMap();
+        MonMap map = monmap.pendingMap();
         String name = call.string("name");
         String text = call.string("addrs");
         known(map, name);
@@ -147,7 +148,7 @@ public record MonmapSettings(Services services) {
 
     private Outcome rank(CommandCall call) {
         call.require("name", "rank");
-        MonMap map = services.monmap().pendingMap();
+        MonMap map = monmap.pendingMap();
         String name = call.string("name");
         long rank = call.integer("rank", 0);
         refuseIf(map.rank(name) < 0, Errno.ENOENT, "mon." + name + " does not exist in monmap");
@@ -160,14 +161,14 @@ public record MonmapSettings(Services services) {
     private Outcome strategy(CommandCall call) {
         int strategy = STRATEGIES.indexOf(call.string("strategy"));
         invalidIf(strategy <= 0, "");
-        MonMap map = services.monmap().pendingMap();
+        MonMap map = monmap.pendingMap();
         return strategy == map.strategy()
                 ? Outcome.text("")
                 : commit(map.withElections(strategy, map.disallowedLeaders()));
     }
 
     private Outcome disallow(String name, boolean disallowed) {
-        MonMap map = services.monmap().pendingMap();
+        MonMap map = monmap.pendingMap();
         invalidIf(map.strategy() == MonMap.CLASSIC, "You cannot disallow monitors in your current election mode");
         known(map, name);
         NavigableSet<String> names = new TreeSet<>(map.disallowedLeaders());
@@ -180,7 +181,7 @@ public record MonmapSettings(Services services) {
     }
 
     private Outcome commit(MonMap changed) {
-        services.monmap().change(changed);
+        monmap.change(changed);
         return Outcome.committed("");
     }
 }

@@ -3,26 +3,33 @@ package io.spirula.mon.monitors;
 import io.spirula.common.command.CommandCall;
 import io.spirula.common.command.Json;
 import io.spirula.common.command.Outcome;
+import io.spirula.common.control.Answers;
+import io.spirula.common.control.CommandCatalog;
+import io.spirula.common.control.MapPrinting;
+import io.spirula.common.control.Stamps;
 import io.spirula.common.maps.mon.MonMap;
 import io.spirula.common.types.Errno;
 import io.spirula.mon.cluster.FeatureMap;
-import io.spirula.mon.cluster.Services;
+import io.spirula.mon.monmap.MonmapService;
 import io.spirula.mon.quorum.QuorumStatus;
 import io.spirula.mon.quorum.TimeCheck;
-import io.spirula.mon.service.Answers;
-import io.spirula.mon.service.CommandCatalog;
-import io.spirula.mon.service.MapPrinting;
-import io.spirula.mon.service.Stamps;
+import io.spirula.mon.session.Sessions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.function.Supplier;
 
 /**
  * The commands that show the quorum, and those that check whether a monitor may be removed. Source of their answers:
  * mon/Monitor.cc and mon/MonmapMonitor.cc.
  */
-public record QuorumCommands(String name, Services services) {
+public record QuorumCommands(
+        String name,
+        MonmapService monmap,
+        Sessions sessions,
+        Supplier<QuorumStatus> quorum,
+        Supplier<TimeCheck.Status> clocks) {
     private static final String FEATURES = "4540138314316775423";
     private static final String REQUIRED = "2449958747317026820";
 
@@ -34,7 +41,7 @@ public record QuorumCommands(String name, Services services) {
         commands.on("mon ok-to-stop", this::okToStop);
         commands.on(
                 "mon ok-to-add-offline",
-                c -> isQuorum(quorum().size(), map().size() + 1)
+                c -> isQuorum(members().size(), map().size() + 1)
                         ? Outcome.text("adding another mon that is not yet online will not break quorum")
                         : Outcome.refused(
                                 Errno.EBUSY, "adding a monitor may break quorum (until that monitor starts)"));
@@ -42,11 +49,11 @@ public record QuorumCommands(String name, Services services) {
     }
 
     private MonMap map() {
-        return services.monmap().map();
+        return monmap.map();
     }
 
-    private SortedSet<Integer> quorum() {
-        return services.quorum().get().quorum();
+    private SortedSet<Integer> members() {
+        return quorum.get().quorum();
     }
 
     private static boolean isQuorum(int members, int of) {
@@ -72,9 +79,10 @@ public record QuorumCommands(String name, Services services) {
     /**
      * Returns the line of {@code ceph -s} about the monitors: {@code 3 daemons, quorum a,b (age 5m), out of quorum: c}.
      */
-    public static String summary(Services services) {
-        MonMap map = services.monmap().map();
-        QuorumStatus status = services.quorum().get();
+    public static String summary(
+            MonmapService monmap, Sessions sessions, Supplier<QuorumStatus> quorum, Supplier<TimeCheck.Status> clocks) {
+        MonMap map = monmap.map();
+        QuorumStatus status = quorum.get();
         List<String> out = new ArrayList<>(map.ranks());
         out.removeAll(names(map, status.quorum()));
         return map.size() + " daemons, quorum " + String.join(",", names(map, status.quorum())) + " (age "
@@ -82,7 +90,7 @@ public record QuorumCommands(String name, Services services) {
     }
 
     private Object timeSync(CommandCall call) {
-        TimeCheck.Status status = services.clocks().get();
+        TimeCheck.Status status = this.clocks.get();
         Json all = Json.object();
         Json clocks = Json.object();
         status.skews().forEach((rank, skew) -> {
@@ -105,14 +113,14 @@ public record QuorumCommands(String name, Services services) {
         all.put(
                 "timechecks",
                 Json.object()
-                        .put("epoch", services.quorum().get().electionEpoch())
+                        .put("epoch", quorum.get().electionEpoch())
                         .put("round", status.round())
                         .put("round_status", status.round() % 2 == 1 ? "on-going" : "finished"));
         return all;
     }
 
     private Outcome quorumStatus(CommandCall call) {
-        QuorumStatus status = services.quorum().get();
+        QuorumStatus status = quorum.get();
         MonMap map = map();
         Json json = Json.object()
                 .put("election_epoch", status.electionEpoch())
@@ -125,8 +133,9 @@ public record QuorumCommands(String name, Services services) {
         return Answers.of(call, () -> Json.render(json, "json").utf8() + "\n", () -> json);
     }
 
-    private Json monStatus() {
-        QuorumStatus status = services.quorum().get();
+    /** Returns the answer to {@code mon_status}. */
+    public Json monStatus() {
+        QuorumStatus status = quorum.get();
         return Json.object()
                 .put("name", name)
                 .put("rank", status.rank())
@@ -145,13 +154,13 @@ public record QuorumCommands(String name, Services services) {
                 .put("extra_probe_peers", List.of())
                 .put("sync_provider", List.of())
                 .put("monmap", MapPrinting.dumped(map()::dumpWithNewerMembers))
-                .put("feature_map", FeatureMap.of(services))
+                .put("feature_map", FeatureMap.of(sessions, quorum))
                 .put("stretch_mode", map().stretchMode());
     }
 
     private Outcome stat(CommandCall call) {
         MonMap map = map();
-        QuorumStatus status = services.quorum().get();
+        QuorumStatus status = quorum.get();
         if (call.format().equals("plain")) {
             String mons = Answers.joined(Json.list(
                     map.monitors().entrySet(),
@@ -176,7 +185,7 @@ public record QuorumCommands(String name, Services services) {
     private Outcome okToStop(CommandCall call) {
         call.require("ids");
         List<String> ids = call.strings("ids");
-        List<String> left = names(map(), quorum());
+        List<String> left = names(map(), members());
         left.removeAll(ids);
         String of = "[" + String.join(",", new TreeSet<>(ids)) + "]";
         return isQuorum(left.size(), map().size())
@@ -193,7 +202,7 @@ public record QuorumCommands(String name, Services services) {
         if (map().rank(id) < 0) {
             return Outcome.text("mon." + id + " does not exist");
         }
-        List<String> left = names(map(), quorum());
+        List<String> left = names(map(), members());
         left.remove(id);
         int total = map().size() - 1;
         return isQuorum(left.size(), total)

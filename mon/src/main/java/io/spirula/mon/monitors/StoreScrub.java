@@ -1,9 +1,9 @@
 package io.spirula.mon.monitors;
 
 import io.spirula.common.command.Outcome;
+import io.spirula.common.control.CommandCatalog;
 import io.spirula.common.message.mon.LogEntry;
 import io.spirula.common.types.Errno;
-import io.spirula.mon.service.CommandCatalog;
 import io.spirula.mon.store.KeyValueStore;
 import io.spirula.mon.store.StoreFailure;
 import java.util.TreeMap;

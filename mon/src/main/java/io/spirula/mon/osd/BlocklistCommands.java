@@ -1,7 +1,7 @@
 package io.spirula.mon.osd;
 
 import static io.spirula.common.config.MonConf.MON_OSD_BLOCKLIST_DEFAULT_EXPIRE;
-import static io.spirula.mon.service.Refusals.invalidIf;
+import static io.spirula.common.control.Refusals.invalidIf;
 
 import io.spirula.common.auth.caps.BlocklistAddress;
 import io.spirula.common.command.CommandCall;
@@ -9,15 +9,17 @@ import io.spirula.common.command.Json;
 import io.spirula.common.command.Outcome;
 import io.spirula.common.command.Refusal;
 import io.spirula.common.config.Config;
+import io.spirula.common.control.CommandCatalog;
+import io.spirula.common.control.Stamps;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.env.Clock;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.types.EntityAddr;
 import io.spirula.common.types.Errno;
-import io.spirula.mon.cluster.Services;
+import io.spirula.mon.auth.AuthService;
+import io.spirula.mon.mgrmap.ManagerReportCache;
 import io.spirula.mon.osdmap.OsdmapService;
-import io.spirula.mon.service.CommandCatalog;
-import io.spirula.mon.service.Stamps;
+import io.spirula.mon.session.Sessions;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
@@ -35,9 +37,15 @@ public final class BlocklistCommands {
     private final Config config;
     private final Clock clock;
 
-    public BlocklistCommands(Services services, Config config, Clock clock) {
-        osdmap = services.osdmap();
-        fencing = new ClientFencing(services);
+    public BlocklistCommands(
+            OsdmapService osdmap,
+            AuthService auth,
+            ManagerReportCache reports,
+            Sessions sessions,
+            Config config,
+            Clock clock) {
+        this.osdmap = osdmap;
+        fencing = new ClientFencing(auth, reports, sessions);
         this.config = config;
         this.clock = clock;
     }

@@ -1,18 +1,20 @@
 package io.spirula.mon.osd;
 
-import static io.spirula.mon.service.Refusals.refuseIf;
+import static io.spirula.common.control.Refusals.refuseIf;
 
 import io.spirula.common.auth.caps.MonCaps;
 import io.spirula.common.auth.caps.OsdCaps;
 import io.spirula.common.command.CommandCall;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.maps.pool.PgPool;
+import io.spirula.common.mgrlink.ModuleClient;
 import io.spirula.common.types.EntityAddr;
 import io.spirula.common.types.EntityName;
 import io.spirula.common.types.EntityType;
 import io.spirula.common.types.Errno;
-import io.spirula.mon.cluster.ModuleKey;
-import io.spirula.mon.cluster.Services;
+import io.spirula.mon.auth.AuthService;
+import io.spirula.mon.mgrmap.ManagerReportCache;
+import io.spirula.mon.session.Sessions;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -37,7 +39,7 @@ final class ClientFencing {
     private record Sender(EntityName key, String pool, String namespace) {
         static Sender of(CommandCall call) {
             EntityName key = call.sender().name();
-            if (!key.equals(ModuleKey.OF_IMAGES)) {
+            if (!key.equals(ModuleClient.RBD.entity())) {
                 return new Sender(key, "", "");
             }
             String[] place = call.input().utf8().split("/", 2);
@@ -51,13 +53,17 @@ final class ClientFencing {
         }
     }
 
-    private final Services services;
+    private final AuthService auth;
+    private final ManagerReportCache reports;
+    private final Sessions sessions;
 
     /** The senders of the entries that were added through this monitor. */
     private final Map<EntityAddr, Sender> addedBy = new LinkedHashMap<>();
 
-    ClientFencing(Services services) {
-        this.services = services;
+    ClientFencing(AuthService auth, ManagerReportCache reports, Sessions sessions) {
+        this.auth = auth;
+        this.reports = reports;
+        this.sessions = sessions;
     }
 
     /** Counts an entry for its sender, or refuses it. */
@@ -65,11 +71,11 @@ final class ClientFencing {
         Sender sender = Sender.of(call);
         refuseIf(addr.port() != 0, Errno.EACCES, "access denied: an address with a port is a daemon's");
         refuseIf(
-                services.serviceDaemons().isGateway(addr),
+                reports.latest().serviceMap().isGateway(addr),
                 Errno.EACCES,
                 "access denied: this is the address of a gateway");
         refuseIf(
-                !services.sessions().keysAt(addr).stream().allMatch(key -> mayFence(sender, key, map)),
+                !sessions.keysAt(addr).stream().allMatch(key -> mayFence(sender, key, map)),
                 Errno.EACCES,
                 "access denied: this client is connected, and shares no images with this key");
         refuseIf(
@@ -98,8 +104,8 @@ final class ClientFencing {
 
     /** A gateway creates pools and writes all of them, but is neither an administrator nor a user of images. */
     private boolean isGatewayKey(EntityName key) {
-        MonCaps mon = MonCaps.of(services.auth().caps(key, "mon"), key, null);
-        String osd = services.auth().caps(key, "osd");
+        MonCaps mon = MonCaps.of(auth.caps(key, "mon"), key, null);
+        String osd = auth.caps(key, "osd");
         return mon.allows("osd", "w")
                 && !mon.managesKeys()
                 && !osd.contains("profile rbd")
@@ -107,8 +113,8 @@ final class ClientFencing {
     }
 
     private boolean sharesObjects(Sender sender, EntityName target, OsdMap map) {
-        OsdCaps own = OsdCaps.fromAnyAddress(services.auth().caps(sender.key, "osd"));
-        OsdCaps other = OsdCaps.fromAnyAddress(services.auth().caps(target, "osd"));
+        OsdCaps own = OsdCaps.fromAnyAddress(auth.caps(sender.key, "osd"));
+        OsdCaps other = OsdCaps.fromAnyAddress(auth.caps(target, "osd"));
         for (Map.Entry<Long, PgPool> pool : map.pools().entrySet()) {
             String name = map.poolName(pool.getKey());
             var tags = pool.getValue().applications();

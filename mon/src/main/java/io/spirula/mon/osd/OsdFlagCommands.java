@@ -1,10 +1,10 @@
 package io.spirula.mon.osd;
 
 import io.spirula.common.command.Outcome;
+import io.spirula.common.control.CommandCatalog;
 import io.spirula.common.maps.OsdMapFlag;
 import io.spirula.common.types.Errno;
 import io.spirula.mon.osdmap.OsdmapService;
-import io.spirula.mon.service.CommandCatalog;
 import java.util.Objects;
 
 /** The commands that set and clear flags of the OSD map, such as noout. Source of their answers: mon/OSDMonitor.cc. */

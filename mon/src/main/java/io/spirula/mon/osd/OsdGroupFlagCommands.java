@@ -1,15 +1,15 @@
 package io.spirula.mon.osd;
 
-import static io.spirula.mon.service.Refusals.invalidIf;
-import static io.spirula.mon.service.Refusals.orInvalid;
+import static io.spirula.common.control.Refusals.invalidIf;
+import static io.spirula.common.control.Refusals.orInvalid;
 
 import io.spirula.common.command.Outcome;
+import io.spirula.common.control.CommandCatalog;
+import io.spirula.common.control.OsdIds;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.maps.OsdState;
 import io.spirula.crush.CrushMap;
-import io.spirula.mon.osdmap.OsdIds;
 import io.spirula.mon.osdmap.OsdmapService;
-import io.spirula.mon.service.CommandCatalog;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;

@@ -1,9 +1,9 @@
 package io.spirula.mon.osd;
 
 import static io.spirula.common.config.MonConf.MON_MAX_OSD;
-import static io.spirula.mon.service.Refusals.invalidIf;
-import static io.spirula.mon.service.Refusals.refuseIf;
-import static io.spirula.mon.service.Refusals.requireSure;
+import static io.spirula.common.control.Refusals.invalidIf;
+import static io.spirula.common.control.Refusals.refuseIf;
+import static io.spirula.common.control.Refusals.requireSure;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
@@ -13,6 +13,8 @@ import io.spirula.common.command.Json;
 import io.spirula.common.command.Outcome;
 import io.spirula.common.command.Refusal;
 import io.spirula.common.config.Config;
+import io.spirula.common.control.CommandCatalog;
+import io.spirula.common.control.OsdIds;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.maps.Osd;
 import io.spirula.common.maps.OsdMap;
@@ -20,9 +22,7 @@ import io.spirula.common.maps.OsdState;
 import io.spirula.common.types.Errno;
 import io.spirula.common.types.Uuid;
 import io.spirula.mon.crush.CrushEdits;
-import io.spirula.mon.osdmap.OsdIds;
 import io.spirula.mon.osdmap.OsdmapService;
-import io.spirula.mon.service.CommandCatalog;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.IntFunction;

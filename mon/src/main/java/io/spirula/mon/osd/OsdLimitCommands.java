@@ -1,11 +1,12 @@
 package io.spirula.mon.osd;
 
-import static io.spirula.mon.service.Refusals.refuseIf;
+import static io.spirula.common.control.Refusals.refuseIf;
 
 import io.spirula.common.command.CommandCall;
 import io.spirula.common.command.Json;
 import io.spirula.common.command.Outcome;
 import io.spirula.common.command.Refusal;
+import io.spirula.common.control.CommandCatalog;
 import io.spirula.common.maps.CephRelease;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.maps.OsdMapIncremental;
@@ -13,7 +14,6 @@ import io.spirula.common.maps.ReleaseFeatures;
 import io.spirula.common.types.EntityType;
 import io.spirula.common.types.Errno;
 import io.spirula.mon.osdmap.OsdmapService;
-import io.spirula.mon.service.CommandCatalog;
 import io.spirula.mon.session.ConnectedFeatures;
 import io.spirula.mon.session.Sessions;
 import java.util.ArrayList;

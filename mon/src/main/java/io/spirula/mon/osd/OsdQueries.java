@@ -1,13 +1,21 @@
 package io.spirula.mon.osd;
 
-import static io.spirula.mon.service.Refusals.invalidIf;
-import static io.spirula.mon.service.Refusals.orMissing;
-import static io.spirula.mon.service.Refusals.refuseIf;
+import static io.spirula.common.control.Refusals.invalidIf;
+import static io.spirula.common.control.Refusals.orMissing;
+import static io.spirula.common.control.Refusals.refuseIf;
 
 import io.spirula.common.command.CommandCall;
 import io.spirula.common.command.Json;
 import io.spirula.common.command.Outcome;
 import io.spirula.common.command.Refusal;
+import io.spirula.common.control.Answers;
+import io.spirula.common.control.ClusterUsage;
+import io.spirula.common.control.CommandCatalog;
+import io.spirula.common.control.MapPrinting;
+import io.spirula.common.control.MappingSpread;
+import io.spirula.common.control.OsdIds;
+import io.spirula.common.control.ReadBalance;
+import io.spirula.common.control.Stamps;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.format.TextTable;
 import io.spirula.common.maps.Osd;
@@ -21,27 +29,21 @@ import io.spirula.common.types.Errno;
 import io.spirula.common.types.PgId;
 import io.spirula.crush.CrushContent;
 import io.spirula.crush.CrushMap;
-import io.spirula.mon.balancer.ReadBalance;
-import io.spirula.mon.cluster.ClusterUsage;
-import io.spirula.mon.cluster.Services;
-import io.spirula.mon.osdmap.OsdIds;
+import io.spirula.mon.health.HealthService;
+import io.spirula.mon.mgrmap.ManagerReportCache;
 import io.spirula.mon.osdmap.OsdmapService;
-import io.spirula.mon.service.Answers;
-import io.spirula.mon.service.CommandCatalog;
 import io.spirula.mon.service.DaemonMetadata;
-import io.spirula.mon.service.MapPrinting;
-import io.spirula.mon.service.Stamps;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 
 /** The commands that show the OSD map. Source of their answers: mon/OSDMonitor.cc. */
-public record OsdQueries(Services services, ReadBalance readBalance) {
+public record OsdQueries(
+        OsdmapService osdmap, HealthService health, ManagerReportCache reports, ReadBalance readBalance) {
     public void register(CommandCatalog commands) {
         commands.on("osd stat", this::stat);
         commands.on("osd dump", this::dump);
@@ -60,17 +62,18 @@ public record OsdQueries(Services services, ReadBalance readBalance) {
         commands.on("osd info", this::info);
         commands.on("osd tree-from", this::tree);
         commands.on("osd ls-tree", this::listTree);
+        commands.on("osd utilization", this::utilization);
         commands.on("osd last-stat-seq", this::lastStatistics);
     }
 
     private OsdMap map() {
-        return services.osdmap().map();
+        return osdmap.map();
     }
 
     /** Returns the map of the epoch that a command names, or the newest. Throws Refusal if the map does not exist. */
     private OsdMap map(CommandCall call) {
         long epoch = MapPrinting.epoch(call, map().epoch());
-        return orMissing(services.osdmap().mapOf(epoch), "there is no map for epoch " + epoch);
+        return orMissing(osdmap.mapOf(epoch), "there is no map for epoch " + epoch);
     }
 
     public static Json statJson(OsdMap map, int remapped) {
@@ -103,12 +106,12 @@ public record OsdQueries(Services services, ReadBalance readBalance) {
 
     private Outcome stat(CommandCall call) {
         OsdMap map = map();
-        int remapped = new ClusterUsage(services).remapped();
+        int remapped = new ClusterUsage(map(), reports.digest()).remapped();
         if (!call.format().equals("plain")) {
             return Json.answer(call, statJson(map, remapped));
         }
         String flags = String.join(",", shownFlags(map));
-        return Outcome.output(statText(map, services.health().now()) + "; epoch: e" + map.epoch()
+        return Outcome.output(statText(map, health.now()) + "; epoch: e" + map.epoch()
                 + (remapped > 0 ? "; " + remapped + " remapped pgs" : "") + (flags.isEmpty() ? "" : "\nflags " + flags)
                 + "\n");
     }
@@ -120,17 +123,8 @@ public record OsdQueries(Services services, ReadBalance readBalance) {
 
     /** An earlier map has no read balance, because that takes the mapping of all groups. */
     private Object json(OsdMap map) {
-        boolean isCurrent = map.epoch() == services.osdmap().map().epoch();
-        return MapPrinting.dumped(f -> {
-            map.dump(f, id -> {
-                MapPrinting.newerPoolMembers(Objects.requireNonNull(map.pool(id)), f);
-                if (isCurrent) {
-                    readBalance.dump(map, id, f);
-                }
-            });
-            f.put("allow_crimson", false);
-            f.array("pg_upmap_primaries", () -> {}); // These monitors have no command that sets any.
-        });
+        ReadBalance balance = map.epoch() == osdmap.map().epoch() ? readBalance : null;
+        return MapPrinting.dumped(f -> MapPrinting.osdMap(map, balance, f));
     }
 
     private Outcome tree(CommandCall call) {
@@ -178,10 +172,17 @@ public record OsdQueries(Services services, ReadBalance readBalance) {
         return Answers.lines(call, osds);
     }
 
+    private Outcome utilization(CommandCall call) {
+        MappingSpread spread = new MappingSpread(map(), map(), map().pools().keySet());
+        return spread.isEmpty()
+                ? Outcome.output("")
+                : Answers.of(call, () -> spread.text(false), () -> spread.json(false));
+    }
+
     private Outcome lastStatistics(CommandCall call) {
         int osd = OsdIds.of(call);
         refuseIf(osd < 0, Errno.ENOENT, "osd." + osd + " does not exist");
-        var stat = services.pgMap().osds().get(osd);
+        var stat = reports.digest().osds().get(osd);
         long sequence = stat == null ? 0 : stat.sequence();
         return call.format().equals("plain") ? Outcome.output(sequence + "\n") : Outcome.output("");
     }
@@ -235,7 +236,7 @@ public record OsdQueries(Services services, ReadBalance readBalance) {
         call.require("id");
         int osd = existing(call);
         Osd row = map().osd(osd);
-        Map<String, String> metadata = services.osdmap().metadata(osd);
+        Map<String, String> metadata = osdmap.metadata(osd);
         Json json = Json.object()
                 .put("osd", osd)
                 .put("addrs", MapPrinting.addrs(row.client()))
@@ -259,21 +260,21 @@ public record OsdQueries(Services services, ReadBalance readBalance) {
     }
 
     private List<Map<String, String>> allMetadata() {
-        return OsdIds.existing(map()).stream().map(services.osdmap()::metadata).toList();
+        return OsdIds.existing(map()).stream().map(osdmap::metadata).toList();
     }
 
     private Object metadata(CommandCall call) {
         if (OsdIds.of(call) != -1) {
-            return metadataJson(services.osdmap(), existing(call));
+            return metadataJson(osdmap, existing(call));
         }
-        return Json.list(OsdIds.existing(map()), osd -> metadataJson(services.osdmap(), osd));
+        return Json.list(OsdIds.existing(map()), osd -> metadataJson(osdmap, osd));
     }
 
     private Outcome numa(CommandCall call) {
         List<Object> all = new ArrayList<>();
         TextTable table = new TextTable("OSD", "HOST", "NETWORK", "STORAGE", "AFFINITY", "CPUS").right(0, 2, 3, 4);
         for (int osd : OsdIds.existing(map())) {
-            String host = services.osdmap().metadata(osd).getOrDefault("hostname", "");
+            String host = osdmap.metadata(osd).getOrDefault("hostname", "");
             all.add(Json.object().put("osd", osd).put("host", host));
             table.row(Integer.toString(osd), host, "-", "-", "-", "-");
         }

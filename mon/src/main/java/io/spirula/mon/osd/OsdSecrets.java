@@ -1,13 +1,14 @@
 package io.spirula.mon.osd;
 
-import static io.spirula.mon.service.Refusals.invalidIf;
-import static io.spirula.mon.service.Refusals.refuseIf;
+import static io.spirula.common.control.Refusals.invalidIf;
+import static io.spirula.common.control.Refusals.refuseIf;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.spirula.common.auth.CryptoKey;
 import io.spirula.common.auth.EntityAuth;
 import io.spirula.common.auth.UnknownKeyType;
 import io.spirula.common.command.Refusal;
+import io.spirula.common.control.OsdIds;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.MalformedInput;
 import io.spirula.common.types.EntityName;
@@ -15,7 +16,6 @@ import io.spirula.common.types.Errno;
 import io.spirula.common.types.Uuid;
 import io.spirula.mon.auth.AuthService;
 import io.spirula.mon.config.ConfigKeyService;
-import io.spirula.mon.osdmap.OsdIds;
 import java.util.List;
 import java.util.Map;
 

@@ -1,21 +1,21 @@
 package io.spirula.mon.osd;
 
-import static io.spirula.mon.service.Refusals.invalidIf;
-import static io.spirula.mon.service.Refusals.refuseIf;
-import static io.spirula.mon.service.Refusals.requireSure;
+import static io.spirula.common.control.Refusals.invalidIf;
+import static io.spirula.common.control.Refusals.refuseIf;
+import static io.spirula.common.control.Refusals.requireSure;
 
 import io.spirula.common.command.CommandCall;
 import io.spirula.common.command.Json;
 import io.spirula.common.command.Outcome;
+import io.spirula.common.control.CommandCatalog;
+import io.spirula.common.control.OsdIds;
 import io.spirula.common.maps.Osd;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.maps.OsdMapIncremental;
 import io.spirula.common.maps.OsdState;
 import io.spirula.common.monclient.ClusterLog;
 import io.spirula.common.types.Errno;
-import io.spirula.mon.osdmap.OsdIds;
 import io.spirula.mon.osdmap.OsdmapService;
-import io.spirula.mon.service.CommandCatalog;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;

@@ -1,11 +1,12 @@
 package io.spirula.mon.osdmap;
 
 import static io.spirula.common.config.MonConf.OSD_POOL_DEFAULT_ERASURE_CODE_PROFILE;
-import static io.spirula.mon.service.Refusals.invalidIf;
-import static io.spirula.mon.service.Refusals.orInvalid;
+import static io.spirula.common.control.Refusals.invalidIf;
+import static io.spirula.common.control.Refusals.orInvalid;
 
 import io.spirula.common.command.Refusal;
 import io.spirula.common.config.Config;
+import io.spirula.common.control.Answers;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.types.Errno;
 import io.spirula.crush.CrushEditException;
@@ -17,7 +18,6 @@ import io.spirula.erasure.CheckedProfile;
 import io.spirula.erasure.CrushStep;
 import io.spirula.erasure.ErasureCode;
 import io.spirula.erasure.InvalidProfileException;
-import io.spirula.mon.service.Answers;
 import io.spirula.mon.service.StrictNumbers;
 import java.util.ArrayList;
 import java.util.List;

@@ -2,6 +2,7 @@ package io.spirula.mon.osdmap;
 
 import io.spirula.common.command.Json;
 import io.spirula.common.config.Config;
+import io.spirula.common.control.Answers;
 import io.spirula.common.env.Clock;
 import io.spirula.common.maps.Osd;
 import io.spirula.common.maps.OsdMap;
@@ -20,7 +21,6 @@ import io.spirula.mon.failure.FailureReports;
 import io.spirula.mon.failure.FailureSettings;
 import io.spirula.mon.failure.MarkLimits;
 import io.spirula.mon.log.LogService;
-import io.spirula.mon.service.Answers;
 import io.spirula.mon.service.Proposals;
 import io.spirula.mon.session.Session;
 import java.time.Duration;

@@ -1,6 +1,8 @@
 package io.spirula.mon.osdmap;
 
 import io.spirula.common.config.Config;
+import io.spirula.common.control.OsdIds;
+import io.spirula.common.control.Pools;
 import io.spirula.common.env.Clock;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.maps.OsdState;

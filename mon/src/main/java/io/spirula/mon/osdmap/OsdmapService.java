@@ -1,5 +1,7 @@
 package io.spirula.mon.osdmap;
 
+import io.spirula.common.control.OsdIds;
+import io.spirula.common.control.Pools;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.env.Clock;
 import io.spirula.common.maps.Osd;

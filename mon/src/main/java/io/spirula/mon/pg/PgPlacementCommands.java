@@ -1,12 +1,16 @@
 package io.spirula.mon.pg;
 
-import static io.spirula.mon.service.Refusals.invalidIf;
-import static io.spirula.mon.service.Refusals.refuseIf;
-import static io.spirula.mon.service.Refusals.requireSure;
+import static io.spirula.common.control.Refusals.invalidIf;
+import static io.spirula.common.control.Refusals.refuseIf;
+import static io.spirula.common.control.Refusals.requireSure;
 
 import io.spirula.common.command.CommandCall;
 import io.spirula.common.command.Json;
 import io.spirula.common.command.Outcome;
+import io.spirula.common.control.Answers;
+import io.spirula.common.control.CommandCatalog;
+import io.spirula.common.control.OsdIds;
+import io.spirula.common.control.Pools;
 import io.spirula.common.maps.CephRelease;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.maps.OsdMapIncremental;
@@ -15,11 +19,7 @@ import io.spirula.common.maps.UpmapItem;
 import io.spirula.common.maps.pool.PgPool;
 import io.spirula.common.types.Errno;
 import io.spirula.common.types.PgId;
-import io.spirula.mon.osdmap.OsdIds;
 import io.spirula.mon.osdmap.OsdmapService;
-import io.spirula.mon.osdmap.Pools;
-import io.spirula.mon.service.Answers;
-import io.spirula.mon.service.CommandCatalog;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;

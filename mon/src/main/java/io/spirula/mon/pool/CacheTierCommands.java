@@ -1,12 +1,12 @@
 package io.spirula.mon.pool;
 
-import static io.spirula.mon.service.Refusals.refuseIf;
+import static io.spirula.common.control.Refusals.refuseIf;
 
 import io.spirula.common.command.CommandCall;
 import io.spirula.common.command.Outcome;
+import io.spirula.common.control.CommandCatalog;
 import io.spirula.common.types.Errno;
 import io.spirula.mon.osdmap.OsdmapService;
-import io.spirula.mon.service.CommandCatalog;
 
 /**
  * The commands of cache tiering, which is not supported: they refuse to create tiers, and find none to remove. Source

@@ -1,8 +1,8 @@
 package io.spirula.mon.pool;
 
 import static io.spirula.common.config.MonConf.OSD_POOL_ERASURE_CODE_STRIPE_UNIT;
-import static io.spirula.mon.service.Refusals.invalidIf;
-import static io.spirula.mon.service.Refusals.refuseIf;
+import static io.spirula.common.control.Refusals.invalidIf;
+import static io.spirula.common.control.Refusals.refuseIf;
 
 import io.spirula.common.command.CommandCall;
 import io.spirula.common.command.Refusal;

@@ -2,23 +2,23 @@ package io.spirula.mon.pool;
 
 import static io.spirula.common.config.MonConf.MON_ALLOW_POOL_DELETE;
 import static io.spirula.common.config.MonConf.OSD_POOL_DEFAULT_MIN_SIZE;
-import static io.spirula.mon.service.Refusals.refuseIf;
+import static io.spirula.common.control.Refusals.refuseIf;
 
 import io.spirula.common.command.CommandCall;
 import io.spirula.common.command.Json;
 import io.spirula.common.command.Outcome;
 import io.spirula.common.config.Config;
+import io.spirula.common.control.Answers;
+import io.spirula.common.control.CommandCatalog;
+import io.spirula.common.control.MapPrinting;
+import io.spirula.common.control.Pools;
+import io.spirula.common.control.ReadBalance;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.maps.pool.PgPool;
 import io.spirula.common.maps.pool.PoolFlag;
 import io.spirula.common.types.Errno;
-import io.spirula.mon.balancer.ReadBalance;
 import io.spirula.mon.mdsmap.MdsmapService;
 import io.spirula.mon.osdmap.OsdmapService;
-import io.spirula.mon.osdmap.Pools;
-import io.spirula.mon.service.Answers;
-import io.spirula.mon.service.CommandCatalog;
-import io.spirula.mon.service.MapPrinting;
 import java.util.Objects;
 
 /** The commands that list, rename and remove pools. Source of their answers and limits: mon/OSDMonitor.cc. */

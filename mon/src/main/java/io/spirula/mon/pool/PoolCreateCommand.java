@@ -13,8 +13,8 @@ import static io.spirula.common.config.MonConf.OSD_POOL_DEFAULT_PG_AUTOSCALE_MOD
 import static io.spirula.common.config.MonConf.OSD_POOL_DEFAULT_PG_NUM;
 import static io.spirula.common.config.MonConf.OSD_POOL_DEFAULT_SIZE;
 import static io.spirula.common.config.MonConf.OSD_POOL_DEFAULT_TYPE;
-import static io.spirula.mon.service.Refusals.invalidIf;
-import static io.spirula.mon.service.Refusals.refuseIf;
+import static io.spirula.common.control.Refusals.invalidIf;
+import static io.spirula.common.control.Refusals.refuseIf;
 
 import io.spirula.common.command.CommandCall;
 import io.spirula.common.command.NoEffect;

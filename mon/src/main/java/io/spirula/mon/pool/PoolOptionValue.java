@@ -1,6 +1,6 @@
 package io.spirula.mon.pool;
 
-import static io.spirula.mon.service.Refusals.invalidIf;
+import static io.spirula.common.control.Refusals.invalidIf;
 
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.maps.pool.PgPool;

@@ -2,20 +2,16 @@ package io.spirula.mon.pool;
 
 import static io.spirula.common.config.MonConf.MON_MAX_PG_PER_OSD;
 import static io.spirula.common.config.MonConf.MON_MAX_POOL_PG_NUM;
-import static io.spirula.mon.service.Refusals.invalidIf;
-import static io.spirula.mon.service.Refusals.refuseIf;
+import static io.spirula.common.control.Refusals.invalidIf;
+import static io.spirula.common.control.Refusals.refuseIf;
 
-import io.spirula.common.command.Refusal;
 import io.spirula.common.config.Config;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.maps.pool.PgPool;
 import io.spirula.common.maps.pool.PoolFlag;
 import io.spirula.common.types.Errno;
-import io.spirula.mon.osdmap.OsdmapService;
 import io.spirula.mon.service.StrictNumbers;
 import java.util.Map;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Changes and checks the numbers of placement groups of pools. Operators set the targets ({@code pg_num},
@@ -23,28 +19,6 @@ import org.slf4j.LoggerFactory;
  * step. Source: mon/OSDMonitor.cc, check_pg_num and prepare_command_pool_set.
  */
 record PoolPgNums(Config config) {
-    private static final Logger LOG = LoggerFactory.getLogger(PoolPgNums.class);
-
-    /**
-     * Sets one of the numbers for the manager. If it is refused, logs the reason and returns false. Also returns false
-     * if the pool does not exist.
-     */
-    boolean change(OsdmapService osdmap, long id, String variable, int value) {
-        OsdMap map = osdmap.pendingMap();
-        PgPool pool = map.pool(id);
-        if (pool == null) {
-            return false;
-        }
-        int epoch = osdmap.map().epoch() + 1;
-        try {
-            PgPool.Builder changed = set(map, id, pool, variable, Integer.toString(value), epoch);
-            osdmap.changePool(id, changed);
-            return true;
-        } catch (Refusal e) {
-            LOG.error("{} adjustment on {} to {} failed: {}", variable, map.poolName(id), value, e.getMessage());
-            return false;
-        }
-    }
 
     /**
      * Returns the pool with one of the numbers changed in {@code epoch}, or unchanged if it has the number already.

@@ -3,16 +3,16 @@ package io.spirula.mon.pool;
 import io.spirula.common.command.CommandCall;
 import io.spirula.common.command.Json;
 import io.spirula.common.command.Outcome;
+import io.spirula.common.control.CommandCatalog;
+import io.spirula.common.control.Pools;
 import io.spirula.common.format.Numbers;
 import io.spirula.common.maps.pool.PgPool;
-import io.spirula.mon.mgr.PgMap;
+import io.spirula.mon.mgrmap.ManagerReportCache;
 import io.spirula.mon.osdmap.OsdmapService;
-import io.spirula.mon.osdmap.Pools;
-import io.spirula.mon.service.CommandCatalog;
 import io.spirula.mon.service.StrictNumbers;
 
 /** The commands that set and show the quotas of pools. Source of their answers: mon/OSDMonitor.cc. */
-public record PoolQuotaCommands(OsdmapService osdmap, PgMap usage) {
+public record PoolQuotaCommands(OsdmapService osdmap, ManagerReportCache reports) {
     public void register(CommandCatalog commands) {
         commands.on("osd pool set-quota", this::setQuota);
         commands.on("osd pool get-quota", this::getQuota);
@@ -35,8 +35,8 @@ public record PoolQuotaCommands(OsdmapService osdmap, PgMap usage) {
         Pools.Named named = Pools.named(osdmap.map(), name);
         long id = named.id();
         PgPool pool = named.pool();
-        long objects = usage.objects(id);
-        long bytes = usage.quotaBytes(id);
+        long objects = reports.digest().pool(id).objects();
+        long bytes = reports.digest().pool(id).quotaBytes();
         if (!call.format().equals("plain")) {
             return Json.answer(
                     call,

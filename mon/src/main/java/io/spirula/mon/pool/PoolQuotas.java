@@ -1,11 +1,11 @@
 package io.spirula.mon.pool;
 
+import io.spirula.common.control.PgDigest;
 import io.spirula.common.format.Numbers;
 import io.spirula.common.maps.pool.PgPool;
 import io.spirula.common.maps.pool.PoolFlag;
-import io.spirula.common.pg.ObjectStats;
 import io.spirula.mon.log.LogService;
-import io.spirula.mon.mgr.PgMap;
+import io.spirula.mon.mgrmap.ManagerReportCache;
 import io.spirula.mon.osdmap.OsdmapService;
 import java.util.Map;
 
@@ -13,14 +13,14 @@ import java.util.Map;
  * Marks pools as full when they reach a quota, and removes the mark when they are below it again. Ceph:
  * OSDMonitor::update_pools_status.
  */
-public record PoolQuotas(OsdmapService osdmap, PgMap pgMap, LogService log) {
+public record PoolQuotas(OsdmapService osdmap, ManagerReportCache reports, LogService log) {
     /** Updates the marks of all pools. Must be called when a proposal is possible. */
     public void tick() {
-        Map<Long, ObjectStats> known = pgMap.byPool();
+        Map<Long, PgDigest.Pool> known = reports.digest().pools();
         osdmap.pendingMap().pools().forEach((id, pool) -> {
-            ObjectStats stats = known.get(id);
+            PgDigest.Pool stats = known.get(id);
             if (stats != null) {
-                check(id, pool, pgMap.quotaBytes(id), stats.get(ObjectStats.Counter.OBJECTS));
+                check(id, pool, stats.quotaBytes(), stats.objects());
             }
         });
     }

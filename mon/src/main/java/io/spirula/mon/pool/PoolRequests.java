@@ -1,12 +1,14 @@
 package io.spirula.mon.pool;
 
-import static io.spirula.mon.service.Refusals.invalidIf;
-import static io.spirula.mon.service.Refusals.orMissing;
-import static io.spirula.mon.service.Refusals.refuseIf;
+import static io.spirula.common.control.Refusals.invalidIf;
+import static io.spirula.common.control.Refusals.orMissing;
+import static io.spirula.common.control.Refusals.refuseIf;
 
 import io.spirula.common.command.CommandCall;
 import io.spirula.common.command.Outcome;
 import io.spirula.common.command.Refusal;
+import io.spirula.common.control.PgDigest;
+import io.spirula.common.control.PoolSpace;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Encoder;
 import io.spirula.common.env.Clock;
@@ -19,17 +21,16 @@ import io.spirula.common.message.mon.PoolOpReply;
 import io.spirula.common.message.mon.RemoveSnaps;
 import io.spirula.common.message.mon.Statfs;
 import io.spirula.common.message.mon.StatfsReply;
+import io.spirula.common.mgrlink.ModuleClient;
 import io.spirula.common.pg.ObjectStats;
 import io.spirula.common.pg.stats.PoolStats;
 import io.spirula.common.pg.stats.StoreStatfs;
 import io.spirula.common.types.EntityName;
 import io.spirula.common.types.Errno;
 import io.spirula.common.types.IntervalSet;
-import io.spirula.mon.cluster.ModuleKey;
-import io.spirula.mon.cluster.PoolSpace;
-import io.spirula.mon.cluster.Services;
+import io.spirula.mon.auth.AuthService;
 import io.spirula.mon.mdsmap.MdsmapService;
-import io.spirula.mon.mgr.PgMap;
+import io.spirula.mon.mgrmap.ManagerReportCache;
 import io.spirula.mon.osdmap.OsdmapService;
 import io.spirula.mon.service.Proposals;
 import io.spirula.mon.session.Session;
@@ -61,7 +62,7 @@ public final class PoolRequests {
     private final OsdmapService osdmap;
     private final MdsmapService mdsmap;
     private final Proposals proposals;
-    private final PgMap pgMap;
+    private final ManagerReportCache reports;
     private final PoolSnaps snaps;
     private final SnapshotOwners owners;
     private final BiConsumer<CommandCall, Consumer<Outcome>> commands;
@@ -72,35 +73,40 @@ public final class PoolRequests {
      * @param denied records a denied request in the audit log
      */
     public PoolRequests(
-            Services services,
+            OsdmapService osdmap,
+            MdsmapService mdsmap,
+            AuthService auth,
+            Proposals proposals,
+            ManagerReportCache reports,
             KeyValueStore store,
             Clock clock,
             BiConsumer<CommandCall, Consumer<Outcome>> commands,
             BiConsumer<CommandCall.Caller, String> denied) {
-        osdmap = services.osdmap();
-        mdsmap = services.mdsmap();
-        proposals = services.proposals();
-        pgMap = services.pgMap();
+        this.osdmap = osdmap;
+        this.mdsmap = mdsmap;
+        this.proposals = proposals;
+        this.reports = reports;
         snaps = new PoolSnaps(osdmap, clock);
-        owners = new SnapshotOwners(services, store);
+        owners = new SnapshotOwners(osdmap, auth, proposals, store);
         this.commands = commands;
         this.denied = denied;
     }
 
     public void statfs(Session session, Statfs m) {
-        StoreStatfs space = pgMap.space(osdmap.map());
-        ObjectStats total = m.dataPool().isPresent() ? pgMap.pool(m.dataPool().getAsLong()) : pgMap.total();
+        PgDigest digest = reports.digest();
+        StoreStatfs space = digest.space(osdmap.map());
+        ObjectStats total =
+                m.dataPool().isPresent() ? digest.pool(m.dataPool().getAsLong()).stats() : digest.total();
         long id = m.dataPool().orElse(-1);
         PgPool pool = osdmap.map().pool(id);
         // A file system with one data pool shows the space of that pool, without its redundancy.
-        PoolSpace own =
-                pool == null ? null : PoolSpace.of(osdmap.map(), pool, total, pgMap.poolSpace(id), pgMap.osds());
+        PoolSpace own = pool == null ? null : PoolSpace.of(osdmap.map(), digest, id);
         long available = own == null ? space.available() : own.available();
         long used = own == null ? space.total() - available : own.storedData();
         session.send(new StatfsReply(
                 m.tid(),
                 osdmap.map().fsid(),
-                pgMap.version(),
+                digest.version(),
                 (used + available) / 1024,
                 used / 1024,
                 available / 1024,
@@ -108,19 +114,20 @@ public final class PoolRequests {
     }
 
     public void poolStats(Session session, GetPoolStats m) {
+        PgDigest digest = reports.digest();
         Map<String, PoolStats> stats = new TreeMap<>();
         boolean perPool = false;
         for (String name : new TreeSet<>(m.pools())) {
             long id = osdmap.map().poolId(name);
             if (id >= 0) {
-                StoreStatfs space = pgMap.poolSpace(id);
+                StoreStatfs space = digest.pool(id).space();
                 perPool |= space != null;
                 StoreStatfs known = space == null ? StoreStatfs.ZERO : space;
-                stats.put(name, new PoolStats(pgMap.pool(id), 0, 0, 0, 0, known, space == null ? 0 : 1));
+                stats.put(name, new PoolStats(digest.pool(id).stats(), 0, 0, 0, 0, known, space == null ? 0 : 1));
             }
         }
         session.send(
-                new GetPoolStatsReply(m.tid(), pgMap.version(), osdmap.map().fsid(), stats, perPool));
+                new GetPoolStatsReply(m.tid(), digest.version(), osdmap.map().fsid(), stats, perPool));
     }
 
     /** Returns whether a session has the right that {@link #removeSnaps} requires. */
@@ -214,7 +221,7 @@ public final class PoolRequests {
             case PoolOp.CREATE_UNMANAGED_SNAP -> {
                 // The manager takes the pool from an image's header, and the first id rules out pool snapshots.
                 refuseIf(
-                        session.name().equals(ModuleKey.OF_IMAGES) && !pool.isUnmanagedSnapsMode(),
+                        session.name().equals(ModuleClient.RBD.entity()) && !pool.isUnmanagedSnapsMode(),
                         Errno.EPERM,
                         "the pool has no images");
                 invalidIf(pool.isPoolSnapsMode(), "the pool has pool snapshots");
@@ -249,7 +256,8 @@ public final class PoolRequests {
     private void admitRemoval(Session session, PoolOp m) {
         boolean isLimited = queued(m.pool()).ranges().size() >= REMOVED_RANGES_MAX
                 && !session.caps().allows("osd", "w");
-        Remover who = new Remover(session.name(), m.pool(), session.name().equals(ModuleKey.OF_IMAGES) ? m.name() : "");
+        Remover who =
+                new Remover(session.name(), m.pool(), session.name().equals(ModuleClient.RBD.entity()) ? m.name() : "");
         IntervalSet own = beyondLimit.getOrDefault(who, IntervalSet.EMPTY);
         refuseIf(
                 isLimited && own.size() >= REMOVALS_GUARANTEED,

@@ -1,14 +1,15 @@
 package io.spirula.mon.pool;
 
 import static io.spirula.common.config.MonConf.MON_ALLOW_POOL_SIZE_ONE;
-import static io.spirula.mon.service.Refusals.invalidIf;
-import static io.spirula.mon.service.Refusals.refuseIf;
-import static io.spirula.mon.service.Refusals.requireSure;
+import static io.spirula.common.control.Refusals.invalidIf;
+import static io.spirula.common.control.Refusals.refuseIf;
+import static io.spirula.common.control.Refusals.requireSure;
 
 import io.spirula.common.command.CommandCall;
 import io.spirula.common.command.Outcome;
 import io.spirula.common.command.Refusal;
 import io.spirula.common.config.Config;
+import io.spirula.common.control.Pools;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.maps.pool.PgPool;
 import io.spirula.common.maps.pool.PoolFlag;
@@ -16,7 +17,6 @@ import io.spirula.common.maps.pool.PoolOptions;
 import io.spirula.common.types.Errno;
 import io.spirula.mon.crush.PoolRules;
 import io.spirula.mon.osdmap.OsdmapService;
-import io.spirula.mon.osdmap.Pools;
 import io.spirula.mon.service.StrictNumbers;
 import java.util.List;
 import java.util.Map;

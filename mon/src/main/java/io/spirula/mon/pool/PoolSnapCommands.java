@@ -1,16 +1,16 @@
 package io.spirula.mon.pool;
 
-import static io.spirula.mon.service.Refusals.invalidIf;
+import static io.spirula.common.control.Refusals.invalidIf;
 
 import io.spirula.common.command.CommandCall;
 import io.spirula.common.command.Outcome;
+import io.spirula.common.control.CommandCatalog;
+import io.spirula.common.control.Pools;
 import io.spirula.common.maps.pool.PgPool;
 import io.spirula.common.maps.pool.PoolFlag;
 import io.spirula.common.types.Errno;
 import io.spirula.mon.mdsmap.MdsmapService;
 import io.spirula.mon.osdmap.OsdmapService;
-import io.spirula.mon.osdmap.Pools;
-import io.spirula.mon.service.CommandCatalog;
 
 /** The commands that create and remove snapshots of pools. Source of their answers: mon/OSDMonitor.cc. */
 public record PoolSnapCommands(OsdmapService osdmap, MdsmapService mdsmap, PoolSnaps snaps) {

@@ -4,7 +4,7 @@ import static io.spirula.common.config.MonConf.MON_MAX_SNAP_PRUNE_PER_EPOCH;
 
 import io.spirula.common.config.Config;
 import io.spirula.common.types.IntervalSet;
-import io.spirula.mon.mgr.PgMap;
+import io.spirula.mon.mgrmap.ManagerReportCache;
 import io.spirula.mon.osdmap.OsdmapService;
 import java.util.Comparator;
 import java.util.List;
@@ -14,14 +14,16 @@ import java.util.Map;
  * Takes snapshots off the OSD map's queue of removed ones after all placement groups of their pool have deleted their
  * data. Ceph: OSDMonitor::try_prune_purged_snaps.
  */
-public record RemovedSnaps(OsdmapService osdmap, PgMap pgMap, Config config) {
+public record RemovedSnaps(OsdmapService osdmap, ManagerReportCache reports, Config config) {
     /** Updates the queue. Must be called when a proposal is possible. */
     public void tick() {
         long most = config.get(MON_MAX_SNAP_PRUNE_PER_EPOCH);
         long left = most > 0 ? most : Long.MAX_VALUE;
         // The pools get equal shares. Those with few snapshots come first, and leave the rest to the others.
         List<Map.Entry<Long, IntervalSet>> pools = osdmap.map().removedSnapsQueue().entrySet().stream()
-                .map(e -> Map.entry(e.getKey(), e.getValue().intersect(pgMap.purgedSnaps(e.getKey()))))
+                .map(e -> Map.entry(
+                        e.getKey(),
+                        e.getValue().intersect(reports.digest().pool(e.getKey()).purgedSnaps())))
                 .sorted(Comparator.comparingLong(e -> e.getValue().size()))
                 .toList();
         int waiting = pools.size();

@@ -6,9 +6,11 @@ import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Decoder;
 import io.spirula.common.encoding.Encoder;
 import io.spirula.common.message.mon.PoolOp;
+import io.spirula.common.mgrlink.ModuleClient;
 import io.spirula.common.types.Errno;
-import io.spirula.mon.cluster.ModuleKey;
-import io.spirula.mon.cluster.Services;
+import io.spirula.mon.auth.AuthService;
+import io.spirula.mon.osdmap.OsdmapService;
+import io.spirula.mon.service.Proposals;
 import io.spirula.mon.session.Session;
 import io.spirula.mon.store.KeyValueStore;
 import io.spirula.mon.store.StoreTransaction;
@@ -23,7 +25,7 @@ import java.util.stream.Stream;
  *
  * <p>Spirula's client sends its namespace as the request's name. That counts only if the key may write the whole pool.
  */
-record SnapshotOwners(Services services, KeyValueStore store) {
+record SnapshotOwners(OsdmapService osdmap, AuthService auth, Proposals proposals, KeyValueStore store) {
     private static final String PREFIX = "osd_snap_owner";
     private static final List<OsdCaps.Part> WHOLE = List.of(OsdCaps.Part.WHOLE);
     private static final int NAMESPACE_CHARACTERS_MAX = 256;
@@ -34,12 +36,12 @@ record SnapshotOwners(Services services, KeyValueStore store) {
         if (session.caps().text().isEmpty()) {
             return List.of(); // Only a ticket has opened this session, and the key may have another secret by now.
         }
-        String pool = services.osdmap().map().poolName(m.pool());
+        String pool = osdmap.map().poolName(m.pool());
         Map<String, String> arguments = pool == null ? Map.of() : Map.of("poolname", pool);
         return session.caps().allows("osd", "osd pool op unmanaged-snap", arguments, "w")
                 ? WHOLE
                 : OsdCaps.of(
-                                services.auth().caps(session.name(), "osd"),
+                                auth.caps(session.name(), "osd"),
                                 session.connection().socketAddr().ip())
                         .snapshotParts(pool);
     }
@@ -54,7 +56,7 @@ record SnapshotOwners(Services services, KeyValueStore store) {
         }
         Encoder value = new Encoder()
                 .list(parts, (part, out) -> out.string(part.namespace()).string(part.prefix()));
-        services.proposals().commitBeside(new StoreTransaction().put(PREFIX, m.pool() + "_" + snap, value.toBytes()));
+        proposals.commitBeside(new StoreTransaction().put(PREFIX, m.pool() + "_" + snap, value.toBytes()));
     }
 
     /** Removes the record of a snapshot. Throws Refusal if the client may not remove the snapshot. */
@@ -67,12 +69,12 @@ record SnapshotOwners(Services services, KeyValueStore store) {
                 parts -> owners.stream().allMatch(owner -> parts.stream().anyMatch(part -> part.contains(owner)));
         // The manager takes the id from an image's header, which every writer of the namespace can change.
         if (!covers.test(partsOf(session, m))
-                || session.name().equals(ModuleKey.OF_IMAGES)
+                || session.name().equals(ModuleClient.RBD.entity())
                         && !writersOfNamespace(m).allMatch(covers)) {
             throw new Refusal(Errno.EPERM, "the snapshot belongs to another part of the pool");
         }
         if (stored != null) {
-            services.proposals().commitBeside(new StoreTransaction().erase(PREFIX, key));
+            proposals.commitBeside(new StoreTransaction().erase(PREFIX, key));
         }
     }
 
@@ -82,7 +84,7 @@ record SnapshotOwners(Services services, KeyValueStore store) {
         // The keys of a pool end before its id with a tilde.
         for (long pool = firstPoolFrom(""); pool >= 0 && erased.isEmpty(); pool = firstPoolFrom(pool + "_~")) {
             String start = pool + "_";
-            if (services.osdmap().map().pool(pool) == null) {
+            if (osdmap.map().pool(pool) == null) {
                 store.scan(
                         PREFIX,
                         start,
@@ -90,7 +92,7 @@ record SnapshotOwners(Services services, KeyValueStore store) {
                                 && erased.erase(PREFIX, key).changes().size() < PRUNED_AT_ONCE);
             }
         }
-        services.proposals().commitBeside(erased);
+        proposals.commitBeside(erased);
     }
 
     /** Returns the pool of the first record from a key on, or -1. */
@@ -104,9 +106,9 @@ record SnapshotOwners(Services services, KeyValueStore store) {
     }
 
     private Stream<List<OsdCaps.Part>> writersOfNamespace(PoolOp m) {
-        String pool = services.osdmap().map().poolName(m.pool());
+        String pool = osdmap.map().poolName(m.pool());
         OsdCaps.Part namespace = new OsdCaps.Part(m.name(), "");
-        return services.auth().entities().values().stream()
+        return auth.entities().values().stream()
                 .map(key -> OsdCaps.reachableParts(key.caps().getOrDefault("osd", ""), pool))
                 .filter(parts -> parts.stream().anyMatch(part -> part.contains(namespace)));
     }

@@ -6,6 +6,7 @@ import static io.spirula.common.config.MonConf.MON_SYNC_TIMEOUT;
 
 import io.spirula.common.config.Config;
 import io.spirula.common.config.Live;
+import io.spirula.common.control.Alarm;
 import io.spirula.common.env.Reactor;
 import io.spirula.common.maps.CephRelease;
 import io.spirula.common.maps.mon.MonMap;
@@ -26,7 +27,6 @@ import io.spirula.mon.election.PeerPings;
 import io.spirula.mon.monmap.MonmapService;
 import io.spirula.mon.paxos.PaxosDriver;
 import io.spirula.mon.paxos.PaxosSettings;
-import io.spirula.mon.service.Alarm;
 import io.spirula.mon.store.Committer;
 import io.spirula.mon.store.KeyValueStore;
 import io.spirula.mon.store.StoreTransaction;

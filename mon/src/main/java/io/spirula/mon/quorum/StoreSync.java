@@ -1,5 +1,6 @@
 package io.spirula.mon.quorum;
 
+import io.spirula.common.control.Alarm;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.env.Reactor;
 import io.spirula.common.message.quorum.MonSync;
@@ -9,7 +10,6 @@ import io.spirula.common.types.EntityId;
 import io.spirula.common.types.EntityType;
 import io.spirula.mon.paxos.PaxosDriver;
 import io.spirula.mon.paxos.PaxosRecord;
-import io.spirula.mon.service.Alarm;
 import io.spirula.mon.store.Committer;
 import io.spirula.mon.store.KeyValueStore;
 import io.spirula.mon.store.StoreTransaction;

@@ -1,8 +1,8 @@
 package io.spirula.mon.quorum;
 
+import io.spirula.common.control.Alarm;
 import io.spirula.common.env.Reactor;
 import io.spirula.common.message.quorum.TimeCheck2;
-import io.spirula.mon.service.Alarm;
 import java.math.BigDecimal;
 import java.math.MathContext;
 import java.time.Duration;

@@ -9,7 +9,6 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -44,12 +43,18 @@ public final class Proposals implements PaxosDriver.Listener {
     private @Nullable Refusal closed;
 
     private boolean begun;
+    private Runnable afterCommit = () -> {};
 
     public Proposals(PaxosDriver paxos, Reactor reactor, List<PaxosService> services) {
         this.paxos = paxos;
         this.reactor = reactor;
         this.services = services;
         services.forEach(s -> s.attach(this));
+    }
+
+    /** Sets the listener that is called after each commit, before the requests that wait for it are answered. */
+    public void listen(Runnable listener) {
+        afterCommit = listener;
     }
 
     /** Called when this monitor becomes the leader. */
@@ -196,26 +201,6 @@ public final class Proposals implements PaxosDriver.Listener {
         }
     }
 
-    /**
-     * Makes a change as soon as no commit is in progress, and proposes it at once. The future completes after the
-     * commit, or with the change's {@link Refusal}. It does not complete if this monitor stops leading.
-     *
-     * @param notReady the error if too many requests are waiting or another monitor leads
-     */
-    public CompletableFuture<Void> commit(Runnable change, Supplier<Refusal> notReady) {
-        CompletableFuture<Void> committed = new CompletableFuture<>();
-        boolean queued = whenWriteable(() -> {
-            try {
-                change.run();
-                hurry();
-                whenCommitted(() -> committed.complete(null));
-            } catch (Refusal refusal) {
-                committed.completeExceptionally(refusal);
-            }
-        });
-        return queued ? committed : CompletableFuture.failedFuture(notReady.get());
-    }
-
     /** Proposes pending changes now instead of waiting for more. */
     public void hurry() {
         if (waitingForCompany) {
@@ -251,6 +236,7 @@ public final class Proposals implements PaxosDriver.Listener {
             }
         }
         changed.forEach(PaxosService::afterCommit);
+        afterCommit.run();
         List<Runnable> tasks = underWay;
         underWay = new ArrayList<>();
         tasks.forEach(Runnable::run);

@@ -4,36 +4,50 @@ import io.spirula.common.admin.CephRelease;
 import io.spirula.common.command.CommandCall;
 import io.spirula.common.command.Json;
 import io.spirula.common.command.Outcome;
+import io.spirula.common.control.Answers;
+import io.spirula.common.control.FsMapJson;
+import io.spirula.common.control.MapPrinting;
+import io.spirula.common.control.OsdIds;
+import io.spirula.common.control.Stamps;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.env.Clock;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.maps.mon.MonMap;
-import io.spirula.common.pg.PgStats;
 import io.spirula.crush.CrushDump;
 import io.spirula.crush.CrushMap;
-import io.spirula.mon.cluster.Services;
+import io.spirula.mon.auth.AuthService;
 import io.spirula.mon.health.HealthCommands;
-import io.spirula.mon.mdsmap.FsMapJson;
+import io.spirula.mon.mdsmap.MdsmapService;
+import io.spirula.mon.mgrmap.ManagerReportCache;
+import io.spirula.mon.monmap.MonmapService;
 import io.spirula.mon.osd.OsdQueries;
-import io.spirula.mon.osdmap.OsdIds;
-import io.spirula.mon.pg.PgJson;
-import io.spirula.mon.service.Answers;
-import io.spirula.mon.service.MapPrinting;
-import io.spirula.mon.service.Stamps;
+import io.spirula.mon.osdmap.OsdmapService;
+import io.spirula.mon.paxos.PaxosDriver;
+import io.spirula.mon.quorum.QuorumStatus;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
  * The command {@code ceph report}, which dumps all maps and statistics with a checksum. Source of the answer:
  * Monitor.cc and the dumps of its services.
  */
-public record ReportCommand(Services services, Clock clock, HealthCommands health) {
+public record ReportCommand(
+        MonmapService monmap,
+        OsdmapService osdmap,
+        MdsmapService mdsmap,
+        AuthService auth,
+        ManagerReportCache reports,
+        PaxosDriver paxos,
+        Supplier<QuorumStatus> quorum,
+        Clock clock,
+        HealthCommands healthCommands) {
 
     Outcome handle(CommandCall call) {
-        MonMap mons = services.monmap().map();
-        OsdMap osds = services.osdmap().map();
+        MonMap mons = monmap.map();
+        OsdMap osds = osdmap.map();
         CrushMap crush = osds.crushMap();
         Json json = Json.object()
                 .put("cluster_fingerprint", mons.fsid().toString())
@@ -41,33 +55,31 @@ public record ReportCommand(Services services, Clock clock, HealthCommands healt
                 .put("commit", CephRelease.COMMIT)
                 .put("timestamp", Stamps.iso(clock.now()))
                 .put("tag", call.strings("tags").stream().findFirst().orElse(""))
-                .put("health", health.json(true))
-                .put("monmap_first_committed", services.monmap().firstCommitted())
-                .put("monmap_last_committed", services.monmap().version())
+                .put("health", healthCommands.json(true))
+                .put("monmap_first_committed", monmap.firstCommitted())
+                .put("monmap_last_committed", monmap.version())
                 .put("monmap", MapPrinting.dumped(mons::dump))
-                .put("quorum", List.copyOf(services.quorum().get().quorum()))
+                .put("quorum", List.copyOf(quorum.get().quorum()))
                 .put("osdmap", MapPrinting.dumped(osds::dump))
-                .put(
-                        "osd_metadata",
-                        Json.list(OsdIds.existing(osds), osd -> OsdQueries.metadataJson(services.osdmap(), osd)))
+                .put("osd_metadata", Json.list(OsdIds.existing(osds), osd -> OsdQueries.metadataJson(osdmap, osd)))
                 .put("osdmap_clean_epochs", cleanEpochs())
-                .put("osdmap_first_committed", services.osdmap().firstCommitted())
-                .put("osdmap_last_committed", services.osdmap().version())
+                .put("osdmap_first_committed", osdmap.firstCommitted())
+                .put("osdmap_last_committed", osdmap.version())
                 .put("crushmap", MapPrinting.crushMap(crush, CrushDump::all))
-                .putAll(FsMapJson.withEpochs(services.mdsmap().map(), services.mdsmap()))
-                .put("auth", auth())
-                .putAll(PgJson.digest(services.pgMap(), osds, crush))
+                .putAll(FsMapJson.withEpochs(mdsmap.map(), mdsmap.firstCommitted(), mdsmap.version()))
+                .put("auth", authJson())
+                .putAll(reports.pgDump())
                 .put(
                         "purged_snaps",
                         Json.list(
                                 osds.pools().keySet(),
                                 id -> Json.object().put("pool", id).put("purged_snaps", purgedSnaps(id))))
-                .put("servicemap", services.serviceDaemons().dump())
+                .put("servicemap", reports.latest().serviceMap().dump())
                 .put(
                         "paxos",
                         Json.object()
-                                .put("first_committed", services.paxos().firstCommitted())
-                                .put("last_committed", services.paxos().lastCommitted())
+                                .put("first_committed", paxos.firstCommitted())
+                                .put("last_committed", paxos.lastCommitted())
                                 .put("last_pn", 0) // Proposal numbers depend on elections here, and are not stored.
                                 .put("accepted_pn", 0));
         Bytes bytes = Json.render(json, call.format());
@@ -76,7 +88,7 @@ public record ReportCommand(Services services, Clock clock, HealthCommands healt
 
     /** Returns the ranges as stock has them: members of one object that all have the name {@code interval}. */
     private Object purgedSnaps(long pool) {
-        return Json.raw(services.pgMap().purgedSnaps(pool).ranges().entrySet().stream()
+        return Json.raw(reports.digest().pool(pool).purgedSnaps().ranges().entrySet().stream()
                 .map(e -> "\"interval\":{\"start\":\"%x\",\"length\":\"%x\"}".formatted(e.getKey(), e.getValue()))
                 .collect(Collectors.joining(",", "{", "}")));
     }
@@ -86,22 +98,18 @@ public record ReportCommand(Services services, Clock clock, HealthCommands healt
      */
     private Json cleanEpochs() {
         Map<Long, Long> floors = new TreeMap<>();
-        services.pgMap().pgs().forEach((pg, stats) -> floors.merge(pg.pool(), lastEpochClean(stats), Math::min));
+        reports.digest().pools().forEach((id, pool) -> floors.put(id, pool.lastEpochClean()));
         Json perPool = Json.object().put("per_pool", Answers.pairs(floors, "poolid", "floor"));
         return Json.object()
-                .put("min_last_epoch_clean", services.pgMap().minLastEpochClean())
+                .put("min_last_epoch_clean", reports.digest().minLastEpochClean())
                 .put("last_epoch_clean", perPool)
-                .put("osd_epochs", Answers.pairs(services.pgMap().epochs(), "id", "epoch"));
+                .put("osd_epochs", Answers.pairs(reports.digest().osdEpochs(), "id", "epoch"));
     }
 
-    private static long lastEpochClean(PgStats stats) {
-        return Integer.toUnsignedLong(stats.knownCleanIn());
-    }
-
-    private Json auth() {
+    private Json authJson() {
         return Json.object()
-                .put("first_committed", services.auth().firstCommitted())
-                .put("last_committed", services.auth().version())
-                .put("num_secrets", services.auth().entities().size());
+                .put("first_committed", auth.firstCommitted())
+                .put("last_committed", auth.version())
+                .put("num_secrets", auth.entities().size());
     }
 }

@@ -1,7 +1,7 @@
 package io.spirula.mon.status;
 
-import static io.spirula.mon.service.Refusals.orInvalid;
-import static io.spirula.mon.service.Refusals.refuseIf;
+import static io.spirula.common.control.Refusals.orInvalid;
+import static io.spirula.common.control.Refusals.refuseIf;
 
 import io.spirula.common.admin.CephRelease;
 import io.spirula.common.auth.caps.MgrCaps;
@@ -9,32 +9,41 @@ import io.spirula.common.auth.caps.MonCaps;
 import io.spirula.common.command.CommandCall;
 import io.spirula.common.command.Json;
 import io.spirula.common.command.Outcome;
+import io.spirula.common.control.Answers;
+import io.spirula.common.control.ClusterUsage;
+import io.spirula.common.control.CommandCatalog;
+import io.spirula.common.control.FsMapJson;
+import io.spirula.common.control.FsMapText;
+import io.spirula.common.control.MapPrinting;
+import io.spirula.common.control.OsdIds;
+import io.spirula.common.control.SpaceReport;
+import io.spirula.common.control.Stamps;
 import io.spirula.common.env.Clock;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.maps.fs.MdsInfo;
 import io.spirula.common.maps.mgr.MgrStandby;
 import io.spirula.common.maps.mon.MonMap;
 import io.spirula.common.message.mon.LogEntry;
+import io.spirula.common.mgrlink.ManagerReport;
 import io.spirula.common.types.Errno;
-import io.spirula.mon.cluster.ClusterUsage;
+import io.spirula.mon.auth.AuthService;
 import io.spirula.mon.cluster.FeatureMap;
 import io.spirula.mon.cluster.Managers;
-import io.spirula.mon.cluster.Services;
 import io.spirula.mon.health.HealthCommands;
+import io.spirula.mon.health.HealthService;
 import io.spirula.mon.log.LogService;
-import io.spirula.mon.manager.ProgressCommands;
-import io.spirula.mon.mdsmap.FsMapJson;
-import io.spirula.mon.mdsmap.FsMapText;
-import io.spirula.mon.mgr.Progress;
+import io.spirula.mon.mdsmap.MdsmapService;
+import io.spirula.mon.mgrmap.ManagerReportCache;
+import io.spirula.mon.mgrmap.MgrmapService;
 import io.spirula.mon.monitors.QuorumCommands;
+import io.spirula.mon.monmap.MonmapService;
 import io.spirula.mon.osd.OsdQueries;
-import io.spirula.mon.osdmap.OsdIds;
+import io.spirula.mon.osdmap.OsdmapService;
+import io.spirula.mon.paxos.PaxosDriver;
 import io.spirula.mon.quorum.QuorumStatus;
-import io.spirula.mon.service.Answers;
-import io.spirula.mon.service.CommandCatalog;
+import io.spirula.mon.quorum.TimeCheck;
 import io.spirula.mon.service.DaemonMetadata;
-import io.spirula.mon.service.MapPrinting;
-import io.spirula.mon.service.Stamps;
+import io.spirula.mon.session.Sessions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -43,6 +52,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -50,36 +61,70 @@ import java.util.stream.Stream;
  * and mon/HealthMonitor.cc.
  */
 public final class StatusCommands {
-    private final Services services;
+    private final MonmapService monmap;
+    private final OsdmapService osdmap;
+    private final MdsmapService mdsmap;
+    private final MgrmapService mgrmap;
+    private final AuthService auth;
+    private final LogService log;
+    private final HealthService health;
+    private final ManagerReportCache reports;
+    private final Sessions sessions;
+    private final PaxosDriver paxos;
+    private final Supplier<QuorumStatus> quorum;
+    private final Supplier<TimeCheck.Status> clocks;
     private final Clock clock;
     private final Map<String, String> metadata;
-    private final ClusterUsage usage;
-    private final ProgressCommands progress;
-    private final HealthCommands health;
+    private final HealthCommands healthCommands;
 
-    public StatusCommands(Services services, Clock clock, Map<String, String> metadata) {
-        this.services = services;
+    public StatusCommands(
+            MonmapService monmap,
+            OsdmapService osdmap,
+            MdsmapService mdsmap,
+            MgrmapService mgrmap,
+            AuthService auth,
+            LogService log,
+            HealthService health,
+            ManagerReportCache reports,
+            Sessions sessions,
+            PaxosDriver paxos,
+            Supplier<QuorumStatus> quorum,
+            Supplier<TimeCheck.Status> clocks,
+            Clock clock,
+            Map<String, String> metadata) {
+        this.monmap = monmap;
+        this.osdmap = osdmap;
+        this.mdsmap = mdsmap;
+        this.mgrmap = mgrmap;
+        this.auth = auth;
+        this.log = log;
+        this.health = health;
+        this.reports = reports;
+        this.sessions = sessions;
+        this.paxos = paxos;
+        this.quorum = quorum;
+        this.clocks = clocks;
         this.clock = clock;
         this.metadata = metadata;
-        usage = new ClusterUsage(services);
-        progress = new ProgressCommands(services.progress(), services.config(), clock::now);
-        health = new HealthCommands(services.health(), clock);
+        healthCommands = new HealthCommands(health, clock);
     }
 
     public void register(CommandCatalog commands) {
-        health.register(commands);
+        healthCommands.register(commands);
         commands.on("log", this::log);
         commands.on("log last", this::logLast);
-        String fsid = services.monmap().map().fsid().toString();
+        String fsid = monmap.map().fsid().toString();
         commands.on(
                 "fsid",
                 c -> Answers.of(c, () -> fsid + "\n", () -> Json.object().put("fsid", fsid)));
         commands.on("version", StatusCommands::version);
         commands.on("status", c -> Answers.of(c, () -> statusText(c), () -> statusJson(c)));
-        commands.on("df", new DfCommand(services)::handle);
-        commands.json("features", c -> FeatureMap.of(services));
+        commands.on("df", c -> new SpaceReport(osdmap.map(), reports.digest()).answer(c));
+        commands.json("features", c -> FeatureMap.of(sessions, quorum));
         commands.json("versions", this::versions);
-        commands.on("report", new ReportCommand(services, clock, health)::handle);
+        commands.on(
+                "report",
+                new ReportCommand(monmap, osdmap, mdsmap, auth, reports, paxos, quorum, clock, healthCommands)::handle);
         commands.on("node ls", this::nodes);
     }
 
@@ -90,7 +135,7 @@ public final class StatusCommands {
     }
 
     private Outcome log(CommandCall call) {
-        services.log().say(call.sender(), String.join(" ", call.strings("logtext")));
+        log.say(call.sender(), String.join(" ", call.strings("logtext")));
         return Outcome.committed("");
     }
 
@@ -102,21 +147,9 @@ public final class StatusCommands {
         String channel = call.string("channel", "cluster");
         MonCaps caps = call.sender().caps();
         refuseIf(!LogService.isReadable(channel, caps), Errno.EACCES, "access denied: needs 'allow service log rx'");
-        List<LogEntry> entries = services.log().last(count, level.code(), channel, caps);
+        List<LogEntry> entries = log.last(count, level.code(), channel, caps);
         return Answers.lines(
-                call, Json.list(entries, call.format().equals("plain") ? StatusCommands::line : StatusCommands::json));
-    }
-
-    private static Json json(LogEntry e) {
-        return Json.object()
-                .put("name", e.name().toString())
-                .put("rank", e.rank().toString())
-                .put("addrs", MapPrinting.addrs(e.addrs()))
-                .put("stamp", Stamps.iso(e.stamp()))
-                .put("seq", e.sequence())
-                .put("channel", e.channel())
-                .put("priority", "[" + e.level() + "]")
-                .put("message", e.text());
+                call, Json.list(entries, call.format().equals("plain") ? StatusCommands::line : MapPrinting::logEntry));
     }
 
     /** Formats an entry of the cluster log as Ceph does. */
@@ -126,25 +159,25 @@ public final class StatusCommands {
     }
 
     private Json statusJson(CommandCall call) {
-        MonMap mons = services.monmap().map();
-        var mgr = new Managers(services).map();
-        QuorumStatus quorum = services.quorum().get();
+        MonMap mons = monmap.map();
+        var mgr = new Managers(monmap, mgrmap, quorum).map();
+        QuorumStatus status = quorum.get();
         return Json.object()
                 .put("fsid", mons.fsid().toString())
-                .put("health", health.json(false))
-                .put("election_epoch", quorum.electionEpoch())
-                .put("quorum", List.copyOf(quorum.quorum()))
-                .put("quorum_names", QuorumCommands.names(mons, quorum.quorum()))
-                .put("quorum_age", quorum.age().toSeconds())
+                .put("health", healthCommands.json(false))
+                .put("election_epoch", status.electionEpoch())
+                .put("quorum", List.copyOf(status.quorum()))
+                .put("quorum_names", QuorumCommands.names(mons, status.quorum()))
+                .put("quorum_age", status.age().toSeconds())
                 .put(
                         "monmap",
                         Json.object()
                                 .put("epoch", mons.epoch())
                                 .put("min_mon_release_name", mons.minMonRelease())
                                 .put("num_mons", mons.size()))
-                .put("osdmap", OsdQueries.statJson(services.osdmap().map(), usage.remapped()))
-                .put("pgmap", usage.json())
-                .put("fsmap", FsMapJson.summary(services.mdsmap().map()))
+                .put("osdmap", OsdQueries.statJson(osdmap.map(), usage().remapped()))
+                .put("pgmap", usage().json())
+                .put("fsmap", FsMapJson.summary(mdsmap.map()))
                 .put(
                         "mgrmap",
                         Json.object()
@@ -152,18 +185,20 @@ public final class StatusCommands {
                                 .put("num_standbys", mgr.standbys().size())
                                 .put("modules", List.copyOf(mgr.modules()))
                                 .put("services", Answers.object(mgr.services())))
-                .put("servicemap", services.serviceDaemons().dump())
-                .put("progress_events", progress.statusJson(visibleEvents(call)));
+                .put("servicemap", reports.latest().serviceMap().dump())
+                .put("progress_events", progressJson(visibleEvents(call)));
     }
 
     private String statusText(CommandCall call) {
-        OsdMap map = services.osdmap().map();
-        var mgr = new Managers(services).map();
+        OsdMap map = osdmap.map();
+        var mgr = new Managers(monmap, mgrmap, quorum).map();
         StringBuilder out =
                 new StringBuilder("  cluster:\n    id:     ").append(map.fsid()).append('\n');
-        out.append("    health: ").append(services.health().status()).append('\n');
-        health.summaries().forEach(s -> out.append("            ").append(s).append('\n'));
-        out.append(" \n  services:\n    mon: " + QuorumCommands.summary(services) + "\n");
+        out.append("    health: ").append(health.status()).append('\n');
+        healthCommands
+                .summaries()
+                .forEach(s -> out.append("            ").append(s).append('\n'));
+        out.append(" \n  services:\n    mon: " + QuorumCommands.summary(monmap, sessions, quorum, clocks) + "\n");
         out.append("    mgr: ");
         if (mgr.available()) {
             out.append(mgr.activeName() + "(active, since "
@@ -174,32 +209,30 @@ public final class StatusCommands {
         } else {
             out.append("no daemons active\n");
         }
-        out.append(FsMapText.daemonsLine(services.mdsmap().map()));
+        out.append(FsMapText.daemonsLine(mdsmap.map()));
         out.append("    osd: ").append(OsdQueries.statText(map, clock.now()));
-        if (usage.remapped() > 0) {
-            out.append("; ").append(usage.remapped()).append(" remapped pgs");
+        if (usage().remapped() > 0) {
+            out.append("; ").append(usage().remapped()).append(" remapped pgs");
         }
         List<String> flags = OsdQueries.shownFlags(map);
         if (!flags.isEmpty()) {
             out.append("\n         flags ").append(String.join(",", flags));
         }
-        out.append(services.serviceDaemons().statusText());
-        out.append("\n \n  data:\n" + FsMapText.volumesLine(services.mdsmap().map()) + usage.text()
-                + progress.statusText(visibleEvents(call)) + " \n");
+        out.append(reports.latest().serviceMap().statusText());
+        out.append("\n \n  data:\n" + FsMapText.volumesLine(mdsmap.map()) + usage().text()
+                + progressText(visibleEvents(call)) + " \n");
         return out.toString();
     }
 
     private List<Map<String, String>> metadataOf(String kind) {
-        OsdMap osds = services.osdmap().map();
-        Set<Long> gids = services.mdsmap().map().daemons().keySet();
+        OsdMap osds = osdmap.map();
+        Set<Long> gids = mdsmap.map().daemons().keySet();
         Stream<Map<String, String>> all = switch (kind) {
             case "mon" ->
-                services.monmap().map().ranks().stream()
-                        .map(services.monmap()::metadata)
-                        .filter(m -> m.containsKey("ceph_version"));
-            case "mgr" -> new Managers(services).metadata(metadata).values().stream();
-            case "osd" -> OsdIds.existing(osds, osds::isUp).stream().map(services.osdmap()::metadata);
-            default -> gids.stream().map(services.mdsmap()::metadata);
+                monmap.map().ranks().stream().map(monmap::metadata).filter(m -> m.containsKey("ceph_version"));
+            case "mgr" -> new Managers(monmap, mgrmap, quorum).metadata(metadata).values().stream();
+            case "osd" -> OsdIds.existing(osds, osds::isUp).stream().map(osdmap::metadata);
+            default -> gids.stream().map(mdsmap::metadata);
         };
         return all.toList();
     }
@@ -220,11 +253,11 @@ public final class StatusCommands {
      * request for them alone has an empty answer.
      */
     private Outcome nodes(CommandCall call) {
-        Json mons = byHost(services.monmap().map().ranks(), services.monmap()::metadata, name -> name);
-        Map<String, Map<String, String>> managers = new Managers(services).metadata(metadata);
+        Json mons = byHost(monmap.map().ranks(), monmap::metadata, name -> name);
+        Map<String, Map<String, String>> managers = new Managers(monmap, mgrmap, quorum).metadata(metadata);
         Json mgrs = byHost(managers.entrySet(), Map.Entry::getValue, Map.Entry::getKey);
-        Collection<MdsInfo> servers = services.mdsmap().map().daemons().values();
-        Json mdss = byHost(servers, d -> services.mdsmap().metadata(d.gid()), MdsInfo::name);
+        Collection<MdsInfo> servers = mdsmap.map().daemons().values();
+        Json mdss = byHost(servers, d -> mdsmap.metadata(d.gid()), MdsInfo::name);
         return switch (call.string("type", "all")) {
             case "mon" -> Json.answer(call, mons);
             case "osd" -> Json.answer(call, osdsByHost());
@@ -249,9 +282,9 @@ public final class StatusCommands {
 
     private Json osdsByHost() {
         Map<String, List<Integer>> byHost = new TreeMap<>();
-        OsdMap map = services.osdmap().map();
+        OsdMap map = osdmap.map();
         for (int osd : OsdIds.existing(map)) {
-            String h = services.osdmap().metadata(osd).getOrDefault("hostname", "");
+            String h = osdmap.metadata(osd).getOrDefault("hostname", "");
             byHost.computeIfAbsent(h, k -> new ArrayList<>()).add(osd);
         }
         byHost.remove("");
@@ -259,11 +292,11 @@ public final class StatusCommands {
     }
 
     /** Omits the events of tasks that the sender may not list, because they name images. */
-    private List<Progress.Event> visibleEvents(CommandCall call) {
+    private List<ManagerReport.ProgressBar> visibleEvents(CommandCall call) {
         MgrCaps caps = call.sender().caps().managesKeys()
                 ? MgrCaps.ALL
-                : MgrCaps.of(services.auth().caps(call.sender().name(), "mgr"), null);
-        return services.progress().events().stream()
+                : MgrCaps.of(auth.caps(call.sender().name(), "mgr"), null);
+        return reports.latest().progress().stream()
                 .filter(event -> event.refs().isEmpty() || mayList(caps, event.refs()))
                 .toList();
     }
@@ -272,5 +305,27 @@ public final class StatusCommands {
         Map<String, String> place = Map.of(
                 "pool", task.getOrDefault("pool_name", ""), "namespace", task.getOrDefault("pool_namespace", ""));
         return caps.allows("", "rbd_support", "", place, "r");
+    }
+
+    private ClusterUsage usage() {
+        return new ClusterUsage(osdmap.map(), reports.digest());
+    }
+
+    private static Json progressJson(List<ManagerReport.ProgressBar> events) {
+        Json all = Json.object();
+        events.forEach(e -> all.put(
+                e.id(),
+                Json.object().put("message", e.text()).put("progress", e.done()).put("add_to_ceph_s", e.isInStatus())));
+        return all;
+    }
+
+    /** Returns the progress section of {@code ceph -s}, or an empty text if there are no events. */
+    private static String progressText(List<ManagerReport.ProgressBar> events) {
+        return events.isEmpty()
+                ? ""
+                : events.stream()
+                        .filter(ManagerReport.ProgressBar::isInStatus)
+                        .map(e -> "    " + e.text() + "\n")
+                        .collect(Collectors.joining("", " \n  progress:\n", ""));
     }
 }

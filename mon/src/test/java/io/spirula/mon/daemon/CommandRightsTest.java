@@ -17,10 +17,11 @@ import io.spirula.common.message.mon.MonCommandAck;
 import io.spirula.common.message.mon.MonSubscribe;
 import io.spirula.common.types.EntityName;
 import io.spirula.common.types.Errno;
-import io.spirula.mon.service.CommandCatalog;
+import io.spirula.mgr.daemon.MgrDaemon;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -50,13 +51,13 @@ class CommandRightsTest {
     }
 
     private int atManager(String caps, Json command) {
-        var auth = mon.daemon.services().auth();
+        var auth = mon.daemon.auth();
         if (!auth.caps(NAME, "mgr").equals(caps)) {
             auth.put(NAME, new EntityAuth(auth.newKey(), Map.of("mon", auth.caps(NAME, "mon"), "mgr", caps)));
             mon.reactor.settle();
         }
         FakeConnection c = new FakeConnection(NAME, caps, 9100);
-        mon.manager.dispatch(c, new MgrCommand(1, TestMonitor.FSID, List.of(text(command)), Bytes.EMPTY));
+        mon.toManager(c, new MgrCommand(1, TestMonitor.FSID, List.of(text(command)), Bytes.EMPTY));
         mon.reactor.settle();
         return c.last(MgrCommandReply.class).result();
     }
@@ -67,15 +68,17 @@ class CommandRightsTest {
 
     @Test
     void everyCommandDeclaresItsRightsAndIsDeniedWithoutThem() {
-        assertThat(CommandCatalog.specs()).hasSizeGreaterThan(500).allSatisfy(spec -> {
-            assertThat(spec.module()).matches("auth|config|config-key|fs|mds|mgr|mon|osd|pg|service");
-            assertThat(spec.permission()).matches("r|w|rw|rx|rwx");
-            Json call = command(spec.prefix());
-            String tooLittle = spec.permission().equals("r") ? "allow wx" : "allow r";
-            assertThat(atMonitor("", call)).isEqualTo(DENIED);
-            assertThat(atMonitor(tooLittle, call)).isEqualTo(DENIED);
-            assertThat(atManager(tooLittle, call)).isEqualTo(spec.isForManager() ? DENIED : -Errno.EINVAL);
-        });
+        assertThat(Stream.concat(MonDaemon.commands(), MgrDaemon.specs()))
+                .hasSizeGreaterThan(500)
+                .allSatisfy(spec -> {
+                    assertThat(spec.module()).matches("auth|config|config-key|fs|mds|mgr|mon|osd|pg|service");
+                    assertThat(spec.permission()).matches("r|w|rw|rx|rwx");
+                    Json call = command(spec.prefix());
+                    String tooLittle = spec.permission().equals("r") ? "allow wx" : "allow r";
+                    assertThat(atMonitor("", call)).isEqualTo(DENIED);
+                    assertThat(atMonitor(tooLittle, call)).isEqualTo(DENIED);
+                    assertThat(atManager(tooLittle, call)).isEqualTo(spec.isForManager() ? DENIED : -Errno.EINVAL);
+                });
     }
 
     @Test
@@ -137,16 +140,18 @@ class CommandRightsTest {
     @Test
     void aClientCannotShortenAnEntryOfTheBlocklist() {
         atMonitor("allow *", blocklist("192.0.2.1:0/7"));
-        var before = mon.daemon.services().osdmap().map().blocklist();
+        var before = mon.daemon.osdmap().map().blocklist();
         assertThat(atMonitor("profile rbd", blocklist("192.0.2.1:0/7").put("expire", 3000.5)))
                 .isZero();
-        assertThat(mon.daemon.services().osdmap().map().blocklist()).isEqualTo(before);
+        assertThat(mon.daemon.osdmap().map().blocklist()).isEqualTo(before);
     }
 
     @Test
     void dashboardCommandsNeedTheRightsOfAuthWhereverTheyArrive() {
         atMonitor("allow *", key(NAME.toString(), List.of("mon", "allow rw")));
-        assertThat(CommandCatalog.specs().map(CommandSpec::prefix).filter(p -> p.startsWith("dashboard")))
+        assertThat(Stream.concat(MonDaemon.commands(), MgrDaemon.specs())
+                        .map(CommandSpec::prefix)
+                        .filter(p -> p.startsWith("dashboard")))
                 .isNotEmpty()
                 .allSatisfy(prefix -> {
                     assertThat(atMonitor("allow rw", command(prefix))).isEqualTo(DENIED);
@@ -272,7 +277,7 @@ class CommandRightsTest {
             FakeConnection ofMonitor = new FakeConnection(NAME, "allow service mon rwx", 9100);
             FakeConnection ofManager = new FakeConnection(NAME, "allow *", 9100);
             mon.monitor.dispatch(ofMonitor, told);
-            mon.manager.dispatch(ofManager, told);
+            mon.toManager(ofManager, told);
             assertThat(ofMonitor.last(CommandReply.class).result()).isEqualTo(DENIED);
             assertThat(ofManager.last(CommandReply.class).result()).isEqualTo(DENIED);
         }
@@ -291,7 +296,7 @@ class CommandRightsTest {
                 .string("marker")
                 .u32(0)
                 .toBytes();
-        mon.manager.dispatch(
+        mon.toManager(
                 new FakeConnection(EntityName.parse("mon.b"), "", 9101),
                 new MgrOpen("b", "", null, reported, Bytes.EMPTY));
         assertThat(List.of("dump", "get", "log", "show", "show-with-defaults")).allSatisfy(verb -> {
@@ -429,8 +434,7 @@ class CommandRightsTest {
     @Test
     void aPathAddsNoGrantToAKey() {
         assertThat(atMonitor("allow *", fsKey("client.x", "/a, allow rw", "r"))).isZero();
-        assertThat(mon.daemon.services().auth().caps(EntityName.client("x"), "mds"))
-                .isEqualTo("allow r path=\"/a, allow rw\"");
+        assertThat(mon.daemon.auth().caps(EntityName.client("x"), "mds")).isEqualTo("allow r path=\"/a, allow rw\"");
         assertThat(atMonitor("allow *", fsKey("client.y", "\"/a b\"", "r"))).isZero();
         assertThat(atMonitor("allow *", fsKey("client.z", "/a\", allow rw path=\"/b", "r")))
                 .isEqualTo(-Errno.EINVAL);

@@ -91,7 +91,7 @@ class ConfigServiceTest {
     @Test
     void theHistoryTellsWhatWasAndLeadsBack() {
         set("global", "osd_max_scrubs", "2");
-        long then = mon.daemon.services().config().version();
+        long then = mon.daemon.options().version();
         set("global", "osd_max_scrubs", "3");
         set("osd.0", "debug_osd", "4");
         assertThat(mon.output("{\"prefix\":\"config log\",\"num\":2}"))

@@ -43,7 +43,7 @@ class ConfiguredDefaultsTest {
     }
 
     private PgPool pool(String name) {
-        var map = mon.daemon.services().osdmap().map();
+        var map = mon.daemon.osdmap().map();
         return Objects.requireNonNull(map.pool(map.poolId(name)));
     }
 
@@ -92,7 +92,7 @@ class ConfiguredDefaultsTest {
 
     @Test
     void oldVersionsOfTheClusterLogAreForgottenAsConfigured() {
-        PaxosService log = mon.daemon.services().log();
+        PaxosService log = mon.daemon.log();
         set("mon_max_log_epochs", "3");
         for (int i = 0; i < 10; i++) {
             mon.command("{\"prefix\":\"log\",\"logtext\":[\"line " + i + "\"]}");
@@ -122,7 +122,7 @@ class ConfiguredDefaultsTest {
 
     @Test
     void asManyLinesAsConfiguredDoNotWaitForCompany() {
-        PaxosService log = mon.daemon.services().log();
+        PaxosService log = mon.daemon.log();
         set("mon_max_log_entries_per_event", "5");
         mon.pass(Duration.ofSeconds(10));
         long before = log.version();

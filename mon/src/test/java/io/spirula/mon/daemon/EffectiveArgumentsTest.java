@@ -43,7 +43,7 @@ class EffectiveArgumentsTest {
     void anOsdIsMarkedDead() {
         mon.bootOsd(0);
         run("'osd down','ids':['0'],'definitely_dead':true");
-        OsdMap map = mon.daemon.services().osdmap().map();
+        OsdMap map = mon.daemon.osdmap().map();
         assertThat(map.osd(0).xinfo().deadEpoch()).isEqualTo(map.epoch());
     }
 
@@ -52,7 +52,7 @@ class EffectiveArgumentsTest {
         run("'osd crush rule create-replicated','name':'r','root':'default','type':'host'");
         mon.monitor.dispatch(mon.admin, new PoolOp(1, 0, TestMonitor.FSID, 0, PoolOp.CREATE, 0, 0, "p", 1));
         mon.reactor.settle();
-        assertThat(mon.daemon.services().osdmap().map().pools().values())
+        assertThat(mon.daemon.osdmap().map().pools().values())
                 .extracting(PgPool::crushRule)
                 .containsExactly(1);
     }

@@ -3,9 +3,9 @@ package io.spirula.mon.daemon;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.common.encoding.Bytes;
-import io.spirula.mon.api.account.Account;
-import io.spirula.mon.api.account.Accounts;
-import io.spirula.mon.cluster.Services;
+import io.spirula.mgr.cluster.ModuleStore;
+import io.spirula.mgr.dashboard.account.Account;
+import io.spirula.mgr.dashboard.account.Accounts;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,17 +20,17 @@ class EndedTokensTest {
         TestMonitor mon = new TestMonitor();
         mon.command(
                 mon.admin, "{\"prefix\":\"dashboard ac-user-create\",\"username\":\"anna\"}", Bytes.of("long enough"));
-        Services services = mon.daemon.services();
-        Accounts accounts = new Accounts(services.configKeys(), mon.reactor.clock(), new Random(1));
+        ModuleStore store = mon.mgr().store();
+        Accounts accounts = new Accounts(store, mon.reactor.clock(), new Random(1));
         Account anna = Objects.requireNonNull(accounts.find("anna"));
         List<String> tokens = new ArrayList<>();
-        services.proposals().whenWriteable(() -> {
-            accounts.createSecret();
-            for (int i = 0; i < 300; i++) {
-                tokens.add(accounts.login(anna, 3600));
-                accounts.logout(tokens.getLast());
-            }
-        });
+
+        accounts.createSecret();
+        for (int i = 0; i < 300; i++) {
+            tokens.add(accounts.login(anna, 3600));
+            accounts.logout(tokens.getLast());
+        }
+        store.monitor().commit(outcome -> {});
         mon.pass(Duration.ofSeconds(2));
         assertThat(tokens).hasSize(300).allMatch(token -> accounts.byToken(token) == null);
         assertThat(accounts.byToken(accounts.login(anna, 3600))).isNotNull();
@@ -43,9 +43,10 @@ class EndedTokensTest {
         TestMonitor mon = new TestMonitor();
         String command = "{\"prefix\":\"dashboard ac-user-%s\",\"username\":\"anna\"}";
         mon.command(mon.admin, command.formatted("create"), Bytes.of("long enough"));
-        Services services = mon.daemon.services();
-        Accounts accounts = new Accounts(services.configKeys(), mon.reactor.clock(), new Random(1));
-        services.proposals().whenWriteable(accounts::createSecret);
+        ModuleStore store = mon.mgr().store();
+        Accounts accounts = new Accounts(store, mon.reactor.clock(), new Random(1));
+        accounts.createSecret();
+        store.monitor().commit(outcome -> {});
         Account compared = Objects.requireNonNull(accounts.find("anna"));
         mon.command(mon.admin, command.formatted("set-password"), Bytes.of("another one"));
         assertThat(accounts.byToken(accounts.login(compared, 3600))).isNull();

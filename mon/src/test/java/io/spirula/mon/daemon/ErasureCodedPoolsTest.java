@@ -47,7 +47,7 @@ class ErasureCodedPoolsTest {
     }
 
     private OsdMap map() {
-        return mon.daemon.services().osdmap().map();
+        return mon.daemon.osdmap().map();
     }
 
     private PgPool pool() {

@@ -89,10 +89,7 @@ class FencingTest {
         }
         peon.pass(Duration.ofSeconds(6));
         for (int lease = 0; lease < 2; lease++) {
-            mon.daemon
-                    .services()
-                    .sessions()
-                    .reported(1, peon.daemon.services().sessions().report());
+            mon.daemon.sessions().reported(1, peon.daemon.sessions().report());
             assertThat(fence("a", 7, "")).isEqualTo(-Errno.EACCES);
         }
         assertThat(fence("b", 7, "")).isZero();
@@ -117,7 +114,7 @@ class FencingTest {
 
     @Test
     void eachKeyAddsSomeEntriesToAFullList() {
-        mon.daemon.services().osdmap().change(inc -> {
+        mon.daemon.osdmap().change(inc -> {
             for (int i = 0; i < 10_000; i++) {
                 inc.block(ADDRESS.withNonce(1000 + i), mon.reactor.clock().now().plusSeconds(3600));
             }

@@ -53,7 +53,7 @@ class FsAuthorizeTest {
     }
 
     private EntityAuth key() {
-        return requireNonNull(mon.daemon.services().auth().find(EntityName.client("x")));
+        return requireNonNull(mon.daemon.auth().find(EntityName.client("x")));
     }
 
     @ParameterizedTest

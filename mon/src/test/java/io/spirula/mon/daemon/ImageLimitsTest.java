@@ -8,8 +8,9 @@ import io.spirula.common.message.mon.MonCommand;
 import io.spirula.common.message.mon.MonCommandAck;
 import io.spirula.common.types.EntityName;
 import io.spirula.common.types.Errno;
-import io.spirula.mon.rbd.ImageSpec;
-import io.spirula.mon.rbd.Images;
+import io.spirula.mgr.daemon.ModuleClients;
+import io.spirula.mgr.rbd.ImageSpec;
+import io.spirula.mgr.rbd.Images;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -22,14 +23,13 @@ import org.junit.jupiter.api.Test;
 
 /** Tests that the tasks and schedules of one tenant leave room for those of the others. */
 class ImageLimitsTest {
-    private final TestMonitor mon = new TestMonitor();
+    private final TestMonitor mon = new TestMonitor(new ModuleClients((config, clock) -> images(), null));
     private final List<CompletableFuture<Images.Found>> lookups = new ArrayList<>();
     private final List<Object> snapshots = new ArrayList<>();
     private Images.Listing listing = new Images.Listing(List.of(), Map.of());
 
-    @BeforeEach
-    void createPool() {
-        Images images = (Images) Proxy.newProxyInstance(
+    private Images images() {
+        return (Images) Proxy.newProxyInstance(
                 Images.class.getClassLoader(),
                 new Class<?>[] {Images.class},
                 (self, method, arguments) -> switch (method.getName()) {
@@ -48,7 +48,10 @@ class ImageLimitsTest {
                     }
                     default -> new CompletableFuture<>();
                 });
-        mon.daemon.removeImagesWith((config, clock) -> images);
+    }
+
+    @BeforeEach
+    void createPool() {
         run("{'prefix':'osd pool create','pool':'p'}");
         run("{'prefix':'osd pool application enable','pool':'p','app':'rbd'}");
     }

@@ -49,7 +49,7 @@ class KeyTypesTest {
     }
 
     private EntityAuth stored(String entity) {
-        return requireNonNull(mon.daemon.services().auth().entities().get(EntityName.parse(entity)));
+        return requireNonNull(mon.daemon.auth().entities().get(EntityName.parse(entity)));
     }
 
     private FakeConnection loggedIn(String entity) {

@@ -54,7 +54,7 @@ class LostMonitorsTest {
     private final TestMonitor mon = new TestMonitor();
 
     private MonMap map() {
-        return mon.daemon.services().monmap().map();
+        return mon.daemon.monmap().map();
     }
 
     private MonMapFile file(MonMap map) throws IOException {
@@ -69,12 +69,12 @@ class LostMonitorsTest {
         file(map().replacing(MonInfo.of("a", ELSEWHERE))).inject(mon.store, "a");
         TestMonitor again = new TestMonitor(mon.store, false);
         assertThat(again.daemon.addrs()).isEqualTo(ELSEWHERE);
-        assertThat(again.daemon.services().monmap().map().epoch()).isEqualTo(epoch + 2);
+        assertThat(again.daemon.monmap().map().epoch()).isEqualTo(epoch + 2);
         assertThat(MonmapService.load(mon.store))
-                .isEqualTo(again.daemon.services().monmap().map());
+                .isEqualTo(again.daemon.monmap().map());
         new MonMapFile(folder.resolve("extracted")).extract(mon.store);
         assertThat(Files.readAllBytes(folder.resolve("extracted")))
-                .isEqualTo(again.daemon.services().monmap().map().encoded().toArray());
+                .isEqualTo(again.daemon.monmap().map().encoded().toArray());
     }
 
     @Test
@@ -83,12 +83,10 @@ class LostMonitorsTest {
         MonMap created = MonMap.CODEC.fromBytes(Bytes.wrap(bytes));
         assertThat(created.minMonRelease()).isEqualTo(CephRelease.UNKNOWN);
         mon.store.apply(MonmapService.injection(mon.store, created.withEpoch(7, Instant.EPOCH)));
-        MonMap after =
-                new TestMonitor(mon.store, false).daemon.services().monmap().map();
+        MonMap after = new TestMonitor(mon.store, false).daemon.monmap().map();
         assertThat(after.minMonRelease()).isEqualTo(CephRelease.PACIFIC);
         assertThat(after.persistentFeatures()).isEqualTo(MonMap.PACIFIC_FEATURES);
-        MonMap restarted =
-                new TestMonitor(mon.store, false).daemon.services().monmap().map();
+        MonMap restarted = new TestMonitor(mon.store, false).daemon.monmap().map();
         assertThat(restarted).isEqualTo(after);
     }
 
@@ -106,7 +104,7 @@ class LostMonitorsTest {
                 .put("paxos", "pending_pn", 500));
         file(map()).inject(mon.store, "a");
         TestMonitor again = new TestMonitor(mon.store, false);
-        assertThat(again.daemon.services().monmap().map().ranks()).containsExactly("a");
+        assertThat(again.daemon.monmap().map().ranks()).containsExactly("a");
         assertThat(again.output("{\"prefix\":\"config-key get\",\"key\":\"accepted\"}"))
                 .isEqualTo("kept");
     }
@@ -146,7 +144,7 @@ class LostMonitorsTest {
     private RebuiltStore collect(MemoryKeyValueStore into, int from) {
         RebuiltStore rebuilt = new RebuiltStore(into);
         rebuilt.cluster(TestMonitor.FSID);
-        OsdMap newest = mon.daemon.services().osdmap().map();
+        OsdMap newest = mon.daemon.osdmap().map();
         for (int epoch = from; epoch <= newest.epoch(); epoch++) {
             Bytes full = mon.store.get("osdmap", "full_" + epoch);
             Bytes incremental = epoch == from ? null : mon.store.get("osdmap", Integer.toString(epoch));
@@ -159,32 +157,32 @@ class LostMonitorsTest {
     void aStoreMadeOfTheOsdsMapsHasPoolsAndKeysAndGivesNoClientAnOldNumber() {
         mon.bootOsd(0);
         mon.command("{\"prefix\":\"osd pool create\",\"pool\":\"p\",\"pg_num\":4}");
-        OsdMap before = mon.daemon.services().osdmap().map();
+        OsdMap before = mon.daemon.osdmap().map();
         Keyring keys = Keyring.parse(mon.output("{\"prefix\":\"auth export\"}"));
         MemoryKeyValueStore made = new MemoryKeyValueStore();
         collect(made, 3).addMap(1, Bytes.of("one that lies before a gap"), null);
         collect(made, 4).finish(map().members(), keys, Instant.ofEpochSecond(1_800_000_000));
         TestMonitor again = new TestMonitor(made, false);
-        OsdMap after = again.daemon.services().osdmap().map();
+        OsdMap after = again.daemon.osdmap().map();
         assertThat(after.epoch()).isGreaterThanOrEqualTo(before.epoch());
         assertThat(again.output("{\"prefix\":\"osd pool ls\"}")).isEqualTo("p\n");
         assertThat(again.output("{\"prefix\":\"auth export\"}")).isEqualTo(keys.print());
-        assertThat(again.daemon.services().monmap().map().epoch())
+        assertThat(again.daemon.monmap().map().epoch())
                 .as("newer than the map of a lost monitor that comes back")
                 .isGreaterThan(1_000_000);
-        assertThat(again.daemon.services().auth().assign()).isGreaterThan(1_800_000_000_000L);
+        assertThat(again.daemon.auth().assign()).isGreaterThan(1_800_000_000_000L);
         assertThat(again.bootOsd(0)).isNotNull();
-        assertThat(again.daemon.services().osdmap().map().isUp(0)).isTrue();
+        assertThat(again.daemon.osdmap().map().isUp(0)).isTrue();
     }
 
     @Test
     void anOsdThatKnowsMoreThanTheMonitorsMayNotBoot() {
         mon.command("{\"prefix\":\"osd new\",\"uuid\":\"" + OSD + "\"}");
-        int newest = mon.daemon.services().osdmap().map().epoch();
+        int newest = mon.daemon.osdmap().map().epoch();
         mon.boot(0, OSD, newest + 1);
-        assertThat(mon.daemon.services().osdmap().map().isUp(0)).isFalse();
+        assertThat(mon.daemon.osdmap().map().isUp(0)).isFalse();
         mon.boot(0, OSD, newest);
-        assertThat(mon.daemon.services().osdmap().map().isUp(0)).isTrue();
+        assertThat(mon.daemon.osdmap().map().isUp(0)).isTrue();
     }
 
     @Test

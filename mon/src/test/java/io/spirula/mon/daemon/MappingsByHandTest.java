@@ -23,7 +23,7 @@ class MappingsByHandTest {
     private PgId pg = new PgId(1, 0);
 
     private OsdMap map() {
-        return mon.daemon.services().osdmap().map();
+        return mon.daemon.osdmap().map();
     }
 
     private void command(String json) {

@@ -21,14 +21,16 @@ import io.spirula.common.message.mon.MdsMapMessage;
 import io.spirula.common.message.mon.MonCommandAck;
 import io.spirula.common.message.mon.MonSubscribe;
 import io.spirula.common.message.mon.RemoveSnaps;
+import io.spirula.common.mgrlink.SubvolumePlace;
 import io.spirula.common.types.EntityAddr;
 import io.spirula.common.types.EntityName;
 import io.spirula.common.types.EntityType;
 import io.spirula.common.types.Errno;
 import io.spirula.common.types.IntervalSet;
+import io.spirula.mgr.daemon.ModuleClients;
+import io.spirula.mgr.volumes.Subvolumes;
 import io.spirula.mon.election.Elector;
 import io.spirula.mon.store.StoreTransaction;
-import io.spirula.mon.volume.Subvolumes;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -44,7 +46,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Plays metadata servers against a monitor, in simulated time. */
 class MetadataServersTest {
-    private TestMonitor mon = new TestMonitor();
+    private TestMonitor mon = new TestMonitor(new ModuleClients(null, (config, clock) -> new OneSubvolume()));
     private int started;
 
     /** A metadata server that sends beacons when the test says so. */
@@ -103,7 +105,6 @@ class MetadataServersTest {
 
         boolean isBlocklisted() {
             return mon.daemon
-                    .services()
                     .osdmap()
                     .map()
                     .blocklist()
@@ -206,7 +207,7 @@ class MetadataServersTest {
     void theKeysOfSubvolumesFollowARenamedVolume() {
         run("fs fail", "fs_name", "a");
         set("refuse_client_session", "true");
-        var auth = mon.daemon.services().auth();
+        var auth = mon.daemon.auth();
         for (String id : List.of("tenant", "other")) {
             auth.put(
                     EntityName.client(id),
@@ -267,7 +268,7 @@ class MetadataServersTest {
         pass(3, second);
         assertThat(second.state()).isEqualTo(MdsState.REPLAY);
         assertThat(first.isBlocklisted()).isTrue();
-        assertThat(mon.daemon.services().osdmap().mapOf(second.map().lastFailureOsdEpoch()))
+        assertThat(mon.daemon.osdmap().mapOf(second.map().lastFailureOsdEpoch()))
                 .extracting(map -> map.blocklist().size())
                 .isEqualTo(1);
         assertThat(run("health")).contains("1 filesystem is degraded");
@@ -431,11 +432,11 @@ class MetadataServersTest {
         RemoveSnaps request = new RemoveSnaps(Map.of(2, List.of(3L, 4L), 99, List.of(3L)));
         mon.monitor.dispatch(daemon, request);
         pass(2);
-        OsdMap map = mon.daemon.services().osdmap().map();
+        OsdMap map = mon.daemon.osdmap().map();
         assertThat(map.removedSnapsQueue()).isEqualTo(Map.of(2L, IntervalSet.of(3, 2)));
         mon.monitor.dispatch(daemon, request);
         pass(2);
-        assertThat(mon.daemon.services().osdmap().map().epoch()).isEqualTo(map.epoch());
+        assertThat(mon.daemon.osdmap().map().epoch()).isEqualTo(map.epoch());
         assertThat(daemon.sent(RemoveSnaps.class)).containsExactly(request, request);
     }
 
@@ -473,15 +474,14 @@ class MetadataServersTest {
     @Test
     void theMetricsNameFileSystemsAndTheirDaemons() {
         active("m");
-        var metrics = mon.daemon.metrics();
-        metrics.start();
+        var metrics = mon.mgr().prometheus();
         try {
-            assertThat(metrics.write(metrics.read()).toString())
+            assertThat(metrics.write(mon.metrics()).toString())
                     .contains(
                             "ceph_fs_metadata{data_pools=\"2\",fs_id=\"1\",metadata_pool=\"1\",name=\"a\"} 1",
                             "ceph_mds_metadata{ceph_daemon=\"mds.m\",fs_id=\"1\",hostname=\"here\"");
         } finally {
-            metrics.close();
+            metrics.stop();
         }
     }
 
@@ -492,14 +492,13 @@ class MetadataServersTest {
         mon.monitor.dispatch(active("m").connection, new RemoveSnaps(Map.of(3, List.of(3L))));
         pass(2);
 
-        assertThat(mon.daemon.services().osdmap().map().poolId("images")).isEqualTo(3);
-        assertThat(mon.daemon.services().osdmap().map().removedSnapsQueue()).isEmpty();
+        assertThat(mon.daemon.osdmap().map().poolId("images")).isEqualTo(3);
+        assertThat(mon.daemon.osdmap().map().removedSnapsQueue()).isEmpty();
     }
 
     @Test
     void theKeyOfASubvolumeHoldsOnlyInItsFileSystem() {
         active("m");
-        mon.daemon.manageSubvolumesWith((config, clock) -> new OneSubvolume());
         String path = "/volumes/_nogroup/s/1";
         mon.command(
                 "{\"prefix\":\"auth add\",\"entity\":\"client.t\",\"caps\":[\"mds\",\"allow r path=" + path + "\"]}");
@@ -509,17 +508,16 @@ class MetadataServersTest {
 
         assertThat(authorize("t").result()).isZero();
 
-        EntityAuth key = requireNonNull(mon.daemon.services().auth().find(EntityName.client("t")));
+        EntityAuth key = requireNonNull(mon.daemon.auth().find(EntityName.client("t")));
         assertThat(key.caps()).containsEntry("mds", "allow rw fsname=a path=" + path);
         assertThat(mon.command(list).output().utf8()).contains("\"t\": \"rw\"");
         mon.command(command.formatted("deauthorize", ",\"auth_id\":\"t\""));
-        assertThat(mon.daemon.services().auth().find(EntityName.client("t"))).isNull();
+        assertThat(mon.daemon.auth().find(EntityName.client("t"))).isNull();
     }
 
     @Test
     void authorizingForASubvolumeShowsNoKeyThatPermitsMore() {
         active("m");
-        mon.daemon.manageSubvolumesWith((config, clock) -> new OneSubvolume());
         mon.command("{\"prefix\":\"auth add\",\"entity\":\"client.boss\",\"caps\":[\"mon\",\"allow *\"]}");
 
         for (int repetition = 0; repetition < 2; repetition++) {
@@ -534,7 +532,6 @@ class MetadataServersTest {
     @CsvSource({"rgw.x, true", "s3, true", "s3.x, true", "s3x, false"})
     void theKeyOfASubvolumeCannotTakeANameThatReceivesSecrets(String id, boolean denied) {
         active("m");
-        mon.daemon.manageSubvolumesWith((config, clock) -> new OneSubvolume());
         mon.command("""
                 {"prefix":"config set","who":"client.s3","name":"rgw_crypt_s3_kms_encryption_keys","value":"x"}""");
         mon.command("""
@@ -562,7 +559,6 @@ class MetadataServersTest {
             """)
     void aKeyQuiescesOnlyTheMembersThatItsCapabilitiesName(String caps, String members, @Nullable String forwarded) {
         active("spirula");
-        mon.daemon.manageSubvolumesWith((config, clock) -> new OneSubvolume());
         Json key = Json.object().put("prefix", "auth add").put("entity", "client.csi");
         mon.command(Json.render(key.put("caps", List.of("mon", "allow rw", "mgr", caps)), "json")
                 .utf8());
@@ -598,8 +594,9 @@ class MetadataServersTest {
         }
 
         @Override
-        public CompletableFuture<Place> locate(Volume volume, CommandCall call) {
-            return CompletableFuture.completedFuture(new Place("/volumes/_nogroup/s/1", "a.data", "fsvolumens_s"));
+        public CompletableFuture<SubvolumePlace> locate(Volume volume, CommandCall call) {
+            return CompletableFuture.completedFuture(
+                    new SubvolumePlace("/volumes/_nogroup/s/1", "a.data", "fsvolumens_s"));
         }
 
         @Override

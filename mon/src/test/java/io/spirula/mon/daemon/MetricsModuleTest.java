@@ -18,17 +18,16 @@ class MetricsModuleTest {
 
     private String page() {
         mon.pass(Duration.ofSeconds(6)); // Health is determined every 5 seconds.
-        return mon.daemon.metrics().write(mon.daemon.metrics().read()).toString();
+        return mon.mgr().prometheus().write(mon.metrics()).toString();
     }
 
     @AfterEach
     void close() {
-        mon.daemon.metrics().close();
+        mon.mgr().prometheus().stop();
     }
 
     @Test
     void theLeaderShowsTheCluster() {
-        mon.daemon.metrics().start();
         FakeConnection osd = mon.bootOsd(0);
         mon.bootOsd(1);
         mon.command("{\"prefix\":\"osd pool create\",\"pool\":\"p\",\"pg_num\":4}");
@@ -36,8 +35,8 @@ class MetricsModuleTest {
             b.reportedEpoch = 9;
             b.state = PgState.ACTIVE | PgState.UNDERSIZED;
         });
-        int epoch = mon.daemon.services().osdmap().map().epoch();
-        mon.manager.dispatch(
+        int epoch = mon.daemon.osdmap().map().epoch();
+        mon.toManager(
                 osd,
                 new PgStatsReport(
                         0,
@@ -62,7 +61,6 @@ class MetricsModuleTest {
 
     @Test
     void aFailedHealthCheckStaysInThePageAfterItsEnd() {
-        mon.daemon.metrics().start();
         assertThat(page())
                 .contains(
                         "ceph_health_status 1\n",
@@ -80,7 +78,6 @@ class MetricsModuleTest {
     void pagesAreServedWhileTheModuleIsEnabled() {
         mon.command("{\"prefix\":\"config set\",\"who\":\"mgr\",\"name\":\"mgr/prometheus/server_port\","
                 + "\"value\":\"0\"}");
-        mon.daemon.metrics().start();
         mon.pass(Duration.ofSeconds(2));
         assertThat(mon.output("{\"prefix\":\"mgr services\"}")).isEqualTo("{}\n");
         assertThat(mon.command("{\"prefix\":\"healthcheck history ls\"}").text())

@@ -117,22 +117,22 @@ class MonCapabilitiesTest {
     @Test
     void aClientThatSpeaksLikeAnOsdIsNotHeard() {
         FakeConnection osd = mon.bootOsd(0);
-        int epoch = mon.daemon.services().osdmap().map().epoch();
+        int epoch = mon.daemon.osdmap().map().epoch();
         FakeConnection posing = client("allow *");
         mon.monitor.dispatch(posing, new OsdAlive(epoch, epoch + 100));
         FakeConnection powerless = new FakeConnection(EntityName.parse("osd.0"), "allow rw", 7101);
         mon.monitor.dispatch(powerless, new OsdAlive(epoch, epoch + 100));
         mon.reactor.settle();
-        assertThat(mon.daemon.services().osdmap().map().epoch()).isEqualTo(epoch);
+        assertThat(mon.daemon.osdmap().map().epoch()).isEqualTo(epoch);
         mon.monitor.dispatch(osd, new OsdAlive(epoch, epoch));
         mon.reactor.settle();
-        assertThat(mon.daemon.services().osdmap().map().epoch()).isGreaterThan(epoch);
+        assertThat(mon.daemon.osdmap().map().epoch()).isGreaterThan(epoch);
     }
 
     @Test
     void whoWritesToAPoolNumbersItsSnapshotsAndDoesNothingElseToIt() {
         mon.command("{\"prefix\":\"osd pool create\",\"pool\":\"p\"}");
-        int pool = (int) mon.daemon.services().osdmap().map().poolId("p");
+        int pool = (int) mon.daemon.osdmap().map().poolId("p");
         mon.command(
                 "{\"prefix\":\"auth add\",\"entity\":\"client.somebody\",\"caps\":[\"mon\",\"allow r\",\"osd\",\"allow"
                         + " rw pool=p\"]}");
@@ -166,12 +166,11 @@ class MonCapabilitiesTest {
     @Test
     void capabilitiesAtTheManagerOpenNoDoorToTheMonitors() {
         FakeConnection c = client("allow *");
-        mon.manager.dispatch(c, new MgrCommand(1, TestMonitor.FSID, List.of("{\"prefix\":\"auth ls\"}"), Bytes.EMPTY));
+        mon.toManager(c, new MgrCommand(1, TestMonitor.FSID, List.of("{\"prefix\":\"auth ls\"}"), Bytes.EMPTY));
         assertThat(c.last(MgrCommandReply.class).result()).isEqualTo(-Errno.EINVAL);
         assertThat(c.last(MgrCommandReply.class).text()).isEqualTo("No handler found for 'auth ls'");
         FakeConnection none = client("");
-        mon.manager.dispatch(
-                none, new MgrCommand(2, TestMonitor.FSID, List.of("{\"prefix\":\"pg dump\"}"), Bytes.EMPTY));
+        mon.toManager(none, new MgrCommand(2, TestMonitor.FSID, List.of("{\"prefix\":\"pg dump\"}"), Bytes.EMPTY));
         assertThat(none.last(MgrCommandReply.class).result()).isEqualTo(-Errno.EACCES);
     }
 
@@ -180,13 +179,13 @@ class MonCapabilitiesTest {
         mon.command("{\"prefix\":\"auth add\",\"entity\":\"client.somebody\",\"caps\":[\"mgr\",\"allow *\"]}");
         FakeConnection c = client("allow *");
         Command version = new Command(1, TestMonitor.FSID, List.of("{\"prefix\":\"version\"}"), Bytes.EMPTY);
-        mon.manager.dispatch(c, version);
+        mon.toManager(c, version);
         assertThat(c.last(CommandReply.class).result()).isZero();
         assertThat(c.last(CommandReply.class).output().utf8()).contains("16.2.15");
-        mon.manager.dispatch(c, new Command(2, TestMonitor.FSID, List.of("{\"prefix\":\"osd df\"}"), Bytes.EMPTY));
+        mon.toManager(c, new Command(2, TestMonitor.FSID, List.of("{\"prefix\":\"osd df\"}"), Bytes.EMPTY));
         assertThat(c.last(CommandReply.class).result()).isEqualTo(-Errno.EINVAL);
         FakeConnection some = client("allow rw");
-        mon.manager.dispatch(some, version);
+        mon.toManager(some, version);
         assertThat(some.last(CommandReply.class).result()).isEqualTo(-Errno.EACCES);
     }
 
@@ -198,8 +197,7 @@ class MonCapabilitiesTest {
         mon.command("{\"prefix\":\"auth caps\",\"entity\":\"client.somebody\",\"caps\":[\"mon\",\"allow rw\"]}");
         MonCommandAck ack = mon.command(before, "{\"prefix\":\"osd pool create\",\"pool\":\"p\"}", Bytes.EMPTY);
         assertThat(ack.result()).isEqualTo(-Errno.EACCES);
-        EntityAuth now =
-                Objects.requireNonNull(mon.daemon.services().auth().entities().get(EntityName.client("somebody")));
+        EntityAuth now = Objects.requireNonNull(mon.daemon.auth().entities().get(EntityName.client("somebody")));
         String kept = Objects.requireNonNull(now.caps().get("mon"));
         assertThat(mon.command(client(kept), "{\"prefix\":\"osd pool create\",\"pool\":\"p\"}", Bytes.EMPTY)
                         .result())
@@ -221,9 +219,9 @@ class MonCapabilitiesTest {
         var slow = List.of(new DaemonHealthMetric(DaemonHealthMetric.SLOW_OPS, 1));
         MgrReport report = new MgrReport(
                 "0", List.of(), Bytes.EMPTY, List.of(), "osd", null, slow, Bytes.EMPTY, MgrReport.NO_METRICS);
-        mon.manager.dispatch(client("allow *"), report);
-        mon.manager.dispatch(mon.bootOsd(0), report);
-        assertThat(mon.daemon.services().daemonHealth().slowOps()).containsOnlyKeys("osd.0");
+        mon.toManager(client("allow *"), report);
+        mon.toManager(mon.bootOsd(0), report);
+        assertThat(mon.mgr().reports().health().slowOps()).containsOnlyKeys("osd.0");
     }
 
     @Test
@@ -235,8 +233,8 @@ class MonCapabilitiesTest {
                     .string("name")
                     .string("x".repeat(length))
                     .toBytes();
-            mon.manager.dispatch(client(""), new MgrOpen("somebody", "", null, config, Bytes.EMPTY));
-            assertThat(mon.daemon.services().daemonConfigs().of("client.somebody") != null)
+            mon.toManager(client(""), new MgrOpen("somebody", "", null, config, Bytes.EMPTY));
+            assertThat(mon.mgr().reports().configs().of("client.somebody") != null)
                     .isEqualTo(length == 10);
         }
     }

@@ -28,7 +28,7 @@ class MonDaemonTest {
     private final TestMonitor mon = new TestMonitor();
 
     private OsdMap map() {
-        return mon.daemon.services().osdmap().map();
+        return mon.daemon.osdmap().map();
     }
 
     private static MonSubscribe subscribe(String what, long start, boolean onetime) {
@@ -217,8 +217,9 @@ class MonDaemonTest {
         for (int i = 0; i < 270; i++) {
             mon.command("{\"prefix\":\"osd set\",\"key\":\"noout\"}");
             mon.command("{\"prefix\":\"osd unset\",\"key\":\"noout\"}");
+            mon.pass(Duration.ofMillis(100)); // The manager reports which maps are still needed.
         }
-        int oldest = (int) mon.daemon.services().osdmap().firstCommitted();
+        int oldest = (int) mon.daemon.osdmap().firstCommitted();
         assertThat(oldest).isGreaterThan(2);
         mon.monitor.dispatch(mon.admin, subscribe("osdmap", 2, true));
         assertThat(mon.admin.sent(OsdMapMessage.class).get(0).fulls()).containsOnlyKeys(oldest);

@@ -1,6 +1,7 @@
 package io.spirula.mon.daemon;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.fail;
 
 import io.spirula.common.admin.DaemonLog;
 import java.io.IOException;
@@ -36,7 +37,8 @@ class MonKeyringTest {
                 "--public-addr=127.0.0.1",
                 "--mon-data=" + folder.resolve("mon"),
                 "--keyring=" + keyring);
-        assertThat(MonMain.run(words, DaemonLog.NONE, daemon -> {})).isZero();
+        assertThat(MonMain.run(words, DaemonLog.NONE, (reactor, random, messengers) -> fail("mkfs starts no manager")))
+                .isZero();
     }
 
     @Test

@@ -52,7 +52,7 @@ class MultiStepRuleTest {
     }
 
     private OsdMap map() {
-        return mon.daemon.services().osdmap().map();
+        return mon.daemon.osdmap().map();
     }
 
     @Test

@@ -33,13 +33,12 @@ class OsdSecretsTest {
     @Test
     void theLockboxReadsTheKeyOfTheDiskUntilTheOsdIsPurged() {
         assertThat(create("example")).isZero();
-        var caps = Objects.requireNonNull(mon.daemon.services().auth().find(LOCKBOX))
-                .caps();
+        var caps = Objects.requireNonNull(mon.daemon.auth().find(LOCKBOX)).caps();
         FakeConnection lockbox = new FakeConnection(LOCKBOX, caps.getOrDefault("mon", ""), 9100);
         assertThat(mon.command(lockbox, GET, Bytes.EMPTY).output().utf8()).isEqualTo("example");
         mon.command("{\"prefix\":\"osd purge-new\",\"id\":0,\"yes_i_really_mean_it\":true}");
         assertThat(mon.command(GET).result()).isEqualTo(-Errno.ENOENT);
-        assertThat(mon.daemon.services().auth().find(LOCKBOX)).isNull();
+        assertThat(mon.daemon.auth().find(LOCKBOX)).isNull();
     }
 
     @Test

@@ -27,7 +27,7 @@ class OsdTroubleTest {
     private final TestMonitor mon = new TestMonitor();
 
     private OsdMap map() {
-        return mon.daemon.services().osdmap().map();
+        return mon.daemon.osdmap().map();
     }
 
     private PgPool pool() {
@@ -122,8 +122,7 @@ class OsdTroubleTest {
             b.mapping = new PgStats.Mapping(List.of(0), 0, List.of(0), 0, 1);
         });
         TreeMap<PgId, PgStats> groups = new TreeMap<>(Map.of(new PgId(1, 0), stats));
-        mon.manager.dispatch(
-                osd, new PgStatsReport(0, TestMonitor.FSID, OsdStat.ZERO, groups, map().epoch(), Map.of()));
+        mon.toManager(osd, new PgStatsReport(0, TestMonitor.FSID, OsdStat.ZERO, groups, map().epoch(), Map.of()));
     }
 
     @Test

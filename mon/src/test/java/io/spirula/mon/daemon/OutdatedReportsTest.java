@@ -30,7 +30,7 @@ class OutdatedReportsTest {
     }
 
     private OsdMap map() {
-        return mon.daemon.services().osdmap().map();
+        return mon.daemon.osdmap().map();
     }
 
     /** Reports a clean placement group, many repairs, a slow operation and a configuration without options. */
@@ -42,11 +42,10 @@ class OutdatedReportsTest {
         });
         var space = new StoreStatfs(100 << 20, 0, 0, 0, 0, 0, 0, 0, 0, 0);
         var stat = new OsdStat(space, 0, 0, List.of(), List.of(), 0, 0, 1, 1, 1, Map.of(), 99, 1, 0, 0, Map.of());
-        mon.manager.dispatch(
-                from, new PgStatsReport(0, TestMonitor.FSID, stat, Map.of(new PgId(1, 0), clean), 1, Map.of()));
+        mon.toManager(from, new PgStatsReport(0, TestMonitor.FSID, stat, Map.of(new PgId(1, 0), clean), 1, Map.of()));
         var slow = List.of(new DaemonHealthMetric(DaemonHealthMetric.SLOW_OPS, 1));
         Bytes config = new Encoder().u32(0).u32(0).toBytes();
-        mon.manager.dispatch(
+        mon.toManager(
                 from,
                 new MgrReport("0", List.of(), Bytes.EMPTY, List.of(), "osd", null, slow, config, MgrReport.NO_METRICS));
     }
@@ -91,9 +90,9 @@ class OutdatedReportsTest {
     void aLateReportLeavesThePlacementGroupStale() {
         mark("down");
         report(osd);
-        assertThat(mon.daemon.services().pgMap().states()).containsOnlyKeys("stale+active+clean");
+        assertThat(mon.mgr().reports().pgMap().states()).containsOnlyKeys("stale+active+clean");
         restart();
-        assertThat(mon.daemon.services().pgMap().states()).containsOnlyKeys("active+clean");
+        assertThat(mon.mgr().reports().pgMap().states()).containsOnlyKeys("active+clean");
     }
 
     @Test
@@ -109,8 +108,8 @@ class OutdatedReportsTest {
     void theEndOfTheOldConnectionKeepsTheConfigurationOfTheNewInstance() {
         FakeConnection next = restart();
         mon.manager.reset(osd);
-        assertThat(mon.daemon.services().daemonConfigs().of("osd.0")).isNotNull();
+        assertThat(mon.mgr().reports().configs().of("osd.0")).isNotNull();
         mon.manager.reset(next);
-        assertThat(mon.daemon.services().daemonConfigs().of("osd.0")).isNull();
+        assertThat(mon.mgr().reports().configs().of("osd.0")).isNull();
     }
 }

@@ -34,7 +34,7 @@ class PoolResizingTest {
     private long sequence;
 
     private OsdMap map() {
-        return mon.daemon.services().osdmap().map();
+        return mon.daemon.osdmap().map();
     }
 
     private PgPool pool() {
@@ -65,8 +65,7 @@ class PoolResizingTest {
             b.mapping = new PgStats.Mapping(List.of(0), 0, List.of(0), 0, 1);
         });
         TreeMap<PgId, PgStats> groups = new TreeMap<>(Map.of(new PgId(1, seed), stats));
-        mon.manager.dispatch(
-                osd, new PgStatsReport(0, TestMonitor.FSID, OsdStat.ZERO, groups, map().epoch(), Map.of()));
+        mon.toManager(osd, new PgStatsReport(0, TestMonitor.FSID, OsdStat.ZERO, groups, map().epoch(), Map.of()));
     }
 
     private void allAreClean(long objects) {
@@ -165,7 +164,7 @@ class PoolResizingTest {
         assertThat(pool().lastPgMergeMeta().sourceVersion()).isEqualTo(source);
         assertThat(pool().lastPgMergeMeta().targetVersion()).isEqualTo(target);
         assertThat(pool().lastPgMergeMeta().readyEpoch()).isEqualTo(map().epoch());
-        assertThat(mon.daemon.services().pgMap().pgs()).doesNotContainKey(new PgId(1, 3));
+        assertThat(mon.mgr().reports().pgMap().pgs()).doesNotContainKey(new PgId(1, 3));
 
         allAreClean(100);
         allAreClean(100);
@@ -195,7 +194,7 @@ class PoolResizingTest {
         StoreStatfs space = new StoreStatfs(1L << 40, 1L << 40, 0, 0, 0, 0, 0, 0, 0, 0);
         OsdStat stat = new OsdStat(
                 space, 0, 0, List.of(), List.of(), 0, 0, 0, 0, 0, Map.of(), 0, 0, 0, 0, OsdStat.ZERO.pingTimes());
-        mon.manager.dispatch(osd, new PgStatsReport(0, TestMonitor.FSID, stat, none, map().epoch(), Map.of()));
+        mon.toManager(osd, new PgStatsReport(0, TestMonitor.FSID, stat, none, map().epoch(), Map.of()));
         mon.pass(Duration.ofSeconds(130));
         assertThat(pool().pgNumTarget()).isEqualTo(4);
         set("pg_autoscale_mode", "on");

@@ -60,7 +60,7 @@ class RestorationTest {
     }
 
     private static OsdMap map(TestMonitor of) {
-        return of.daemon.services().osdmap().map();
+        return of.daemon.osdmap().map();
     }
 
     private Backup backup() {
@@ -92,30 +92,30 @@ class RestorationTest {
         pool(mon, "new");
         mon.bootOsd(1);
         mon.command("{\"prefix\":\"mgr fail\"}");
-        long globalId = mon.daemon.services().auth().assign();
-        EntityAuth newKey = new EntityAuth(mon.daemon.services().auth().newKey(), Map.of("mon", "allow *"));
+        long globalId = mon.daemon.auth().assign();
+        EntityAuth newKey = new EntityAuth(mon.daemon.auth().newKey(), Map.of("mon", "allow *"));
         collected.addKey(EntityName.parse("osd.0"), newKey);
         // The OSDs have trimmed all maps that the backup knows, and the next ones.
         collect(mon, 0, map(mon).epoch());
         collect(mon, 1, map(mon).epoch());
 
         TestMonitor again = restored(backup);
-        var services = again.daemon.services();
+        var services = again.daemon;
         assertThat(services.osdmap().firstCommitted()).isGreaterThan(backup.epoch() + 1);
         assertThat(again.output("{\"prefix\":\"osd pool ls\"}")).isEqualTo("old\nnew\n");
         assertThat(again.output("{\"prefix\":\"config-key get\",\"key\":\"k\"}"))
                 .isEqualTo("v");
-        assertThat(services.config().of(EntityName.parse("osd.1"), "")).containsEntry("osd_max_backfills", "7");
+        assertThat(services.options().of(EntityName.parse("osd.1"), "")).containsEntry("osd_max_backfills", "7");
         assertThat(services.auth().entities())
-                .containsEntry(
-                        EntityName.client("app"), mon.daemon.services().auth().find(EntityName.client("app")))
+                .containsEntry(EntityName.client("app"), mon.daemon.auth().find(EntityName.client("app")))
                 .containsEntry(
                         EntityName.parse("osd.0"), new EntityAuth(newKey.key(), Map.of("mon", "allow profile osd")));
         assertThat(services.auth().assign()).isGreaterThan(globalId + 1_000_000);
         assertThat(services.mgrmap().map().epoch())
-                .isGreaterThan(mon.daemon.services().mgrmap().map().epoch());
+                .isGreaterThan(mon.daemon.mgrmap().map().epoch());
         assertThat(services.monmap().map().epoch()).isGreaterThan(1);
-        assertThat(services.paxosVersion()).isGreaterThan(mon.daemon.services().paxosVersion());
+        assertThat(services.paxos().lastCommitted())
+                .isGreaterThan(mon.daemon.paxos().lastCommitted());
         pool(again, "later");
         assertThat(map(again).poolId("later")).isGreaterThan(map(mon).poolId("new"));
         assertThat(Backup.decode(again.command(BACKUP).output()).epoch())
@@ -130,7 +130,7 @@ class RestorationTest {
                         .result())
                 .isZero();
         collect(mon, 0, 1);
-        var keys = restored(backup()).daemon.services().auth().keyServer();
+        var keys = restored(backup()).daemon.auth().keyServer();
         assertThat(keys.find(EntityName.client("app"))).isNotNull();
         assertThat(keys.findAllowed(EntityName.client("app"))).isNull();
     }
@@ -141,8 +141,8 @@ class RestorationTest {
         pool(mon, "unseen");
         pool(mon, "unseen too");
         TestMonitor again = restored(backup());
-        assertThat(again.daemon.services().osdmap().firstCommitted()).isEqualTo(2);
-        assertThat(again.daemon.services().osdmap().mapOf(map(mon).epoch())).isEqualTo(map(mon));
+        assertThat(again.daemon.osdmap().firstCommitted()).isEqualTo(2);
+        assertThat(again.daemon.osdmap().mapOf(map(mon).epoch())).isEqualTo(map(mon));
     }
 
     @Test
@@ -214,7 +214,7 @@ class RestorationTest {
     }
 
     private static FsMap fileSystems(TestMonitor of) {
-        return of.daemon.services().mdsmap().map();
+        return of.daemon.mdsmap().map();
     }
 
     /** Starts a metadata server, and returns the state that it is given. */
@@ -310,7 +310,7 @@ class RestorationTest {
         collect(mon, 0, 1);
 
         collected.finish(
-                List.of(mon.daemon.services().monmap().map().monitor(0)),
+                List.of(mon.daemon.monmap().map().monitor(0)),
                 Keyring.EMPTY,
                 mon.reactor.clock().now());
 

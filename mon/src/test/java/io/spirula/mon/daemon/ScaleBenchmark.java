@@ -23,6 +23,7 @@ import io.spirula.common.types.EntityType;
 import io.spirula.common.types.PgId;
 import io.spirula.common.types.Uuid;
 import io.spirula.crush.CrushEditor;
+import io.spirula.mgr.prometheus.PrometheusModule;
 import io.spirula.mon.election.Elector;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadMXBean;
@@ -75,7 +76,7 @@ public final class ScaleBenchmark {
     }
 
     private OsdMap map() {
-        return mon.daemon.services().osdmap().map();
+        return mon.daemon.osdmap().map();
     }
 
     private static EntityAddrs addrs(int osd, int port) {
@@ -123,7 +124,7 @@ public final class ScaleBenchmark {
                             .pgpNumTarget(GROUPS)
                             .build());
         }
-        mon.daemon.services().osdmap().change(inc -> {
+        mon.daemon.osdmap().change(inc -> {
             inc.newMaxOsd(OSDS);
             inc.newPoolMax(POOLS);
             inc.crush(crush.build());
@@ -133,7 +134,7 @@ public final class ScaleBenchmark {
                 inc.putUuid(osd, uuid(osd));
                 inc.putUp(osd, addrs(osd, 6800), addrs(osd, 6801), addrs(osd, 6802), addrs(osd, 6803));
                 inc.putWeight(osd, Osd.IN);
-                mon.daemon.services().osdmap().rememberMetadata(osd, metadata(osd));
+                mon.daemon.osdmap().rememberMetadata(osd, metadata(osd));
             }
         });
         mon.reactor.settle();
@@ -151,7 +152,7 @@ public final class ScaleBenchmark {
         System.out.printf(
                 "%d OSDs up, %d groups, full map of %d bytes%n",
                 map().numUpOsds(),
-                mon.daemon.services().pgMap().pgs().size(),
+                mon.mgr().reports().pgMap().pgs().size(),
                 map().encoded().size());
     }
 
@@ -170,7 +171,7 @@ public final class ScaleBenchmark {
                         .put(new PgId(pool, seed), clean(members, map.epoch()));
             }
         }
-        byPrimary.forEach((osd, stats) -> mon.manager.dispatch(
+        byPrimary.forEach((osd, stats) -> mon.toManager(
                 new FakeConnection(
                         new EntityName(EntityType.OSD, Integer.toString(osd)), "allow profile osd", addrs(osd, 6800)),
                 new PgStatsReport(0, TestMonitor.FSID, OsdStat.ZERO, stats, map.epoch(), Map.of())));
@@ -275,9 +276,9 @@ public final class ScaleBenchmark {
         int bytes = 0;
         for (int i = 0; i < count; i++) {
             long before = threads.getCurrentThreadCpuTime();
-            MetricsModule.Reading state = mon.daemon.metrics().read();
+            PrometheusModule.Reading state = mon.metrics();
             long read = threads.getCurrentThreadCpuTime();
-            bytes = mon.daemon.metrics().write(state).toString().length();
+            bytes = mon.mgr().prometheus().write(state).toString().length();
             reading[i] = read - before;
             writing[i] = threads.getCurrentThreadCpuTime() - read;
         }

@@ -44,7 +44,7 @@ class SnapshotsTest {
     }
 
     private OsdMap map() {
-        return mon.daemon.services().osdmap().map();
+        return mon.daemon.osdmap().map();
     }
 
     private PoolOpReply request(int op, long snap, String name) {
@@ -77,8 +77,7 @@ class SnapshotsTest {
             b.mapping = new PgStats.Mapping(List.of(0), 0, List.of(0), 0, 1);
         });
         TreeMap<PgId, PgStats> groups = new TreeMap<>(Map.of(pg, stats));
-        mon.manager.dispatch(
-                osd, new PgStatsReport(0, TestMonitor.FSID, OsdStat.ZERO, groups, map().epoch(), Map.of()));
+        mon.toManager(osd, new PgStatsReport(0, TestMonitor.FSID, OsdStat.ZERO, groups, map().epoch(), Map.of()));
         mon.reactor.settle();
     }
 
@@ -221,7 +220,7 @@ class SnapshotsTest {
         mon.command("{\"prefix\":\"osd pool create\",\"pool\":\"q\",\"pg_num\":1}");
         IntervalSet many = IntervalSet.of(2, 1000);
         IntervalSet few = IntervalSet.of(2, 10);
-        mon.daemon.services().osdmap().change(inc -> {
+        mon.daemon.osdmap().change(inc -> {
             inc.putRemovedSnaps(POOL, many);
             inc.putRemovedSnaps(POOL + 1, few);
         });

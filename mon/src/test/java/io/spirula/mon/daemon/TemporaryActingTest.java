@@ -28,7 +28,7 @@ class TemporaryActingTest {
     }
 
     private OsdMap map() {
-        return mon.daemon.services().osdmap().map();
+        return mon.daemon.osdmap().map();
     }
 
     private List<Integer> acting() {

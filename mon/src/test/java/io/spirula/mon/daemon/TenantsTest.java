@@ -129,7 +129,7 @@ class TenantsTest {
     @Test
     void aSessionEndsWhenItsKeyIsRemoved() {
         FakeConnection a = tenant("a", "allow r");
-        a.login = mon.daemon.services().auth().find(EntityName.client("a"));
+        a.login = mon.daemon.auth().find(EntityName.client("a"));
         run(a, "{'prefix':'fsid'}");
         mon.pass(Duration.ofSeconds(6));
         assertThat(a.isClosed()).isFalse();
@@ -146,9 +146,9 @@ class TenantsTest {
                     "{'prefix':'osd blocklist','blocklistop':'add','addr':'192.0.2.1:0/1','expire':" + seconds + "}");
         }
         mon.pass(Duration.ofSeconds(60));
-        assertThat(mon.daemon.services().osdmap().map().blocklist()).hasSize(1);
+        assertThat(mon.daemon.osdmap().map().blocklist()).hasSize(1);
         mon.pass(Duration.ofSeconds(60));
-        assertThat(mon.daemon.services().osdmap().map().blocklist()).isEmpty();
+        assertThat(mon.daemon.osdmap().map().blocklist()).isEmpty();
     }
 
     private FakeConnection subscribed(String what) {
@@ -178,7 +178,7 @@ class TenantsTest {
         mon.monitor.dispatch(powerless, new MonSubscribe(Map.of("osdmap", new MonSubscribe.Item(0, false)), ""));
         mon.pass(Duration.ofSeconds(3));
 
-        assertThat(mon.daemon.services().log().last(1000, 0, "audit", MonCaps.ALL).stream()
+        assertThat(mon.daemon.log().last(1000, 0, "audit", MonCaps.ALL).stream()
                         .map(LogEntry::text)
                         .filter(line -> line.endsWith(": access denied")))
                 .satisfiesExactlyInAnyOrder(
@@ -197,8 +197,7 @@ class TenantsTest {
             run(a, "{'prefix':'auth ls'}");
         }
         mon.pass(Duration.ofSeconds(3));
-        assertThat(mon.daemon.services().log().last(1000, 0, "audit", MonCaps.ALL))
-                .hasSizeBetween(40, 50);
+        assertThat(mon.daemon.log().last(1000, 0, "audit", MonCaps.ALL)).hasSizeBetween(40, 50);
     }
 
     @Test
@@ -217,7 +216,7 @@ class TenantsTest {
                 .toList();
         mon.monitor.dispatch(writer, new LogMessage(0, TestMonitor.FSID, entries));
         mon.pass(Duration.ofSeconds(3));
-        assertThat(mon.daemon.services().log().last(1000, 0, "c", MonCaps.ALL).stream()
+        assertThat(mon.daemon.log().last(1000, 0, "c", MonCaps.ALL).stream()
                         .map(e -> e.name().toString()))
                 .hasSizeLessThan(600)
                 .containsOnly("client.a");
@@ -240,7 +239,7 @@ class TenantsTest {
                 new LogMessage(0, TestMonitor.FSID, List.of(entry)));
         run(mon.admin, "{'prefix':'log','logtext':['one\\ntwo']}");
         mon.pass(Duration.ofSeconds(3));
-        assertThat(mon.daemon.services().log().last(1000, 0, "*", MonCaps.ALL))
+        assertThat(mon.daemon.log().last(1000, 0, "*", MonCaps.ALL))
                 .map(e -> e.channel() + " " + e.text())
                 .contains("c?d a?b??c?d?e", "cluster one?two");
     }
@@ -266,7 +265,7 @@ class TenantsTest {
     void aTenantNeitherBlocklistsAGatewayNorPosesAsOne() {
         run(mon.admin, "{'prefix':'auth add','entity':'client.gateway','caps':['mon','allow rw']}");
         Map.of("gateway", "192.0.2.1", "b", "192.0.2.2")
-                .forEach((id, host) -> mon.manager.dispatch(
+                .forEach((id, host) -> mon.toManager(
                         new FakeConnection(EntityName.client(id), "", EntityAddrs.of(EntityAddr.msgr2(host, 0, 7))),
                         new MgrOpen(id, "rgw", new MgrOpen.Service(Map.of(), Map.of()), Bytes.EMPTY, Bytes.EMPTY)));
         FakeConnection a = tenant("a", "profile rbd");
@@ -332,8 +331,7 @@ class TenantsTest {
         var a = new FakeConnection(EntityName.client("a"), "allow r", 9100);
         for (String verb : List.of("add", "rm")) {
             run(mon.admin, "{'prefix':'auth " + verb + "','entity':'client.a','caps':['mgr','allow r']}");
-            mon.manager.dispatch(
-                    a, new MgrCommand(1, TestMonitor.FSID, List.of("{\"prefix\":\"pg stat\"}"), Bytes.EMPTY));
+            mon.toManager(a, new MgrCommand(1, TestMonitor.FSID, List.of("{\"prefix\":\"pg stat\"}"), Bytes.EMPTY));
             mon.reactor.settle();
         }
         assertThat(a.sent(MgrCommandReply.class)).map(MgrCommandReply::result).containsExactly(0, -Errno.EACCES);
@@ -350,7 +348,7 @@ class TenantsTest {
     @ParameterizedTest
     @ValueSource(strings = {"plain", "json"})
     void theStatusShowsATaskOnlyToKeysThatMayListIt(String format) {
-        mon.daemon.services().progress().report("t", "marker", Map.of("pool_name", "p", "pool_namespace", ""), 0);
+        mon.mgr().progress().report("t", "marker", Map.of("pool_name", "p", "pool_namespace", ""), 0);
         String status = "{'prefix':'status','format':'" + format + "'}";
         for (String id : List.of("p", "q")) {
             run(
@@ -387,7 +385,7 @@ class TenantsTest {
         IntStream.range(0, 10_000).forEach(i -> ranges.u64(100_000 + 2 * i).u64(1));
         IntervalSet queued = IntervalSet.CODEC.fromBytes(ranges.toBytes());
         List<Long> ids = IntStream.range(0, 201).mapToObj(i -> create(a, "")).toList();
-        mon.daemon.services().osdmap().change(inc -> inc.putRemovedSnaps(1, queued));
+        mon.daemon.osdmap().change(inc -> inc.putRemovedSnaps(1, queued));
         mon.reactor.settle();
 
         assertThat(ids.subList(0, 200)).allMatch(id -> remove(a, id, "") == 0);
@@ -400,7 +398,7 @@ class TenantsTest {
         for (int i = 0; i < 50; i++) {
             run(mon.admin, "{'prefix':'osd blocklist','blocklistop':'add','addr':'1.2.3.4:0/" + i + "'}");
         }
-        int newest = mon.daemon.services().osdmap().map().epoch();
+        int newest = mon.daemon.osdmap().map().epoch();
         FakeConnection a = tenant("a", "allow r");
         a.undeliveredBytesOfAMessage = 1 << 30;
         mon.monitor.dispatch(a, new MonSubscribe(Map.of("osdmap", new MonSubscribe.Item(1, true)), ""));

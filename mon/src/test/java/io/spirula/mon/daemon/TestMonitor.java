@@ -5,13 +5,17 @@ import io.spirula.common.auth.Keyring;
 import io.spirula.common.config.CephConf;
 import io.spirula.common.config.Config;
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.env.ManualReactor;
 import io.spirula.common.maps.mon.MonInfo;
 import io.spirula.common.maps.mon.MonMap;
 import io.spirula.common.message.CompatSet;
+import io.spirula.common.message.Message;
 import io.spirula.common.message.mon.MonCommand;
 import io.spirula.common.message.mon.MonCommandAck;
 import io.spirula.common.message.osd.OsdBoot;
 import io.spirula.common.message.osd.OsdSuperblock;
+import io.spirula.common.mgrlink.ManagerLink;
+import io.spirula.common.mgrlink.MonitorLink;
 import io.spirula.common.msgr.Connection;
 import io.spirula.common.msgr.Dispatcher;
 import io.spirula.common.msgr.Messenger;
@@ -21,19 +25,24 @@ import io.spirula.common.types.EntityId;
 import io.spirula.common.types.EntityName;
 import io.spirula.common.types.EntityType;
 import io.spirula.common.types.Uuid;
-import io.spirula.mon.ManualReactor;
+import io.spirula.mgr.daemon.MgrDaemon;
+import io.spirula.mgr.daemon.ModuleClients;
+import io.spirula.mgr.prometheus.PrometheusModule;
 import io.spirula.mon.election.Elector;
 import io.spirula.mon.store.KeyValueStore;
 import io.spirula.mon.store.MemoryKeyValueStore;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Random;
+import org.jspecify.annotations.Nullable;
 
 /**
- * A complete monitor on one thread, with simulated time and a store in memory. The test acts as all clients and
- * daemons.
+ * A complete monitor and its manager on one thread, with simulated time and a store in memory. The test acts as all
+ * clients and daemons.
  */
 final class TestMonitor {
     static final Uuid FSID = Uuid.parse("00000000-1111-2222-3333-444444444444");
@@ -43,6 +52,8 @@ final class TestMonitor {
     final FakeConnection admin = new FakeConnection(EntityName.client("admin"), "allow *", 9999);
     Dispatcher monitor = (c, m) -> {};
     Dispatcher manager = (c, m) -> {};
+    private final ModuleClients clients;
+    private @Nullable MgrDaemon mgr;
     MonDaemon daemon;
     /** The features that the monitor requires of its peers. */
     long requiredFeatures;
@@ -53,7 +64,16 @@ final class TestMonitor {
         this(new MemoryKeyValueStore(), true);
     }
 
+    TestMonitor(ModuleClients clients) {
+        this(new MemoryKeyValueStore(), true, clients);
+    }
+
     TestMonitor(KeyValueStore store, boolean isNew) {
+        this(store, isNew, ModuleClients.NONE);
+    }
+
+    private TestMonitor(KeyValueStore store, boolean isNew, ModuleClients clients) {
+        this.clients = clients;
         this.store = store;
         if (isNew) {
             MonMap map = MonMap.of(
@@ -88,9 +108,35 @@ final class TestMonitor {
                     store.apply(t);
                     reactor.execute(done);
                 },
-                (self, options, client, server) -> new FakeMessenger(self.type() == EntityType.MON),
+                (self, options, client, server) -> new FakeMessenger(true),
                 Config.of(new EntityName(EntityType.MON, "a"), conf),
-                Map.of("hostname", "here"));
+                Map.of("hostname", "here"),
+                this::createManager);
+    }
+
+    private MgrDaemon createManager(MonitorLink link, ManagerLink.Context context) {
+        var env = new MgrDaemon.Env(
+                reactor, new Random(2), (self, options, client, server) -> new FakeMessenger(false), clients);
+        mgr = new MgrDaemon(env, link, context);
+        return mgr;
+    }
+
+    MgrDaemon mgr() {
+        return Objects.requireNonNull(mgr);
+    }
+
+    /** Returns the state for a page with metrics. */
+    PrometheusModule.Reading metrics() {
+        List<PrometheusModule.Reading> read = new ArrayList<>();
+        mgr().prometheus().read(read::add);
+        reactor.settle();
+        return read.getFirst();
+    }
+
+    /** Passes a message to the manager, and runs the tasks that follow from it. */
+    void toManager(Connection from, Message message) {
+        manager.dispatch(from, message);
+        reactor.settle();
     }
 
     private final class FakeMessenger implements Messenger {
@@ -199,7 +245,7 @@ final class TestMonitor {
                 Instant.EPOCH,
                 0);
         EntityAddrs cluster = EntityAddrs.of(EntityAddr.msgr2("127.0.0.1", 7100 + osd, 7));
-        int knownEpoch = daemon.services().osdmap().map().epoch();
+        int knownEpoch = daemon.osdmap().map().epoch();
         monitor.dispatch(
                 c,
                 new OsdBoot(

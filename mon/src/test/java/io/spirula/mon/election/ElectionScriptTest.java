@@ -2,7 +2,7 @@ package io.spirula.mon.election;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.spirula.mon.ManualReactor;
+import io.spirula.common.env.ManualReactor;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

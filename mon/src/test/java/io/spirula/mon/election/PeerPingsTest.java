@@ -3,6 +3,7 @@ package io.spirula.mon.election;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.common.env.Clock;
+import io.spirula.common.env.ManualReactor;
 import io.spirula.common.env.Reactor;
 import io.spirula.common.maps.mon.MonInfo;
 import io.spirula.common.maps.mon.MonMap;
@@ -11,7 +12,6 @@ import io.spirula.common.message.quorum.MonPing;
 import io.spirula.common.types.EntityAddr;
 import io.spirula.common.types.EntityAddrs;
 import io.spirula.common.types.Uuid;
-import io.spirula.mon.ManualReactor;
 import io.spirula.mon.election.ConnectionReport.Link;
 import io.spirula.mon.store.KeyValueStore;
 import io.spirula.mon.store.MemoryKeyValueStore;

@@ -3,6 +3,7 @@ package io.spirula.mon.failure;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.common.maps.OsdMap;
+import io.spirula.common.maps.Racks;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -11,7 +12,7 @@ class BeaconsTest {
     private static final OsdMap MAP = Racks.of(1, 2, 2);
 
     private static List<Integer> silent(Beacons beacons, OsdMap map, long seconds, String... options) {
-        return beacons.silent(map, Racks.at(seconds), Racks.settings(options)).stream()
+        return beacons.silent(map, FailureFixtures.at(seconds), FailureFixtures.settings(options)).stream()
                 .map(Beacons.Verdict::osd)
                 .toList();
     }

@@ -7,6 +7,7 @@ import io.spirula.common.maps.OsdMap;
 import io.spirula.common.maps.OsdMapFlag;
 import io.spirula.common.maps.OsdState;
 import io.spirula.common.maps.OsdXInfo;
+import io.spirula.common.maps.Racks;
 import org.assertj.core.data.Offset;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -36,7 +37,7 @@ class BootChangesTest {
     })
     void anOsdComesInWithTheWeightThatItHad(String state, int oldWeight, String option, int weight) {
         int bits = state.equals("new") ? OsdState.NEW : state.equals("autoout") ? OsdState.AUTOOUT : 0;
-        BootChanges how = BootChanges.of(outWith(bits, oldWeight), 0, 0, Racks.NOW, Racks.settings(option));
+        BootChanges how = BootChanges.of(outWith(bits, oldWeight), 0, 0, Racks.NOW, FailureFixtures.settings(option));
         assertThat(how.weight()).isEqualTo(weight);
         assertThat(how.xinfo().oldWeight()).isEqualTo(weight == 0 ? oldWeight : 0);
     }
@@ -46,7 +47,7 @@ class BootChangesTest {
     @CsvSource({"65536, ''", "32768, ''", "65536, 'mon osd auto mark new in = false'"})
     void anOsdThatWasReplacedWhileItWasInGetsItsWeightAgain(int weight, String option) {
         OsdMap map = Racks.with(outWith(OsdState.NEW, 0), 0, o -> o.withWeight(weight));
-        BootChanges how = BootChanges.of(map, 0, 0, Racks.NOW, Racks.settings(option));
+        BootChanges how = BootChanges.of(map, 0, 0, Racks.NOW, FailureFixtures.settings(option));
         assertThat(how.weight()).isEqualTo(weight);
     }
 
@@ -55,7 +56,8 @@ class BootChangesTest {
         OsdMap map = outWith(OsdState.AUTOOUT, 0).toBuilder()
                 .flags(OsdMapFlag.NOIN.mask())
                 .build();
-        assertThat(BootChanges.of(map, 0, 0, Racks.NOW, Racks.settings()).weight())
+        assertThat(BootChanges.of(map, 0, 0, Racks.NOW, FailureFixtures.settings())
+                        .weight())
                 .isEqualTo(Osd.OUT);
     }
 
@@ -63,17 +65,18 @@ class BootChangesTest {
     void aProcessThatWasUpBeforeWasLaggyAndANewOneWasNot() {
         OsdXInfo downTenSeconds = OsdXInfo.NONE.withDownStamp(Racks.NOW.minusSeconds(10));
         OsdMap map = Racks.with(Racks.of(1, 1, 2), 0, o -> o.withXInfo(downTenSeconds));
-        OsdXInfo once = BootChanges.of(map, 0, 7, Racks.NOW, Racks.settings()).xinfo();
+        OsdXInfo once =
+                BootChanges.of(map, 0, 7, Racks.NOW, FailureFixtures.settings()).xinfo();
         assertThat(once.laggyProbability()).isCloseTo(0.3f, Offset.offset(1e-6f));
         assertThat(once.laggyInterval()).isEqualTo(3);
         OsdMap again = Racks.with(map, 0, o -> o.withXInfo(once.withDownStamp(Racks.NOW.minusSeconds(10_000))));
-        OsdXInfo twice =
-                BootChanges.of(again, 0, 7, Racks.NOW, Racks.settings()).xinfo();
+        OsdXInfo twice = BootChanges.of(again, 0, 7, Racks.NOW, FailureFixtures.settings())
+                .xinfo();
         assertThat(twice.laggyProbability()).isCloseTo(0.51f, Offset.offset(1e-6f));
         assertThat(twice.laggyInterval()).isEqualTo(92); // The average of at most 300 (weight 0.3) and 3 (weight 0.7).
         OsdMap restarted = Racks.with(map, 0, o -> o.withXInfo(twice));
-        OsdXInfo after =
-                BootChanges.of(restarted, 0, 0, Racks.NOW, Racks.settings()).xinfo();
+        OsdXInfo after = BootChanges.of(restarted, 0, 0, Racks.NOW, FailureFixtures.settings())
+                .xinfo();
         assertThat(after.laggyProbability()).isCloseTo(0.357f, Offset.offset(1e-6f));
         assertThat(after.laggyInterval()).isEqualTo(64);
     }

@@ -6,6 +6,7 @@ import io.spirula.common.maps.OsdMap;
 import io.spirula.common.maps.OsdMapFlag;
 import io.spirula.common.maps.OsdState;
 import io.spirula.common.maps.OsdXInfo;
+import io.spirula.common.maps.Racks;
 import java.time.Duration;
 import java.util.List;
 import java.util.TreeMap;
@@ -47,17 +48,19 @@ class FailureReportsTest {
         for (String reporter : reporters.split(" ")) {
             reports.add(0, Integer.parseInt(reporter), 0);
         }
-        FailureSettings settings =
-                Racks.settings("mon osd reporter subtree level = " + level, "mon osd min down reporters = " + needed);
-        assertThat(reports.judge(MAP, 0, Racks.at(seconds), settings) != null).isEqualTo(goesDown);
+        FailureSettings settings = FailureFixtures.settings(
+                "mon osd reporter subtree level = " + level, "mon osd min down reporters = " + needed);
+        assertThat(reports.judge(MAP, 0, FailureFixtures.at(seconds), settings) != null)
+                .isEqualTo(goesDown);
     }
 
     @Test
     void theLastReporterMustHaveWaitedForTheGraceToo() {
         FailureReports reports = reported(0, 2);
         reports.add(0, 4, Duration.ofSeconds(15).toNanos());
-        assertThat(reports.judge(MAP, 0, Racks.at(30), Racks.settings())).isNull();
-        assertThat(reports.judge(MAP, 0, Racks.at(35), Racks.settings()))
+        assertThat(reports.judge(MAP, 0, FailureFixtures.at(30), FailureFixtures.settings()))
+                .isNull();
+        assertThat(reports.judge(MAP, 0, FailureFixtures.at(35), FailureFixtures.settings()))
                 .isEqualTo(new FailureReports.Verdict(0, 2, Duration.ofSeconds(20), Duration.ofSeconds(20)));
     }
 
@@ -65,7 +68,8 @@ class FailureReportsTest {
     void aReportThatIsTakenBackDoesNotCount() {
         FailureReports reports = reported(0, 2, 4);
         reports.cancel(0, 4);
-        assertThat(reports.judge(MAP, Racks.at(100), Racks.settings())).isEmpty();
+        assertThat(reports.judge(MAP, FailureFixtures.at(100), FailureFixtures.settings()))
+                .isEmpty();
         reports.cancel(0, 2);
         assertThat(reports.isEmpty()).isTrue();
     }
@@ -74,24 +78,26 @@ class FailureReportsTest {
     void aReporterThatIsRemovedDoesNotCount() {
         FailureReports reports = reported(0, 2, 4);
         OsdMap without = Racks.with(MAP, 4, o -> o.withState(0));
-        assertThat(reports.judge(without, 0, Racks.at(100), Racks.settings())).isNull();
+        assertThat(reports.judge(without, 0, FailureFixtures.at(100), FailureFixtures.settings()))
+                .isNull();
     }
 
     @Test
     void whatWasLaggyBeforeIsWaitedForLongerAndLessSoTheLongerItLasts() {
         OsdMap laggy = Racks.with(MAP, 0, o -> o.withXInfo(OsdXInfo.NONE.withLaggy(0.5, 100)));
         FailureReports reports = reported(0, 2, 4);
-        FailureSettings settings = Racks.settings("mon osd laggy halflife = 60");
+        FailureSettings settings = FailureFixtures.settings("mon osd laggy halflife = 60");
         // The grace is 20 s plus, after one half-life, half of 100 s times one half.
-        assertThat(reports.judge(laggy, 0, Racks.at(40), settings)).isNull();
-        FailureReports.Verdict verdict = reports.judge(laggy, 0, Racks.at(60), settings);
+        assertThat(reports.judge(laggy, 0, FailureFixtures.at(40), settings)).isNull();
+        FailureReports.Verdict verdict = reports.judge(laggy, 0, FailureFixtures.at(60), settings);
         assertThat(verdict).isNotNull();
         assertThat(verdict.grace().toMillis()).isEqualTo(45_000);
         assertThat(reports.judge(
                         laggy,
                         0,
-                        Racks.at(21),
-                        Racks.settings("mon osd laggy halflife = 60", "mon osd adjust heartbeat grace = false")))
+                        FailureFixtures.at(21),
+                        FailureFixtures.settings(
+                                "mon osd laggy halflife = 60", "mon osd adjust heartbeat grace = false")))
                 .isNotNull();
     }
 
@@ -100,9 +106,10 @@ class FailureReportsTest {
         OsdXInfo history = OsdXInfo.NONE.withLaggy(1, 60).withDownStamp(Racks.NOW);
         OsdMap laggy = Racks.with(MAP, 4, o -> o.withXInfo(history));
         FailureReports reports = reported(0, 2, 4);
-        FailureSettings settings = Racks.settings("mon osd laggy halflife = 1000000");
-        assertThat(reports.judge(laggy, 0, Racks.at(49), settings)).isNull(); // The grace is 20 s plus half of 60 s.
-        assertThat(reports.judge(laggy, 0, Racks.at(50), settings)).isNotNull();
+        FailureSettings settings = FailureFixtures.settings("mon osd laggy halflife = 1000000");
+        assertThat(reports.judge(laggy, 0, FailureFixtures.at(49), settings))
+                .isNull(); // The grace is 20 s plus half of 60 s.
+        assertThat(reports.judge(laggy, 0, FailureFixtures.at(50), settings)).isNotNull();
     }
 
     @Test
@@ -111,9 +118,10 @@ class FailureReportsTest {
         for (int target = 0; target < 7; target++) {
             reports.add(target, 7, 0);
         }
-        FailureSettings settings = Racks.settings("mon osd min down reporters = 1", "mon osd min up ratio = 0.75");
+        FailureSettings settings =
+                FailureFixtures.settings("mon osd min down reporters = 1", "mon osd min up ratio = 0.75");
         // With 2 of the 8 OSDs down, the ratio is just met, so one more may be marked down. With 3 down it is not.
-        assertThat(reports.judge(MAP, Racks.at(100), settings)).hasSize(3);
+        assertThat(reports.judge(MAP, FailureFixtures.at(100), settings)).hasSize(3);
     }
 
     @ParameterizedTest
@@ -137,17 +145,20 @@ class FailureReportsTest {
                 builder.deviceClassFlags(new TreeMap<>(java.util.Map.of(0, OsdState.NODOWN)));
             }
         }
-        assertThat(reports.judge(builder.build(), Racks.at(100), Racks.settings()))
+        assertThat(reports.judge(builder.build(), FailureFixtures.at(100), FailureFixtures.settings()))
                 .isEmpty();
-        assertThat(reports.judge(MAP, Racks.at(100), Racks.settings())).hasSize(1);
+        assertThat(reports.judge(MAP, FailureFixtures.at(100), FailureFixtures.settings()))
+                .hasSize(1);
     }
 
     @Test
     void reportsThatLedToNothingAreForgotten() {
         FailureReports reports = reported(0, 2);
-        assertThat(reports.judge(MAP, Racks.at(619), Racks.settings())).isEmpty();
+        assertThat(reports.judge(MAP, FailureFixtures.at(619), FailureFixtures.settings()))
+                .isEmpty();
         assertThat(reports.isEmpty()).isFalse();
-        assertThat(reports.judge(MAP, Racks.at(620), Racks.settings())).isEmpty();
+        assertThat(reports.judge(MAP, FailureFixtures.at(620), FailureFixtures.settings()))
+                .isEmpty();
         assertThat(reports.isEmpty()).isTrue();
     }
 
@@ -156,6 +167,7 @@ class FailureReportsTest {
         FailureReports reports = reported(0, 2, 4);
         reports.follow(Racks.down(MAP, 0));
         assertThat(reports.isEmpty()).isTrue();
-        assertThat(reports.judge(MAP, Racks.at(100), Racks.settings())).isEqualTo(List.of());
+        assertThat(reports.judge(MAP, FailureFixtures.at(100), FailureFixtures.settings()))
+                .isEqualTo(List.of());
     }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.maps.OsdState;
+import io.spirula.common.maps.Racks;
 import io.spirula.common.maps.pool.PgPool;
 import io.spirula.common.maps.pool.PoolFlag;
 import io.spirula.crush.CrushEditor;

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.common.maps.HealthCheck;
 import io.spirula.common.maps.OsdMap;
+import io.spirula.common.maps.Racks;
 import io.spirula.crush.CrushEditor;
-import io.spirula.mon.failure.Racks;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

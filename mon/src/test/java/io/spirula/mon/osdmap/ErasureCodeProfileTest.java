@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.spirula.common.command.Refusal;
+import io.spirula.common.control.Answers;
+import io.spirula.common.maps.Racks;
 import io.spirula.crush.CrushEditor;
 import io.spirula.crush.CrushMap;
 import io.spirula.crush.RuleStep;
-import io.spirula.mon.failure.Racks;
-import io.spirula.mon.service.Answers;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;

@@ -2,7 +2,7 @@ package io.spirula.mon.paxos;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.spirula.mon.ManualReactor;
+import io.spirula.common.env.ManualReactor;
 import io.spirula.mon.store.MemoryKeyValueStore;
 import java.time.Duration;
 import java.util.ArrayDeque;

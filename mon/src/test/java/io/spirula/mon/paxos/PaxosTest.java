@@ -3,7 +3,7 @@ package io.spirula.mon.paxos;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.common.encoding.Bytes;
-import io.spirula.mon.ManualReactor;
+import io.spirula.common.env.ManualReactor;
 import io.spirula.mon.store.KeyValueStore;
 import io.spirula.mon.store.MemoryKeyValueStore;
 import io.spirula.mon.store.StoreTransaction;

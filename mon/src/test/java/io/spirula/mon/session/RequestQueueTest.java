@@ -4,14 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.common.auth.AuthenticatedPeer;
 import io.spirula.common.auth.caps.MonCaps;
+import io.spirula.common.control.RequestQueue;
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.env.ManualReactor;
 import io.spirula.common.message.Ping;
 import io.spirula.common.msgr.Connection;
 import io.spirula.common.types.EntityAddr;
 import io.spirula.common.types.EntityAddrs;
 import io.spirula.common.types.EntityId;
 import io.spirula.common.types.EntityName;
-import io.spirula.mon.ManualReactor;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,7 +22,7 @@ import org.junit.jupiter.api.Test;
 
 class RequestQueueTest {
     private final ManualReactor reactor = new ManualReactor();
-    private final RequestQueue queue = new RequestQueue(reactor, new Sessions(), () -> 1);
+    private final RequestQueue queue = new RequestQueue(reactor, () -> 0, () -> 1);
     private final List<String> handled = new ArrayList<>();
 
     private boolean submit(String id, int bytes, Consumer<Runnable> work) {

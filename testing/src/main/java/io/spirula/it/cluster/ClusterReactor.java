@@ -7,12 +7,16 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/** The thread that a cluster's daemons share, with methods for other threads to run tasks on it. */
-record ClusterReactor(NettyReactor reactor) implements AutoCloseable {
+/**
+ * The thread that a cluster's monitors and OSDs share, with methods for other threads to run tasks on it.
+ *
+ * @param managers the thread of the managers
+ */
+record ClusterReactor(NettyReactor reactor, NettyReactor managers) implements AutoCloseable {
     private static final Duration PATIENCE = Duration.ofSeconds(30);
 
     static ClusterReactor start() {
-        return new ClusterReactor(NettyReactor.start("spirula-cluster"));
+        return new ClusterReactor(NettyReactor.start("spirula-cluster"), NettyReactor.start("spirula-cluster-mgr"));
     }
 
     /** Runs a task on the thread. Returns its result, or throws its exception. */
@@ -39,6 +43,7 @@ record ClusterReactor(NettyReactor reactor) implements AutoCloseable {
 
     @Override
     public void close() {
+        managers.close();
         reactor.close();
     }
 }

@@ -6,6 +6,7 @@ import io.spirula.common.encoding.Bytes;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.types.EntityAddr;
 import io.spirula.common.types.EntityName;
+import io.spirula.common.types.EntityType;
 import io.spirula.common.types.Uuid;
 import io.spirula.librados.Rados;
 import io.spirula.librados.RadosBuilder;
@@ -30,9 +31,10 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A cluster within this process: one or more monitors and some OSDs, on free ports of 127.0.0.1 and one thread, with
- * all data in memory. The cluster is healthy when {@link Builder#start} returns. Closing it removes everything.
- * Spirula's clients and stock ones can use it like any other cluster.
+ * A cluster within this process: one or more monitors with their managers, some OSDs, and metadata servers if they are
+ * wanted, on free ports of 127.0.0.1 and two threads, with all data in memory. The cluster is healthy when
+ * {@link Builder#start} returns. Closing it removes everything. Spirula's clients and stock ones can use it like any
+ * other cluster.
  *
  * <pre>{@code
  * try (InProcessCluster cluster = InProcessCluster.builder().osds(3).start();
@@ -51,6 +53,7 @@ public final class InProcessCluster implements AutoCloseable {
     private final ClusterReactor thread;
     private final List<InProcessMonitor> monitors;
     private final List<InProcessOsd> osds = new ArrayList<>();
+    private final List<InProcessMds> metadataServers = new ArrayList<>();
     private @Nullable Rados probe;
     private boolean closed;
 
@@ -69,6 +72,7 @@ public final class InProcessCluster implements AutoCloseable {
         private final SortedMap<String, String> options = new TreeMap<>();
         private int monitors = 1;
         private int osds = 3;
+        private int mds;
         private String auth = "cephx";
 
         private Builder() {}
@@ -82,6 +86,15 @@ public final class InProcessCluster implements AutoCloseable {
         /** Sets the number of OSDs; the default is 3. */
         public Builder osds(int count) {
             osds = count;
+            return this;
+        }
+
+        /**
+         * Sets the number of metadata servers; the default is 0. They are standbys until a file system is created, for
+         * example by {@code fs volume create}.
+         */
+        public Builder mds(int count) {
+            mds = count;
             return this;
         }
 
@@ -114,6 +127,7 @@ public final class InProcessCluster implements AutoCloseable {
                 InProcessCluster cluster = startMonitors(thread);
                 try {
                     cluster.startOsds(osds);
+                    cluster.startMetadataServers(mds);
                     return cluster;
                 } catch (RuntimeException e) {
                     cluster.close();
@@ -135,7 +149,7 @@ public final class InProcessCluster implements AutoCloseable {
                 List<InProcessMonitor> started = new ArrayList<>();
                 try {
                     for (int rank = 0; rank < monitors; rank++) {
-                        InProcessMonitor monitor = new InProcessMonitor(rank, blueprint, thread.reactor(), random);
+                        InProcessMonitor monitor = new InProcessMonitor(rank, blueprint, thread, random);
                         thread.run(monitor::start);
                         started.add(monitor);
                     }
@@ -167,6 +181,24 @@ public final class InProcessCluster implements AutoCloseable {
             }));
         }
         awaitHealthy();
+    }
+
+    private void startMetadataServers(int count) {
+        RandomGenerator random = new SecureRandom();
+        for (int i = 0; i < count; i++) {
+            EntityName name = new EntityName(EntityType.MDS, ClusterBlueprint.monitorName(i));
+            String create = "{\"prefix\":\"auth get-or-create\",\"entity\":\"" + name + "\",\"caps\":"
+                    + "[\"mds\",\"allow\",\"mon\",\"allow profile mds\",\"mgr\",\"allow profile mds\",\"osd\",\"allow rwx\"]}";
+            Keyring keyring =
+                    Keyring.parse(probe().monCommand(create).orThrow().output().utf8());
+            InProcessMds server = new InProcessMds(name, keyring, blueprint, thread.reactor(), random);
+            metadataServers.add(server);
+            thread.run(server::start);
+        }
+        await(
+                "every metadata server is a standby",
+                () -> count == 0 || count == thread.call(monitors.getFirst()::metadataServers),
+                () -> "");
     }
 
     // ---- access to the cluster
@@ -336,6 +368,9 @@ public final class InProcessCluster implements AutoCloseable {
         closed = true;
         if (probe != null) {
             probe.close();
+        }
+        for (InProcessMds server : metadataServers) {
+            thread.await(done -> server.stop(() -> done.accept(server)));
         }
         // Stopping OSDs wait for the monitors' acknowledgement, so the monitors are stopped last.
         for (InProcessOsd osd : osds) {

@@ -4,6 +4,8 @@ import io.spirula.common.msgr.netty.NettyMessenger;
 import io.spirula.common.msgr.netty.NettyReactor;
 import io.spirula.common.types.EntityName;
 import io.spirula.common.types.EntityType;
+import io.spirula.mgr.daemon.MgrDaemon;
+import io.spirula.mgr.daemon.ModuleClients;
 import io.spirula.mon.daemon.MonDaemon;
 import io.spirula.mon.daemon.MonMain;
 import io.spirula.mon.quorum.MonState;
@@ -12,20 +14,22 @@ import java.util.Map;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/** One monitor of a cluster, with its store in memory. */
+/** One monitor of a cluster, with its manager, and with its store in memory. */
 final class InProcessMonitor {
     private final int rank;
     private final ClusterBlueprint blueprint;
     private final NettyReactor reactor;
+    private final NettyReactor managerReactor;
     private final RandomGenerator random;
     private MemoryKeyValueStore store;
     private @Nullable MonDaemon daemon;
 
     /** Creates a monitor with a new store, without starting it. */
-    InProcessMonitor(int rank, ClusterBlueprint blueprint, NettyReactor reactor, RandomGenerator random) {
+    InProcessMonitor(int rank, ClusterBlueprint blueprint, ClusterReactor threads, RandomGenerator random) {
         this.rank = rank;
         this.blueprint = blueprint;
-        this.reactor = reactor;
+        reactor = threads.reactor();
+        managerReactor = threads.managers();
         this.random = random;
         store = newStore();
     }
@@ -57,7 +61,12 @@ final class InProcessMonitor {
                         },
                         NettyMessenger.factory(reactor, random),
                         blueprint.config(new EntityName(EntityType.MON, name)),
-                        metadata));
+                        metadata,
+                        MgrDaemon.factory(new MgrDaemon.Env(
+                                managerReactor,
+                                random,
+                                NettyMessenger.factory(managerReactor, random),
+                                ModuleClients.REAL))));
         started.start();
         daemon = started;
     }
@@ -79,10 +88,15 @@ final class InProcessMonitor {
     }
 
     boolean isInQuorum() {
-        return daemon != null && daemon.services().quorum().get().state().isInQuorum();
+        return daemon != null && daemon.quorum().state().isInQuorum();
+    }
+
+    /** Returns the number of metadata servers in this monitor's map. */
+    int metadataServers() {
+        return daemon == null ? 0 : daemon.mdsmap().map().daemons().size();
     }
 
     boolean isLeader() {
-        return daemon != null && daemon.services().quorum().get().state() == MonState.LEADER;
+        return daemon != null && daemon.quorum().state() == MonState.LEADER;
     }
 }

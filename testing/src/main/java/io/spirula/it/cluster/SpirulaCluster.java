@@ -29,6 +29,9 @@ import org.junit.jupiter.api.extension.ExtendWith;
 public @interface SpirulaCluster {
     int osds() default 3;
 
+    /** Sets the number of metadata servers, which a test of file systems or subvolumes needs. */
+    int mds() default 0;
+
     /** Sets the authentication: {@code cephx} or {@code none}. */
     String auth() default "cephx";
 

@@ -53,7 +53,7 @@ public final class SpirulaExtension implements ParameterResolver {
 
     private static Running start(SpirulaCluster wanted) {
         InProcessCluster.Builder builder =
-                InProcessCluster.builder().osds(wanted.osds()).auth(wanted.auth());
+                InProcessCluster.builder().osds(wanted.osds()).mds(wanted.mds()).auth(wanted.auth());
         for (String option : wanted.options()) {
             String[] parts = option.split("=", 2);
             if (parts.length < 2) {

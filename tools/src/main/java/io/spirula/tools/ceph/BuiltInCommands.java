@@ -2,7 +2,8 @@ package io.spirula.tools.ceph;
 
 import io.spirula.common.command.CommandSpec;
 import io.spirula.common.command.CommandTable;
-import io.spirula.mon.service.CommandCatalog;
+import io.spirula.mgr.daemon.MgrDaemon;
+import io.spirula.mon.daemon.MonDaemon;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
@@ -11,7 +12,7 @@ import java.util.stream.Stream;
 /** The commands that {@code ceph} can describe without a cluster: those of Spirula's monitors, and its own. */
 final class BuiltInCommands {
     static final List<CommandSignature> ALL = signatures(Stream.concat(
-            CommandCatalog.specs(),
+            Stream.concat(MgrDaemon.specs(), MonDaemon.commands()),
             Stream.of(
                     local(
                             "daemon name=daemon name=command,n=N",

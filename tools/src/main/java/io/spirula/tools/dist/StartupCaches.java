@@ -96,10 +96,10 @@ final class StartupCaches {
                 client("ceph", conf, "osd erasure-code-profile set coded k=2 m=1 crush-failure-domain=osd"),
                 client("ceph", conf, "osd pool create coded 16 16 erasure coded"),
                 client("ceph", conf, "osd pool set coded allow_ec_overwrites true"),
-                program("dist.TrainingLoad", conf, "training", "coded"),
+                program("tools.dist.TrainingLoad", conf, "training", "coded"),
                 List.of("vstart", "restart", "--dir", cluster, "mds.a"),
                 client("ceph", conf, "fs volume create files"),
-                program("cephfs.FileTrainingLoad", conf),
+                program("mgr.volumes.client.FileTrainingLoad", conf),
                 client("ceph", conf, "-s"),
                 client("radosgw-admin", conf, "user create --uid=training --display-name=Training"));
     }
@@ -109,10 +109,13 @@ final class StartupCaches {
                 .toList();
     }
 
-    /** Returns the command for a program of this module. It needs the distribution's jars, which this JVM lacks. */
+    /**
+     * Returns the command for a main class below {@code io.spirula}. It needs the distribution's jars, which this JVM
+     * lacks.
+     */
     private List<String> program(String name, String... arguments) {
         String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
-        List<String> command = new ArrayList<>(List.of(java, "-cp", home + "/lib/*", "io.spirula.tools." + name));
+        List<String> command = new ArrayList<>(List.of(java, "-cp", home + "/lib/*", "io.spirula." + name));
         command.addAll(List.of(arguments));
         return command;
     }
@@ -150,7 +153,7 @@ final class StartupCaches {
             String endpoint =
                     line == null ? null : line.substring(ENDPOINT.length()).strip();
             boolean isLoaded = endpoint != null
-                    && run(program("dist.S3TrainingLoad", endpoint, Integer.toString(objects)), work, "");
+                    && run(program("tools.dist.S3TrainingLoad", endpoint, Integer.toString(objects)), work, "");
             process.toHandle().destroy(); // Process.destroy would also close the output.
             output.transferTo(Writer.nullWriter());
             return process.waitFor(STEP_SECONDS, TimeUnit.SECONDS) && isLoaded;

@@ -59,7 +59,7 @@ public final class DaemonLogging extends ContextAwareBase implements Configurato
                 Map.entry(DEBUG_MONC.name(), "io.spirula.common.monclient"),
                 Map.entry(DEBUG_MON.name(), "io.spirula.mon"),
                 Map.entry(DEBUG_PAXOS.name(), "io.spirula.mon.paxos"),
-                Map.entry(DEBUG_MGR.name(), "io.spirula.mon.mgr"),
+                Map.entry(DEBUG_MGR.name(), "io.spirula.mgr"),
                 Map.entry(DEBUG_OSD.name(), "io.spirula.osd"),
                 Map.entry(DEBUG_FILESTORE.name(), "io.spirula.osd.store"),
                 Map.entry(DEBUG_BLUESTORE.name(), "io.spirula.osd.store"),

@@ -1,21 +1,26 @@
 package io.spirula.tools.launch;
 
+import io.spirula.common.admin.DaemonLog;
 import io.spirula.common.types.EntityType;
-import io.spirula.mon.daemon.MonDaemon;
+import io.spirula.mgr.daemon.MgrDaemon;
+import io.spirula.mgr.daemon.ModuleClients;
 import io.spirula.mon.daemon.MonMain;
-import io.spirula.tools.cephfs.MdsSubvolumes;
-import io.spirula.tools.rbd.RadosImages;
+import java.util.List;
 
-/** The {@code ceph-mon} command. */
+/** The {@code ceph-mon} command, whose process runs a monitor and its manager. */
 public final class MonCommand {
     private MonCommand() {}
 
     public static void main(String[] args) {
-        DaemonLaunch.launch(args, EntityType.MON, (words, log) -> MonMain.run(words, log, MonCommand::addClients));
+        DaemonLaunch.launch(args, EntityType.MON, MonCommand::run);
     }
 
-    private static void addClients(MonDaemon daemon) {
-        daemon.removeImagesWith(RadosImages::new);
-        daemon.manageSubvolumesWith(MdsSubvolumes::new);
+    /** Runs the program in this process, and returns its exit code. */
+    public static int run(List<String> args, DaemonLog log) {
+        return MonMain.run(
+                args,
+                log,
+                (reactor, random, messengers) ->
+                        MgrDaemon.factory(new MgrDaemon.Env(reactor, random, messengers, ModuleClients.REAL)));
     }
 }

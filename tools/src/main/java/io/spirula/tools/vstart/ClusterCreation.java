@@ -7,8 +7,8 @@ import io.spirula.common.auth.KeyType;
 import io.spirula.common.auth.Keyring;
 import io.spirula.common.types.EntityName;
 import io.spirula.common.types.Uuid;
-import io.spirula.mon.daemon.MonMain;
 import io.spirula.osd.daemon.OsdMain;
+import io.spirula.tools.launch.MonCommand;
 import java.io.IOException;
 import java.security.SecureRandom;
 import java.time.Instant;
@@ -94,7 +94,7 @@ record ClusterCreation(ClusterFolder folder, ClusterPlan plan) {
         EntityName name = EntityName.parse(daemon);
         List<String> args = List.of("-i", name.id(), "-c", folder.conf().toString(), "--mkfs");
         return switch (name.type()) {
-            case MON -> MonMain.run(args, DaemonLog.NONE, _ -> {});
+            case MON -> MonCommand.run(args, DaemonLog.NONE);
             case OSD -> OsdMain.run(args, DaemonLog.NONE);
             default -> 0; // The others have no store of their own.
         };

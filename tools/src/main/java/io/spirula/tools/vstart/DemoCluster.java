@@ -3,7 +3,7 @@ package io.spirula.tools.vstart;
 import static io.spirula.tools.vstart.Vstart.shellWord;
 
 import io.spirula.common.admin.DaemonLog;
-import io.spirula.mon.daemon.MonMain;
+import io.spirula.tools.launch.MonCommand;
 import io.spirula.tools.monmaptool.MonMapTool;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -116,8 +116,7 @@ final class DemoCluster implements AutoCloseable {
     }
 
     private boolean runMonitor(String option, String map) {
-        return MonMain.run(List.of("-i", "a", "-c", folder.conf().toString(), option, map), DaemonLog.NONE, _ -> {})
-                == 0;
+        return MonCommand.run(List.of("-i", "a", "-c", folder.conf().toString(), option, map), DaemonLog.NONE) == 0;
     }
 
     private static boolean editMap(String... words) {

@@ -152,4 +152,9 @@ public record FsMap(
             infos.forEach((gid, info) -> b.standbys.put(gid, new Standby(info, epochs.getOrDefault(gid, b.epoch))));
         });
     }
+
+    /** Returns this map with only the file systems whose names pass a test, such as that of a key's capabilities. */
+    public FsMap limitedTo(Predicate<String> isVisible) {
+        return with(b -> b.fileSystems.values().removeIf(fs -> !isVisible.test(fs.name())));
+    }
 }

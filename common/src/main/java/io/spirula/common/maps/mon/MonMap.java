@@ -270,6 +270,11 @@ public record MonMap(
         MonMapText.dumpNewerMembers(this, f);
     }
 
+    /** Writes one monitor as members of the open object. */
+    public void dumpMonitor(int rank, Formatter f) {
+        MonMapText.monitor(this, rank, f);
+    }
+
     /** Returns the text of {@code ceph mon dump}. */
     public String print() {
         return MonMapText.print(this);

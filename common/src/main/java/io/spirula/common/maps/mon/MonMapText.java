@@ -112,7 +112,7 @@ final class MonMapText {
         });
     }
 
-    private static void monitor(MonMap map, int rank, Formatter f) {
+    static void monitor(MonMap map, int rank, Formatter f) {
         MonInfo info = map.monitor(rank);
         f.put("rank", rank).put("name", info.name());
         MapText.dump(f, "public_addrs", info.addrs());

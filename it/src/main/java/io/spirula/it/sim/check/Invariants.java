@@ -127,7 +127,7 @@ public final class Invariants {
             for (SimMonitor monitor : cluster.monitors()) {
                 if (monitor.host() == host) {
                     monitors.check();
-                    placement.check(monitor.daemon().services().osdmap().map());
+                    placement.check(monitor.daemon().osdmap().map());
                 }
             }
         } else if (life.osd.isUp()) {

@@ -23,7 +23,7 @@ import io.spirula.common.types.EntityType;
 import io.spirula.it.cluster.ClusterBlueprint;
 import io.spirula.it.sim.SimHost;
 import io.spirula.it.sim.SimMessenger;
-import io.spirula.mon.cluster.Services;
+import io.spirula.mon.daemon.MonDaemon;
 import java.time.Duration;
 import java.util.List;
 import java.util.random.RandomGenerator;
@@ -60,11 +60,11 @@ class ForbiddenMessagesTest {
     }
 
     private EntityAddrs addressOf(EntityType daemon) {
-        Services services = fs.cluster.leader().daemon().services();
-        FsMap fileSystems = services.mdsmap().map();
+        MonDaemon leader = fs.cluster.leader().daemon();
+        FsMap fileSystems = leader.mdsmap().map();
         return switch (daemon) {
-            case MON -> services.monmap().map().members().getFirst().addrs();
-            case MGR -> services.mgrmap().map().activeAddrs();
+            case MON -> leader.monmap().map().members().getFirst().addrs();
+            case MGR -> leader.mgrmap().map().activeAddrs();
             case OSD -> fs.cluster.osdMap().osd(0).client();
             default ->
                 requireNonNull(fileSystems.fileSystem(fileSystems.idOf("a")).holder(0))

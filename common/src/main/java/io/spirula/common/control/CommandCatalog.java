@@ -1,0 +1,94 @@
+package io.spirula.common.control;
+
+import io.spirula.common.command.CommandCall;
+import io.spirula.common.command.CommandSpec;
+import io.spirula.common.command.CommandTable;
+import io.spirula.common.command.Handler;
+import io.spirula.common.command.Json;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/**
+ * The commands of the monitors or of the manager. A table {@code commands.tsv} declares each with its signature and its
+ * permission, and the code registers the handlers by the commands' words. Ceph: MonCommands.h, MgrCommands.h.
+ */
+public final class CommandCatalog {
+
+    /** A line of the table. {@code answer} is the first word of that column, and {@code detail} the rest. */
+    private record Line(CommandSpec spec, String answer, String detail) {
+        static Line parse(String text) {
+            String[] columns = text.split("\t", -1);
+            String[] answer = columns[3].split(" ", 2);
+            int flags = Integer.parseInt(columns[2]);
+            CommandSpec spec = CommandSpec.parse(columns[4], columns[5], columns[0], columns[1], flags);
+            return new Line(spec, answer[0], answer.length > 1 ? answer[1] : "");
+        }
+    }
+
+    private final List<Line> lines;
+
+    private final Map<String, Handler> handlers = new TreeMap<>();
+
+    /** Reads the table {@code commands.tsv} in the package of a class. */
+    public CommandCatalog(Class<?> owner) {
+        lines = read(owner);
+    }
+
+    private static List<Line> read(Class<?> owner) {
+        try (InputStream in = owner.getResourceAsStream("commands.tsv")) {
+            String text = new String(Objects.requireNonNull(in).readAllBytes(), StandardCharsets.UTF_8);
+            return text.lines()
+                    .filter(line -> !line.startsWith("#"))
+                    .map(Line::parse)
+                    .toList();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    public Stream<CommandSpec> specs() {
+        return lines.stream().map(Line::spec);
+    }
+
+    /** Registers the handler of the command with the given words, such as {@code osd pool create}. */
+    public void on(String prefix, Handler handler) {
+        handlers.put(prefix, handler);
+    }
+
+    /** Registers a command that has no plain format. {@code value} returns what it prints as JSON. */
+    public void json(String prefix, Function<CommandCall, Object> value) {
+        on(prefix, call -> Json.answer(call, value.apply(call)));
+    }
+
+    /**
+     * Adds all commands to a table.
+     *
+     * @throws IllegalStateException if a handler lacks its line
+     * @throws NullPointerException if a line lacks its handler
+     */
+    public void addTo(CommandTable table) {
+        Set<String> unused = new TreeSet<>(handlers.keySet());
+        for (Line line : lines) {
+            if (line.answer.equals("handler")) {
+                String name = line.detail.isEmpty() ? line.spec.prefix() : line.detail;
+                table.add(line.spec, Objects.requireNonNull(handlers.get(name), () -> "no handler for " + name));
+                unused.remove(name);
+            } else {
+                table.add(line.spec, AbsentCommands.handler(line.answer, line.detail));
+            }
+        }
+        if (!unused.isEmpty()) {
+            throw new IllegalStateException("commands.tsv has no line for the handlers " + unused);
+        }
+    }
+}

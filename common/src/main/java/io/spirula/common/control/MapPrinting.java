@@ -1,0 +1,85 @@
+package io.spirula.common.control;
+
+import io.spirula.common.command.CommandCall;
+import io.spirula.common.command.Json;
+import io.spirula.common.format.Formatter;
+import io.spirula.common.format.JsonFormatter;
+import io.spirula.common.maps.FormatterSink;
+import io.spirula.common.maps.OsdMap;
+import io.spirula.common.maps.pool.PgPool;
+import io.spirula.common.message.mon.LogEntry;
+import io.spirula.common.types.EntityAddrs;
+import io.spirula.crush.CrushDump;
+import io.spirula.crush.CrushMap;
+import java.util.Objects;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** Converts the dumps of maps to JSON for the answers of commands. */
+public final class MapPrinting {
+    private MapPrinting() {}
+
+    /** Returns an object with the members that {@code members} writes. */
+    public static Object dumped(Consumer<Formatter> members) {
+        JsonFormatter f = JsonFormatter.compact();
+        f.openObject("");
+        members.accept(f);
+        f.close();
+        return Json.raw(f.toString());
+    }
+
+    /** Returns the JSON value that {@code value} writes. */
+    public static Object written(Consumer<Formatter> value) {
+        JsonFormatter f = JsonFormatter.compact();
+        value.accept(f);
+        return Json.raw(f.toString());
+    }
+
+    /** Returns an object with the part of a CRUSH map's dump that {@code part} writes. */
+    public static Object crushMap(CrushMap map, Consumer<CrushDump> part) {
+        return dumped(f -> part.accept(new CrushDump(map, new FormatterSink(f))));
+    }
+
+    /** Writes the members of a pool that Ceph 20 has added to its dump, except for the read balance. */
+    public static void newerPoolMembers(PgPool pool, Formatter f) {
+        f.put("is_stretch_pool", pool.isStretchPool()).put("nonprimary_shards", "{}");
+    }
+
+    /**
+     * Writes the members of {@code osd dump}.
+     *
+     * @param balance adds the read balance of each pool; null to omit it
+     */
+    public static void osdMap(OsdMap map, @Nullable ReadBalance balance, Formatter f) {
+        map.dump(f, id -> {
+            newerPoolMembers(Objects.requireNonNull(map.pool(id)), f);
+            if (balance != null) {
+                balance.dump(map, id, f);
+            }
+        });
+        f.put("allow_crimson", false);
+        f.array("pg_upmap_primaries", () -> {}); // These monitors have no command that sets any.
+    }
+
+    public static Json addrs(EntityAddrs addrs) {
+        return Json.object().put("addrvec", Json.list(addrs.list(), Json::address));
+    }
+
+    /** Returns the epoch that a command names, of which only the lower 32 bits count, or {@code fallback}. */
+    public static long epoch(CommandCall call, long fallback) {
+        return call.integer("epoch", fallback) & 0xffff_ffffL;
+    }
+
+    /** Returns an entry of the cluster log as {@code log last} prints it. */
+    public static Json logEntry(LogEntry e) {
+        return Json.object()
+                .put("name", e.name().toString())
+                .put("rank", e.rank().toString())
+                .put("addrs", addrs(e.addrs()))
+                .put("stamp", Stamps.iso(e.stamp()))
+                .put("seq", e.sequence())
+                .put("channel", e.channel())
+                .put("priority", "[" + e.level() + "]")
+                .put("message", e.text());
+    }
+}

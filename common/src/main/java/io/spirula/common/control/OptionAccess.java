@@ -1,0 +1,50 @@
+package io.spirula.common.control;
+
+import io.spirula.common.command.CommandCall;
+import io.spirula.common.config.Option;
+import io.spirula.common.config.OptionTable;
+import java.util.UUID;
+import java.util.regex.Pattern;
+
+/** Decides which options a key without the rights of {@code auth} may change and see. */
+public final class OptionAccess {
+    private static final Pattern TUNED = Pattern.compile(
+            "(debug|osd|mon|mds|mgr|paxos|rbd|bluestore|target)_.*|mgr/(balancer|crash|pg_autoscaler|progress)/.*");
+    private static final Pattern PROTECTING =
+            Pattern.compile("auth|class|hook|secur|_port|_[ug]id|(mon|mds)_allow|mon_.*log");
+
+    /** Bad values of these options end the quorum, without which nobody can correct them, or exhaust the memory. */
+    private static final Pattern VITAL =
+            Pattern.compile("paxos_.*|mon_(accept|elect|lease|probe|sync|tick|max_osd|max_p).*");
+
+    private static final Pattern SECRET = Pattern.compile("(^|[_/])(secret|password|token|key|encryption_keys)$");
+
+    private OptionAccess() {}
+
+    /**
+     * Returns whether an option is a number, a switch or a choice that has no part in access control. Free texts are
+     * never tuning, because they name files, programs and addresses.
+     */
+    public static boolean isTuning(String name) {
+        Option option = OptionTable.find(name);
+        return option != null
+                && !option.level().equals("dev")
+                && TUNED.matcher(name).matches()
+                && !PROTECTING.matcher(name).find()
+                && !VITAL.matcher(name).matches()
+                && switch (option.type()) {
+                    case BOOL, INT, UINT, FLOAT, SIZE, SECS, MILLISECS, LEVELS -> true;
+                    case STR, ADDR, ADDRVEC, UUID -> !option.permitted().isEmpty();
+                };
+    }
+
+    public static boolean isSecret(String name) {
+        return SECRET.matcher(name).find();
+    }
+
+    /** Returns a value as the sender of a command may see it. An unknown option may be secret, too. */
+    public static String shown(String name, CommandCall call, String value) {
+        boolean visible = call.sender().caps().managesKeys() || !isSecret(name) && OptionTable.find(name) != null;
+        return visible || value.isEmpty() ? value : "(hidden)";
+    }
+}

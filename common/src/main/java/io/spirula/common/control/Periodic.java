@@ -1,0 +1,25 @@
+package io.spirula.common.control;
+
+import io.spirula.common.env.Clock;
+import java.time.Duration;
+
+/** Tells a frequently called task when a period has passed. The first period begins at the start. */
+public final class Periodic {
+    private final Clock clock;
+    private long lastNanos;
+
+    public Periodic(Clock clock) {
+        this.clock = clock;
+        lastNanos = clock.nanoTime();
+    }
+
+    /** Returns whether a period has passed since the last call that returned true. */
+    public boolean isDue(Duration period) {
+        long now = clock.nanoTime();
+        if (now - lastNanos < period.toNanos()) {
+            return false;
+        }
+        lastNanos = now;
+        return true;
+    }
+}

@@ -1,0 +1,97 @@
+package io.spirula.common.control;
+
+import io.spirula.common.format.Formatter;
+import io.spirula.common.maps.Osd;
+import io.spirula.common.maps.OsdMap;
+import io.spirula.common.maps.UpActing;
+import io.spirula.common.maps.pool.PgPool;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.ToIntFunction;
+
+/**
+ * Scores how evenly the primaries of a replicated pool, and so its reads, are spread over the OSDs: 1 is even, and 2
+ * means that the busiest OSD has twice its share. Ceph: OSDMap::calc_rbs_fair.
+ */
+public final class ReadBalance {
+    /**
+     * The result of mapping all groups of a pool.
+     *
+     * @param osds the number of OSDs that have groups
+     */
+    private record Primaries(int osds, int mostUp, int mostActing) {
+        static Primaries of(List<UpActing> mappings) {
+            Set<Integer> osds = new HashSet<>();
+            mappings.forEach(mapping -> osds.addAll(mapping.up()));
+            return new Primaries(
+                    osds.size(), most(mappings, UpActing::upPrimary), most(mappings, UpActing::actingPrimary));
+        }
+
+        private static int most(List<UpActing> mappings, ToIntFunction<UpActing> primary) {
+            Map<Integer, Integer> counts = new HashMap<>(Map.of(-1, 0));
+            mappings.stream()
+                    .mapToInt(primary)
+                    .filter(osd -> osd >= 0)
+                    .forEach(osd -> counts.merge(osd, 1, Integer::sum));
+            return Collections.max(counts.values());
+        }
+    }
+
+    /** The results for the pools in {@link #knownEpoch}. Monitoring asks for the same map again and again. */
+    private final Map<Long, Primaries> primaries = new HashMap<>();
+
+    private int knownEpoch;
+
+    /** Writes the member {@code read_balance} of a pool, unless it is erasure-coded or has no OSDs. */
+    public void dump(OsdMap map, long id, Formatter f) {
+        PgPool pool = map.pool(id);
+        if (pool == null || pool.isErasure()) {
+            return;
+        }
+        if (knownEpoch != map.epoch()) {
+            knownEpoch = map.epoch();
+            primaries.clear();
+        }
+        Primaries found = primaries.computeIfAbsent(id, same -> Primaries.of(map.poolToUpActing(id)));
+        if (found.osds > 0) {
+            f.object("read_balance", () -> dump(map, pool, found, f));
+        }
+    }
+
+    private static void dump(OsdMap map, PgPool pool, Primaries found, Formatter f) {
+        double weight = 0;
+        double weightedAffinity = 0;
+        double affinity = 0;
+        int candidates = 0;
+        for (Map.Entry<Integer, Double> share : OsdShares.of(map, pool).entrySet()) {
+            double own = (double) map.osd(share.getKey()).primaryAffinity() / Osd.IN;
+            weight += share.getValue();
+            weightedAffinity += share.getValue() * own;
+            affinity += own;
+            candidates += own > 0 ? 1 : 0;
+        }
+        if (candidates == 0 || weightedAffinity / weight < 1.0 / pool.size()) {
+            f.put("error_message", "the average primary affinity is too low for a score");
+            f.put("score_acting", 0.0).put("score_stable", 0.0);
+            return;
+        }
+        double even = (double) pool.pgNum() / found.osds;
+        double acting = rounded(found.mostActing / even);
+        double stable = rounded(found.mostUp / even);
+        double optimal = rounded((double) found.osds / candidates); // Some OSDs may not be primaries.
+        f.put("score_type", "Fair distribution");
+        f.put("score_acting", rounded(acting / optimal)).put("score_stable", rounded(stable / optimal));
+        f.put("optimal_score", optimal).put("raw_score_acting", acting).put("raw_score_stable", stable);
+        f.put("primary_affinity_weighted", weightedAffinity);
+        f.put("average_primary_affinity", rounded(affinity / candidates));
+        f.put("average_primary_affinity_weighted", rounded(weightedAffinity / weight));
+    }
+
+    private static double rounded(double score) {
+        return Math.round(score * 100) / 100.0;
+    }
+}

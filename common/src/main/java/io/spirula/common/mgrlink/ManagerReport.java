@@ -1,0 +1,65 @@
+package io.spirula.common.mgrlink;
+
+import io.spirula.common.command.Json;
+import io.spirula.common.control.PgDigest;
+import io.spirula.common.control.Stamps;
+import io.spirula.common.maps.HealthCheck;
+import io.spirula.common.types.EntityAddr;
+import io.spirula.common.types.PgId;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The manager's report to its monitor. Nothing in it changes later. Ceph: MMonMgrReport.
+ *
+ * @param checks the health checks of the manager and its modules that have failed
+ * @param activePgs the PGs that OSDs have reported as active since the last report, so that their creation has ended
+ * @param pgDump the manager's members of {@code ceph report}; null unless the monitor has asked for them
+ * @param nanos the time that the manager has spent on this report
+ */
+public record ManagerReport(
+        PgDigest digest,
+        List<HealthCheck> checks,
+        ServiceMap serviceMap,
+        List<ProgressBar> progress,
+        List<PgId> activePgs,
+        @Nullable Json pgDump,
+        long nanos) {
+    public static final ManagerReport EMPTY =
+            new ManagerReport(PgDigest.EMPTY, List.of(), ServiceMap.EMPTY, List.of(), List.of(), null, 0);
+
+    /**
+     * The daemons that have registered for a service, such as {@code rgw}.
+     *
+     * @param dump the answer to {@code service dump}
+     * @param statusText the lines for {@code ceph status}, each after a line break
+     * @param gateways the addresses of the S3 gateways
+     */
+    public record ServiceMap(Json dump, String statusText, List<EntityAddr> gateways) {
+        static final ServiceMap EMPTY = new ServiceMap(
+                Json.object()
+                        .put("epoch", 0)
+                        .put("modified", Stamps.iso(Instant.EPOCH))
+                        .put("services", Json.object()),
+                "",
+                List.of());
+
+        /** Returns whether an entry of the blocklist would fence a gateway. */
+        public boolean isGateway(EntityAddr entry) {
+            return gateways.stream()
+                    .anyMatch(addr -> addr.withKind(entry.kind()).equals(entry));
+        }
+    }
+
+    /**
+     * A running progress event.
+     *
+     * @param text the event's message and bar, in two lines
+     * @param done the progress from 0 to 1
+     * @param isInStatus whether the plain format of {@code ceph status} shows the event
+     * @param refs the subject of a module's task, such as its pool; empty for data movement
+     */
+    public record ProgressBar(String id, String text, double done, boolean isInStatus, Map<String, String> refs) {}
+}

@@ -1,0 +1,85 @@
+package io.spirula.common.mgrlink;
+
+import io.spirula.common.auth.EntityAuth;
+import io.spirula.common.auth.RotatingSecrets;
+import io.spirula.common.control.ClusterHealth;
+import io.spirula.common.control.DaemonConfigs;
+import io.spirula.common.encoding.Bytes;
+import io.spirula.common.maps.OsdMap;
+import io.spirula.common.maps.fs.FsMap;
+import io.spirula.common.maps.mgr.MgrMap;
+import io.spirula.common.maps.mon.MonMap;
+import io.spirula.common.types.EntityName;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.SortedMap;
+import java.util.SortedSet;
+
+/**
+ * The committed state of a monitor at one time, as far as the manager reads it. Nothing in it changes later.
+ *
+ * @param term a number that increases whenever the monitor stops leading
+ * @param quorum the ranks of the quorum's members; empty while there is none
+ * @param leader the leader's rank; -1 while there is no quorum
+ * @param mgrMap the manager map with its standbys
+ * @param health the health at the monitor's last tick
+ * @param store the values of the config-key store whose keys begin with {@link #STORE_PREFIX}
+ * @param options the entries of the central configuration
+ * @param keys the keys of all clients and daemons
+ * @param serviceSecrets the secrets with which the manager checks tickets
+ * @param monitorConfigs the configurations that other monitors have reported, by names such as {@code mon.b}
+ */
+public record MonitorState(
+        Role role,
+        long term,
+        SortedSet<Integer> quorum,
+        int leader,
+        MonMap monMap,
+        OsdMap osdMap,
+        FsMap fsMap,
+        MgrMap mgrMap,
+        Metadata metadata,
+        ClusterHealth health,
+        NavigableMap<String, Bytes> store,
+        List<CentralOption> options,
+        SortedMap<EntityName, EntityAuth> keys,
+        RotatingSecrets serviceSecrets,
+        Map<String, DaemonConfigs.State> monitorConfigs) {
+    /** The start of the keys that belong to the manager's modules. */
+    public static final String STORE_PREFIX = "mgr/";
+
+    /** The role of the manager, which follows from its monitor's place in the quorum. */
+    public enum Role {
+        /** Another monitor leads, or none has led yet. */
+        STANDBY,
+        /** The monitor leads. */
+        ACTIVE,
+        /**
+         * The monitor is in an election after it has led, or has won one and still recovers. Its state may be outdated,
+         * so the manager has sessions and statistics but changes nothing.
+         */
+        PAUSED
+    }
+
+    /** The metadata that daemons have reported: of monitors by name, of OSDs by id, and of MDSs by global id. */
+    public record Metadata(
+            Map<String, Map<String, String>> monitors,
+            Map<Integer, Map<String, String>> osds,
+            Map<Long, Map<String, String>> mdss) {
+        public Map<String, String> ofMonitor(String name) {
+            return monitors.getOrDefault(name, Map.of());
+        }
+
+        public Map<String, String> ofOsd(int osd) {
+            return osds.getOrDefault(osd, Map.of());
+        }
+
+        public Map<String, String> ofMds(long gid) {
+            return mdss.getOrDefault(gid, Map.of());
+        }
+    }
+
+    /** An option's value in a section of the central configuration, such as {@code osd.3}. */
+    public record CentralOption(String section, String name, String value) {}
+}

@@ -1,0 +1,46 @@
+package io.spirula.mgr.dashboard;
+
+import io.spirula.common.admin.http.PageRequest;
+import io.spirula.common.admin.http.PageResponse;
+import io.spirula.common.encoding.Bytes;
+import io.spirula.it.fuzz.FuzzTarget;
+import io.spirula.it.fuzz.TextRequest;
+import java.util.List;
+
+/**
+ * The fuzz target for the dashboard's routing, files, cookies, queries and JSON, which refuse by an HTTP status. The
+ * routes only return their arguments, because a real login would spend all the time in bcrypt.
+ */
+public final class DashboardTarget {
+    private DashboardTarget() {}
+
+    @SuppressWarnings("NullAway") // Routes without a login use neither the accounts nor the monitor.
+    public static FuzzTarget create() {
+        Routes routes = new Routes();
+        routes.post("/api/auth", "", call -> call.text("username"))
+                .required("username", Parameter.Type.STRING, "")
+                .required("password", Parameter.Type.STRING, "");
+        Route typed =
+                routes.put("/api/types/{STRING}", "", call -> call.arguments().toString());
+        for (Parameter.Type type : Parameter.Type.values()) {
+            typed.optional(type.name(), type, "");
+        }
+        ManagementApi api = new ManagementApi(routes.all(), null, null);
+        List<String> seeds = List.of(
+                "GET /index.html",
+                "POST /api/auth\nContent-Type: application/json\n\n{\"username\": \"a\", \"password\": \"b\"}",
+                "POST /api/auth?username=a&password=%20\nHost: a\nOrigin: https://a\nCookie: a=b; token=c",
+                "PUT /api/types/a?INTEGER=1\nAuthorization: Bearer a\nAccept: application/vnd.ceph.api.v1.0+json");
+        return FuzzTarget.ofText(List.of(), seeds, text -> {
+            TextRequest request = TextRequest.parse(text);
+            PageResponse response = api.handle(new PageRequest(
+                    request.method(),
+                    request.path(),
+                    request.query(),
+                    request.headers(),
+                    Bytes.of(request.body()).toArray(),
+                    "192.0.2.1"));
+            return response.status() < 300;
+        });
+    }
+}

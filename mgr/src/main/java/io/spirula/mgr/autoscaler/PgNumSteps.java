@@ -1,0 +1,206 @@
+package io.spirula.mgr.autoscaler;
+
+import static io.spirula.common.config.MgrConf.MGR_DEBUG_AGGRESSIVE_PG_NUM_CHANGES;
+import static io.spirula.common.config.MgrConf.MGR_MAX_PG_CREATING;
+import static io.spirula.common.config.MgrConf.MGR_MAX_PG_NUM_CHANGE;
+import static io.spirula.common.config.MgrConf.MGR_TICK_PERIOD;
+import static io.spirula.common.config.MgrConf.TARGET_MAX_MISPLACED_RATIO;
+
+import io.spirula.common.config.Config;
+import io.spirula.common.control.Periodic;
+import io.spirula.common.env.Clock;
+import io.spirula.common.maps.OsdMap;
+import io.spirula.common.maps.pool.PgPool;
+import io.spirula.common.maps.pool.PoolFlag;
+import io.spirula.common.pg.ObjectStats;
+import io.spirula.common.pg.ObjectStats.Counter;
+import io.spirula.common.pg.PgState;
+import io.spirula.common.pg.PgStats;
+import io.spirula.common.types.PgId;
+import io.spirula.mgr.cluster.ClusterView;
+import io.spirula.mgr.cluster.MonitorClient;
+import io.spirula.mgr.module.ManagerModule;
+import io.spirula.mgr.stats.PgMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+
+/**
+ * Changes the number of placement groups of pools to their targets in steps. If all groups are active, adds several at
+ * once. If the last group and the one that it merges into are ready, removes one. Changes pgp_num so that only a
+ * limited share of the data is misplaced at any time. Source: mgr/DaemonServer.cc, adjust_pgs.
+ */
+public final class PgNumSteps implements ManagerModule {
+    /** The number of objects from which on splitting a placement group takes an OSD noticeable time. */
+    private static final long LARGE_GROUP = 1000;
+    /** The maximum number of new placement groups per OSD in one change of the map, if the groups are large. */
+    private static final long SPLITS_AN_OSD = 1;
+
+    private final ClusterView cluster;
+    private final PgMap pgMap;
+    private final Config config;
+    private final MonitorClient monitor;
+    private final Periodic beat;
+
+    public PgNumSteps(ClusterView cluster, PgMap pgMap, MonitorClient monitor, Config config, Clock clock) {
+        this.cluster = cluster;
+        this.pgMap = pgMap;
+        this.config = config;
+        this.monitor = monitor;
+        beat = new Periodic(clock);
+    }
+
+    /** Performs the steps that are possible now. */
+    @Override
+    public void tick() {
+        if (!beat.isDue(config.get(MGR_TICK_PERIOD))) {
+            return;
+        }
+        OsdMap map = cluster.osdMap();
+        if (map.pools().values().stream().anyMatch(PgNumSteps::isUnderWay)) {
+            new Snapshot(map).pools();
+        }
+    }
+
+    private static boolean isUnderWay(PgPool pool) {
+        return pool.pgNum() != pool.pgNumTarget()
+                || pool.pgpNum() != Math.min(pool.pgNumPending(), pool.pgpNumTarget());
+    }
+
+    /** The state of the cluster when the steps are computed. */
+    private final class Snapshot {
+        private final OsdMap map;
+        private final double mostMisplaced = config.get(TARGET_MAX_MISPLACED_RATIO);
+        private final boolean aggressive = config.get(MGR_DEBUG_AGGRESSIVE_PG_NUM_CHANGES);
+        private final double misplaced;
+        private final boolean isDegraded;
+        private final Map<Long, Boolean> settled = new TreeMap<>();
+        private long mayBeMade;
+
+        Snapshot(OsdMap map) {
+            this.map = map;
+            ObjectStats total = pgMap.total();
+            double copies = Math.max(1, total.get(Counter.OBJECT_COPIES));
+            misplaced = total.get(Counter.OBJECTS_MISPLACED) / copies;
+            isDegraded = total.get(Counter.OBJECTS_DEGRADED) > 0 || pgMap.count(state -> !isActive(state)) > 0;
+            long unmade = pgMap.count(state -> state == 0 || (state & PgState.CREATING) != 0);
+            mayBeMade = Math.max(1, config.get(MGR_MAX_PG_CREATING)) - unmade;
+            pgMap.pgs()
+                    .forEach((pg, stats) -> settled.merge(
+                            pg.pool(), isActive(stats.state()) || isPeered(stats.state()), Boolean::logicalAnd));
+        }
+
+        private static boolean isActive(long state) {
+            return (state & PgState.ACTIVE) != 0;
+        }
+
+        private static boolean isPeered(long state) {
+            return (state & PgState.PEERED) != 0;
+        }
+
+        private void set(long pool, String setting, int value) {
+            monitor.setPool(Objects.requireNonNull(map.poolName(pool)), setting, value);
+        }
+
+        void pools() {
+            map.pools().forEach((id, pool) -> {
+                if (mayBeMade > 0) {
+                    boolean merges = false;
+                    if (pool.pgNumTarget() < pool.pgNum()) {
+                        merges = !pool.has(PoolFlag.CREATING) && merge(id, pool);
+                    } else if (pool.pgNumTarget() > pool.pgNum() && !pool.has(PoolFlag.CREATING)) {
+                        split(id, pool);
+                    }
+                    if (!merges) {
+                        place(id, pool);
+                    }
+                }
+            });
+        }
+
+        private void split(long id, PgPool pool) {
+            long most = config.get(MGR_MAX_PG_NUM_CHANGE);
+            long apart = pool.pgNum() - pool.pgpNum();
+            if (settled.getOrDefault(id, false) && apart < most) {
+                long more = Math.min(Math.min(mayBeMade, most - apart), pool.pgNumTarget() - pool.pgNum());
+                more = Math.min(more, mostAtOnce(id, pool));
+                mayBeMade -= more;
+                set(id, "pg_num_actual", (int) (pool.pgNum() + more));
+            }
+        }
+
+        /**
+         * Returns the number of placement groups that one map change may add to a pool. An OSD splits all of its groups
+         * in the pool before it serves clients again, and large groups have long logs. Stock Ceph limits the number
+         * only by mgr_max_pg_num_change.
+         */
+        private long mostAtOnce(long id, PgPool pool) {
+            boolean isLarge = pgMap.objects(id) > LARGE_GROUP * pool.pgNum();
+            return isLarge ? Math.max(1, SPLITS_AN_OSD * map.numInOsds() / pool.size()) : Long.MAX_VALUE;
+        }
+
+        /** Merges the last placement group of a pool if possible. */
+        private boolean merge(long id, PgPool pool) {
+            boolean waits = pool.pgNum() != pool.pgNumPending() || pool.pgNum() == pool.pgpNum();
+            int last = pool.pgNum() - 1;
+            PgId source = new PgId(id, last);
+            PgId target = new PgId(id, last & ~Integer.highestOneBit(last));
+            for (PgId pg : List.of(source, target)) {
+                if (map.pgUpmap().containsKey(pg) || map.pgUpmapItems().containsKey(pg)) {
+                    monitor.stageCommand("osd rm-pg-upmap", Map.of("pgid", pg.toString()));
+                    monitor.stageCommand("osd rm-pg-upmap-items", Map.of("pgid", pg.toString()));
+                    waits = true;
+                }
+            }
+            PgStats ofSource = pgMap.pgs().get(source);
+            PgStats ofTarget = pgMap.pgs().get(target);
+            boolean ready = !waits
+                    && ofSource != null
+                    && ofTarget != null
+                    && isClean(ofSource)
+                    && isClean(ofTarget)
+                    && ofSource.mapping().acting().equals(ofTarget.mapping().acting());
+            if (ready) {
+                set(id, "pg_num_actual", last);
+            }
+            return ready;
+        }
+
+        private static boolean isClean(PgStats stats) {
+            long wanted = PgState.ACTIVE | PgState.CLEAN;
+            return (stats.state() & wanted) == wanted;
+        }
+
+        private void place(long id, PgPool pool) {
+            int now = pool.pgpNum();
+            int target = Math.min(pool.pgNumPending(), pool.pgpNumTarget());
+            boolean blocked = target > now && now == pool.pgNum();
+            if (target == now || blocked || !aggressive && (isDegraded || misplaced > mostMisplaced)) {
+                return;
+            }
+            boolean isNearlyEmpty = pool.pgpNumTarget() > now && pgMap.objects(id) <= pool.pgpNumTarget();
+            int next = aggressive || isNearlyEmpty ? target : step(pool, now, target);
+            if (next != now) {
+                set(id, "pgp_num_actual", next);
+            }
+        }
+
+        /**
+         * Returns the next pgp_num. One step moves at most half of the data that may be misplaced, if objects are
+         * distributed evenly.
+         */
+        private int step(PgPool pool, int now, int target) {
+            double room = Math.min(mostMisplaced - misplaced, mostMisplaced / 2);
+            int most = Math.max((int) (pool.pgNum() * room), 1);
+            int next = Math.clamp(target, Math.max(now - most, 0), now + most);
+            if (pool.pgpNumTarget() == pool.pgNumTarget() && pool.pgpNumTarget() < pool.pgNum()) {
+                // Do not get far ahead of the merges, because the groups that wait for them would gather on a few
+                // OSDs.
+                int ahead = Math.max(8, (int) (pool.pgNum() * mostMisplaced));
+                return Math.max(next, pool.pgNum() - ahead);
+            }
+            return next;
+        }
+    }
+}

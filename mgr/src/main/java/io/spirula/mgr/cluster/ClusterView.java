@@ -1,0 +1,50 @@
+package io.spirula.mgr.cluster;
+
+import io.spirula.common.maps.OsdMap;
+import io.spirula.common.maps.fs.FsMap;
+import io.spirula.common.maps.mgr.MgrMap;
+import io.spirula.common.maps.mon.MonMap;
+import io.spirula.common.mgrlink.MonitorState;
+
+/** The latest state that the manager has received from its monitor. Any thread may read it. Ceph: ClusterState. */
+public final class ClusterView {
+    private volatile MonitorState state;
+
+    public ClusterView(MonitorState first) {
+        state = first;
+    }
+
+    /** Replaces the state. Called on the manager's reactor. */
+    public void update(MonitorState next) {
+        state = next;
+    }
+
+    public MonitorState state() {
+        return state;
+    }
+
+    /** Returns whether the monitor leads, so that the manager may change the cluster. */
+    public boolean isActive() {
+        return state.role() == MonitorState.Role.ACTIVE;
+    }
+
+    public MonMap monMap() {
+        return state.monMap();
+    }
+
+    public OsdMap osdMap() {
+        return state.osdMap();
+    }
+
+    public FsMap fsMap() {
+        return state.fsMap();
+    }
+
+    public MgrMap mgrMap() {
+        return state.mgrMap();
+    }
+
+    public MonitorState.Metadata metadata() {
+        return state.metadata();
+    }
+}

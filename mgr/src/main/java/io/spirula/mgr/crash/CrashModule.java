@@ -1,0 +1,311 @@
+package io.spirula.mgr.crash;
+
+import static io.spirula.common.config.MgrConf.MGR_CRASH_RETAIN_INTERVAL;
+import static io.spirula.common.config.MgrConf.MGR_CRASH_WARN_RECENT_INTERVAL;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.SerializationFeature;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.spirula.common.command.CommandCall;
+import io.spirula.common.command.Json;
+import io.spirula.common.command.Outcome;
+import io.spirula.common.config.Config;
+import io.spirula.common.control.Answers;
+import io.spirula.common.control.CommandCatalog;
+import io.spirula.common.control.Periodic;
+import io.spirula.common.control.Warnings;
+import io.spirula.common.encoding.Bytes;
+import io.spirula.common.env.Clock;
+import io.spirula.common.format.TextTable;
+import io.spirula.common.maps.HealthCheck;
+import io.spirula.common.types.Errno;
+import io.spirula.mgr.cluster.ModuleStore;
+import io.spirula.mgr.module.ManagerCommands;
+import io.spirula.mgr.module.ManagerModule;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.time.DateTimeException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+
+/**
+ * The commands of {@code ceph crash}, which manage reports of crashed daemons. The reports are in the config-key store,
+ * where stock's manager stores them. As in Ceph's module, errors have positive numbers, which tools do not treat as
+ * errors. Source: pybind/mgr/crash/module.py.
+ */
+public final class CrashModule implements ManagerModule {
+    private static final String KEYS = "mgr/crash/crash/";
+    private static final String ID = "crash_id";
+    private static final ObjectMapper MAPPER =
+            new ObjectMapper().configure(SerializationFeature.ORDER_MAP_ENTRIES_BY_KEYS, true);
+    private static final DateTimeFormatter ARCHIVED =
+            DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss.SSSSSS").withZone(ZoneOffset.UTC);
+    private static final int REPORT_BYTES_MAX = 64 << 10;
+    private static final int ALL_BYTES_MAX = 4 << 20;
+
+    private static final Duration BETWEEN_PRUNINGS = Duration.ofMinutes(10);
+
+    private final ModuleStore keys;
+    private final Config config;
+    private final Clock clock;
+    private final Periodic prunings;
+
+    public CrashModule(ModuleStore keys, Config config, Clock clock) {
+        this.keys = keys;
+        this.config = config;
+        this.clock = clock;
+        prunings = new Periodic(clock);
+    }
+
+    @Override
+    public void register(ManagerCommands manager) {
+        CommandCatalog commands = manager.catalog();
+        commands.on("crash ls", c -> list(c, crash -> true));
+        commands.on("crash ls-new", c -> list(c, CrashModule::isNew));
+        commands.on("crash info", this::info);
+        commands.on("crash post", this::post);
+        commands.on("crash rm", this::remove);
+        commands.on("crash prune", this::prune);
+        commands.on("crash stat", this::stat);
+        commands.on("crash json_report", this::report);
+        commands.on("crash archive", this::archive);
+        commands.on("crash archive-all", this::archiveAll);
+    }
+
+    /** Returns an error with a positive number, as Ceph's crash module does. */
+    private static Outcome failed(int errno, String text) {
+        return new Outcome(errno, text, Bytes.EMPTY, false);
+    }
+
+    private Map<String, ObjectNode> all() {
+        Map<String, ObjectNode> all = new TreeMap<>();
+        keys.scan(KEYS, (key, value) -> {
+            try {
+                if (MAPPER.readTree(value.utf8()) instanceof ObjectNode crash) {
+                    all.put(key.substring(KEYS.length()), crash);
+                }
+            } catch (JsonProcessingException e) {
+                // The value is not a crash report.
+            }
+        });
+        return all;
+    }
+
+    private static boolean isNew(ObjectNode crash) {
+        return !crash.has("archived");
+    }
+
+    private static String text(ObjectNode crash, String field) {
+        return crash.path(field).asText("");
+    }
+
+    private static Object json(JsonNode node) {
+        try {
+            return Json.raw(MAPPER.writeValueAsString(MAPPER.treeToValue(node, Object.class)));
+        } catch (JsonProcessingException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    private Outcome list(CommandCall call, Predicate<ObjectNode> wanted) {
+        List<ObjectNode> crashes = all().values().stream().filter(wanted).toList();
+        if (!call.format().equals("plain")) {
+            return Answers.indented(Json.list(crashes, CrashModule::json));
+        }
+        TextTable table = new TextTable("ID", "ENTITY", "NEW");
+        crashes.forEach(c -> table.row(text(c, ID), text(c, "entity_name"), isNew(c) ? " * " : ""));
+        return Outcome.output(crashes.isEmpty() ? "" : table.toString().replace("\n", "  \n"));
+    }
+
+    private static String text(CommandCall call, String argument) {
+        call.require(argument);
+        return call.text(argument);
+    }
+
+    private static String id(CommandCall call) {
+        return text(call, "id");
+    }
+
+    private Outcome info(CommandCall call) {
+        ObjectNode crash = all().get(id(call));
+        return crash == null
+                ? failed(Errno.EINVAL, "crash info: " + id(call) + " not found")
+                : Answers.indented(json(crash));
+    }
+
+    private Outcome post(CommandCall call) {
+        if (call.input().size() > REPORT_BYTES_MAX) {
+            return Outcome.refused(Errno.EFBIG, "a crash report has at most " + REPORT_BYTES_MAX + " bytes");
+        }
+        long[] stored = {0};
+        keys.scan(KEYS, (key, value) -> stored[0] += key.length() + value.size());
+        if (stored[0] > ALL_BYTES_MAX) {
+            return Outcome.refused(Errno.ENOSPC, "too many crash reports; remove some with 'ceph crash prune'");
+        }
+        ObjectNode crash;
+        try {
+            if (!(MAPPER.readTree(call.input().utf8()) instanceof ObjectNode object)) {
+                return failed(Errno.EINVAL, "malformed crash metadata: not an object");
+            }
+            crash = object;
+        } catch (JsonProcessingException e) {
+            return failed(Errno.EINVAL, "malformed crash metadata: " + e.getOriginalMessage());
+        }
+        for (String field : List.of(ID, "timestamp")) {
+            if (!crash.path(field).isTextual()) {
+                return failed(Errno.EINVAL, "malformed crash metadata: missing '" + field + "' field");
+            }
+        }
+        // Each health check parses all reports, and nested values take a hundred times the memory of their text.
+        if (crash.valueStream().anyMatch(v -> v.isObject() || v.valueStream().anyMatch(JsonNode::isContainerNode))) {
+            return failed(Errno.EINVAL, "malformed crash metadata: a field is neither a value nor a list of values");
+        }
+        crash.put("stack_sig", signature(crash));
+        keys.put(KEYS + text(crash, ID), Bytes.of(crash.toString()));
+        return Outcome.committed("");
+    }
+
+    /**
+     * Returns a signature that is equal for crashes at the same place: the names of the functions without offsets, and
+     * the failed assertion without thread, time and line.
+     */
+    private static String signature(ObjectNode crash) {
+        StringBuilder functions = new StringBuilder();
+        for (JsonNode line : crash.path("backtrace")) {
+            String text = line.asText();
+            int space = text.lastIndexOf(' ');
+            String bracketed = space < 0 ? text : text.substring(0, space);
+            if (bracketed.length() > 2) {
+                functions.append(bracketed.substring(1, bracketed.length() - 1).split("\\+", 2)[0]);
+            }
+        }
+        String assertion = text(crash, "assert_msg");
+        int end = assertion.lastIndexOf('\n');
+        int condition = assertion.lastIndexOf(": ", end);
+        int thread = assertion.lastIndexOf(" thread ", assertion.lastIndexOf(" time ", condition));
+        if (thread >= 0) {
+            functions.append(assertion, 0, thread).append(assertion, condition, end);
+        }
+        try {
+            MessageDigest sha = MessageDigest.getInstance("SHA-256");
+            return HexFormat.of().formatHex(sha.digest(functions.toString().getBytes(StandardCharsets.UTF_8)));
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    private Outcome remove(CommandCall call) {
+        String id = id(call);
+        if (!all().containsKey(id)) {
+            return Outcome.text("");
+        }
+        keys.remove(KEYS + id);
+        return Outcome.committed("");
+    }
+
+    private Outcome archive(CommandCall call) {
+        ObjectNode crash = all().get(id(call));
+        if (crash == null) {
+            return failed(Errno.EINVAL, "crash info: " + id(call) + " not found");
+        }
+        archive(id(call), crash);
+        return Outcome.committed("");
+    }
+
+    private void archive(String id, ObjectNode crash) {
+        if (isNew(crash)) {
+            crash.put("archived", ARCHIVED.format(clock.now()));
+            keys.put(KEYS + id, Bytes.of(crash.toString()));
+        }
+    }
+
+    private Outcome archiveAll(CommandCall call) {
+        all().forEach(this::archive);
+        return Outcome.committed("");
+    }
+
+    private Outcome prune(CommandCall call) {
+        long days;
+        try {
+            days = Long.parseLong(text(call, "keep").strip());
+        } catch (NumberFormatException e) {
+            return failed(Errno.EINVAL, "keep argument must be integer");
+        }
+        olderThan(Duration.ofDays(days)).forEach(id -> keys.remove(KEYS + id));
+        return Outcome.committed("");
+    }
+
+    private Set<String> olderThan(Duration age) {
+        Map<String, ObjectNode> older = all();
+        older.values().removeIf(crash -> age(crash).compareTo(age) <= 0);
+        return older.keySet();
+    }
+
+    private Duration age(ObjectNode crash) {
+        try {
+            return Duration.between(Instant.parse(text(crash, "timestamp").replace("Z", "") + "Z"), clock.now());
+        } catch (DateTimeException e) {
+            return Duration.ZERO;
+        }
+    }
+
+    private Outcome stat(CommandCall call) {
+        StringBuilder out = new StringBuilder(all().size() + " crashes recorded");
+        for (int days : new int[] {1, 3, 7}) {
+            Set<String> older = olderThan(Duration.ofDays(days));
+            if (!older.isEmpty()) {
+                out.append("\n" + older.size() + " older than " + days + " days old:\n" + String.join("\n", older));
+            }
+        }
+        return Outcome.output(out.append('\n').toString());
+    }
+
+    private Outcome report(CommandCall call) {
+        long hours;
+        try {
+            hours = Long.parseLong(text(call, "hours").strip());
+        } catch (NumberFormatException e) {
+            return failed(Errno.EINVAL, "<hours> argument must be integer");
+        }
+        Map<String, Integer> counts = new TreeMap<>();
+        all().values().stream()
+                .filter(c -> age(c).compareTo(Duration.ofHours(hours)) <= 0)
+                .forEach(c -> counts.merge(text(c, "process_name"), 1, Integer::sum));
+        return Outcome.text(Json.render(Answers.object(counts), "json").utf8());
+    }
+
+    /** Adds a health check for recent crashes that nobody has archived. */
+    @Override
+    public void check(Consumer<HealthCheck> add) {
+        Duration recent = config.get(MGR_CRASH_WARN_RECENT_INTERVAL);
+        List<String> detail = new ArrayList<>();
+        all().values().stream()
+                .filter(c -> isNew(c) && age(c).compareTo(recent) <= 0)
+                .forEach(c -> detail.add(text(c, "entity_name") + " crashed on host " + text(c, "utsname_hostname")
+                        + " at " + text(c, "timestamp")));
+        Warnings.ifAny(add, "RECENT_CRASH", detail.size() + " daemons have recently crashed", detail);
+    }
+
+    /** Removes crash reports that are older than the retention time, every ten minutes. */
+    @Override
+    public void tick() {
+        if (!prunings.isDue(BETWEEN_PRUNINGS)) {
+            return;
+        }
+        Duration kept = config.get(MGR_CRASH_RETAIN_INTERVAL);
+        olderThan(kept).forEach(id -> keys.remove(KEYS + id));
+    }
+}

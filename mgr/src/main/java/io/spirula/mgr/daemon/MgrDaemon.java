@@ -1,0 +1,361 @@
+package io.spirula.mgr.daemon;
+
+import static io.spirula.common.config.MgrConf.MGR_HOST;
+import static io.spirula.common.config.MgrConf.MGR_PORT;
+import static io.spirula.common.config.MgrConf.MGR_PROGRESS_ENABLED;
+import static io.spirula.common.config.MgrConf.MGR_SERVICE_BEACON_GRACE;
+import static io.spirula.common.config.MonConf.MON_TICK_INTERVAL;
+
+import io.spirula.common.admin.AdminCommands;
+import io.spirula.common.auth.AuthClient;
+import io.spirula.common.auth.AuthSettings;
+import io.spirula.common.auth.RotatingKeyRing;
+import io.spirula.common.auth.ServiceAuthServer;
+import io.spirula.common.command.CommandCall;
+import io.spirula.common.command.CommandSpec;
+import io.spirula.common.command.CommandTable;
+import io.spirula.common.command.Json;
+import io.spirula.common.command.Outcome;
+import io.spirula.common.config.Config;
+import io.spirula.common.control.Alarm;
+import io.spirula.common.control.CommandCatalog;
+import io.spirula.common.control.ManagerModules;
+import io.spirula.common.control.Periodic;
+import io.spirula.common.env.Clock;
+import io.spirula.common.env.Reactor;
+import io.spirula.common.maps.mgr.MgrMap;
+import io.spirula.common.metrics.PerfRegistry;
+import io.spirula.common.mgrlink.ManagerLink;
+import io.spirula.common.mgrlink.ManagerReport;
+import io.spirula.common.mgrlink.MonitorLink;
+import io.spirula.common.mgrlink.MonitorState;
+import io.spirula.common.msgr.Messenger;
+import io.spirula.common.msgr.MessengerFactory;
+import io.spirula.common.msgr.MessengerOptions;
+import io.spirula.common.msgr.Traffic;
+import io.spirula.common.types.EntityAddr;
+import io.spirula.common.types.EntityId;
+import io.spirula.common.types.EntityType;
+import io.spirula.common.types.Errno;
+import io.spirula.mgr.autoscaler.AutoscaleModule;
+import io.spirula.mgr.autoscaler.PgNumSteps;
+import io.spirula.mgr.balancer.BalancerModule;
+import io.spirula.mgr.cluster.ClusterView;
+import io.spirula.mgr.cluster.ModuleStore;
+import io.spirula.mgr.cluster.MonitorClient;
+import io.spirula.mgr.crash.CrashModule;
+import io.spirula.mgr.dashboard.DashboardModule;
+import io.spirula.mgr.health.PgHealthModule;
+import io.spirula.mgr.module.ManagerCommands;
+import io.spirula.mgr.module.ManagerModule;
+import io.spirula.mgr.module.Modules;
+import io.spirula.mgr.osd.OsdSafetyCommands;
+import io.spirula.mgr.osd.OsdStatusCommand;
+import io.spirula.mgr.osd.OsdUsageCommands;
+import io.spirula.mgr.osd.ReweightCommands;
+import io.spirula.mgr.pg.PgDumpCommands;
+import io.spirula.mgr.pg.PgListCommands;
+import io.spirula.mgr.pg.PgOrderCommands;
+import io.spirula.mgr.progress.Progress;
+import io.spirula.mgr.progress.ProgressModule;
+import io.spirula.mgr.prometheus.PrometheusModule;
+import io.spirula.mgr.rbd.ImageMetrics;
+import io.spirula.mgr.rbd.Images;
+import io.spirula.mgr.rbd.RbdSupportModule;
+import io.spirula.mgr.session.DaemonServer;
+import io.spirula.mgr.stats.DaemonReports;
+import io.spirula.mgr.stats.PgMap;
+import io.spirula.mgr.status.DaemonConfigCommands;
+import io.spirula.mgr.status.FsStatusCommand;
+import io.spirula.mgr.status.ServiceAndDeviceCommands;
+import io.spirula.mgr.volumes.VolumesModule;
+import java.time.Duration;
+import java.time.ZoneId;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
+
+/**
+ * A manager with all of its modules. Runs in a monitor's process, on a reactor of its own, and is active while that
+ * monitor leads. Starts no thread itself; only the {@link ModuleClients} and the HTTP servers do. Ceph: ceph-mgr.
+ */
+public final class MgrDaemon implements ManagerLink {
+    private static final Duration TICK = Duration.ofSeconds(5);
+
+    /** The limits of the manager's messenger. Only bytes count, because each waiting request adds some. */
+    private static final MessengerOptions MESSENGER = MessengerOptions.mon().withHeldMax(20L << 20, 0);
+
+    private static final AuthClient NO_CONNECTIONS = peerType -> {
+        throw new IllegalStateException("the manager only accepts connections");
+    };
+
+    /** The environment that a manager needs. The messengers must run on the manager's reactor. */
+    public record Env(Reactor reactor, RandomGenerator random, MessengerFactory messengers, ModuleClients clients) {}
+
+    private final Env env;
+    private final Context context;
+    private final MonitorLink link;
+    private final ManagerInbox inbox;
+    private final ClusterView cluster;
+    private final MonitorClient monitor;
+    private final DaemonReports reports;
+    private final Progress progress;
+    private final Modules modules;
+    private final ReportSender sender;
+    private final DaemonServer server;
+    private final PrometheusModule prometheus;
+    private final ManagerCommands commands;
+    private final CommandTable processCommands = new CommandTable();
+    private final RotatingKeyRing serviceKeys;
+    private final Messenger messenger;
+    private final Alarm timer;
+
+    /** Creates a manager without starting it. May be called on the monitor's reactor. */
+    public MgrDaemon(Env env, MonitorLink link, Context context) {
+        this.env = env;
+        this.context = context;
+        this.link = link;
+        Config config = context.config();
+        Clock clock = env.reactor().clock();
+        inbox = new ManagerInbox(env.reactor(), this::apply);
+        timer = new Alarm(inbox);
+        cluster = new ClusterView(context.state());
+        monitor = new MonitorClient(link, inbox, cluster, config.name());
+        reports = new DaemonReports(clock);
+        progress = new Progress(clock, env.random(), () -> config.get(MGR_PROGRESS_ENABLED));
+        modules = new Modules(inbox, monitor);
+        ProgressModule bars =
+                modules.add("progress", r -> new ProgressModule(progress, cluster, reports.pgMap(), monitor, clock));
+        sender = new ReportSender(link, cluster, reports, modules, bars, inbox);
+        AuthSettings settings = context.authSettings();
+        server = new DaemonServer(cluster, monitor, reports, sender, settings, inbox, config);
+        addPgModules(config, clock);
+        prometheus = addServiceModules(config, clock);
+        commands = new ManagerCommands(ownCommands(config, clock), modules, monitor, clock);
+
+        serviceKeys = new RotatingKeyRing(EntityType.MGR, clock);
+        EntityId self = new EntityId(EntityType.MGR, MonitorLink.MANAGER_GLOBAL_ID);
+        messenger = env.messengers()
+                .make(self, MESSENGER, NO_CONNECTIONS, new ServiceAuthServer(settings, serviceKeys, env.random()));
+        messenger.setDispatcher(server);
+        Traffic traffic = new Traffic();
+        messenger.countIn(traffic);
+        registerProcessCommands(config, traffic);
+    }
+
+    /** Returns the factory with which a monitor creates its manager. */
+    public static Factory factory(Env env) {
+        return (link, context) -> new MgrDaemon(env, link, context);
+    }
+
+    /** Returns the manager's commands. */
+    public static Stream<CommandSpec> specs() {
+        return new CommandCatalog(MgrDaemon.class).specs();
+    }
+
+    /** Adds the modules that watch and move PGs. In Ceph, the first and the third are parts of the manager itself. */
+    private void addPgModules(Config config, Clock clock) {
+        PgMap pgMap = reports.pgMap();
+        modules.add("pg_health", r -> new PgHealthModule(cluster, pgMap, reports.health(), config, clock));
+        modules.add("pg_autoscaler", r -> new AutoscaleModule(cluster, pgMap, monitor, config, new Periodic(clock)));
+        modules.add("pg_num_steps", r -> new PgNumSteps(cluster, pgMap, monitor, config, clock));
+        modules.add("balancer", r -> new BalancerModule(cluster, pgMap, monitor, config, r, ZoneId.systemDefault()));
+    }
+
+    /** Adds the modules that serve operators and clients. Returns the one for metrics. */
+    private PrometheusModule addServiceModules(Config config, Clock clock) {
+        modules.add("crash", r -> new CrashModule(store(), config, clock));
+        modules.add(
+                "dashboard", r -> new DashboardModule(cluster, monitor, reports, progress, config, r, env.random()));
+        modules.add(
+                "volumes",
+                r -> new VolumesModule(
+                        env.clients().subvolumes(), cluster, monitor, reports.pgMap(), context.monitorConfig(), r));
+        Images.Connector images = env.clients().images();
+        Supplier<List<ImageMetrics.Sample>> samples = images == null
+                ? List::of
+                : modules.add(
+                                "rbd_support",
+                                r -> new RbdSupportModule(
+                                        images, cluster, monitor, progress, server, config, r, env.random()))::samples;
+        return modules.add(
+                ManagerModules.PROMETHEUS,
+                r -> new PrometheusModule(
+                        context.monitor(),
+                        cluster,
+                        monitor,
+                        reports.pgMap(),
+                        reports.health(),
+                        reports.mdsCounters(),
+                        samples,
+                        config,
+                        r));
+    }
+
+    /** Returns a catalog with the handlers of the commands that need no module. */
+    private CommandCatalog ownCommands(Config config, Clock clock) {
+        CommandCatalog catalog = new CommandCatalog(MgrDaemon.class);
+        PgMap pgMap = reports.pgMap();
+        new PgDumpCommands(cluster, pgMap).register(catalog);
+        new PgListCommands(cluster, pgMap, config, clock).register(catalog);
+        new PgOrderCommands(cluster, monitor, pgMap, server::send).register(catalog);
+        new OsdUsageCommands(cluster, pgMap).register(catalog);
+        new ReweightCommands(cluster, monitor, pgMap, config).register(catalog);
+        new OsdSafetyCommands(cluster, monitor, pgMap).register(catalog);
+        catalog.on("osd status", new OsdStatusCommand(cluster, pgMap)::handle);
+        catalog.on("fs status", new FsStatusCommand(cluster, pgMap, reports.mdsCounters())::handle);
+        new ServiceAndDeviceCommands(monitor, pgMap, reports.services()).register(catalog);
+        new DaemonConfigCommands(cluster, reports.configs(), List.of(context.monitorConfig(), config))
+                .register(catalog);
+        return catalog;
+    }
+
+    /** Adds the commands of {@code ceph tell mgr}. Source: mgr/ClusterState.cc and mgr/MgrStandby.cc. */
+    private void registerProcessCommands(Config config, Traffic traffic) {
+        PerfRegistry counters = new PerfRegistry();
+        counters.add(traffic.group());
+        new AdminCommands(config, counters).register(processCommands);
+        processCommands.add("mgr_status", "Dump mgr status", "mgr", "r", call -> {
+            Json status = Json.object().put("mgrmap_epoch", cluster.mgrMap().epoch());
+            return Json.answer(call, status.put("initialized", true));
+        });
+    }
+
+    @Override
+    public List<CommandSpec> commands() {
+        return commands.catalog().specs().toList();
+    }
+
+    @Override
+    public CommandTable processCommands() {
+        return processCommands;
+    }
+
+    @Override
+    public void start(String host) {
+        inbox.execute(() -> {
+            Config local = context.monitorConfig();
+            messenger.bind(EntityAddr.msgr2(
+                    local.ifSet(MGR_HOST).orElse(host),
+                    local.get(MGR_PORT).intValue(),
+                    env.random().nextInt(1, Integer.MAX_VALUE)));
+            link.listening(messenger.addrs());
+            modules.forEach(ManagerModule::start);
+            timer.set(untilTick(), this::tick);
+        });
+    }
+
+    @Override
+    public void update(MonitorState state) {
+        inbox.update(state);
+    }
+
+    private void apply(MonitorState next) {
+        MonitorState before = cluster.state();
+        cluster.update(next);
+        serviceKeys.set(next.serviceSecrets());
+        boolean wasStandby = before.role() == MonitorState.Role.STANDBY;
+        boolean isStandby = next.role() == MonitorState.Role.STANDBY;
+        if (isStandby && !wasStandby) {
+            // Clients send their commands to the next manager if their sessions end before they are answered.
+            server.deactivate();
+            sender.clear();
+        }
+        if (next.term() != before.term()) {
+            modules.forEach(ManagerModule::pause);
+        }
+        if (next.term() != before.term() || isStandby && !wasStandby) {
+            monitor.abort();
+        }
+        if (isStandby && !wasStandby) {
+            modules.forEach(ManagerModule::deactivate);
+        } else if (wasStandby && !isStandby) {
+            server.activate();
+        }
+        restartModules(before.mgrMap(), next.mgrMap());
+        if (next.osdMap().epoch() != before.osdMap().epoch()) {
+            server.follow(next.osdMap());
+            modules.forEach(module -> module.follow(next.osdMap()));
+        }
+    }
+
+    /** Restarts failed modules after {@code ceph mgr fail} or a failover, and those that were enabled or disabled. */
+    private void restartModules(MgrMap before, MgrMap after) {
+        boolean isNewActivation = !before.activeChange().equals(after.activeChange());
+        modules.restart(name -> isNewActivation
+                || before.modules().contains(name) != after.modules().contains(name));
+    }
+
+    @Override
+    public void run(CommandCall call, Predicate<Map<String, String>> allowed, Consumer<Outcome> reply) {
+        if (inbox.isFull()) {
+            reply.accept(Outcome.refused(Errno.EAGAIN, "too many requests are waiting"));
+            return;
+        }
+        inbox.execute(() -> {
+            if (cluster.isActive()) {
+                commands.run(call, allowed, reply);
+            } else {
+                reply.accept(MonitorClient.NOT_READY);
+            }
+        });
+    }
+
+    @Override
+    public void requestReport(boolean withPgDump, Consumer<ManagerReport> reply) {
+        inbox.execute(() -> reply.accept(sender.requested(withPgDump)));
+    }
+
+    private Duration untilTick() {
+        Duration configured = context.monitorConfig().get(MON_TICK_INTERVAL);
+        return configured.isPositive() ? configured : TICK;
+    }
+
+    private void tick() {
+        timer.set(untilTick(), this::tick);
+        server.tick();
+        if (cluster.isActive()) {
+            reports.pgMap().sample(env.reactor().clock().now());
+            reports.services()
+                    .expire(Duration.ofMillis(Math.round(1000 * context.config().get(MGR_SERVICE_BEACON_GRACE))));
+            if (!monitor.isCommittingInBackground()) {
+                modules.forEach(ManagerModule::tick);
+            }
+        }
+    }
+
+    @Override
+    public void stop() {
+        inbox.close(() -> {
+            timer.cancel();
+            server.deactivate();
+            modules.forEach(ManagerModule::pause);
+            monitor.abort();
+            modules.forEach(ManagerModule::deactivate);
+            modules.forEach(ManagerModule::stop);
+            messenger.shutdown();
+        });
+    }
+
+    // The remaining methods let simulators and tests inspect the manager. They must be called on its reactor.
+
+    public DaemonReports reports() {
+        return reports;
+    }
+
+    public ModuleStore store() {
+        return new ModuleStore(cluster, monitor);
+    }
+
+    public Progress progress() {
+        return progress;
+    }
+
+    public PrometheusModule prometheus() {
+        return prometheus;
+    }
+}

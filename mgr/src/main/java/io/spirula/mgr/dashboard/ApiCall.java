@@ -1,0 +1,65 @@
+package io.spirula.mgr.dashboard;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.MissingNode;
+import io.spirula.common.command.CommandCall;
+import io.spirula.common.types.EntityAddr;
+import io.spirula.common.types.EntityAddrs;
+import io.spirula.common.types.EntityId;
+import io.spirula.common.types.EntityName;
+import io.spirula.common.types.EntityType;
+import io.spirula.mgr.dashboard.account.Account;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A request of the API whose arguments have been checked against the parameters of its route.
+ *
+ * @param arguments the values by their names
+ * @param account the user; null if the route needs none
+ * @param token the user's token, or an empty text
+ * @param client the client's IP address
+ */
+record ApiCall(Map<String, JsonNode> arguments, @Nullable Account account, String token, String client) {
+    JsonNode get(String name) {
+        return arguments.getOrDefault(name, MissingNode.getInstance());
+    }
+
+    boolean has(String name) {
+        return arguments.containsKey(name);
+    }
+
+    String text(String name) {
+        return get(name).asText("");
+    }
+
+    /** Returns an argument as text, or null if it is missing. */
+    @Nullable
+    String find(String name) {
+        return has(name) ? text(name) : null;
+    }
+
+    long integer(String name, long fallback) {
+        return get(name).asLong(fallback);
+    }
+
+    boolean flag(String name) {
+        return get(name).asBoolean(false);
+    }
+
+    Account user() {
+        if (account == null) {
+            throw new ApiError(401, "unauthorized", "You are not authorized to access that resource");
+        }
+        return account;
+    }
+
+    /** Returns the user as the audit log shows the sender of a command. */
+    CommandCall.Caller caller() {
+        String address = client.replaceAll("%.*", ""); // An IPv6 address may name a network interface.
+        return new CommandCall.Caller(
+                EntityName.client("dashboard." + user().username()),
+                new EntityId(EntityType.CLIENT, 0),
+                EntityAddrs.of(EntityAddr.msgr2(address, 0, 0)));
+    }
+}

@@ -1,0 +1,45 @@
+package io.spirula.mgr.dashboard;
+
+import static io.spirula.common.control.Refusals.invalidIf;
+
+import io.spirula.common.admin.http.ServerCertificate;
+import io.spirula.common.command.CommandCall;
+import io.spirula.common.command.Outcome;
+import io.spirula.common.control.CommandCatalog;
+import io.spirula.common.encoding.Bytes;
+import io.spirula.common.env.Clock;
+import io.spirula.mgr.cluster.ModuleStore;
+import java.math.BigInteger;
+import java.util.random.RandomGenerator;
+
+/** The commands for the API's certificate. Source: dashboard/module.py. */
+record CertificateCommands(ModuleStore store, Clock clock, RandomGenerator random) {
+    private static final int MAX_BYTES = 65_536;
+
+    void register(CommandCatalog commands) {
+        commands.on("dashboard create-self-signed-cert", c -> {
+            create();
+            return Outcome.committed("", Bytes.of("Self-signed certificate created"));
+        });
+        commands.on(
+                "dashboard set-ssl-certificate", c -> set(c, ServerSettings.CERTIFICATE, "SSL certificate updated"));
+        commands.on(
+                "dashboard set-ssl-certificate-key", c -> set(c, ServerSettings.KEY, "SSL certificate key updated"));
+    }
+
+    /** Stores a new certificate. */
+    void create() {
+        ServerCertificate created = ServerCertificate.selfSigned(
+                "ceph-dashboard", clock.now(), BigInteger.valueOf(random.nextLong(1, Long.MAX_VALUE)));
+        store.put(ServerSettings.CERTIFICATE, Bytes.of(created.chain()));
+        store.put(ServerSettings.KEY, Bytes.of(created.key()));
+    }
+
+    private Outcome set(CommandCall call, String key, String done) {
+        invalidIf(
+                !call.input().utf8().startsWith("-----BEGIN ") || call.input().size() > MAX_BYTES,
+                "Please specify the PEM file with \"-i\" option; it begins with -----BEGIN");
+        store.put(key, call.input());
+        return Outcome.committed("", Bytes.of(done));
+    }
+}

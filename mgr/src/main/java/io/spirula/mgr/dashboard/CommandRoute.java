@@ -1,0 +1,62 @@
+package io.spirula.mgr.dashboard;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.spirula.common.admin.http.PageResponse;
+import io.spirula.common.command.CommandCall;
+import io.spirula.common.command.Json;
+import io.spirula.common.command.Outcome;
+import io.spirula.common.encoding.Bytes;
+import io.spirula.common.types.Errno;
+import io.spirula.mgr.dashboard.account.Account;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * The route that runs any command of the monitors and the manager, and returns its output as {@code ceph} prints it.
+ */
+record CommandRoute(ManagerAccess manager) {
+    private static final String INPUT = "inbuf";
+
+    void register(Routes routes) {
+        routes.forUsers()
+                .post("/api/command", "Runs a command, and returns what `ceph -f json` prints for it", this::run)
+                .required("prefix", Parameter.Type.STRING, "the command's words, such as osd df")
+                .optional(INPUT, Parameter.Type.STRING, "the contents of the file for `ceph -i`")
+                .optional(Parameter.OTHERS, Parameter.Type.STRING, "the command's arguments");
+    }
+
+    private Object run(ApiCall call) {
+        ObjectNode command = JsonNodeFactory.instance.objectNode().setAll(call.arguments());
+        command.remove(INPUT);
+        if (!command.has("format")) {
+            command.put("format", "json");
+        }
+        Account account = call.user();
+        CommandCall parsed = CommandCall.parse(List.of(command.toString()), Bytes.of(call.text(INPUT)), call.caller());
+        Outcome outcome = manager.run(
+                parsed,
+                (spec, c) -> account.allows(spec)
+                        ? null
+                        : Outcome.refused(Errno.EACCES, account.username() + " may not run '" + spec.prefix() + "'"));
+        byte[] output = outcome.output().toArray();
+        if (output.length == 0) {
+            return ManagementApi.json(200, Json.object().put("status", outcome.text()));
+        }
+        String type = isJson(output) ? "application/json" : "application/octet-stream";
+        return new PageResponse(200, Map.of("Content-Type", type), output);
+    }
+
+    private static boolean isJson(byte[] output) {
+        try (JsonParser parser = new JsonFactory().createParser(output)) {
+            parser.nextToken();
+            parser.skipChildren();
+            return parser.nextToken() == null;
+        } catch (IOException e) {
+            return false;
+        }
+    }
+}

@@ -1,0 +1,175 @@
+package io.spirula.mgr.dashboard;
+
+import io.spirula.common.admin.http.PageServer;
+import io.spirula.common.admin.http.ServerCertificate;
+import io.spirula.common.config.Config;
+import io.spirula.common.control.CommandCatalog;
+import io.spirula.common.control.ReadBalance;
+import io.spirula.common.encoding.Bytes;
+import io.spirula.common.env.Reactor;
+import io.spirula.common.message.mon.LogEntry;
+import io.spirula.common.types.EntityAddr;
+import io.spirula.mgr.cluster.ClusterView;
+import io.spirula.mgr.cluster.ModuleStore;
+import io.spirula.mgr.cluster.MonitorClient;
+import io.spirula.mgr.dashboard.account.AccountCommands;
+import io.spirula.mgr.dashboard.account.Accounts;
+import io.spirula.mgr.module.ManagerCommands;
+import io.spirula.mgr.module.ManagerModule;
+import io.spirula.mgr.progress.Progress;
+import io.spirula.mgr.stats.DaemonReports;
+import io.spirula.mgr.stats.PgMap;
+import io.spirula.mgr.status.FsStatusCommand;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.util.random.RandomGenerator;
+import javax.net.ssl.SSLContext;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Serves the management API and the dashboard while the manager is active and its module {@code dashboard} is enabled.
+ * Used on the reactor.
+ */
+public final class DashboardModule implements ManagerModule {
+    private static final String MODULE = "dashboard";
+
+    private final ClusterView cluster;
+    private final MonitorClient monitor;
+    private final ModuleStore store;
+    private final DaemonReports reports;
+    private final Progress progress;
+    private final Config config;
+    private final Reactor reactor;
+    private final ManagerAccess access;
+    private final Accounts accounts;
+    private final CertificateCommands certificates;
+    private final Hosts hosts;
+    private final History history = new History();
+    private @Nullable PageServer server;
+    private @Nullable ServerSettings applied;
+    /** The last failure to start, or an empty text. */
+    private String reported = "";
+
+    /** The address of the running server, or an empty text. */
+    private String uri = "";
+
+    public DashboardModule(
+            ClusterView cluster,
+            MonitorClient monitor,
+            DaemonReports reports,
+            Progress progress,
+            Config config,
+            Reactor reactor,
+            RandomGenerator random) {
+        this.cluster = cluster;
+        this.monitor = monitor;
+        this.reports = reports;
+        this.progress = progress;
+        this.config = config;
+        this.reactor = reactor;
+        store = new ModuleStore(cluster, monitor);
+        access = new ManagerAccess(reactor, cluster, monitor);
+        accounts = new Accounts(store, reactor.clock(), random);
+        certificates = new CertificateCommands(store, reactor.clock(), random);
+        hosts = new Hosts(cluster);
+    }
+
+    @Override
+    public void register(ManagerCommands manager) {
+        CommandCatalog commands = manager.catalog();
+        new AccountCommands(accounts, reactor.clock()).register(commands);
+        certificates.register(commands);
+    }
+
+    /** Starts, restarts or stops the server if that is necessary. */
+    @Override
+    public void tick() {
+        if (!cluster.mgrMap().modules().contains(MODULE)) {
+            deactivate();
+            monitor.publishService(MODULE, "");
+            return;
+        }
+        history.sample(reactor.clock().now(), reports.pgMap(), cluster.osdMap());
+        if (!accounts.hasSecret()) {
+            accounts.createSecret();
+        }
+        ServerSettings settings = ServerSettings.of(config, store);
+        if (settings.tls() && settings.certificate() == null) {
+            certificates.create();
+            settings = ServerSettings.of(config, store);
+        }
+        if (!settings.equals(applied)) {
+            deactivate();
+            start(settings);
+        }
+        monitor.publishService(MODULE, uri);
+    }
+
+    /** Starts the server. If that fails, the next tick tries again, because a port may become free. */
+    private void start(ServerSettings settings) {
+        String failure = "";
+        try {
+            InetSocketAddress address = settings.socketAddress();
+            PageServer started = PageServer.listen(address, context(settings), api(settings));
+            server = started;
+            applied = settings;
+            uri = uri(settings, started.address());
+            monitor.log(LogEntry.Level.INFO, "The management API serves " + uri);
+        } catch (IOException | IllegalArgumentException e) {
+            failure = "The management API cannot serve " + settings.address() + " port " + settings.port() + ": "
+                    + e.getMessage();
+        }
+
+        if (!failure.isEmpty() && !failure.equals(reported)) {
+            monitor.log(LogEntry.Level.ERROR, failure);
+        }
+        reported = failure;
+    }
+
+    private static @Nullable SSLContext context(ServerSettings settings) throws IOException {
+        Bytes certificate = settings.certificate();
+        Bytes key = settings.key();
+        return settings.tls() && certificate != null
+                ? new ServerCertificate(certificate.utf8(), key == null ? "" : key.utf8()).context()
+                : null;
+    }
+
+    private ManagementApi api(ServerSettings settings) {
+        Routes routes = new Routes();
+        PgMap pgMap = reports.pgMap();
+        new SessionRoutes(access, accounts, settings, reactor.clock()).register(routes);
+        new UserRoutes(access, accounts).register(routes);
+        new CommandRoute(access).register(routes);
+        ReadBalance balance = new ReadBalance();
+        new HealthRoutes(access, pgMap, progress, balance, hosts, history, reactor.clock()).register(routes);
+        new OsdRoutes(access, pgMap).register(routes);
+        new PoolRoutes(access, pgMap, balance).register(routes);
+        new FsRoutes(access, new FsStatusCommand(cluster, pgMap, reports.mdsCounters())).register(routes);
+        new GatewayRoutes(access, reports.services()).register(routes);
+        new ClusterRoutes(access, hosts).register(routes);
+        new FrontEndRoutes(access).register(routes);
+        OpenApi.register(routes);
+        return new ManagementApi(routes.all(), accounts, access);
+    }
+
+    /** Returns the address for browsers. A server that listens everywhere is reached at the manager's address. */
+    private String uri(ServerSettings settings, InetSocketAddress bound) {
+        InetAddress ip = bound.getAddress();
+        String host =
+                ip.isAnyLocalAddress() ? cluster.mgrMap().activeAddrs().front().host() : ip.getHostAddress();
+        String place = EntityAddr.msgr2(host, bound.getPort(), 0).hostPort();
+        return (settings.tls() ? "https://" : "http://") + place + "/";
+    }
+
+    /** Stops the server, because another manager is active, the module is disabled, or the process ends. */
+    @Override
+    public void deactivate() {
+        if (server != null) {
+            server.close();
+        }
+        server = null;
+        applied = null;
+        uri = "";
+    }
+}

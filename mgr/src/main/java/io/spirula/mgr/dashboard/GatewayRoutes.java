@@ -1,0 +1,46 @@
+package io.spirula.mgr.dashboard;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.spirula.mgr.dashboard.account.Role.Scope;
+import io.spirula.mgr.stats.ServiceDaemons;
+import java.util.Optional;
+
+/** The routes for the S3 gateway. The path is that of Ceph 18's dashboard, and the document is Spirula's own. */
+record GatewayRoutes(ManagerAccess manager, ServiceDaemons daemons) {
+    private static final ObjectMapper JSON = new ObjectMapper();
+
+    void register(Routes routes) {
+        routes.in(Scope.RGW)
+                .get(
+                        "/api/rgw/multisite/sync_status",
+                        "Returns how far the replication to other zones is behind, and why",
+                        c -> syncStatus());
+    }
+
+    private JsonNode syncStatus() {
+        Optional<ServiceDaemons.Reported> latest =
+                manager.read(() -> Optional.ofNullable(daemons.latest(ServiceDaemons.GATEWAYS, "sync_status")));
+        if (latest.isEmpty()) {
+            return unknown("no gateway of a realm reports to the manager");
+        }
+        ServiceDaemons.Reported report = latest.get();
+        try {
+            if (JSON.readTree(report.value()) instanceof ObjectNode status) {
+                return status.put("report_age_seconds", report.age().toSeconds());
+            }
+            return unknown("the last report of a gateway is no JSON object");
+        } catch (JsonProcessingException e) {
+            return unknown("the last report of a gateway is no JSON: " + e.getOriginalMessage());
+        }
+    }
+
+    private static JsonNode unknown(String reason) {
+        ObjectNode status = JSON.createObjectNode();
+        status.putArray("problems").add(reason);
+        status.putArray("zones");
+        return status;
+    }
+}

@@ -1,0 +1,189 @@
+package io.spirula.mgr.dashboard;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.StreamReadConstraints;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.spirula.common.admin.http.PageRequest;
+import io.spirula.common.admin.http.PageResponse;
+import io.spirula.common.admin.http.PageServer;
+import io.spirula.common.command.Json;
+import io.spirula.common.command.Refusal;
+import io.spirula.mgr.dashboard.account.Account;
+import io.spirula.mgr.dashboard.account.Accounts;
+import java.io.IOException;
+import java.net.URLDecoder;
+import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Checks the requests of the API (method, token, permission, arguments) and passes them to their routes. Every refusal
+ * is a JSON object with the reason. Other paths are files of the dashboard.
+ */
+record ManagementApi(List<Route> routes, Accounts accounts, ManagerAccess manager) implements PageServer.Handler {
+    private static final Pattern VERSIONED = Pattern.compile("application/vnd\\.ceph\\.api\\.v\\d+\\.\\d+\\+json");
+    private static final Pattern COOKIE = Pattern.compile("(?:^|;\\s*)token=([^;]*)");
+
+    /** A body is parsed before the login, and each of its tokens takes far more memory than its text. */
+    private static final int TOKENS_MAX = 20_000;
+
+    private static final ObjectMapper JSON = new ObjectMapper(JsonFactory.builder()
+            .streamReadConstraints(
+                    StreamReadConstraints.builder().maxTokenCount(TOKENS_MAX).build())
+            .build());
+
+    @Override
+    public PageResponse handle(PageRequest request) {
+        if (!request.path().startsWith("/api/") && !request.path().startsWith("/ui-api/")) {
+            return SiteFiles.answer(request);
+        }
+        try {
+            return answer(request);
+        } catch (ApiError e) {
+            return e.response().with("Cache-Control", "no-store");
+        } catch (Refusal e) {
+            return ApiError.ofCommand(e.errno(), e.text()).response().with("Cache-Control", "no-store");
+        }
+    }
+
+    private PageResponse answer(PageRequest request) {
+        String method = request.method().equals("HEAD") ? "GET" : request.method();
+        String requested = request.path().endsWith("/")
+                ? request.path().substring(0, request.path().length() - 1)
+                : request.path();
+        Set<String> allowed = new TreeSet<>();
+        for (Route route : routes) {
+            Map<String, String> path = route.match(requested);
+            if (path != null && route.method().equals(method)) {
+                return answer(request, route, path);
+            }
+            if (path != null) {
+                allowed.add(route.method());
+            }
+        }
+        if (allowed.isEmpty()) {
+            throw ApiError.notFound("there is no " + request.path() + "; see /api/openapi.json");
+        }
+        ApiError wrongMethod = new ApiError(
+                405, "method_not_allowed", request.path() + " has only the methods " + String.join(", ", allowed));
+        return wrongMethod.response().with("Allow", String.join(", ", allowed));
+    }
+
+    /**
+     * Returns whether a page of another origin sends a request. The browser adds a user's cookie to such requests if
+     * the page comes from another port of this host, for example from a bucket.
+     */
+    static boolean isForeign(PageRequest request) {
+        String site = request.header("Sec-Fetch-Site");
+        String origin = request.header("Origin");
+        return site == null
+                ? origin != null && !origin.endsWith("://" + request.header("Host"))
+                : !site.equals("same-origin") && !site.equals("none");
+    }
+
+    private PageResponse answer(PageRequest request, Route route, Map<String, String> path) {
+        if (route.isChange() && isForeign(request)) {
+            throw new ApiError(403, "forbidden", "pages of other sites may not change anything");
+        }
+        String token = token(request);
+        Account account =
+                route.access().login() && !token.isEmpty() ? manager.read(() -> accounts.byToken(token)) : null;
+        if (route.access().login() && account == null) {
+            throw new ApiError(401, "unauthorized", "log in first: POST /api/auth with username and password");
+        }
+        var scope = route.access().scope();
+        if (account != null && scope != null && !account.allows(scope, route.isChange())) {
+            manager.denied(
+                    new ApiCall(Map.of(), account, token, request.client()), route.method() + " " + route.path());
+            String action = route.isChange() ? "change " : "read ";
+            throw new ApiError(403, "forbidden", account.username() + " may not " + action + scope);
+        }
+        Map<String, JsonNode> arguments = route.arguments(path, query(request.query()), body(request, route));
+        Object value = route.answer().to(new ApiCall(arguments, account, token, request.client()));
+        if (value instanceof PageResponse response) {
+            return response.with("Cache-Control", "no-store");
+        }
+        int status = route.status();
+        String text = status == 204 ? "" : text(value);
+        return PageResponse.of(status, contentType(request), text).with("Cache-Control", "no-store");
+    }
+
+    static PageResponse json(int status, Json body) {
+        return PageResponse.of(status, "application/json", text(body));
+    }
+
+    private static String text(@Nullable Object value) {
+        if (value == null) {
+            return "null";
+        }
+        return value instanceof JsonNode node
+                ? node.toString()
+                : Json.render(value, "json").utf8();
+    }
+
+    /** Returns the type that a client of Ceph's dashboard requests, with its version, or plain JSON. */
+    private static String contentType(PageRequest request) {
+        String accept = request.header("Accept");
+        Matcher versioned = VERSIONED.matcher(accept == null ? "" : accept);
+        return versioned.find() ? versioned.group() : "application/json";
+    }
+
+    /** Returns the token from the header {@code Authorization} or from the cookie, or an empty text. */
+    private static String token(PageRequest request) {
+        String header = request.header("Authorization");
+        if (header != null && header.regionMatches(true, 0, "Bearer ", 0, 7)) {
+            return header.substring(7).strip();
+        }
+        String cookies = request.header("Cookie");
+        Matcher cookie = COOKIE.matcher(cookies == null ? "" : cookies);
+        return cookie.find() ? cookie.group(1) : "";
+    }
+
+    private static Map<String, String> query(String query) {
+        Map<String, String> values = new HashMap<>();
+        for (String pair : query.isEmpty() ? new String[0] : query.split("&")) {
+            int equals = pair.indexOf('=');
+            String name = equals < 0 ? pair : pair.substring(0, equals);
+            try {
+                values.put(decoded(name), equals < 0 ? "" : decoded(pair.substring(equals + 1)));
+            } catch (IllegalArgumentException e) {
+                throw ApiError.badRequest("the query is not correctly encoded: " + pair);
+            }
+        }
+        return values;
+    }
+
+    private static String decoded(String text) {
+        return URLDecoder.decode(text, StandardCharsets.UTF_8);
+    }
+
+    static ObjectNode body(PageRequest request, Route route) {
+        if (!route.isChange() || request.body().length == 0) {
+            return JSON.createObjectNode();
+        }
+        String type = request.header("Content-Type");
+        if (type == null || !type.toLowerCase(Locale.ROOT).contains("json")) {
+            throw new ApiError(415, "unsupported_media_type", "the body must have the Content-Type application/json");
+        }
+        try {
+            if (JSON.readTree(request.body()) instanceof ObjectNode object) {
+                return object;
+            }
+            throw ApiError.badRequest("the body must be a JSON object");
+        } catch (JsonProcessingException e) {
+            throw ApiError.badRequest("the body is not JSON: " + e.getOriginalMessage());
+        } catch (IOException e) {
+            throw ApiError.badRequest("the body is not JSON in UTF-8");
+        }
+    }
+}

@@ -1,0 +1,83 @@
+package io.spirula.mgr.dashboard;
+
+import io.spirula.common.admin.http.ReactorCall;
+import io.spirula.common.command.CommandCall;
+import io.spirula.common.command.Outcome;
+import io.spirula.common.control.Permit;
+import io.spirula.common.encoding.Bytes;
+import io.spirula.common.env.Reactor;
+import io.spirula.common.mgrlink.MonitorState;
+import io.spirula.mgr.cluster.ClusterView;
+import io.spirula.mgr.cluster.MonitorClient;
+import java.time.Duration;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Gives the threads of requests access to the manager's data and to the commands of the cluster. */
+record ManagerAccess(Reactor reactor, ClusterView cluster, MonitorClient monitor) {
+    private static final Duration PATIENCE = Duration.ofSeconds(30);
+
+    /** Returns the monitor's latest state. It is immutable, so the caller may take its time. */
+    MonitorState state() {
+        return cluster.state();
+    }
+
+    /** Runs a short task on the reactor and returns its result. */
+    <T> T read(Supplier<T> task) {
+        return await(done -> done.accept(task.get()));
+    }
+
+    /** Runs a task on the reactor and waits until it passes a result. */
+    <T> T await(Consumer<Consumer<T>> task) {
+        try {
+            return ReactorCall.await(reactor, task, PATIENCE);
+        } catch (TimeoutException e) {
+            throw new ApiError(504, "timeout", "the monitors have not answered for " + PATIENCE.toSeconds() + " s");
+        }
+    }
+
+    /** Records in the audit log that the roles of a request's user do not cover a route. */
+    void denied(ApiCall request, String route) {
+        CommandCall.Caller caller = request.caller();
+        reactor.execute(() -> monitor.denied(caller, route));
+    }
+
+    /** Runs a command. Throws ApiError if it is refused. */
+    Outcome run(CommandCall call, Permit permit) {
+        return checked(await(done -> monitor.run(call, permit, done)));
+    }
+
+    /** Runs a command that changes something for a request's user. Returns null, the answer of most such routes. */
+    @Nullable
+    Object change(ApiCall request, String prefix, @Nullable Object... arguments) {
+        changeWithInput(request, "", prefix, arguments);
+        return null;
+    }
+    /** Runs a command like {@link #change}, with an input that the audit log does not show. */
+    void changeWithInput(ApiCall request, String input, String prefix, @Nullable Object... arguments) {
+        run(call(request.caller(), Bytes.of(input), prefix, arguments), Permit.EVERYTHING);
+    }
+
+    private static Outcome checked(Outcome outcome) {
+        if (outcome.result() < 0) {
+            throw ApiError.ofCommand(-outcome.result(), outcome.text());
+        }
+        return outcome;
+    }
+
+    private static CommandCall call(
+            CommandCall.Caller caller, Bytes input, String prefix, @Nullable Object... arguments) {
+        Map<String, Object> named = new TreeMap<>(Map.of("format", "json"));
+        for (int i = 0; i < arguments.length; i += 2) {
+            Object value = arguments[i + 1];
+            if (value != null) {
+                named.put(String.valueOf(arguments[i]), value);
+            }
+        }
+        return MonitorClient.call(prefix, named, input, caller);
+    }
+}

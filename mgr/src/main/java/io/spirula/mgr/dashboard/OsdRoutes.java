@@ -1,0 +1,254 @@
+package io.spirula.mgr.dashboard;
+
+import static io.spirula.mgr.dashboard.Parameter.Type.ARRAY;
+import static io.spirula.mgr.dashboard.Parameter.Type.BOOLEAN;
+import static io.spirula.mgr.dashboard.Parameter.Type.INTEGER;
+import static io.spirula.mgr.dashboard.Parameter.Type.NUMBER;
+import static io.spirula.mgr.dashboard.Parameter.Type.STRING;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.spirula.common.command.Json;
+import io.spirula.common.command.Refusal;
+import io.spirula.common.control.Answers;
+import io.spirula.common.control.MapPrinting;
+import io.spirula.common.control.OsdIds;
+import io.spirula.common.maps.OsdMap;
+import io.spirula.common.maps.OsdMapFlag;
+import io.spirula.common.maps.OsdTree;
+import io.spirula.common.mgrlink.MonitorState;
+import io.spirula.common.pg.ObjectStats.Counter;
+import io.spirula.common.pg.PgState;
+import io.spirula.common.pg.PgStats;
+import io.spirula.common.pg.stats.OsdStat;
+import io.spirula.common.pg.stats.StoreStatfs;
+import io.spirula.common.types.PgId;
+import io.spirula.crush.Bucket;
+import io.spirula.crush.CrushTree;
+import io.spirula.mgr.dashboard.account.Role.Scope;
+import io.spirula.mgr.osd.OsdDf;
+import io.spirula.mgr.osd.OsdSafetyCommands;
+import io.spirula.mgr.stats.PgMap;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/** The routes for OSDs and placement groups. Source: dashboard/controllers/osd.py. */
+record OsdRoutes(ManagerAccess manager, PgMap pgMap) {
+    private static final Set<String> MARKS = Set.of("out", "in", "down", "lost");
+    private static final int MAX_GROUPS = 1000;
+    private static final Parameter ID = Parameter.required("svc_id", INTEGER, "the number of an OSD");
+
+    void register(Routes routes) {
+        String one = "/api/osd/{svc_id}";
+        Routes osd = routes.in(Scope.OSD);
+        osd.get("/api/osd", "Lists the OSDs with their place and their use", c -> manager.read(this::list));
+        osd.get("/api/osd/tree", "Returns the CRUSH tree with the use of each OSD", c -> manager.read(this::tree));
+        osd.get("/api/osd/settings", "Returns the limits for full OSDs", c -> limits());
+        osd.get("/api/osd/flags", "Lists the flags that apply to all OSDs", c -> flags());
+        osd.put("/api/osd/flags", "Sets the given flags, and clears all others", this::setFlags)
+                .required("flags", ARRAY, "names such as noout");
+        osd.get("/api/osd/safe_to_destroy", "Tells whether OSDs can be destroyed without losing data", this::isSafe)
+                .required("ids", STRING, "a number, or a list such as [1,2]");
+        osd.get(one, "Returns one OSD", this::one, ID);
+        osd.put(one, "Changes the device class of an OSD", this::setClass, ID)
+                .required("device_class", STRING, "such as hdd or ssd");
+        osd.put(one + "/mark", "Marks an OSD out, in, down or lost", this::mark, ID)
+                .required("action", STRING, "out, in, down or lost");
+        osd.post(one + "/scrub", "Compares the copies of an OSD's data", this::scrub, ID)
+                .optional("deep", BOOLEAN, "whether to read the data, too");
+        osd.post(one + "/reweight", "Changes an OSD's share of the data for a time", this::reweight, ID)
+                .required("weight", NUMBER, "from 0 to 1");
+        osd.get(one + "/devices", "Lists the devices of an OSD", c -> List.of(), ID);
+        osd.get(one + "/smart", "Returns an OSD's SMART data, which Spirula does not read", c -> Json.object(), ID);
+        osd.get("/api/pg", "Lists placement groups", this::groups)
+                .optional("state", STRING, "only groups whose state contains this word; !clean for those without it")
+                .optional("offset", INTEGER, "the number of groups to skip")
+                .optional("limit", INTEGER, "the highest number of groups; 100 by default");
+    }
+
+    private Object list() {
+        OsdMap map = manager.state().osdMap();
+        OsdDf usage = new OsdDf(map, pgMap, "", false);
+        OsdTree tree = new OsdTree(map, null, null);
+        Map<Integer, Json> places = new HashMap<>();
+        Map<Integer, Json> hosts = new HashMap<>();
+        for (CrushTree.Node node : tree.nodes()) {
+            Json dumped = DumpBuilder.single(f -> tree.dump(node, f));
+            Bucket bucket = node.isBucket() ? map.crushMap().bucket(node.id()) : null;
+            if (bucket == null) {
+                places.put(node.id(), dumped);
+            } else if ("host".equals(map.crushMap().typeName(bucket.type()))) {
+                node.children().forEach(child -> hosts.put(child, dumped));
+            }
+        }
+        return Json.list(OsdIds.existing(map), osd -> {
+            Json stats = Json.object();
+            Json history = Json.object();
+            for (String rate : List.of("op_w", "op_in_bytes", "op_r", "op_out_bytes")) {
+                stats.put(rate, 0);
+                history.put(rate, List.of());
+            }
+            StoreStatfs space = usage.space(osd);
+            stats.put("numpg", pgMap.pgsByOsd().getOrDefault(osd, 0))
+                    .put("stat_bytes", space.total())
+                    .put("stat_bytes_used", space.usedRaw());
+            return dump(map, osd)
+                    .put("tree", places.getOrDefault(osd, Json.object()))
+                    .put("host", hosts.getOrDefault(osd, Json.object()))
+                    .put("stats", stats)
+                    .put("stats_history", history)
+                    .put("operational_status", "unmanaged");
+        });
+    }
+
+    private static Json dump(OsdMap map, int osd) {
+        return DumpBuilder.single(f -> map.dumpOsd(osd, f)).put("id", osd);
+    }
+
+    /** Returns {@code osd df tree} with the latency of each OSD. */
+    private Object tree() {
+        OsdDf usage = new OsdDf(manager.state().osdMap(), pgMap, "", false);
+        return MapPrinting.dumped(f -> usage.dump(true, f, id -> {
+            OsdStat stat = pgMap.osds().get(id);
+            if (stat != null) {
+                f.put("commit_latency_ms", stat.commitLatencyMs());
+            }
+        }));
+    }
+
+    private Json limits() {
+        OsdMap map = manager.state().osdMap();
+        return Json.object().put("nearfull_ratio", map.nearfullRatio()).put("full_ratio", map.fullRatio());
+    }
+
+    private Set<String> flags() {
+        Set<String> flags =
+                new TreeSet<>(OsdMapFlag.names(manager.state().osdMap().flags()));
+        if (flags.removeAll(Set.of("pauserd", "pausewr"))) {
+            flags.add("pause");
+        }
+        return flags;
+    }
+
+    private Object setFlags(ApiCall call) {
+        Set<String> wanted = new TreeSet<>();
+        for (JsonNode flag : call.get("flags")) {
+            if (!flag.isTextual()) {
+                throw ApiError.badRequest("'flags' must contain names, not " + flag);
+            }
+            if (!flag.asText().equals("pause") && OsdMapFlag.of(flag.asText()) == null) {
+                throw ApiError.badRequest("there is no flag " + flag);
+            }
+            wanted.add(flag.asText());
+        }
+        Set<String> before = flags();
+        for (String flag : wanted) {
+            if (!before.contains(flag)) {
+                manager.change(call, "osd set", "key", flag);
+            }
+        }
+        for (String flag : before) {
+            if (!wanted.contains(flag)) {
+                manager.change(call, "osd unset", "key", flag);
+            }
+        }
+        return flags();
+    }
+
+    private Object isSafe(ApiCall call) {
+        List<String> ids =
+                List.of(call.text("ids").replaceAll("[\\[\\]\" ]", "").split(","));
+        try {
+            OsdSafetyCommands safety = new OsdSafetyCommands(manager.cluster(), manager.monitor(), pgMap);
+            OsdSafetyCommands.Verdict verdict = manager.read(() -> safety.verdict(ids));
+            return verdict.json().put("is_safe_to_destroy", verdict.safe().size() == ids.size());
+        } catch (Refusal e) {
+            return Json.object().put("message", e.text()).put("is_safe_to_destroy", false);
+        }
+    }
+
+    private Object one(ApiCall call) {
+        long id = call.integer("svc_id", -1);
+        MonitorState state = manager.state();
+        int osd = (int) id;
+        if (osd != id || !state.osdMap().exists(osd)) {
+            throw ApiError.notFound("there is no osd." + id);
+        }
+        return Json.object()
+                .put("osd_map", dump(state.osdMap(), osd))
+                .put(
+                        "osd_metadata",
+                        Json.object()
+                                .put("id", osd)
+                                .putAll(Answers.object(state.metadata().ofOsd(osd))))
+                .put("operational_status", "unmanaged");
+    }
+
+    private @Nullable Object setClass(ApiCall call) {
+        List<String> ids = List.of(Long.toString(call.integer("svc_id", -1)));
+        manager.change(call, "osd crush rm-device-class", "ids", ids);
+        return manager.change(call, "osd crush set-device-class", "class", call.text("device_class"), "ids", ids);
+    }
+
+    private @Nullable Object mark(ApiCall call) {
+        String action = call.text("action");
+        long id = call.integer("svc_id", -1);
+        if (!MARKS.contains(action)) {
+            throw ApiError.badRequest("'action' must be out, in, down or lost");
+        }
+        return action.equals("lost")
+                ? manager.change(call, "osd lost", "id", id, "yes_i_really_mean_it", true)
+                : manager.change(call, "osd " + action, "ids", List.of(Long.toString(id)));
+    }
+
+    private @Nullable Object scrub(ApiCall call) {
+        String command = call.flag("deep") ? "osd deep-scrub" : "osd scrub";
+        return manager.change(call, command, "who", Long.toString(call.integer("svc_id", -1)));
+    }
+
+    private @Nullable Object reweight(ApiCall call) {
+        double weight = call.get("weight").asDouble();
+        return manager.change(call, "osd reweight", "id", call.integer("svc_id", -1), "weight", weight);
+    }
+
+    private Object groups(ApiCall call) {
+        String state = call.text("state");
+        boolean without = state.startsWith("!");
+        long mask = state.isEmpty() ? 0 : PgState.of(without ? state.substring(1) : state);
+        if (!state.isEmpty() && mask == 0) {
+            throw ApiError.badRequest("there is no state " + state + "; there are " + PgState.choices());
+        }
+        long offset = call.integer("offset", 0);
+        long limit = call.integer("limit", 100);
+        if (offset < 0 || limit < 1 || limit > MAX_GROUPS) {
+            throw ApiError.badRequest("'offset' must not be negative, and 'limit' from 1 to " + MAX_GROUPS);
+        }
+        return manager.read(() -> {
+            List<Object> page = new ArrayList<>();
+            long found = 0;
+            for (Map.Entry<PgId, PgStats> e : pgMap.pgs().entrySet()) {
+                if (mask == 0 || (e.getValue().state() & mask) != 0 != without) {
+                    if (found >= offset && page.size() < limit) {
+                        page.add(group(e.getKey(), e.getValue()));
+                    }
+                    found++;
+                }
+            }
+            return Json.object().put("total", found).put("pgs", page);
+        });
+    }
+
+    private static Json group(PgId pg, PgStats stats) {
+        return Json.object()
+                .put("pgid", pg.toString())
+                .put("state", PgState.names(stats.state()))
+                .put("up", stats.mapping().up())
+                .put("acting", stats.mapping().acting())
+                .put("objects", stats.stats().get(Counter.OBJECTS))
+                .put("bytes", stats.stats().get(Counter.BYTES));
+    }
+}

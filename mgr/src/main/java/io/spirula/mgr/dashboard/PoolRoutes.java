@@ -1,0 +1,311 @@
+package io.spirula.mgr.dashboard;
+
+import static io.spirula.common.control.Refusals.refuseIf;
+import static io.spirula.mgr.dashboard.Parameter.Type.BOOLEAN;
+import static io.spirula.mgr.dashboard.Parameter.Type.INTEGER;
+import static io.spirula.mgr.dashboard.Parameter.Type.STRING;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.spirula.common.command.Json;
+import io.spirula.common.control.Answers;
+import io.spirula.common.control.MapPrinting;
+import io.spirula.common.control.PoolSpace;
+import io.spirula.common.control.ReadBalance;
+import io.spirula.common.control.StatsDelta;
+import io.spirula.common.maps.FormatterSink;
+import io.spirula.common.maps.OsdMap;
+import io.spirula.common.maps.pool.PgPool;
+import io.spirula.common.pg.ObjectStats;
+import io.spirula.common.pg.ObjectStats.Counter;
+import io.spirula.common.pg.PgState;
+import io.spirula.common.types.Errno;
+import io.spirula.crush.CrushDump;
+import io.spirula.crush.CrushMap;
+import io.spirula.mgr.dashboard.account.Role.Scope;
+import io.spirula.mgr.stats.PgMap;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The routes for pools, CRUSH rules and erasure code profiles. Sources: dashboard/controllers/pool.py, crush_rule.py,
+ * erasure_code_profile.py.
+ */
+record PoolRoutes(ManagerAccess manager, PgMap pgMap, ReadBalance balance) {
+    private static final Parameter NAME = Parameter.required("name", STRING, "a name");
+    private static final Parameter POOL = Parameter.required("pool_name", STRING, "the name of a pool");
+    private static final Parameter ATTRS =
+            Parameter.optional("attrs", STRING, "the members to return, separated by commas");
+    private static final Parameter STATS = Parameter.optional("stats", BOOLEAN, "whether to add statistics");
+    /** Members of a request that are not settings of a pool. */
+    private static final Set<String> NO_SETTINGS = Set.of(
+            "pool",
+            "pool_name",
+            "pg_num",
+            "pool_type",
+            "erasure_code_profile",
+            "rule_name",
+            "application_metadata",
+            "configuration",
+            "flags",
+            "quota_max_bytes",
+            "quota_max_objects");
+
+    void register(Routes routes) {
+        Routes pool = routes.in(Scope.POOL);
+        pool.get("/api/pool", "Lists the pools", this::list, ATTRS, STATS);
+        pool.post("/api/pool", "Creates a pool", this::create)
+                .required("pool", STRING, "the name of the new pool")
+                .required("pg_num", INTEGER, "the number of placement groups")
+                .required("pool_type", STRING, "replicated or erasure")
+                .optional("erasure_code_profile", STRING, "the profile of an erasure-coded pool")
+                .optional("rule_name", STRING, "the CRUSH rule")
+                .optional("application_metadata", Parameter.Type.ARRAY, "applications, such as rbd")
+                .optional(Parameter.OTHERS, STRING, "settings as for `ceph osd pool set`");
+        pool.get("/api/pool/{pool_name}", "Returns one pool", c -> find(c.text("pool_name"), c), POOL, ATTRS, STATS);
+        pool.put("/api/pool/{pool_name}", "Changes settings of a pool, or its name", this::edit, POOL)
+                .optional("pool", STRING, "the new name")
+                .optional(Parameter.OTHERS, STRING, "settings as for `ceph osd pool set`");
+        pool.delete("/api/pool/{pool_name}", "Deletes a pool with its data", this::delete, POOL);
+        pool.get(
+                "/api/pool/{pool_name}/configuration",
+                "Lists a pool's settings for RBD, which Spirula does not have",
+                c -> List.of(),
+                POOL);
+        rules(routes);
+        profileRoutes(routes);
+    }
+
+    private void rules(Routes routes) {
+        Routes pool = routes.in(Scope.POOL);
+        pool.get("/api/crush_rule", "Lists the CRUSH rules", c -> allRules());
+        pool.get("/api/crush_rule/{name}", "Returns one CRUSH rule", this::rule, NAME);
+        pool.post("/api/crush_rule", "Creates a CRUSH rule for replicated pools", this::createRule, NAME)
+                .required("root", STRING, "the root of the tree, such as default")
+                .required("failure_domain", STRING, "the type of bucket that has one copy, such as host")
+                .optional("device_class", STRING, "the class of the devices, such as ssd");
+        pool.delete(
+                "/api/crush_rule/{name}",
+                "Deletes a CRUSH rule",
+                c -> manager.change(c, "osd crush rule rm", "name", c.text("name")),
+                NAME);
+    }
+
+    private void profileRoutes(Routes routes) {
+        Routes pool = routes.in(Scope.POOL);
+        pool.get("/api/erasure_code_profile", "Lists the erasure code profiles", c -> profiles(map()));
+        pool.get("/api/erasure_code_profile/{name}", "Returns one erasure code profile", this::profile, NAME);
+        pool.post("/api/erasure_code_profile", "Creates an erasure code profile", this::createProfile, NAME)
+                .optional(Parameter.OTHERS, STRING, "the profile's settings, such as k and m");
+        pool.delete(
+                "/api/erasure_code_profile/{name}",
+                "Deletes an erasure code profile",
+                c -> manager.change(c, "osd erasure-code-profile rm", "name", c.text("name")),
+                NAME);
+    }
+
+    private OsdMap map() {
+        return manager.state().osdMap();
+    }
+
+    /** Returns the members that {@code osd dump} has for a pool. Called on the reactor. */
+    static Map<String, Object> dump(OsdMap map, long id, ReadBalance balance) {
+        PgPool pool = Objects.requireNonNull(map.pool(id));
+        return DumpBuilder.members(f -> {
+            f.put("pool", id).put("pool_name", String.valueOf(map.poolName(id)));
+            pool.dump(f);
+            MapPrinting.newerPoolMembers(pool, f);
+            balance.dump(map, id, f);
+        });
+    }
+
+    /** Returns a pool as the dashboard shows it: with names instead of numbers. Called on the reactor. */
+    private Json pool(OsdMap map, long id, ApiCall call) {
+        PgPool pool = Objects.requireNonNull(map.pool(id));
+        Map<String, Object> members = dump(map, id, balance);
+        members.put("type", pool.isErasure() ? "erasure" : "replicated");
+        members.put("crush_rule", ruleName(map, pool));
+        members.put("application_metadata", pool.applications().keySet());
+        if (call.flag("stats")) {
+            Json states = Json.object();
+            pgMap.statesByPool()
+                    .getOrDefault(id, Collections.emptySortedMap())
+                    .forEach((state, count) -> states.put(PgState.names(state), count));
+            members.put("pg_status", states);
+            members.put("stats", statistics(map, id));
+        }
+        if (!call.text("attrs").isEmpty()) {
+            members.keySet().retainAll(List.of((call.text("attrs") + ",pool_name").split(",")));
+        }
+        return Answers.object(members);
+    }
+
+    static String ruleName(OsdMap map, PgPool pool) {
+        return map.crushMap().ruleNames().getOrDefault(pool.crushRule(), "");
+    }
+
+    private Json statistics(OsdMap map, long id) {
+        PoolSpace space = PoolSpace.of(map, pgMap.digest(), id);
+        ObjectStats stats = pgMap.pool(id);
+        StatsDelta delta = pgMap.delta(id);
+        return Json.object()
+                .put("stored", statistic(space.stored(), 0))
+                .put("objects", statistic(stats.get(Counter.OBJECTS), 0))
+                .put("bytes_used", statistic(space.used(), 0))
+                .put("percent_used", statistic(space.percent(), 0))
+                .put("max_avail", statistic(space.available(), 0))
+                .put("avail_raw", statistic((long) (space.available() * space.rate()), 0))
+                .put("rd", statistic(stats.get(Counter.READS), delta.rate(Counter.READS)))
+                .put("rd_bytes", statistic(stats.get(Counter.READ_KIB) << 10, delta.rate(Counter.READ_KIB)))
+                .put("wr", statistic(stats.get(Counter.WRITES), delta.rate(Counter.WRITES)))
+                .put("wr_bytes", statistic(stats.get(Counter.WRITE_KIB) << 10, delta.rate(Counter.WRITE_KIB)));
+    }
+
+    private static Json statistic(Number latest, long rate) {
+        return Json.object().put("latest", latest).put("rate", rate).put("rates", List.of());
+    }
+
+    private Object list(ApiCall call) {
+        OsdMap map = map();
+        return manager.read(() -> Json.list(map.pools().keySet(), id -> pool(map, id, call)));
+    }
+
+    private Object find(String name, ApiCall call) {
+        OsdMap map = map();
+        long id = map.poolId(name);
+        if (id < 0) {
+            throw ApiError.notFound("there is no pool " + name);
+        }
+        return manager.read(() -> pool(map, id, call)).put("configuration", List.of());
+    }
+
+    /** Returns a rule as {@code osd crush rule dump} prints it. */
+    static Object rule(CrushMap crush, int number) {
+        return MapPrinting.written(f -> new CrushDump(crush, new FormatterSink(f)).rule(number));
+    }
+
+    private Object rule(ApiCall call) {
+        CrushMap crush = map().crushMap();
+        int number = crush.ruleId(call.text("name"));
+        refuseIf(number < 0, Errno.ENOENT, "unknown crush rule '" + call.text("name") + "'");
+        return rule(crush, number);
+    }
+
+    private Object allRules() {
+        CrushMap crush = map().crushMap();
+        return Json.list(crush.ruleNames().keySet(), number -> rule(crush, number));
+    }
+
+    private @Nullable Object create(ApiCall call) {
+        Map<String, Object> arguments = new TreeMap<>(Map.of(
+                "pool", call.text("pool"),
+                "pg_num", call.integer("pg_num", 0),
+                "pgp_num", call.integer("pg_num", 0),
+                "pool_type", call.text("pool_type")));
+        arguments.compute("erasure_code_profile", (name, none) -> call.find(name));
+        arguments.compute("rule", (name, none) -> call.find("rule_name"));
+        List<Object> flat = new ArrayList<>();
+        arguments.forEach((name, value) -> flat.addAll(List.of(name, value)));
+        manager.change(call, "osd pool create", flat.toArray());
+        try {
+            set(call, call.text("pool"));
+        } catch (ApiError e) {
+            throw ApiError.badRequest("the pool was created, but one of its settings is wrong: " + e.getMessage());
+        }
+        return null;
+    }
+
+    private @Nullable Object edit(ApiCall call) {
+        String name = call.text("pool_name");
+        set(call, name);
+        if (call.has("pg_num")) {
+            setOne(call, name, "pg_num");
+        }
+        if (call.has("pool") && !call.text("pool").equals(name)) {
+            manager.change(call, "osd pool rename", "srcpool", name, "destpool", call.text("pool"));
+        }
+        return null;
+    }
+
+    /** Applies the settings in a request to a pool. */
+    private void set(ApiCall call, String pool) {
+        for (JsonNode flag : call.get("flags")) {
+            if (flag.asText().equals("ec_overwrites")) {
+                manager.change(call, "osd pool set", "pool", pool, "var", "allow_ec_overwrites", "val", "true");
+            }
+        }
+        for (JsonNode application : call.get("application_metadata")) {
+            String app = application.asText();
+            manager.change(call, "osd pool application enable", "pool", pool, "app", app, "yes_i_really_mean_it", true);
+        }
+        for (String quota : List.of("max_bytes", "max_objects")) {
+            String value = call.find("quota_" + quota);
+            if (value != null) {
+                manager.change(call, "osd pool set-quota", "pool", pool, "field", quota, "val", value);
+            }
+        }
+        for (String setting : call.arguments().keySet()) {
+            if (!NO_SETTINGS.contains(setting)) {
+                setOne(call, pool, setting);
+            }
+        }
+    }
+
+    private void setOne(ApiCall call, String pool, String setting) {
+        manager.change(call, "osd pool set", "pool", pool, "var", setting, "val", call.text(setting));
+    }
+
+    private @Nullable Object delete(ApiCall call) {
+        String name = call.text("pool_name");
+        return manager.change(
+                call, "osd pool delete", "pool", name, "pool2", name, "yes_i_really_really_mean_it", true);
+    }
+
+    private @Nullable Object createRule(ApiCall call) {
+        String name = call.text("name");
+        String root = call.text("root");
+        String type = call.text("failure_domain");
+        String prefix = "osd crush rule create-replicated";
+        return manager.change(
+                call, prefix, "name", name, "root", root, "type", type, "class", call.find("device_class"));
+    }
+
+    /** Returns all erasure code profiles. */
+    static List<Object> profiles(OsdMap map) {
+        return Json.list(map.erasureCodeProfiles().entrySet(), e -> profile(e.getKey(), e.getValue()));
+    }
+
+    private static Json profile(String name, Map<String, String> settings) {
+        Json profile = Answers.object(settings).put("name", name);
+        for (String number : List.of("k", "m")) {
+            String value = settings.get(number);
+            if (value != null) {
+                profile.put(number, value.matches("\\d{1,9}") ? Integer.parseInt(value) : 0);
+            }
+        }
+        return profile;
+    }
+
+    private Object profile(ApiCall call) {
+        Map<String, String> settings = map().erasureCodeProfiles().get(call.text("name"));
+        if (settings == null) {
+            throw ApiError.notFound("there is no erasure code profile " + call.text("name"));
+        }
+        return profile(call.text("name"), settings);
+    }
+
+    private @Nullable Object createProfile(ApiCall call) {
+        List<String> settings = new ArrayList<>();
+        call.arguments().forEach((name, value) -> {
+            if (!name.equals("name")) {
+                settings.add(name + "=" + value.asText());
+            }
+        });
+        return manager.change(call, "osd erasure-code-profile set", "name", call.text("name"), "profile", settings);
+    }
+}

@@ -1,0 +1,124 @@
+package io.spirula.mgr.dashboard;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.spirula.mgr.dashboard.account.Role;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A method and a path of the API.
+ *
+ * @param path segments in braces are parameters, such as {@code /api/pool/{pool_name}}
+ * @param access the users who may use the route
+ */
+record Route(String method, String path, String summary, Access access, List<Parameter> parameters, Answer answer) {
+    /** Answers a call with a value for {@link io.spirula.common.command.Json#render}, or with a whole response. */
+    interface Answer {
+        @Nullable
+        Object to(ApiCall call);
+    }
+
+    /**
+     * The users who may use a route.
+     *
+     * @param login whether a user must be logged in
+     * @param scope the part of the cluster for which the user needs a permission, or null
+     */
+    record Access(boolean login, Role.@Nullable Scope scope) {
+        static final Access ANYBODY = new Access(false, null);
+        static final Access USER = new Access(true, null);
+    }
+
+    /** Adds parameters while the route is declared. */
+    Route with(Parameter... more) {
+        parameters.addAll(List.of(more));
+        return this;
+    }
+
+    Route required(String name, Parameter.Type type, String description) {
+        return with(Parameter.required(name, type, description));
+    }
+
+    Route optional(String name, Parameter.Type type, String description) {
+        return with(Parameter.optional(name, type, description));
+    }
+
+    /** Returns whether the route changes something. */
+    boolean isChange() {
+        return !method.equals("GET");
+    }
+
+    /** Returns whether arguments are members of a JSON body, not of the query. */
+    boolean hasBody() {
+        return method.equals("POST") || method.equals("PUT");
+    }
+
+    /** Returns the status of a successful response, which is that of Ceph's dashboard. */
+    int status() {
+        return switch (method) {
+            case "POST" -> path.equals("/api/command") ? 200 : 201;
+            case "DELETE" -> 204;
+            default -> 200;
+        };
+    }
+
+    /** Returns whether a parameter is part of the path. */
+    boolean isInPath(Parameter parameter) {
+        return path.contains("{" + parameter.name() + "}");
+    }
+
+    /** Returns the values of the segments in braces, or null if a path does not belong to this route. */
+    @Nullable
+    Map<String, String> match(String requested) {
+        String[] pattern = path.split("/", -1);
+        String[] segments = requested.split("/", -1);
+        if (pattern.length != segments.length) {
+            return null;
+        }
+        Map<String, String> values = new HashMap<>();
+        for (int i = 0; i < pattern.length; i++) {
+            if (pattern[i].startsWith("{")) {
+                values.put(pattern[i].substring(1, pattern[i].length() - 1), segments[i]);
+            } else if (!pattern[i].equals(segments[i])) {
+                return null;
+            }
+        }
+        return values;
+    }
+
+    /** Returns a request's arguments by name. Throws ApiError if one is missing, unknown or of another type. */
+    Map<String, JsonNode> arguments(Map<String, String> segments, Map<String, String> query, ObjectNode body) {
+        Map<String, JsonNode> arguments = new HashMap<>();
+        Set<String> unknown = new TreeSet<>();
+        body.fieldNames().forEachRemaining(unknown::add);
+        unknown.addAll(query.keySet());
+        for (Parameter parameter : parameters) {
+            String name = parameter.name();
+            String text = segments.containsKey(name) ? segments.get(name) : query.get(name);
+            JsonNode value = body.get(name);
+            if (name.equals(Parameter.OTHERS)) {
+                body.properties().forEach(e -> arguments.putIfAbsent(e.getKey(), e.getValue()));
+                unknown.removeAll(arguments.keySet());
+            } else if (text != null) {
+                arguments.put(name, parameter.parsed(text));
+            } else if (value != null && !value.isNull()) {
+                arguments.put(name, parameter.checked(value));
+            } else if (parameter.required()) {
+                throw ApiError.badRequest("'" + name + "' is missing: " + parameter.description());
+            }
+            unknown.remove(name);
+        }
+        if (!unknown.isEmpty()) {
+            String known = parameters.stream().map(Parameter::name).collect(Collectors.joining(", "));
+            throw ApiError.badRequest("unknown: " + String.join(", ", unknown)
+                    + (known.isEmpty() ? "; there are no parameters" : "; there are " + known));
+        }
+        return arguments;
+    }
+}

@@ -1,0 +1,21 @@
+package io.spirula.mgr.health;
+
+import static io.spirula.common.config.MonConf.MON_HEALTH_MAX_DETAIL;
+
+import io.spirula.common.config.Config;
+import io.spirula.common.maps.OsdMap;
+import io.spirula.mgr.stats.PgMap;
+import java.time.Instant;
+
+/** The data for the health checks. */
+public record HealthInput(OsdMap map, PgMap pgs, Config config, Instant now) {
+    /** Returns the maximum number of detail lines per check. */
+    int mostDetails() {
+        return config.get(MON_HEALTH_MAX_DETAIL).intValue();
+    }
+
+    String poolName(long pool) {
+        String name = map.poolName(pool);
+        return name == null ? "" : name;
+    }
+}

@@ -1,0 +1,98 @@
+package io.spirula.mgr.health;
+
+import static io.spirula.common.config.MonConf.MON_OSD_WARN_NUM_REPAIRED;
+import static io.spirula.common.config.MonConf.MON_WARN_PG_NOT_DEEP_SCRUBBED_RATIO;
+import static io.spirula.common.config.MonConf.MON_WARN_PG_NOT_SCRUBBED_RATIO;
+import static io.spirula.common.config.ScrubConf.OSD_DEEP_SCRUB_INTERVAL;
+import static io.spirula.common.config.ScrubConf.OSD_SCRUB_MAX_INTERVAL;
+
+import io.spirula.common.control.Warnings;
+import io.spirula.common.format.Times;
+import io.spirula.common.maps.HealthCheck;
+import io.spirula.common.maps.pool.PgPool;
+import io.spirula.common.pg.ScrubHistory;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/**
+ * Checks for placement groups with overdue scrubs, and for OSDs with many repaired objects. Source:
+ * PGMap::get_health_checks.
+ */
+public record ScrubHealth(HealthInput input, Consumer<HealthCheck> checks) {
+
+    public static void check(HealthInput input, Consumer<HealthCheck> checks) {
+        ScrubHealth health = new ScrubHealth(input, checks);
+        health.repairs();
+        double ratio = input.config().get(MON_WARN_PG_NOT_SCRUBBED_RATIO);
+        double interval = input.config().get(OSD_SCRUB_MAX_INTERVAL).toMillis() / 1e3;
+        health.overdue(
+                "PG_NOT_SCRUBBED", "scrubbed", ratio, "scrub_max_interval", interval, ScrubHistory::lastScrubStamp);
+        ratio = input.config().get(MON_WARN_PG_NOT_DEEP_SCRUBBED_RATIO);
+        interval = input.config().get(OSD_DEEP_SCRUB_INTERVAL).toMillis() / 1e3;
+        health.overdue(
+                "PG_NOT_DEEP_SCRUBBED",
+                "deep-scrubbed",
+                ratio,
+                "deep_scrub_interval",
+                interval,
+                ScrubHistory::lastDeepScrubStamp);
+    }
+
+    private void repairs() {
+        long most = input.config().get(MON_OSD_WARN_NUM_REPAIRED);
+        List<String> details = new ArrayList<>();
+        input.pgs().osds().forEach((osd, stat) -> {
+            if (stat.shardsRepaired() > most) {
+                details.add("osd." + osd + " had " + stat.shardsRepaired() + " reads repaired");
+            }
+        });
+        Warnings.ifAny(
+                checks, "OSD_TOO_MANY_REPAIRS", "Too many repaired reads on " + details.size() + " OSDs", details);
+    }
+
+    /**
+     * Adds a check for overdue scrubs.
+     *
+     * @param ratio the share of the interval by which a scrub may be late; 0 disables the check
+     */
+    private void overdue(
+            String code,
+            String what,
+            double ratio,
+            String poolOption,
+            double interval,
+            Function<ScrubHistory, Instant> last) {
+        if (ratio <= 0) {
+            return;
+        }
+        List<String> details = new ArrayList<>();
+        int count = 0;
+        for (var e : input.pgs().pgs().entrySet()) {
+            PgPool pool = input.map().pool(e.getKey().pool());
+            Instant stamp = last.apply(e.getValue().scrub());
+            if (pool == null || !stamp.isBefore(input.now().minus(age(pool, poolOption, interval, ratio)))) {
+                continue;
+            }
+            count++;
+            if (details.size() < input.mostDetails()) {
+                details.add("pg " + e.getKey() + " not " + what + " since " + Times.local(stamp));
+            }
+        }
+        if (count > details.size()) {
+            details.add((count - details.size()) + " more pgs... ");
+        }
+        if (count > 0) {
+            checks.accept(
+                    new HealthCheck(code, HealthCheck.WARN, count + " pgs not " + what + " in time", count, details));
+        }
+    }
+
+    private static Duration age(PgPool pool, String option, double interval, double ratio) {
+        double seconds = pool.options().value(option) instanceof Double own && own > 0 ? own : interval;
+        return Duration.ofMillis((long) (seconds * (1 + ratio) * 1000));
+    }
+}

@@ -1,0 +1,35 @@
+package io.spirula.mgr.module;
+
+import io.spirula.common.maps.HealthCheck;
+import io.spirula.common.maps.OsdMap;
+import java.util.function.Consumer;
+
+/**
+ * A part of the manager with work of its own, such as the balancer. All methods run on the manager's reactor. Changes
+ * that they stage are committed when they return. If one throws, {@link Modules} stops the module. Ceph: MgrModule.
+ */
+public interface ManagerModule {
+    /** Registers the module's commands. Called once, before {@link #start}. */
+    default void register(ManagerCommands commands) {}
+
+    /** Begins the work that a standby does, too. Called when the manager starts, and when the module is restarted. */
+    default void start() {}
+
+    /** Does the module's regular work. Called every few seconds while the manager is active. */
+    default void tick() {}
+
+    /** Handles a new OSD map, also in a standby. */
+    default void follow(OsdMap map) {}
+
+    /** Adds the module's failed health checks. */
+    default void check(Consumer<HealthCheck> checks) {}
+
+    /** Stops the work that another manager may take over, because the monitor has left the quorum. */
+    default void pause() {}
+
+    /** Drops the state that only the active manager has. Called after {@link #pause}. */
+    default void deactivate() {}
+
+    /** Ends the work that {@link #start} has begun. Called after {@link #deactivate}. */
+    default void stop() {}
+}

@@ -1,0 +1,97 @@
+package io.spirula.mgr.module;
+
+import io.spirula.common.command.CommandCall;
+import io.spirula.common.command.Outcome;
+import io.spirula.common.env.Reactor;
+import io.spirula.common.types.EntityName;
+import io.spirula.common.types.Errno;
+import io.spirula.mgr.cluster.MonitorClient;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/**
+ * The unanswered commands of one module of the manager. A command counts against its sender's key until its work has
+ * ended, even if its session has ended earlier. All methods run on the reactor.
+ */
+public final class ModuleQueue {
+    private static final long BYTES_OF_A_KEY_MAX = 4 << 20;
+    private static final int COMMAND_BYTES = 4 << 10;
+    private static final int WORD_BYTES = 64;
+
+    private record Job(long bytes, Supplier<CompletableFuture<Outcome>> work, Consumer<Outcome> reply) {}
+
+    private static final class Share {
+        final ArrayDeque<Job> waiting = new ArrayDeque<>();
+        final List<Job> running = new ArrayList<>();
+        long bytes;
+    }
+
+    private final Reactor reactor;
+    private final MonitorClient monitor;
+    private final int runningMax;
+    private final Map<EntityName, Share> shares = new TreeMap<>();
+
+    /** @param runningMax the number of commands of one key that run at a time */
+    public ModuleQueue(Reactor reactor, MonitorClient monitor, int runningMax) {
+        this.reactor = reactor;
+        this.monitor = monitor;
+        this.runningMax = runningMax;
+    }
+
+    /** Runs a command in its turn, or refuses it. The work may complete on any thread, but not with an exception. */
+    public void submit(CommandCall call, Supplier<CompletableFuture<Outcome>> work, Consumer<Outcome> reply) {
+        EntityName key = call.sender().name();
+        long bytes = call.words().stream()
+                        .mapToLong(word -> 2L * word.length() + WORD_BYTES)
+                        .sum()
+                + call.input().size()
+                + COMMAND_BYTES;
+        Share share = shares.getOrDefault(key, new Share());
+        if (bytes > BYTES_OF_A_KEY_MAX) {
+            reply.accept(Outcome.refused(Errno.E2BIG, "the command is too large"));
+        } else if (share.bytes + bytes > BYTES_OF_A_KEY_MAX) {
+            reply.accept(Outcome.refused(Errno.EAGAIN, "too many commands of this key are waiting, try again"));
+        } else {
+            shares.put(key, share);
+            share.bytes += bytes;
+            share.waiting.add(new Job(bytes, work, reply));
+            advance(key, share);
+        }
+    }
+
+    @SuppressWarnings("FutureReturnValueIgnored") // The work turns its errors into answers.
+    private void advance(EntityName key, Share share) {
+        if (share.bytes == 0) {
+            shares.remove(key);
+        } else if (!share.waiting.isEmpty() && share.running.size() < runningMax) {
+            Job job = share.waiting.remove();
+            share.running.add(job);
+            Consumer<Outcome> end = outcome -> reactor.execute(() -> {
+                if (share.running.remove(job)) {
+                    share.bytes -= job.bytes;
+                    advance(key, share);
+                    job.reply.accept(outcome);
+                }
+            });
+            monitor.runFor(key, () -> job.work.get().thenAccept(end));
+        }
+    }
+
+    /** Answers all commands at once. The results of those that are running will be ignored. */
+    public void abort(Outcome answer) {
+        List<Job> all = new ArrayList<>();
+        for (Share share : shares.values()) {
+            all.addAll(share.running);
+            all.addAll(share.waiting);
+            share.running.clear();
+        }
+        shares.clear();
+        all.forEach(job -> job.reply.accept(answer));
+    }
+}

@@ -1,0 +1,173 @@
+package io.spirula.mgr.osd;
+
+import io.spirula.common.command.Json;
+import io.spirula.common.maps.OsdMap;
+import io.spirula.common.maps.UpActing;
+import io.spirula.common.maps.pool.PgPool;
+import io.spirula.common.pg.PgShard;
+import io.spirula.common.pg.PgState;
+import io.spirula.common.pg.PgStats;
+import io.spirula.common.types.PgId;
+import io.spirula.common.types.ShardPgId;
+import io.spirula.crush.Bucket;
+import io.spirula.crush.CrushMap;
+import io.spirula.erasure.ErasureCode;
+import io.spirula.mgr.stats.PgMap;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Determines how stopping some OSDs would affect the placement groups. Ceph: DaemonServer::_check_offlines_pgs,
+ * offline_pg_report. Ceph ignores members that still recover, and does not ask whether the shards can be decoded.
+ *
+ * @param groups the affected placement groups by what is found about them
+ */
+public record OfflineReport(NavigableSet<Integer> osds, Map<Finding, List<PgId>> groups) {
+    /** A finding about a placement group. From {@link #UNKNOWN_PGS} on, the names are members of the JSON. */
+    public enum Finding {
+        OK,
+        /** The group would become inactive, or is inactive now. */
+        NOT_OK,
+        /** The group has not been reported. */
+        UNKNOWN_PGS,
+        BAD_NO_POOL_PGS,
+        BAD_ALREADY_INACTIVE,
+        BAD_BECOME_INACTIVE,
+        OK_BECOME_DEGRADED,
+        OK_BECOME_MORE_DEGRADED
+    }
+
+    public static OfflineReport without(NavigableSet<Integer> osds, OsdMap map, PgMap pgMap) {
+        OfflineReport report = new OfflineReport(osds, new EnumMap<>(Finding.class));
+        Map<Long, ErasureCode> codes = new HashMap<>();
+        map.pools().forEach((id, pool) -> {
+            if (pool.isErasure()) {
+                codes.put(id, ErasureCode.of(map.erasureCodeProfile(pool)));
+            }
+        });
+        pgMap.pgs().forEach((pg, stats) -> report.take(pg, stats, map.pool(pg.pool()), codes.get(pg.pool())));
+        return report;
+    }
+
+    /** @param code the pool's erasure code, or null if it has none */
+    private void take(PgId pg, PgStats stats, @Nullable PgPool pool, @Nullable ErasureCode code) {
+        if (stats.state() == 0) {
+            note(pg, Finding.UNKNOWN_PGS, true);
+            return;
+        }
+        boolean degraded = (stats.state() & PgState.DEGRADED) != 0;
+        List<PgShard> acting = acting(stats, code != null);
+        // If no OSD is reported to have all objects, copies are counted as they are. Shards depend on each other.
+        List<PgShard> complete =
+                degraded && (code != null || !stats.availNoMissing().isEmpty()) ? stats.availNoMissing() : acting;
+        if (!stopsAny(acting) && !stopsAny(complete)) {
+            return;
+        }
+        boolean inactive = (stats.state() & PgState.ACTIVE) == 0;
+        boolean tooFew = pool != null
+                && (isBelowMinSize(acting, pool)
+                        || isBelowMinSize(complete, pool)
+                        || code != null && !isDecodable(complete, code));
+        boolean ok = pool != null && !inactive && !tooFew;
+        note(pg, Finding.OK, ok);
+        note(pg, Finding.NOT_OK, !ok);
+        note(pg, Finding.BAD_NO_POOL_PGS, pool == null);
+        note(pg, Finding.BAD_ALREADY_INACTIVE, inactive);
+        note(pg, Finding.BAD_BECOME_INACTIVE, tooFew);
+        note(pg, degraded ? Finding.OK_BECOME_MORE_DEGRADED : Finding.OK_BECOME_DEGRADED, ok);
+    }
+
+    private void note(PgId pg, Finding finding, boolean applies) {
+        if (applies) {
+            groups.computeIfAbsent(finding, f -> new ArrayList<>()).add(pg);
+        }
+    }
+
+    public int count(Finding finding) {
+        return groups.getOrDefault(finding, List.of()).size();
+    }
+
+    /** Returns the acting set with the shards as the OSDs name them. */
+    private static List<PgShard> acting(PgStats stats, boolean hasShards) {
+        List<Integer> acting = stats.mapping().acting();
+        return IntStream.range(0, acting.size())
+                .filter(i -> acting.get(i) >= 0 && acting.get(i) != UpActing.NONE)
+                .mapToObj(i -> new PgShard(acting.get(i), hasShards ? i : ShardPgId.NO_SHARD))
+                .toList();
+    }
+
+    private boolean stopsAny(List<PgShard> members) {
+        return members.stream().anyMatch(member -> osds.contains(member.osd()));
+    }
+
+    private Stream<PgShard> left(List<PgShard> members) {
+        return members.stream().filter(member -> !osds.contains(member.osd()));
+    }
+
+    /** Returns whether some of the members stop, and too few are left. A shard that two OSDs have counts once. */
+    private boolean isBelowMinSize(List<PgShard> members, PgPool pool) {
+        long left = left(members)
+                .map(member -> pool.isErasure() ? member.shard() : member.osd())
+                .distinct()
+                .count();
+        return stopsAny(members) && left < pool.minSize();
+    }
+
+    /** Returns whether the shards that are left restore the data. With lrc and shec, their number does not tell. */
+    private boolean isDecodable(List<PgShard> members, ErasureCode code) {
+        Set<Integer> data = new TreeSet<>();
+        IntStream.range(0, code.dataChunks()).forEach(i -> data.add(code.position(i)));
+        return code.isRecoverable(data, left(members).map(PgShard::shard).collect(Collectors.toSet()));
+    }
+
+    public boolean isOk() {
+        return count(Finding.NOT_OK) == 0 && count(Finding.UNKNOWN_PGS) == 0;
+    }
+
+    /**
+     * Returns the result for up to {@code max} OSDs that can be stopped together without harm. Adds neighbours in the
+     * CRUSH hierarchy first.
+     */
+    public OfflineReport grown(int max, OsdMap map, PgMap pgMap) {
+        OfflineReport best = this;
+        CrushMap crush = map.crushMap();
+        Bucket parent = osds.isEmpty() ? null : crush.parent(osds.first());
+        while (parent != null && best.osds.size() < max) {
+            for (int osd : crush.leaves(parent.id())) {
+                if (best.osds.size() < max && map.isUp(osd) && !best.osds.contains(osd)) {
+                    TreeSet<Integer> more = new TreeSet<>(best.osds);
+                    more.add(osd);
+                    OfflineReport wider = without(more, map, pgMap);
+                    best = wider.isOk() ? wider : best;
+                }
+            }
+            parent = crush.parent(parent.id());
+        }
+        return best;
+    }
+
+    public Json json() {
+        Json json = Json.object()
+                .put("ok_to_stop", isOk())
+                .put("osds", List.copyOf(osds))
+                .put("num_ok_pgs", count(Finding.OK))
+                .put("num_not_ok_pgs", count(Finding.NOT_OK));
+        groups.forEach((finding, pgs) -> {
+            if (finding != Finding.OK && finding != Finding.NOT_OK) {
+                json.put(finding.name().toLowerCase(Locale.ROOT), pgs);
+            }
+        });
+        return json;
+    }
+}

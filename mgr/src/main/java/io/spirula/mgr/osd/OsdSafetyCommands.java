@@ -1,0 +1,172 @@
+package io.spirula.mgr.osd;
+
+import static io.spirula.common.control.Refusals.invalidIf;
+import static io.spirula.common.control.Refusals.refuseIf;
+
+import io.spirula.common.command.CommandCall;
+import io.spirula.common.command.Json;
+import io.spirula.common.command.Outcome;
+import io.spirula.common.control.Answers;
+import io.spirula.common.control.CommandCatalog;
+import io.spirula.common.control.OsdIds;
+import io.spirula.common.encoding.Bytes;
+import io.spirula.common.maps.OsdMap;
+import io.spirula.common.types.Errno;
+import io.spirula.mgr.cluster.ClusterView;
+import io.spirula.mgr.cluster.MonitorClient;
+import io.spirula.mgr.stats.PgMap;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeSet;
+
+/**
+ * The commands that check whether OSDs can be stopped or destroyed without losing data, and those that remove them
+ * after this check. Source of their answers: mgr/DaemonServer.cc.
+ */
+public record OsdSafetyCommands(ClusterView cluster, MonitorClient monitor, PgMap pgMap) {
+    public void register(CommandCatalog commands) {
+        commands.on("osd destroy", c -> takeAway(c, false));
+        commands.on("osd purge", c -> takeAway(c, true));
+        commands.on("osd safe-to-destroy", this::safeToDestroy);
+        commands.on("osd ok-to-stop", this::okToStop);
+    }
+
+    private TreeSet<Integer> osds(List<String> ids) {
+        invalidIf(ids.isEmpty(), "must specify one or more OSDs");
+        for (String id : ids) {
+            invalidIf(
+                    !OsdIds.isAll(id) && !OsdIds.isOne(id),
+                    "Expected option value to be integer, got '" + id + "'invalid osd id '" + id + "'");
+        }
+        return new TreeSet<>(OsdIds.all(ids, cluster.osdMap()));
+    }
+
+    private Outcome okToStop(CommandCall call) {
+        TreeSet<Integer> osds = osds(call.strings("ids"));
+        int most = (int) call.integer("max", osds.size());
+        OsdMap map = cluster.osdMap();
+        OfflineReport offline = OfflineReport.without(osds, map, pgMap);
+        if (offline.isOk()) {
+            offline = offline.grown(most, map, pgMap);
+        }
+        Json json = offline.json();
+        String format = call.format().equals("plain") ? "json" : call.format();
+        Bytes output = Bytes.concat(List.of(Json.render(json, format), Bytes.of("\n")));
+        if (offline.isOk()) {
+            return Outcome.output(output);
+        }
+        int unknown = offline.count(OfflineReport.Finding.UNKNOWN_PGS);
+        int notOk = offline.count(OfflineReport.Finding.NOT_OK);
+        String text = unknown == 0
+                ? "unsafe to stop osd(s) at this time (" + notOk + " PGs are or would become offline)"
+                : unknown + " pgs have unknown state; cannot draw any conclusions";
+        int errno = unknown == 0 ? Errno.EBUSY : Errno.EAGAIN;
+        return new Outcome(-errno, text, output, false);
+    }
+
+    /** The OSDs of a command, by the reason why they are safe or unsafe to destroy. */
+    public record Verdict(
+            List<Integer> safe, List<Integer> active, List<Integer> missing, List<Integer> stored, int groups) {
+        /** Returns the reasons why some OSDs are not safe, or an empty text if all are. */
+        String trouble() {
+            String unclean = ", and not all PGs are active+clean; we cannot ";
+            return about(active, "have " + groups + " pgs currently mapped to them. ")
+                    + about(missing, "have no reported stats" + unclean + "draw any conclusions. ")
+                    + about(
+                            stored,
+                            "last reported they still store some PG data" + unclean
+                                    + "be sure they aren't still needed.");
+        }
+
+        private static String about(List<Integer> osds, String reason) {
+            return osds.isEmpty() ? "" : "OSD(s) " + Answers.joined(osds) + " " + reason;
+        }
+
+        /** Returns the answer to {@code osd safe-to-destroy}. */
+        public Json json() {
+            return Json.object()
+                    .put("safe_to_destroy", safe)
+                    .put("active", active)
+                    .put("missing_stats", missing)
+                    .put("stored_pgs", stored);
+        }
+
+        int errno() {
+            return !active.isEmpty() || missing.isEmpty() ? Errno.EBUSY : Errno.EAGAIN;
+        }
+    }
+
+    /**
+     * Tells which of some OSDs are safe to destroy.
+     *
+     * @throws Refusal if a text is not the id of an OSD
+     */
+    public Verdict verdict(List<String> ids) {
+        return sorted(osds(ids));
+    }
+
+    private Verdict sorted(TreeSet<Integer> osds) {
+        OsdMap map = cluster.osdMap();
+        Verdict sorted = new Verdict(new ArrayList<>(), new ArrayList<>(), new ArrayList<>(), new ArrayList<>(), 0);
+        int groups = 0;
+        boolean allClean = pgMap.states().keySet().stream().allMatch("active+clean"::equals);
+        for (int osd : osds) {
+            if (!map.exists(osd)) {
+                sorted.safe.add(osd);
+                continue;
+            }
+            int mapped = (int) pgMap.pgs().values().stream()
+                    .filter(stats -> PgMap.isMappedTo(stats, osd))
+                    .count();
+            var stat = pgMap.osds().get(osd);
+            if (mapped > 0) {
+                groups += mapped;
+                sorted.active.add(osd);
+            } else if (!allClean && (stat == null || !map.isUp(osd))) {
+                sorted.missing.add(osd);
+            } else if (!allClean && stat != null && stat.pgs() > 0) {
+                sorted.stored.add(osd);
+            } else {
+                sorted.safe.add(osd);
+            }
+        }
+        return new Verdict(sorted.safe, sorted.active, sorted.missing, sorted.stored, groups);
+    }
+
+    /** Refuses a command unless the OSDs are safe to destroy. {@code advice} follows the reason. */
+    private void requireSafe(Verdict sorted, String advice) {
+        long unknown = pgMap.count(state -> state == 0);
+        refuseIf(unknown > 0, Errno.EAGAIN, unknown + " pgs have unknown state; cannot draw any conclusions" + advice);
+        refuseIf(!sorted.trouble().isEmpty(), sorted.errno(), sorted.trouble() + advice);
+    }
+
+    private Outcome safeToDestroy(CommandCall call) {
+        Verdict sorted = sorted(osds(call.strings("ids")));
+        if (!call.format().equals("plain")) {
+            return Json.answer(call, sorted.json());
+        }
+        requireSafe(sorted, "");
+        return Outcome.text(
+                "OSD(s) " + Answers.joined(sorted.safe) + " are safe to destroy without reducing data durability.");
+    }
+
+    private Outcome takeAway(CommandCall call, boolean purge) {
+        call.require("id");
+        int osd = OsdIds.of(call);
+        OsdMap map = cluster.osdMap();
+        if (!map.exists(osd)) {
+            return Outcome.text("osd." + osd + " does not exist");
+        }
+        if (!call.flag("force") && !call.flag("yes_i_really_mean_it")) {
+            requireSafe(
+                    sorted(new TreeSet<>(List.of(osd))),
+                    "\nYou can proceed by passing --force, but be warned that this will likely"
+                            + " mean real, permanent data loss.");
+        }
+        refuseIf(map.isUp(osd), Errno.EBUSY, "osd." + osd + " is not `down`.");
+        monitor.stageCommand(
+                purge ? "osd purge-actual" : "osd destroy-actual", Map.of("id", osd, "yes_i_really_mean_it", true));
+        return Outcome.committed((purge ? "purged" : "destroyed") + " osd." + osd);
+    }
+}

@@ -1,0 +1,53 @@
+package io.spirula.mgr.osd;
+
+import io.spirula.common.command.CommandCall;
+import io.spirula.common.command.Outcome;
+import io.spirula.common.control.OsdIds;
+import io.spirula.common.encoding.Bytes;
+import io.spirula.common.format.Numbers;
+import io.spirula.common.format.TextTable;
+import io.spirula.common.maps.OsdMap;
+import io.spirula.common.maps.OsdState;
+import io.spirula.common.pg.stats.StoreStatfs;
+import io.spirula.crush.CrushMap;
+import io.spirula.mgr.cluster.ClusterView;
+import io.spirula.mgr.stats.PgMap;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.TreeSet;
+
+/** The command {@code ceph osd status}, which prints a line for each OSD. Source: pybind/mgr/status/module.py. */
+public record OsdStatusCommand(ClusterView cluster, PgMap pgMap) {
+
+    /** Returns the table. Like pacific's module, ignores the requested format. */
+    public Outcome handle(CommandCall call) {
+        OsdMap map = cluster.osdMap();
+        CrushMap crush = map.crushMap();
+        String bucket = call.string("bucket", "");
+        Integer root = crush.itemId(bucket);
+        if (call.has("bucket") && root == null) {
+            // As in pacific, the number is positive, so tools do not print the name of an error.
+            return new Outcome(2, "", Bytes.of("Bucket '" + bucket + "' not found\n"), false);
+        }
+        Set<Integer> wanted = root == null ? Set.of() : new HashSet<>(crush.leaves(root));
+        TextTable table = new TextTable(
+                        "ID", "HOST", "USED", "AVAIL", "WR OPS", "WR DATA", "RD OPS", "RD DATA", "STATE")
+                .right(0, 2, 3, 4, 5, 6, 7);
+        for (int osd : OsdIds.existing(map, o -> root == null || wanted.contains(o))) {
+            var stat = pgMap.osds().get(osd);
+            StoreStatfs space = stat == null ? StoreStatfs.ZERO : stat.statfs();
+            table.row(
+                    Integer.toString(osd),
+                    cluster.metadata().ofOsd(osd).getOrDefault("hostname", ""),
+                    Numbers.inWidth(space.usedRaw(), 5),
+                    Numbers.inWidth(space.available(), 5),
+                    // Clients' operations are counted by placement group, not by OSD.
+                    "0",
+                    "0",
+                    "0",
+                    "0",
+                    String.join(",", new TreeSet<>(OsdState.names(map.osd(osd).state()))));
+        }
+        return Outcome.output(table.toString().replace("\n", "  \n"));
+    }
+}

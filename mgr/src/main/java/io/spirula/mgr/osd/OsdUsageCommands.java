@@ -1,0 +1,121 @@
+package io.spirula.mgr.osd;
+
+import io.spirula.common.command.CommandCall;
+import io.spirula.common.command.Json;
+import io.spirula.common.command.Outcome;
+import io.spirula.common.control.Answers;
+import io.spirula.common.control.ClusterUsage;
+import io.spirula.common.control.CommandCatalog;
+import io.spirula.common.control.MapPrinting;
+import io.spirula.common.control.Pools;
+import io.spirula.common.control.StatsDelta;
+import io.spirula.common.format.TextTable;
+import io.spirula.common.maps.OsdMap;
+import io.spirula.common.pg.ObjectStats;
+import io.spirula.common.pg.ObjectStats.Counter;
+import io.spirula.mgr.cluster.ClusterView;
+import io.spirula.mgr.pg.PgJson;
+import io.spirula.mgr.stats.PgMap;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeMap;
+
+/**
+ * The commands that show the space, the latencies and the distribution of data of OSDs and pools. Source of their
+ * answers: mon/PGMap.cc, mgr/DaemonServer.cc.
+ */
+public record OsdUsageCommands(ClusterView cluster, PgMap pgMap) {
+    public void register(CommandCatalog commands) {
+        commands.on("osd perf", this::perf);
+        commands.on("osd df", this::df);
+        commands.on("osd blocked-by", this::blockedBy);
+        commands.on("osd pool stats", this::poolStats);
+    }
+
+    private PgMap map() {
+        return pgMap;
+    }
+
+    private Outcome perf(CommandCall call) {
+        TextTable t = new TextTable("osd", "commit_latency(ms)", "apply_latency(ms)").right(0, 1, 2);
+        List<Object> infos = new ArrayList<>();
+        map().osds().reversed().forEach((osd, s) -> {
+            t.row(osd, s.commitLatencyMs(), s.applyLatencyMs());
+            infos.add(Json.object().put("id", osd).put("perf_stats", PgJson.latencies(s)));
+        });
+        return Answers.of(call, t::toString, () -> ready("osdstats", "osd_perf_infos", infos));
+    }
+
+    private static Json ready(String name, String listName, List<Object> list) {
+        return Json.object().put("pg_ready", true).put(name, Json.object().put(listName, list));
+    }
+
+    private Outcome blockedBy(CommandCall call) {
+        TreeMap<Integer, Integer> counts = new TreeMap<>();
+        map().pgs().values().forEach(s -> s.blockedBy().forEach(o -> counts.merge(o, 1, Integer::sum)));
+        TextTable t = new TextTable("osd", "num_blocked").right(0, 1);
+        counts.forEach((osd, n) -> t.row(osd, n));
+        List<Object> infos = Answers.pairs(counts, "id", "num_blocked");
+        return Answers.of(call, t::toString, () -> ready("osd_blocked_by", "osd_blocked_by_infos", infos));
+    }
+
+    private Outcome poolStats(CommandCall call) {
+        OsdMap osdmap = cluster.osdMap();
+        Set<Long> ids = call.has("pool_name")
+                ? Set.of(Pools.named(osdmap, call.string("pool_name")).id())
+                : osdmap.pools().keySet();
+        if (!call.format().equals("plain")) {
+            return Json.answer(call, Json.list(ids, id -> poolStatsJson(osdmap, id)));
+        }
+        if (ids.isEmpty()) {
+            return Outcome.text("there are no pools!");
+        }
+        StringBuilder out = new StringBuilder();
+        for (long id : ids) {
+            StatsDelta d = map().delta(id);
+            List<String> lines = new ArrayList<>(ClusterUsage.problems(map().pool(id)));
+            String recovery = ClusterUsage.recoveryLine(d);
+            String client = ClusterUsage.clientLine(d);
+            if (!recovery.isEmpty()) {
+                lines.add("recovery io " + recovery);
+            }
+            if (!client.isEmpty()) {
+                lines.add("client io " + client);
+            }
+            out.append("pool " + osdmap.poolName(id) + " id " + id + "\n");
+            (lines.isEmpty() ? List.of("nothing is going on") : lines)
+                    .forEach(l -> out.append("  ").append(l).append('\n'));
+            out.append('\n');
+        }
+        return Outcome.output(out.toString());
+    }
+
+    private Json poolStatsJson(OsdMap osdmap, long id) {
+        StatsDelta d = map().delta(id);
+        ObjectStats s = map().pool(id);
+        Json recovery = Json.object();
+        ClusterUsage.problem(recovery, s, Counter.OBJECTS_DEGRADED, "degraded");
+        ClusterUsage.problem(recovery, s, Counter.OBJECTS_MISPLACED, "misplaced");
+        Json rate = Json.object();
+        if (d.stats().get(Counter.OBJECTS_RECOVERED) > 0) {
+            ClusterUsage.recoveryRates(rate, d);
+        }
+        Json client = Json.object();
+        ClusterUsage.clientRates(client, d);
+        return Json.object()
+                .put("pool_name", osdmap.poolName(id))
+                .put("pool_id", id)
+                .put("recovery", recovery)
+                .put("recovery_rate", rate)
+                .put("client_io_rate", client);
+    }
+
+    private Outcome df(CommandCall call) {
+        String filter = call.string("filter", "");
+        boolean byClass = call.string("filter_by", "").equals("class");
+        OsdDf table = new OsdDf(cluster.osdMap(), map(), filter, byClass);
+        boolean tree = call.string("output_method", "plain").equals("tree");
+        return Answers.of(call, () -> table.text(tree), () -> MapPrinting.dumped(f -> table.dump(tree, f)));
+    }
+}

@@ -1,0 +1,172 @@
+package io.spirula.mgr.pg;
+
+import io.spirula.common.command.CommandCall;
+import io.spirula.common.command.Json;
+import io.spirula.common.command.Outcome;
+import io.spirula.common.control.Answers;
+import io.spirula.common.control.ClusterUsage;
+import io.spirula.common.control.Columns;
+import io.spirula.common.control.CommandCatalog;
+import io.spirula.common.control.OsdIds;
+import io.spirula.common.control.Stamps;
+import io.spirula.common.format.Numbers;
+import io.spirula.common.format.TextTable;
+import io.spirula.common.maps.OsdMap;
+import io.spirula.common.pg.ObjectStats;
+import io.spirula.common.pg.ObjectStats.Counter;
+import io.spirula.common.pg.PgStats;
+import io.spirula.common.pg.stats.StoreStatfs;
+import io.spirula.mgr.cluster.ClusterView;
+import io.spirula.mgr.stats.PgMap;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeSet;
+import java.util.function.UnaryOperator;
+import java.util.stream.LongStream;
+
+/**
+ * The commands {@code pg stat} and {@code pg dump}, which show the statistics of placement groups. Source of their
+ * answers: mon/PGMap.cc.
+ */
+public record PgDumpCommands(ClusterView cluster, PgMap pgMap) {
+    static final String NOTE = "\n"
+            + "* NOTE: Omap statistics are gathered during deep scrub and may be inaccurate soon afterwards"
+            + " depending on utilization. See http://docs.ceph.com/en/latest/dev/placement-group/#omap-statistics"
+            + " for further details.\n";
+
+    /** A row with the sums of one pool or of all. */
+    private record Sum(String name, ObjectStats stats, Collection<PgStats> groups) {}
+
+    public void register(CommandCatalog commands) {
+        commands.on("pg stat", this::stat);
+        commands.on("pg dump", this::dump);
+        // Pacific's manager dumps everything regardless of the arguments.
+        commands.on("pg dump_json", c -> json(c, List.of("all")));
+        commands.on("pg dump_pools_json", c -> json(c, List.of("pools")));
+    }
+
+    private PgMap map() {
+        return pgMap;
+    }
+
+    private Outcome stat(CommandCall call) {
+        if (call.format().equals("plain")) {
+            return Outcome.output(usage().oneLine() + "\n");
+        }
+        StoreStatfs space = usage().space();
+        ObjectStats total = map().total();
+        Json json = Json.object()
+                .put("num_pg_by_state", Answers.pairs(map().states(), "name", "num"))
+                .put("num_pgs", map().pgs().size())
+                .put("num_bytes", total.get(Counter.BYTES))
+                .put("total_bytes", space.total())
+                .put("total_avail_bytes", space.available())
+                .put("total_used_bytes", space.used())
+                .put("total_used_raw_bytes", space.usedRaw());
+        return Json.answer(call, Json.object().put("pg_ready", true).put("pg_summary", json));
+    }
+
+    private Outcome dump(CommandCall call) {
+        List<String> what = new ArrayList<>(new TreeSet<>(call.strings("dumpcontents")));
+        if (what.isEmpty()) {
+            what.add("all");
+        }
+        return call.format().equals("plain")
+                ? Outcome.output(text(what)).withText("dumped " + String.join(",", what))
+                : json(call, what);
+    }
+
+    private Outcome json(CommandCall call, List<String> what) {
+        Json dumped = Json.object().put("pg_ready", true).putAll(PgJson.dump(map(), cluster.osdMap(), what));
+        String format = call.format().equals("plain") ? "json" : call.format();
+        return Outcome.output(Json.render(dumped, format)).withText("dumped " + String.join(",", what));
+    }
+
+    private String text(List<String> what) {
+        OsdMap osdmap = cluster.osdMap();
+        StringBuilder out = new StringBuilder();
+        boolean all = what.contains("all");
+        boolean sum = what.contains("sum") || what.contains("summary");
+        if (all || sum) {
+            out.append("version ").append(map().version()).append("\nstamp ").append(Stamps.iso(map().stamp()));
+            out.append("\nlast_osdmap_epoch 0\nlast_pg_scan 0\n");
+        }
+        if (all || what.contains("pgs")) {
+            out.append(PgRow.dump(map().pgs()));
+        }
+        if (what.contains("pgs_brief")) {
+            out.append(PgRow.brief(map().pgs()));
+        }
+        if (all || what.contains("pools")) {
+            List<Sum> pools = osdmap.pools().descendingKeySet().stream()
+                    .map(id -> new Sum(id.toString(), map().pool(id), map().groups(id)))
+                    .toList();
+            out.append(sums("POOLID", !all, pools));
+        }
+        if (all || sum) {
+            Sum total = new Sum("sum", map().total(), map().pgs().values());
+            out.append(sums("PG_STAT", !all, List.of(total)));
+        }
+        if (all || what.contains("osds")) {
+            out.append(osdTable());
+        }
+        if (sum) {
+            TextTable table = new TextTable("OSD_STAT", "USED", "AVAIL", "USED_RAW", "TOTAL").rightUnderLeft(2, 3);
+            out.append(table.row(spaceCells("sum", map().space(osdmap))));
+        }
+        if (all || sum || what.contains("pools") || what.contains("pgs")) {
+            out.append(NOTE);
+        }
+        return out.toString();
+    }
+
+    /** Returns a table of sums. Within the whole dump it has no headings. */
+    private static TextTable sums(String first, boolean headings, List<Sum> rows) {
+        UnaryOperator<String> shown = heading -> headings ? heading : "";
+        return new Columns<Sum>(TextTable.Align.LEFT)
+                .left(shown.apply(first), Sum::name)
+                .right(shown.apply("OBJECTS"), r -> r.stats.get(Counter.OBJECTS))
+                .right(shown.apply("MISSING_ON_PRIMARY"), r -> r.stats.get(Counter.OBJECTS_MISSING_ON_PRIMARY))
+                .right(shown.apply("DEGRADED"), r -> r.stats.get(Counter.OBJECTS_DEGRADED))
+                .right(shown.apply("MISPLACED"), r -> r.stats.get(Counter.OBJECTS_MISPLACED))
+                .right(shown.apply("UNFOUND"), r -> r.stats.get(Counter.OBJECTS_UNFOUND))
+                .right(shown.apply("BYTES"), r -> r.stats.get(Counter.BYTES))
+                .right(shown.apply("OMAP_BYTES*"), r -> r.stats.get(Counter.OMAP_BYTES))
+                .right(shown.apply("OMAP_KEYS*"), r -> r.stats.get(Counter.OMAP_KEYS))
+                .right(shown.apply("LOG"), r -> PgJson.sum(r.groups, PgStats::logSize))
+                .right(shown.apply("DISK_LOG"), r -> PgJson.sum(r.groups, PgStats::ondiskLogSize))
+                .fill(rows);
+    }
+
+    private String osdTable() {
+        TextTable t = new TextTable(
+                        "OSD_STAT", "USED", "AVAIL", "USED_RAW", "TOTAL", "HB_PEERS", "PG_SUM", "PRIMARY_PG_SUM")
+                .rightUnderLeft(2, 3, 4, 5, 6, 7);
+        Map<Integer, Integer> pgs = map().pgsByOsd();
+        map().osds().reversed().forEach((osd, s) -> {
+            long primaries = map().pgs().values().stream()
+                    .filter(p -> p.mapping().upPrimary() == osd)
+                    .count();
+            List<String> cells = spaceCells(osd.toString(), s.statfs());
+            cells.add(OsdIds.members(s.heartbeatPeers()));
+            cells.add(Integer.toString(pgs.getOrDefault(osd, 0)));
+            cells.add(Long.toString(primaries));
+            t.row(cells);
+        });
+        return t.row(spaceCells("sum", map().space(cluster.osdMap()))).toString();
+    }
+
+    private static List<String> spaceCells(String name, StoreStatfs s) {
+        List<String> cells = new ArrayList<>(List.of(name));
+        LongStream.of(s.used(), s.available(), s.usedRaw(), s.total())
+                .mapToObj(Numbers::bytes)
+                .forEach(cells::add);
+        return cells;
+    }
+
+    private ClusterUsage usage() {
+        return new ClusterUsage(cluster.osdMap(), pgMap.digest());
+    }
+}

@@ -1,0 +1,122 @@
+package io.spirula.mgr.progress;
+
+import io.spirula.common.command.Json;
+import io.spirula.common.command.Outcome;
+import io.spirula.common.control.Answers;
+import io.spirula.common.control.CommandCatalog;
+import io.spirula.common.control.Stamps;
+import io.spirula.common.mgrlink.ManagerReport;
+import io.spirula.mgr.cluster.MonitorClient;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Supplier;
+
+/**
+ * The commands of {@code ceph progress}, and the bars for {@code ceph -s}. Source: the manager's module
+ * {@code progress}.
+ */
+public record ProgressCommands(Progress progress, MonitorClient monitor, Supplier<Instant> now) {
+    private static final int BAR = 28;
+
+    public void register(CommandCatalog commands) {
+        commands.on("progress", c -> list());
+        commands.on("progress json", c -> json());
+        commands.on("progress clear", c -> {
+            progress.clear();
+            return Outcome.text("");
+        });
+        commands.on("progress on", c -> set(true));
+        commands.on("progress off", c -> set(false));
+    }
+
+    private Outcome set(boolean on) {
+        String word = on ? "enabled" : "disabled";
+        if (progress.isEnabled() == on) {
+            return Outcome.text("progress already " + word + "!");
+        }
+        monitor.setOption("mgr", "mgr/progress/enabled", Boolean.toString(on));
+        if (!on) {
+            progress.clear();
+        }
+        return Outcome.committed("progress " + word);
+    }
+
+    private Outcome list() {
+        if (progress.events().isEmpty() && progress.completed().isEmpty()) {
+            return Outcome.text("Nothing in progress");
+        }
+        StringBuilder out = new StringBuilder();
+        progress.events().reversed().forEach(e -> out.append(twoLines(e, 4)).append('\n'));
+        if (!progress.completed().isEmpty()) {
+            out.append('\n');
+        }
+        progress.completed()
+                .forEach(e -> out.append(e.failure() == null ? "[Complete]: " : "[Failed]: ")
+                        .append(twoLines(e, 4))
+                        .append('\n'));
+        return Outcome.output(out.toString());
+    }
+
+    private Outcome json() {
+        List<Json> events = new ArrayList<>();
+        for (Progress.Event e : progress.events()) {
+            Duration remaining = e.remaining(now.get());
+            events.add(Json.object()
+                    .put("duration", duration(e))
+                    .put("id", e.id())
+                    .put("message", e.message())
+                    .put("progress", e.done())
+                    .put("refs", refs(e))
+                    .put("started_at", seconds(e.startedAt()))
+                    .put("time_remaining", remaining == null ? null : remaining.toSeconds()));
+        }
+        List<Json> completed = new ArrayList<>();
+        for (Progress.Event e : progress.completed()) {
+            Json json = Json.object().put("add_to_ceph_s:", e.isInStatus()); // Stock's key has this colon, too.
+            if (e.failure() != null) {
+                json.put("failed", true).put("failure_message", e.failure());
+            }
+            completed.add(json.put("finished_at", seconds(e.finishedAt()))
+                    .put("id", e.id())
+                    .put("message", e.message())
+                    .put("refs", refs(e))
+                    .put("started_at", seconds(e.startedAt())));
+        }
+        return Answers.indented(Json.object().put("completed", completed).put("events", events));
+    }
+
+    private static Object refs(Progress.Event event) {
+        if (!event.refs().isEmpty()) {
+            return Answers.object(event.refs());
+        }
+        Integer osd = event.osd();
+        return List.of(osd == null ? List.of("global", "") : List.of("osd", osd));
+    }
+
+    private static double seconds(Instant at) {
+        return at.getEpochSecond() + at.getNano() / 1e9;
+    }
+
+    private String duration(Progress.Event e) {
+        return "(" + Stamps.span(Duration.between(e.startedAt(), now.get())) + ")";
+    }
+
+    private String twoLines(Progress.Event e, int indent) {
+        int done = (int) (e.done() * BAR);
+        Duration remaining = e.remaining(now.get());
+        String left = remaining == null || remaining.isZero() ? "" : "(remaining: " + Stamps.span(remaining) + ")";
+        return e.message() + " " + duration(e) + "\n" + " ".repeat(indent) + "[" + "=".repeat(done)
+                + ".".repeat(BAR - done) + "] " + left;
+    }
+
+    /** Returns the running events, as {@code ceph -s} shows them. */
+    List<ManagerReport.ProgressBar> bars() {
+        return progress.events().stream()
+                .map(e -> new ManagerReport.ProgressBar(
+                        e.id(), twoLines(e, 6), e.done(), e.isInStatus(), Map.copyOf(e.refs())))
+                .toList();
+    }
+}

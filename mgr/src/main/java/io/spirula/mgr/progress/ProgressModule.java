@@ -1,0 +1,51 @@
+package io.spirula.mgr.progress;
+
+import io.spirula.common.env.Clock;
+import io.spirula.common.maps.OsdMap;
+import io.spirula.common.mgrlink.ManagerReport;
+import io.spirula.mgr.cluster.ClusterView;
+import io.spirula.mgr.cluster.MonitorClient;
+import io.spirula.mgr.module.ManagerCommands;
+import io.spirula.mgr.module.ManagerModule;
+import io.spirula.mgr.stats.PgMap;
+import java.util.List;
+
+/** The module {@code progress}: the {@link Progress} events with their commands. */
+public final class ProgressModule implements ManagerModule {
+    private final Progress progress;
+    private final ClusterView cluster;
+    private final PgMap pgMap;
+    private final ProgressCommands handlers;
+
+    public ProgressModule(Progress progress, ClusterView cluster, PgMap pgMap, MonitorClient monitor, Clock clock) {
+        this.progress = progress;
+        this.cluster = cluster;
+        this.pgMap = pgMap;
+        handlers = new ProgressCommands(progress, monitor, clock::now);
+    }
+
+    /** Returns the running events, as {@code ceph -s} shows them. */
+    public List<ManagerReport.ProgressBar> bars() {
+        return handlers.bars();
+    }
+
+    @Override
+    public void register(ManagerCommands commands) {
+        handlers.register(commands.catalog());
+    }
+
+    @Override
+    public void follow(OsdMap map) {
+        progress.follow(map, cluster.isActive());
+    }
+
+    @Override
+    public void tick() {
+        progress.tick(cluster.osdMap(), pgMap.pgs());
+    }
+
+    @Override
+    public void deactivate() {
+        progress.end();
+    }
+}

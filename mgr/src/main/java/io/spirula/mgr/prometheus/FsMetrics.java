@@ -1,0 +1,93 @@
+package io.spirula.mgr.prometheus;
+
+import io.spirula.common.control.Answers;
+import io.spirula.common.maps.fs.FsMap;
+import io.spirula.common.maps.fs.MdsInfo;
+import io.spirula.common.metrics.text.Labels;
+import io.spirula.common.metrics.text.MetricType;
+import io.spirula.common.metrics.text.MetricsText;
+import io.spirula.mgr.cluster.ClusterView;
+import io.spirula.mgr.stats.MdsCounters;
+import java.util.List;
+import java.util.Map;
+
+/** The metrics of file systems and metadata servers. Source of names and labels: pybind/mgr/prometheus/module.py. */
+public record FsMetrics(FsMap map, List<FsMetrics.Daemon> daemons) {
+    /** The reported counters that are shown. */
+    private static final List<Shown> SHOWN = List.of(
+            new Shown("mds.inodes", MetricType.GAUGE, "Inodes in the cache"),
+            new Shown("mds_mem.cap", MetricType.GAUGE, "Capabilities that clients hold"),
+            new Shown("mds_sessions.session_count", MetricType.GAUGE, "Sessions of clients"),
+            new Shown("mds_server.handle_client_request", MetricType.COUNTER, "Requests of clients"),
+            new Shown("objecter.op_r", MetricType.COUNTER, "Reads from OSDs"),
+            new Shown("objecter.op_w", MetricType.COUNTER, "Writes to OSDs"));
+
+    private record Shown(String path, MetricType type, String help) {}
+
+    /** A metadata server with the metadata and the counters that it has reported. */
+    public record Daemon(MdsInfo info, Map<String, String> metadata, Map<String, Long> counters) {
+        String name() {
+            return "mds." + info.name();
+        }
+
+        /** Returns the address of the daemon's own page of metrics, or an empty text. */
+        String page() {
+            return metadata.getOrDefault(MetricsText.PAGE_ADDRESS, "");
+        }
+    }
+
+    static FsMetrics read(ClusterView cluster, MdsCounters mdsCounters) {
+        FsMap map = cluster.fsMap();
+        return new FsMetrics(
+                map,
+                map.daemons().values().stream()
+                        .map(d -> new Daemon(d, cluster.metadata().ofMds(d.gid()), mdsCounters.values(d.gid())))
+                        .toList());
+    }
+
+    void write(MetricsText page) {
+        if (!map.fileSystems().isEmpty()) {
+            page.family("ceph_fs_metadata", MetricType.GAUGE, "File systems' metadata");
+            map.fileSystems()
+                    .forEach((id, fs) -> page.sample(
+                            Labels.of(
+                                    "data_pools",
+                                    Answers.joined(fs.dataPools()),
+                                    "fs_id",
+                                    id.toString(),
+                                    "metadata_pool",
+                                    Long.toString(fs.metadataPool()),
+                                    "name",
+                                    fs.name()),
+                            1));
+        }
+        if (daemons.isEmpty()) {
+            return;
+        }
+        page.family("ceph_mds_metadata", MetricType.GAUGE, "Metadata servers' metadata");
+        daemons.forEach(d -> page.sample(
+                Labels.of(
+                        "ceph_daemon",
+                        d.name(),
+                        "fs_id",
+                        Integer.toString(map.roleOf(d.info.gid())),
+                        "hostname",
+                        d.metadata.getOrDefault("hostname", ""),
+                        "public_addr",
+                        d.info.addrs().front().hostPortNonce(),
+                        "rank",
+                        Integer.toString(d.info.rank()),
+                        "ceph_version",
+                        d.metadata.getOrDefault("ceph_version", "")),
+                1));
+        for (Shown counter : SHOWN) {
+            page.family("ceph_" + counter.path.replace('.', '_'), counter.type, counter.help);
+            for (Daemon daemon : daemons) {
+                Long value = daemon.counters.get(counter.path);
+                if (value != null && daemon.page().isEmpty()) {
+                    page.sample(Labels.of("ceph_daemon", daemon.name()), (long) value);
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,45 @@
+package io.spirula.mgr.prometheus;
+
+import io.spirula.common.maps.HealthCheck;
+import java.time.Instant;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * The health checks that have failed while this monitor led the quorum. Metrics show a check that has ended with the
+ * value 0, because alerts compare with that. Source: pybind/mgr/prometheus/module.py, HealthHistory.
+ */
+public final class HealthHistory {
+    /**
+     * A health check that failed at least once.
+     *
+     * @param last the begin of its last failure
+     * @param count the number of its failures
+     */
+    public record Event(String severity, Instant first, Instant last, int count, boolean active) {}
+
+    private final TreeMap<String, Event> events = new TreeMap<>();
+
+    /** Applies the checks that fail now. */
+    public void update(SortedMap<String, HealthCheck> checks, Instant now) {
+        events.replaceAll(
+                (code, e) -> new Event(e.severity, e.first, e.last, e.count, e.active && checks.containsKey(code)));
+        checks.forEach((code, check) -> {
+            Event before = events.get(code);
+            if (before == null) {
+                events.put(code, new Event(check.severity(), now, now, 1, true));
+            } else if (!before.active) {
+                events.put(code, new Event(check.severity(), before.first, now, before.count + 1, true));
+            }
+        });
+    }
+
+    /** Returns a copy of the events by the codes of their checks. */
+    public SortedMap<String, Event> events() {
+        return new TreeMap<>(events);
+    }
+
+    public void clear() {
+        events.clear();
+    }
+}

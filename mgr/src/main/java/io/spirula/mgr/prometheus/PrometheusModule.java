@@ -1,0 +1,230 @@
+package io.spirula.mgr.prometheus;
+
+import static io.spirula.common.config.MgrConf.MGR_PROMETHEUS_SERVER_ADDR;
+import static io.spirula.common.config.MgrConf.MGR_PROMETHEUS_SERVER_PORT;
+
+import io.spirula.common.admin.http.PageRequest;
+import io.spirula.common.admin.http.PageResponse;
+import io.spirula.common.admin.http.PageServer;
+import io.spirula.common.admin.http.ReactorCall;
+import io.spirula.common.config.Config;
+import io.spirula.common.config.ConfigException;
+import io.spirula.common.config.Live;
+import io.spirula.common.control.Alarm;
+import io.spirula.common.control.ManagerModules;
+import io.spirula.common.daemon.MetricsPage;
+import io.spirula.common.env.Reactor;
+import io.spirula.common.metrics.PerfReading;
+import io.spirula.common.metrics.text.Labels;
+import io.spirula.common.metrics.text.MetricsText;
+import io.spirula.common.types.EntityAddr;
+import io.spirula.mgr.cluster.ClusterView;
+import io.spirula.mgr.cluster.MonitorClient;
+import io.spirula.mgr.module.ManagerCommands;
+import io.spirula.mgr.module.ManagerModule;
+import io.spirula.mgr.rbd.ImageMetrics;
+import io.spirula.mgr.stats.DaemonHealth;
+import io.spirula.mgr.stats.MdsCounters;
+import io.spirula.mgr.stats.PgMap;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
+
+/**
+ * The manager module {@code prometheus}. While it is enabled, every monitor serves a page with its own metrics, and the
+ * leader's page also has the cluster's. Reads the state on the manager's reactor and writes pages on the threads of
+ * their requests.
+ */
+public final class PrometheusModule implements ManagerModule {
+    private static final Logger LOG = LoggerFactory.getLogger(PrometheusModule.class);
+    private static final Duration PERIOD = Duration.ofSeconds(1);
+    private static final String INDEX = """
+            <!DOCTYPE html>
+            <html><head><title>Metrics</title></head><body>
+            <p><a href="metrics">Metrics</a></p>
+            <p><a href="sd/prometheus/sd-config">The pages of all daemons</a></p>
+            </body></html>
+            """;
+
+    /** The configured address of the pages. An empty host and {@code ::} stand for all addresses. */
+    private record Place(String host, int port) {
+        static Place of(Config config) {
+            Place place = new Place(
+                    config.get(MGR_PROMETHEUS_SERVER_ADDR),
+                    config.get(MGR_PROMETHEUS_SERVER_PORT).intValue());
+            try {
+                place.address();
+            } catch (IllegalArgumentException e) {
+                throw new ConfigException(
+                        "mgr/prometheus/server_addr = '" + place.host + "' and server_port = " + place.port
+                                + " are not an IP address and a port",
+                        e);
+            }
+            return place;
+        }
+
+        /** Does not look up names, because the manager would have to wait for them. */
+        InetSocketAddress address() {
+            return host.isEmpty() || host.equals("::")
+                    ? new InetSocketAddress(port)
+                    : new InetSocketAddress(InetAddress.ofLiteral(host), port);
+        }
+    }
+
+    /** The parts of one page, copied on the reactor. */
+    public record Reading(
+            List<PerfReading> counters, @Nullable ClusterState cluster, List<ImageMetrics.Sample> images) {}
+
+    private final String monitorName;
+    private final ClusterView cluster;
+    private final MonitorClient monitor;
+    private final Supplier<List<ImageMetrics.Sample>> images;
+    private final Live<Place> configured;
+    private final Reactor reactor;
+    private final ClusterReader reader;
+    private final HealthHistory history = new HealthHistory();
+    private final Alarm timer;
+    private final SharedPage shared;
+    private @Nullable Place place;
+    private @Nullable PageServer server;
+    private volatile int port;
+
+    /** @param config the manager's configuration */
+    public PrometheusModule(
+            String monitorName,
+            ClusterView cluster,
+            MonitorClient monitor,
+            PgMap pgMap,
+            DaemonHealth daemonHealth,
+            MdsCounters mdsCounters,
+            Supplier<List<ImageMetrics.Sample>> images,
+            Config config,
+            Reactor reactor) {
+        this.monitorName = monitorName;
+        this.cluster = cluster;
+        this.monitor = monitor;
+        this.images = images;
+        configured = Live.of(config, Place::of);
+        this.reactor = reactor;
+        timer = new Alarm(reactor);
+        shared = new SharedPage(reactor.clock(), MetricsPage.PATIENCE);
+        reader = new ClusterReader(cluster, pgMap, daemonHealth, mdsCounters, history);
+    }
+
+    @Override
+    public void register(ManagerCommands commands) {
+        new MetricsCommands(this::isEnabled, () -> ScrapeTargets.json(reader.read(), port), history)
+                .register(commands.catalog());
+    }
+
+    private boolean isEnabled() {
+        return cluster.mgrMap().modules().contains(ManagerModules.PROMETHEUS);
+    }
+
+    /** Begins to follow the manager map and the options. */
+    @Override
+    public void start() {
+        timer.set(PERIOD, this::start);
+        Place wanted = isEnabled() ? configured.get() : null;
+        boolean isNew = !Objects.equals(wanted, place);
+        if (isNew) {
+            closeServer();
+            place = wanted;
+        }
+        if (wanted != null && server == null) {
+            open(wanted, isNew ? Level.WARN : Level.DEBUG);
+        }
+        if (cluster.isActive()) {
+            history.update(cluster.state().health().checks(), reactor.clock().now());
+            monitor.publishService(ManagerModules.PROMETHEUS, url());
+        }
+    }
+
+    private void open(Place wanted, Level complaint) {
+        try {
+            PageServer opened = PageServer.listen(wanted.address(), null, this::answer);
+            server = opened;
+            port = opened.address().getPort();
+            LOG.info("serving metrics on {}", opened.address());
+        } catch (IOException e) {
+            LOG.atLevel(complaint)
+                    .log("cannot serve metrics on {}, trying again every second: {}", wanted, e.getMessage());
+        }
+    }
+
+    /** Returns the URL of the pages, or an empty text if there are none. */
+    private String url() {
+        Place at = place;
+        if (server == null || at == null) {
+            return "";
+        }
+        boolean anywhere = server.address().getAddress().isAnyLocalAddress();
+        String host = anywhere ? cluster.mgrMap().activeAddrs().front().host() : at.host;
+        return "http://" + EntityAddr.msgr2(host, server.address().getPort(), 0).hostPort() + "/";
+    }
+
+    private PageResponse answer(PageRequest request) {
+        return switch (request.path()) {
+            case "/metrics" ->
+                request.method().matches("GET|HEAD")
+                        ? shared.get(() -> MetricsPage.answer(request, this::page))
+                        : MetricsPage.answer(request, null);
+            case "/sd/prometheus/sd-config" -> targets();
+            case "/" -> PageResponse.of(200, "text/html; charset=utf-8", INDEX);
+            default -> PageResponse.of(404, "text/plain", "see /metrics\n");
+        };
+    }
+
+    private MetricsText page() throws TimeoutException {
+        return write(ReactorCall.await(reactor, this::read, MetricsPage.PATIENCE));
+    }
+
+    /** Copies the state for a page. Called on the reactor. */
+    public void read(Consumer<Reading> done) {
+        ClusterState state = cluster.isActive() ? reader.read() : null;
+        List<ImageMetrics.Sample> samples = images.get();
+        monitor.readCounters(counters -> done.accept(new Reading(counters, state, samples)));
+    }
+
+    /** Writes a page. Any thread may call this method. */
+    public MetricsText write(Reading now) {
+        MetricsText page = new MetricsText().counters(now.counters, Labels.of("ceph_daemon", "mon." + monitorName));
+        if (now.cluster != null) {
+            new ClusterMetrics(now.cluster, page).write();
+            ImageMetrics.write(now.images, page);
+        }
+        return page;
+    }
+
+    private PageResponse targets() {
+        try {
+            ClusterState state = ReactorCall.get(reactor, reader::read, MetricsPage.PATIENCE);
+            return PageResponse.of(200, "application/json", ScrapeTargets.json(state, port));
+        } catch (TimeoutException e) {
+            return PageResponse.of(503, "text/plain", "the monitor is too busy\n");
+        }
+    }
+
+    private void closeServer() {
+        if (server != null) {
+            server.close();
+            server = null;
+        }
+    }
+
+    @Override
+    public void stop() {
+        timer.cancel();
+        closeServer();
+    }
+}

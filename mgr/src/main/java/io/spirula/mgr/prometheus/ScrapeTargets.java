@@ -1,0 +1,55 @@
+package io.spirula.mgr.prometheus;
+
+import io.spirula.common.command.Json;
+import io.spirula.common.maps.mon.MonInfo;
+import io.spirula.common.types.EntityAddr;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Lists the pages with metrics of all monitors and OSDs for Prometheus's service discovery. The label {@code instance}
+ * consists of the host and the daemon, because ports change when daemons start again. Ceph's dashboards find the host
+ * in the part before the colon.
+ */
+public final class ScrapeTargets {
+    private ScrapeTargets() {}
+
+    /**
+     * Returns the list in JSON.
+     *
+     * @param monitorPort the port of the monitors' pages
+     */
+    public static String json(ClusterState state, int monitorPort) {
+        List<Object> targets = new ArrayList<>();
+        for (MonInfo mon : state.monmap().members()) {
+            if (mon.isPlaced()) {
+                Map<String, String> metadata = state.monitors().getOrDefault(mon.name(), Map.of());
+                String host = mon.addrs().front().host();
+                targets.add(target(
+                        address(host, monitorPort), metadata.getOrDefault("hostname", host), "mon." + mon.name()));
+            }
+        }
+        state.osds().forEach((id, metadata) -> {
+            if (!metadata.metricsAddr().isEmpty() && state.osdmap().isUp(id)) {
+                targets.add(target(metadata.metricsAddr(), metadata.hostname(), "osd." + id));
+            }
+        });
+        for (FsMetrics.Daemon mds : state.fileSystems().daemons()) {
+            if (!mds.page().isEmpty()) {
+                targets.add(target(mds.page(), mds.metadata().getOrDefault("hostname", ""), mds.name()));
+            }
+        }
+        return Json.render(targets, "json").utf8();
+    }
+
+    private static String address(String host, int port) {
+        return EntityAddr.msgr2(host, port, 0).hostPort();
+    }
+
+    private static Json target(String address, String host, String daemon) {
+        return Json.object()
+                .put("targets", List.of(address))
+                .put("labels", Json.object().put("instance", host + ":" + daemon));
+    }
+}

@@ -1,0 +1,175 @@
+package io.spirula.mgr.rbd;
+
+import static io.spirula.common.config.ClientConf.RBD_MIRRORING_MAX_MIRRORING_SNAPSHOTS;
+import static io.spirula.common.config.ClientConf.RBD_MOVE_TO_TRASH_ON_REMOVE;
+
+import io.spirula.common.auth.CryptoKey;
+import io.spirula.common.command.CommandCall;
+import io.spirula.common.command.Outcome;
+import io.spirula.common.command.Refusal;
+import io.spirula.common.config.Config;
+import io.spirula.common.env.Reactor;
+import io.spirula.common.maps.OsdMap;
+import io.spirula.common.message.mgr.ImageLoad;
+import io.spirula.common.mgrlink.ModuleClient;
+import io.spirula.common.types.Errno;
+import io.spirula.mgr.cluster.ClusterView;
+import io.spirula.mgr.cluster.MonitorClient;
+import io.spirula.mgr.module.ModuleHandler;
+import io.spirula.mgr.module.ModuleKey;
+import io.spirula.mgr.module.ModuleQueue;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The client with which the active manager works on images. Its key is created when it is first needed. All methods run
+ * on the reactor.
+ */
+public final class ImageClient {
+
+    private static final int RUNNING_OF_A_KEY_MAX = 4;
+    private static final Outcome NOT_READY =
+            Outcome.refused(Errno.EAGAIN, "rbd_support module is not ready, try again");
+
+    private final Images.Connector connector;
+    private final ClusterView cluster;
+    private final MonitorClient monitor;
+    private final Config config;
+    private final Reactor reactor;
+    private final ModuleKey moduleKey;
+    private final List<Runnable> stopListeners = new ArrayList<>();
+    private final ModuleQueue commands;
+
+    private @Nullable Images images;
+
+    /** The key that {@link #images} uses. */
+    private @Nullable CryptoKey key;
+
+    public ImageClient(
+            Images.Connector connector, ClusterView cluster, MonitorClient monitor, Config config, Reactor reactor) {
+        commands = new ModuleQueue(reactor, monitor, RUNNING_OF_A_KEY_MAX);
+        this.connector = connector;
+        this.cluster = cluster;
+        this.monitor = monitor;
+        this.config = config;
+        this.reactor = reactor;
+        moduleKey = new ModuleKey(cluster, monitor, ModuleClient.RBD);
+    }
+
+    /** Returns a handler for a command that completes later, and gets the test of the sender's capabilities. */
+    ModuleHandler handler(BiFunction<CommandCall, Predicate<ImageSpec>, CompletableFuture<Outcome>> command) {
+        return (call, allowed, reply) -> {
+            if (!cluster.isActive()) {
+                reply.accept(NOT_READY);
+                return;
+            }
+            Supplier<CompletableFuture<Outcome>> work = () -> CompletableFuture.completedFuture(call)
+                    .thenCompose(c -> command.apply(c, spec -> allowed.test(spec.capsArguments())))
+                    .exceptionally(error -> {
+                        Refusal refusal = TaskQueue.refusal(error);
+                        return Outcome.refused(refusal.errno(), CommandCall.shown(refusal.text()));
+                    });
+            commands.submit(call, work, reply);
+        };
+    }
+
+    /** Commits what {@code change} stages. Completes after the commit, or with a Refusal. */
+    CompletableFuture<Outcome> commit(Runnable change) {
+        change.run();
+        return monitor.commit();
+    }
+
+    private static Refusal notReady() {
+        return new Refusal(Errno.EAGAIN, NOT_READY.text());
+    }
+
+    /** Completes with the access to the images after the client's key has been committed. */
+    CompletableFuture<Images> connect() {
+        return moduleKey.created().thenApply(created -> {
+            Images connected = images();
+            if (connected == null) {
+                throw notReady();
+            }
+            return connected;
+        });
+    }
+
+    /** Runs a request. The result completes on the reactor, and never after {@link #stop}. */
+    @SuppressWarnings("FutureReturnValueIgnored") // the result gets the error
+    <T> CompletableFuture<T> ask(Function<Images, CompletableFuture<T>> request) {
+        return connect().thenCompose(asked -> {
+            CompletableFuture<T> result = new CompletableFuture<>();
+            request.apply(asked)
+                    .whenComplete((value, error) -> reactor.execute(() -> {
+                        if (!asked.equals(images)) {
+                            return;
+                        }
+                        if (error == null) {
+                            result.complete(value);
+                        } else {
+                            result.completeExceptionally(error);
+                        }
+                    }));
+            return result;
+        });
+    }
+
+    /** Returns the names of a pool's images. The result completes on any thread. */
+    public CompletableFuture<Map<ImageLoad.Image, String>> names(String pool) {
+        return connect().thenCompose(connected -> connected.names(pool));
+    }
+
+    /** Returns the access to the images, or null if the client has no key. Starts anew if the key has changed. */
+    @Nullable
+    Images images() {
+        CryptoKey current = moduleKey.committed();
+        if (images != null && !Objects.equals(current, key)) {
+            stop();
+        }
+        if (images == null && current != null) {
+            key = current;
+            Map<String, String> options = Map.of(
+                    RBD_MOVE_TO_TRASH_ON_REMOVE.name(),
+                    Boolean.toString(config.get(RBD_MOVE_TO_TRASH_ON_REMOVE)),
+                    RBD_MIRRORING_MAX_MIRRORING_SNAPSHOTS.name(),
+                    Long.toString(config.get(RBD_MIRRORING_MAX_MIRRORING_SNAPSHOTS)));
+            images = connector.connect(moduleKey.config(config, current).with(options), reactor.clock());
+        }
+        return images;
+    }
+
+    /** Returns the names of the pools for images by their ids. */
+    public Map<Long, String> pools() {
+        OsdMap map = cluster.osdMap();
+        Map<Long, String> names = new TreeMap<>();
+        map.pools().forEach((id, pool) -> {
+            if (pool.applications().containsKey("rbd")) {
+                names.put(id, Objects.requireNonNull(map.poolName(id)));
+            }
+        });
+        return names;
+    }
+
+    void whenStopped(Runnable listener) {
+        stopListeners.add(listener);
+    }
+
+    /** Stops all work, because this monitor does not lead any more or the key has changed. */
+    public void stop() {
+        stopListeners.forEach(Runnable::run);
+        if (images != null) {
+            images.close();
+            images = null;
+        }
+        commands.abort(NOT_READY);
+    }
+}

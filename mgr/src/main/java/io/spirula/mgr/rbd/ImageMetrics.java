@@ -1,0 +1,204 @@
+package io.spirula.mgr.rbd;
+
+import static io.spirula.common.config.MgrConf.MGR_PROMETHEUS_RBD_STATS_POOLS;
+import static io.spirula.common.config.MgrConf.MGR_PROMETHEUS_RBD_STATS_POOLS_REFRESH_INTERVAL;
+
+import io.spirula.common.config.Config;
+import io.spirula.common.env.Reactor;
+import io.spirula.common.message.mgr.ImageLoad;
+import io.spirula.common.message.mgr.ImageLoad.Image;
+import io.spirula.common.message.mgr.ImageLoad.Sum;
+import io.spirula.common.metrics.text.Labels;
+import io.spirula.common.metrics.text.MetricType;
+import io.spirula.common.metrics.text.MetricsText;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Adds up the OSDs' counts for the rbd images that {@code mgr/prometheus/rbd_stats_pools} names. OSDs know images by
+ * their ids, so the names are read from the pools. Source of names and units: pybind/mgr/prometheus/module.py.
+ */
+public final class ImageMetrics {
+    private static final Logger LOG = LoggerFactory.getLogger(ImageMetrics.class);
+
+    /** The shortest time between two listings of a pool. */
+    private static final Duration PAUSE = Duration.ofSeconds(5);
+
+    /** The limit for the labels of all images. Clients choose them, and a page repeats each eight times. */
+    private static final int LABEL_CHARACTERS_MAX = 1 << 20;
+
+    /** The totals of one image. */
+    public record Sample(ImageSpec image, Sum reads, Sum writes) {}
+
+    private static final class Pool {
+        private final String name;
+        private final Map<Image, ImageLoad> totals = new HashMap<>();
+        /** The namespaces to show; {@code *} for all. */
+        private Set<String> namespaces = Set.of();
+
+        private Map<Image, String> names = Map.of();
+        private Instant listedAt = Instant.EPOCH;
+        private Instant prunedAt = Instant.EPOCH;
+        private boolean isListing;
+        private boolean lacksNames;
+
+        Pool(String name) {
+            this.name = name;
+        }
+    }
+
+    private final Config config;
+    private final Reactor reactor;
+    private final Function<String, CompletableFuture<Map<Image, String>>> lister;
+    private final Map<Long, Pool> pools = new TreeMap<>();
+
+    /** @param lister returns the names of a pool's images; its future may complete on any thread */
+    public ImageMetrics(
+            Config config, Reactor reactor, Function<String, CompletableFuture<Map<Image, String>>> lister) {
+        this.config = config;
+        this.reactor = reactor;
+        this.lister = lister;
+    }
+
+    /**
+     * Follows the option and the pools, and reads names that are due. Returns the pools whose images are to be counted.
+     *
+     * @param all the names of all pools by their ids; empty to stop counting
+     * @param isForImages whether a pool has the application rbd, which {@code *} stands for
+     */
+    public Set<Long> tick(Map<Long, String> all, Predicate<Long> isForImages) {
+        pools.entrySet().removeIf(pool -> !pool.getValue().name.equals(all.get(pool.getKey())));
+        String[] specs = config.get(MGR_PROMETHEUS_RBD_STATS_POOLS).split("[\\s,]+");
+        all.forEach((id, name) -> {
+            Set<String> namespaces = new HashSet<>();
+            for (String spec : specs) {
+                String[] parts = spec.split("/", 2);
+                if (parts[0].equals(name) || parts[0].equals("*") && isForImages.test(id)) {
+                    namespaces.add(parts.length == 1 ? "*" : parts[1]);
+                }
+            }
+            if (namespaces.isEmpty()) {
+                pools.remove(id);
+            } else {
+                pools.computeIfAbsent(id, _ -> new Pool(name)).namespaces = namespaces;
+            }
+        });
+        pools.values().forEach(this::refresh);
+        return Set.copyOf(pools.keySet());
+    }
+
+    @SuppressWarnings("FutureReturnValueIgnored") // the callback handles failures
+    private void refresh(Pool pool) {
+        Instant now = reactor.clock().now();
+        long interval = config.get(MGR_PROMETHEUS_RBD_STATS_POOLS_REFRESH_INTERVAL);
+        boolean isDue = Duration.between(pool.prunedAt, now).abs().toSeconds() >= interval;
+        boolean hasPaused = Duration.between(pool.listedAt, now).abs().compareTo(PAUSE) >= 0;
+        if (pool.isListing || !hasPaused || !isDue && !pool.lacksNames) {
+            return;
+        }
+        pool.isListing = true;
+        pool.lacksNames = false;
+        pool.listedAt = now;
+        lister.apply(pool.name).whenCompleteAsync((names, error) -> listed(pool, names, error, isDue), reactor);
+    }
+
+    private void listed(Pool pool, @Nullable Map<Image, String> names, @Nullable Throwable error, boolean prunes) {
+        pool.isListing = false;
+        if (names == null) {
+            LOG.debug("cannot list the images of the pool {}", pool.name, error);
+            pool.lacksNames = true;
+            return;
+        }
+        pool.names = names;
+        // Images without a name, such as those in the trash, are kept for a while, so that they cause no more listings.
+        if (prunes) {
+            pool.totals.keySet().retainAll(names.keySet());
+            pool.prunedAt = pool.listedAt;
+        }
+    }
+
+    /** Adds an OSD's report. */
+    public void add(List<ImageLoad> loads) {
+        for (ImageLoad load : loads) {
+            Pool pool = pools.get(load.image().pool());
+            if (pool == null) {
+                continue;
+            }
+            boolean isNew = !pool.totals.containsKey(load.image());
+            if (!isNew || pool.totals.size() < ImageLoad.IMAGES_MAX) {
+                pool.totals.merge(load.image(), load, ImageLoad::plus);
+                pool.lacksNames |= isNew && !pool.names.containsKey(load.image());
+            }
+        }
+    }
+
+    /** Forgets everything, because this monitor does not lead any more. */
+    public void clear() {
+        pools.clear();
+    }
+
+    /** Returns the totals of all images, including idle ones. Omits the longest names if they do not all fit. */
+    public List<Sample> samples() {
+        List<Sample> samples = new ArrayList<>();
+        for (Pool pool : pools.values()) {
+            pool.names.forEach((image, name) -> {
+                boolean isShown = pool.namespaces.contains("*") || pool.namespaces.contains(image.namespace());
+                if (isShown && samples.size() < ImageLoad.IMAGES_MAX) {
+                    ImageLoad total = pool.totals.getOrDefault(image, new ImageLoad(image, Sum.ZERO, Sum.ZERO));
+                    samples.add(new Sample(
+                            new ImageSpec(pool.name, image.namespace(), name), total.reads(), total.writes()));
+                }
+            });
+        }
+        int characters = samples.stream().mapToInt(ImageMetrics::labelLength).sum();
+        if (characters > LABEL_CHARACTERS_MAX) {
+            samples.sort(Comparator.comparingInt(ImageMetrics::labelLength));
+        }
+        while (characters > LABEL_CHARACTERS_MAX) {
+            characters -= labelLength(samples.removeLast());
+        }
+        return samples;
+    }
+
+    private static int labelLength(Sample sample) {
+        ImageSpec spec = sample.image;
+        return spec.pool().length() + spec.namespace().length() + spec.image().length();
+    }
+
+    /** Adds samples to a page. Any thread may call this method. */
+    public static void write(List<Sample> samples, MetricsText page) {
+        if (!samples.isEmpty()) {
+            write("write", samples, Sample::writes, page);
+            write("read", samples, Sample::reads, page);
+        }
+    }
+
+    private static void write(String kind, List<Sample> samples, Function<Sample, Sum> sum, MetricsText page) {
+        page.family("ceph_rbd_" + kind + "_ops", MetricType.COUNTER, "Number of " + kind + "s of an image");
+        samples.forEach(one -> page.sample(labels(one), sum.apply(one).ops()));
+        page.family("ceph_rbd_" + kind + "_bytes", MetricType.COUNTER, "Bytes in the " + kind + "s of an image");
+        samples.forEach(one -> page.sample(labels(one), sum.apply(one).bytes()));
+        page.family("ceph_rbd_" + kind + "_latency", MetricType.SUMMARY, "Latency of " + kind + "s in nanoseconds");
+        samples.forEach(one -> page.summary(
+                labels(one), (double) sum.apply(one).nanos(), sum.apply(one).ops()));
+    }
+
+    private static Labels labels(Sample sample) {
+        ImageSpec image = sample.image;
+        return Labels.of("pool", image.pool(), "namespace", image.namespace(), "image", image.image());
+    }
+}

@@ -1,0 +1,48 @@
+package io.spirula.mgr.rbd;
+
+import io.spirula.common.command.CommandCall;
+import io.spirula.common.command.Refusal;
+import io.spirula.common.types.Errno;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Predicate;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * An image as commands name it: {@code [POOL/[NAMESPACE/]]IMAGE}.
+ *
+ * @param image the image's name, or its id if it is in the trash
+ */
+public record ImageSpec(String pool, String namespace, String image) {
+    private static final Pattern SYNTAX = Pattern.compile("(?:([^/]+)/(?:([^/]+)/)?)?([^/@]+)");
+
+    /** Throws Refusal if the text names no image. */
+    static ImageSpec parse(String text, String defaultPool) {
+        Matcher parts = SYNTAX.matcher(text);
+        if (!parts.matches()) {
+            throw new Refusal(Errno.EINVAL, "Invalid image spec: " + CommandCall.shown(text));
+        }
+        return new ImageSpec(
+                Objects.requireNonNullElse(parts.group(1), defaultPool),
+                Objects.requireNonNullElse(parts.group(2), ""),
+                parts.group(3));
+    }
+
+    /** Throws Refusal unless a sender's capabilities allow this pool and namespace. */
+    void authorize(Predicate<ImageSpec> allowed) {
+        if (!allowed.test(this)) {
+            throw new Refusal(Errno.EACCES, "not authorized on pool=" + pool + ", namespace=" + namespace);
+        }
+    }
+
+    /** Returns the arguments by which capabilities can be restricted. */
+    Map<String, String> capsArguments() {
+        return Map.of("pool", pool, "namespace", namespace);
+    }
+
+    @Override
+    public String toString() {
+        return pool + "/" + (namespace.isEmpty() ? "" : namespace + "/") + image;
+    }
+}

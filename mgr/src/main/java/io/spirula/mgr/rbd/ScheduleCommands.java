@@ -1,0 +1,209 @@
+package io.spirula.mgr.rbd;
+
+import static io.spirula.common.control.Refusals.refuseIf;
+
+import io.spirula.common.command.CommandCall;
+import io.spirula.common.command.Json;
+import io.spirula.common.command.Outcome;
+import io.spirula.common.command.Refusal;
+import io.spirula.common.control.Answers;
+import io.spirula.common.env.Clock;
+import io.spirula.common.types.Errno;
+import io.spirula.mgr.cluster.ClusterView;
+import io.spirula.mgr.cluster.ModuleStore;
+import io.spirula.mgr.cluster.MonitorClient;
+import io.spirula.mgr.module.ManagerCommands;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.LongPredicate;
+import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
+
+/** The commands of {@code rbd mirror snapshot schedule}. Source of their answers: the manager's module rbd_support. */
+public record ScheduleCommands(
+        ImageClient client, ClusterView cluster, MonitorClient monitor, ModuleStore store, Clock clock) {
+    private static final String PREFIX = "rbd mirror snapshot schedule ";
+    private static final int NAME_MAX = 1000;
+    private static final DateTimeFormatter MINUTE =
+            DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm:ss", Locale.ROOT).withZone(ZoneOffset.UTC);
+
+    public void register(ManagerCommands commands) {
+        commands.delegate(PREFIX + "add", client.handler(this::add));
+        commands.delegate(PREFIX + "remove", client.handler(this::remove));
+        commands.delegate(PREFIX + "list", client.handler(this::list));
+        commands.delegate(PREFIX + "status", client.handler(this::status));
+    }
+
+    /**
+     * A level that a command names.
+     *
+     * @param spec the names, which are empty as far as the level has none
+     */
+    private record Named(Level level, ImageSpec spec) {}
+
+    private CompletableFuture<Outcome> add(CommandCall call, Predicate<ImageSpec> allowed) {
+        Schedule.Period period = Schedule.Period.parse(call.string("interval"), call.string("start_time", ""));
+        return resolve(call, allowed)
+                .thenCompose(named -> change(named, allowed, old -> {
+                    requireRoom(call, named.level);
+                    return old.with(period);
+                }));
+    }
+
+    private void requireRoom(CommandCall call, Level level) {
+        boolean[] isFull = {false};
+        monitor.runFor(call.sender().name(), () -> isFull[0] = Schedules.isFull(store, level));
+        refuseIf(isFull[0], Errno.EDQUOT, "too many schedules: use one for the whole namespace or pool");
+    }
+
+    private CompletableFuture<Outcome> remove(CommandCall call, Predicate<ImageSpec> allowed) {
+        Schedule.Period period = call.has("interval")
+                ? Schedule.Period.parse(call.string("interval"), call.string("start_time", ""))
+                : null;
+        return resolve(call, allowed)
+                .thenCompose(
+                        named -> change(named, allowed, old -> period == null ? Schedule.NONE : old.without(period)));
+    }
+
+    private CompletableFuture<Outcome> change(Named named, Predicate<ImageSpec> allowed, UnaryOperator<Schedule> how) {
+        named.spec.authorize(allowed);
+        return client.commit(() -> Schedules.write(store, named.level, how.apply(Schedules.latest(store, named.level))))
+                .thenApply(committed -> Outcome.text(""));
+    }
+
+    /** Lists the schedule that applies to a level, and those below it. */
+    private CompletableFuture<Outcome> list(CommandCall call, Predicate<ImageSpec> allowed) {
+        return resolve(call, allowed).thenCompose(named -> {
+            Schedules schedules = Schedules.read(store);
+            Level governing = schedules.governing(named.level);
+            List<Level> levels = schedules.all().keySet().stream()
+                    .filter(level -> level.equals(governing) || named.level.contains(level))
+                    .toList();
+            LongPredicate needsNames = pool -> named.level.depth() < Level.IMAGE
+                    && levels.stream().anyMatch(level -> level.depth() == Level.IMAGE && level.pool() == pool);
+            return mirrored(needsNames).thenApply(images -> {
+                Json answer = Json.object();
+                Map<Long, String> pools = client.pools();
+                for (Level level : levels) {
+                    Images.Mirrored image = images.get(level);
+                    String pool = pools.getOrDefault(level.pool(), "");
+                    ImageSpec spec = image != null
+                            ? image.spec()
+                            : level.equals(named.level) ? named.spec : new ImageSpec(pool, level.namespace(), "");
+                    boolean isGone = level.depth() > 0 && pool.isEmpty()
+                            || level.depth() == Level.IMAGE && spec.image().isEmpty();
+                    if (!isGone && (level.equals(governing) || allowed.test(spec))) {
+                        Json entry = Json.object().put("name", name(level, spec));
+                        answer.put(
+                                level.id(),
+                                entry.put("schedule", schedules.of(level).json()));
+                    }
+                }
+                return Answers.indented(answer);
+            });
+        });
+    }
+
+    private static String name(Level level, ImageSpec spec) {
+        return switch (level.depth()) {
+            case 0 -> "";
+            case Level.POOL -> spec.pool() + "/";
+            case Level.NAMESPACE -> spec.pool() + "/" + spec.namespace() + "/";
+            default -> spec.toString();
+        };
+    }
+
+    /** Lists the primary images of a level with the times of their next snapshots. */
+    private CompletableFuture<Outcome> status(CommandCall call, Predicate<ImageSpec> allowed) {
+        record Next(long minute, ImageSpec image) {}
+        return resolve(call, allowed).thenCompose(named -> {
+            Schedules schedules = Schedules.read(store);
+            long now = clock.now().getEpochSecond() / 60;
+            LongPredicate concerned = pool -> (named.level.depth() == 0 || named.level.pool() == pool)
+                    && schedules.next(pool, now) < Long.MAX_VALUE;
+            return mirrored(concerned).thenApply(images -> {
+                List<Next> all = new ArrayList<>();
+                images.forEach((level, image) -> {
+                    long next = schedules.of(level).next(now);
+                    if (image.isPrimary()
+                            && next < Long.MAX_VALUE
+                            && named.level.contains(level)
+                            && allowed.test(image.spec())) {
+                        all.add(new Next(next, image.spec()));
+                    }
+                });
+                all.sort(Comparator.comparingLong(Next::minute));
+                List<Object> entries = Json.list(
+                        all,
+                        next -> Json.object()
+                                .put("image", next.image.toString())
+                                .put("schedule_time", MINUTE.format(Instant.ofEpochSecond(60 * next.minute))));
+                return Answers.indented(Json.object().put("scheduled_images", entries));
+            });
+        });
+    }
+
+    /** Returns the images of some pools that are mirrored by snapshots. Reads one pool after the other. */
+    private CompletableFuture<Map<Level, Images.Mirrored>> mirrored(LongPredicate pools) {
+        Map<Level, Images.Mirrored> all = new LinkedHashMap<>();
+        CompletableFuture<Void> read = CompletableFuture.allOf();
+        for (Map.Entry<Long, String> pool : client.pools().entrySet()) {
+            if (pools.test(pool.getKey())) {
+                read = read.thenCompose(before -> client.ask(images -> images.mirrored(pool.getValue())))
+                        .thenAccept(listing -> listing.images()
+                                .forEach(image -> all.put(
+                                        Level.of(pool.getKey(), image.spec().namespace(), image.id()), image)));
+            }
+        }
+        return read.thenApply(done -> all);
+    }
+
+    /** Looks up a level: an empty text, {@code POOL/}, {@code POOL/NAMESPACE/} or {@code POOL/[NAMESPACE/]IMAGE}. */
+    private CompletableFuture<Named> resolve(CommandCall call, Predicate<ImageSpec> allowed) {
+        String text = call.string("level_spec", "");
+        if (text.isEmpty()) {
+            return CompletableFuture.completedFuture(new Named(Level.parse(""), new ImageSpec("", "", "")));
+        }
+        List<String> parts = List.of(text.split("/", Level.IMAGE + 1));
+        if (parts.size() < 2
+                || parts.size() > Level.IMAGE
+                || parts.getFirst().isEmpty()
+                || parts.getLast().contains("@")
+                || text.length() > NAME_MAX) {
+            throw invalid(text, "failed to parse " + text);
+        }
+        ImageSpec spec = new ImageSpec(parts.getFirst(), parts.size() > 2 ? parts.get(1) : "", parts.getLast());
+        spec.authorize(allowed);
+        long pool = cluster.osdMap().poolId(spec.pool());
+        if (!client.pools().containsKey(pool)) {
+            throw invalid(
+                    text, pool < 0 ? "pool " + spec.pool() + " does not exist" : spec.pool() + " is not an RBD pool");
+        }
+        Level above = parts.size() > 2 ? Level.of(pool, spec.namespace()) : Level.of(pool);
+        // The schedule of a namespace can be removed after the namespace.
+        boolean needsCheck = !spec.image().isEmpty()
+                || !spec.namespace().isEmpty() && Schedules.latest(store, above).isEmpty();
+        if (!needsCheck) {
+            return CompletableFuture.completedFuture(new Named(above, spec));
+        }
+        return client.ask(images -> images.schedulable(spec)).handle((id, error) -> {
+            if (error != null) {
+                Refusal why = TaskQueue.refusal(error);
+                throw why.errno() == Errno.EINVAL ? invalid(text, why.text()) : why;
+            }
+            return new Named(id.isEmpty() ? above : Level.of(pool, spec.namespace(), id), spec);
+        });
+    }
+
+    private static Refusal invalid(String level, String why) {
+        return new Refusal(Errno.EINVAL, "Invalid level spec " + level + ": " + why);
+    }
+}

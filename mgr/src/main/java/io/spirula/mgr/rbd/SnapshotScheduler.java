@@ -1,0 +1,172 @@
+package io.spirula.mgr.rbd;
+
+import static io.spirula.common.config.MgrConf.MGR_RBD_SUPPORT_MAX_CONCURRENT_SNAP_CREATE;
+
+import io.spirula.common.command.CommandCall;
+import io.spirula.common.config.Config;
+import io.spirula.common.env.Clock;
+import io.spirula.mgr.cluster.ModuleStore;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.SequencedMap;
+import java.util.SequencedSet;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+
+/**
+ * Takes the mirror snapshots that the schedules ask for. A pool's images are listed only when one of its schedules is
+ * due. A snapshot that fails is tried again each minute. Ceph: pybind/mgr/rbd_support/mirror_snapshot_schedule.py.
+ */
+public final class SnapshotScheduler {
+    /** The time for which a new manager repeats snapshots, because its predecessor may have failed to take them. */
+    private static final long REPEATED_MINUTES = 5;
+
+    private static final int QUEUED_MAX = 100_000;
+    private static final int WARNINGS_OF_A_LISTING_MAX = 3;
+
+    private final ImageClient client;
+    private final ModuleStore keys;
+    private final Config config;
+    private final Clock clock;
+    private final Consumer<String> warnings;
+
+    /** The minute up to which the due images have been queued, by pool. */
+    private final Map<Long, Long> queuedUpTo = new HashMap<>();
+
+    private final Set<Long> poolsBeingListed = new HashSet<>();
+
+    /** The images that wait, by namespace. The namespaces take turns. */
+    private final SequencedMap<Level, SequencedSet<Due>> queues = new LinkedHashMap<>();
+
+    private int queued;
+    private final Set<Due> running = new HashSet<>();
+    private final Set<Due> failing = new LinkedHashSet<>();
+    private long lastMinute;
+
+    private record Due(Level level, Images.Mirrored image) {}
+
+    /** @param warnings receives a line for the cluster log when an image's snapshots begin to fail */
+    public SnapshotScheduler(
+            ImageClient client, ModuleStore keys, Config config, Clock clock, Consumer<String> warnings) {
+        this.client = client;
+        this.keys = keys;
+        this.config = config;
+        this.clock = clock;
+        this.warnings = warnings;
+        client.whenStopped(() -> {
+            List.of(poolsBeingListed, queues.keySet(), running, failing).forEach(Set::clear);
+            queuedUpTo.clear();
+            lastMinute = 0;
+            queued = 0;
+        });
+    }
+
+    /** Starts the snapshots that are due. Called on the leader when a proposal is possible. */
+    public void tick() {
+        long minute = clock.now().getEpochSecond() / 60;
+        if (minute == lastMinute) {
+            return;
+        }
+        long before = lastMinute == 0 ? minute - REPEATED_MINUTES : lastMinute;
+        lastMinute = minute;
+        Schedules schedules = Schedules.read(keys);
+        Map<Long, String> pools = client.pools();
+        for (Level level : schedules.all().keySet()) {
+            if (level.depth() > 0 && !pools.containsKey(level.pool())) {
+                Schedules.write(keys, level, Schedule.NONE);
+            }
+        }
+        queuedUpTo.keySet().retainAll(pools.keySet());
+        pools.forEach((pool, name) -> {
+            long since = queuedUpTo.computeIfAbsent(pool, p -> before);
+            if (schedules.next(pool, since) > minute) {
+                queuedUpTo.put(pool, minute);
+            } else if (poolsBeingListed.add(pool)) {
+                queueDue(schedules, pool, name, since, minute);
+            }
+        });
+        failing.removeIf(due -> !due.image.spec().pool().equals(pools.get(due.level.pool()))
+                || schedules.of(due.level).isEmpty());
+        failing.forEach(this::enqueue);
+        runNext();
+    }
+
+    @SuppressWarnings("FutureReturnValueIgnored") // the action gets the error
+    private void queueDue(Schedules schedules, long pool, String name, long since, long minute) {
+        client.ask(images -> images.mirrored(name)).whenComplete((listing, error) -> {
+            poolsBeingListed.remove(pool);
+            if (error != null) {
+                warn("the images of pool " + name, error);
+                return;
+            }
+            queuedUpTo.put(pool, minute);
+            listing.incomplete().entrySet().stream()
+                    .limit(WARNINGS_OF_A_LISTING_MAX)
+                    .forEach(e -> warnings.accept("some images of " + CommandCall.shown(name + "/" + e.getKey())
+                            + " get no scheduled mirror snapshots: " + e.getValue()));
+            List<Due> all = listing.images().stream()
+                    .map(image -> new Due(Level.of(pool, image.spec().namespace(), image.id()), image))
+                    .toList();
+            all.stream()
+                    .filter(due ->
+                            due.image.isPrimary() && schedules.of(due.level).next(since) <= minute)
+                    .forEach(this::enqueue);
+            runNext();
+            // These schedules are older than the listing, so their images are gone or are not mirrored any more.
+            Set<Level> present = all.stream().map(Due::level).collect(Collectors.toSet());
+            List<Level> stale = schedules.all().keySet().stream()
+                    .filter(level -> level.depth() == Level.IMAGE && level.pool() == pool && !present.contains(level))
+                    .filter(level -> !listing.incomplete().containsKey(level.namespace()))
+                    .toList();
+            client.commit(() -> stale.forEach(level -> Schedules.write(keys, level, Schedule.NONE)));
+        });
+    }
+
+    private void enqueue(Due due) {
+        if (queued < QUEUED_MAX
+                && queues.computeIfAbsent(due.level.parent(), _ -> new LinkedHashSet<>())
+                        .add(due)) {
+            queued++;
+        }
+    }
+
+    private Due dequeue() {
+        Map.Entry<Level, SequencedSet<Due>> first = queues.pollFirstEntry();
+        if (first.getValue().size() > 1) {
+            queues.putLast(first.getKey(), first.getValue());
+        }
+        queued--;
+        return first.getValue().removeFirst();
+    }
+
+    @SuppressWarnings("FutureReturnValueIgnored") // the action gets the error
+    private void runNext() {
+        long most = Math.clamp(config.get(MGR_RBD_SUPPORT_MAX_CONCURRENT_SNAP_CREATE), 1, 100);
+        while (running.size() < most && queued > 0) {
+            Due due = dequeue();
+            if (running.stream().anyMatch(other -> other.level.equals(due.level))) {
+                continue; // The previous snapshot of this image is not finished yet.
+            }
+            running.add(due);
+            client.ask(images -> images.snapshot(due.image)).whenComplete((done, error) -> {
+                running.remove(due);
+                if (error == null) {
+                    failing.remove(due);
+                } else if (failing.size() < QUEUED_MAX && failing.add(due)) {
+                    warn(due.image.spec().toString(), error);
+                }
+                runNext();
+            });
+        }
+    }
+
+    private void warn(String what, Throwable error) {
+        warnings.accept("no scheduled mirror snapshot of " + CommandCall.shown(what) + ", trying again each minute: "
+                + CommandCall.shown(TaskQueue.refusal(error).text()));
+    }
+}

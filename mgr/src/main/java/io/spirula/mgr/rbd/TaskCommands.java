@@ -1,0 +1,144 @@
+package io.spirula.mgr.rbd;
+
+import static io.spirula.common.config.ClientConf.RBD_DEFAULT_POOL;
+import static io.spirula.common.control.Refusals.refuseIf;
+
+import io.spirula.common.command.CommandCall;
+import io.spirula.common.command.Json;
+import io.spirula.common.command.Outcome;
+import io.spirula.common.command.Refusal;
+import io.spirula.common.config.Config;
+import io.spirula.common.control.Answers;
+import io.spirula.common.env.Reactor;
+import io.spirula.common.types.Errno;
+import io.spirula.mgr.cluster.ClusterView;
+import io.spirula.mgr.module.ManagerCommands;
+import io.spirula.mgr.progress.Progress;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The commands of {@code ceph rbd task} that remove images, list tasks and cancel them. Source: the manager's module
+ * {@code rbd_support}.
+ *
+ * <p>As long as the key of the {@link ImageClient} does not exist, no pool is searched for tasks.
+ */
+public final class TaskCommands {
+    private final ImageClient client;
+    private final ClusterView cluster;
+    private final Progress progress;
+    private final Config config;
+    private final Reactor reactor;
+    private final RandomGenerator random;
+    private @Nullable TaskQueue queue;
+
+    public TaskCommands(
+            ImageClient client,
+            ClusterView cluster,
+            Progress progress,
+            Config config,
+            Reactor reactor,
+            RandomGenerator random) {
+        this.client = client;
+        this.cluster = cluster;
+        this.progress = progress;
+        this.config = config;
+        this.reactor = reactor;
+        this.random = random;
+        client.whenStopped(this::stop);
+    }
+
+    public void register(ManagerCommands commands) {
+        commands.delegate(
+                "rbd task add remove", client.handler((call, may) -> add(call.string("image_spec"), false, may)));
+        commands.delegate(
+                "rbd task add trash remove",
+                client.handler((call, may) -> add(call.string("image_id_spec"), true, may)));
+        commands.delegate("rbd task list", client.handler(this::list));
+        commands.delegate("rbd task cancel", client.handler(this::cancel));
+    }
+
+    private CompletableFuture<Outcome> add(String text, boolean fromTrash, Predicate<ImageSpec> allowed) {
+        ImageSpec spec = ImageSpec.parse(text, config.get(RBD_DEFAULT_POOL));
+        spec.authorize(allowed);
+        refuseIf(
+                cluster.osdMap().poolId(spec.pool()) < 0,
+                Errno.ENOENT,
+                "[errno 2] RADOS object not found (error opening pool '" + spec.pool() + "')");
+        return client.connect()
+                .thenCompose(images -> queue(images).add(spec, fromTrash))
+                .thenApply(task -> Outcome.output(task.line()));
+    }
+
+    private CompletableFuture<Outcome> list(CommandCall call, Predicate<ImageSpec> allowed) {
+        String id = call.string("task_id", "");
+        return visible(allowed)
+                .thenApply(tasks -> id.isEmpty()
+                        ? Json.list(tasks, QueuedTask::listed)
+                        : named(tasks, id).listed())
+                .thenApply(json -> Answers.indented(json));
+    }
+
+    private CompletableFuture<Outcome> cancel(CommandCall call, Predicate<ImageSpec> allowed) {
+        return visible(allowed)
+                .thenApply(tasks -> named(tasks, call.string("task_id")))
+                .thenCompose(task -> Objects.requireNonNull(queue).cancel(task))
+                .thenApply(canceled -> Outcome.text(""));
+    }
+
+    private CompletableFuture<List<QueuedTask>> visible(Predicate<ImageSpec> allowed) {
+        TaskQueue tasks = queue();
+        return tasks == null
+                ? CompletableFuture.completedFuture(List.of())
+                : tasks.load(imagePools())
+                        .thenApply(loaded -> tasks.all()
+                                .filter(q -> allowed.test(q.task.spec()))
+                                .toList());
+    }
+
+    private static QueuedTask named(List<QueuedTask> tasks, String id) {
+        return tasks.stream()
+                .filter(q -> q.task.id().equals(id))
+                .findFirst()
+                .orElseThrow(() -> new Refusal(Errno.ENOENT, "No such task " + id));
+    }
+
+    private List<String> imagePools() {
+        return List.copyOf(client.pools().values());
+    }
+
+    /** Returns the queue, or null if the client has no key. */
+    private @Nullable TaskQueue queue() {
+        Images images = client.images();
+        return images == null ? null : queue(images);
+    }
+
+    private TaskQueue queue(Images images) {
+        if (queue == null) {
+            queue = new TaskQueue(images, progress, reactor, random);
+        }
+        return queue;
+    }
+
+    /** Reads the tasks that earlier managers have left, and repeats those that are due. Called on the leader. */
+    @SuppressWarnings("FutureReturnValueIgnored") // the next tick reads the pools that have not answered
+    public void tick() {
+        TaskQueue tasks = queue();
+        if (tasks != null) {
+            tasks.load(imagePools());
+            tasks.runNext();
+        }
+    }
+
+    /** Stops all work. The tasks stay in their pools. */
+    private void stop() {
+        if (queue != null) {
+            queue.close();
+            queue = null;
+        }
+    }
+}

@@ -1,0 +1,120 @@
+package io.spirula.mgr.rbd.client;
+
+import io.spirula.common.encoding.Decoder;
+import io.spirula.common.encoding.Encoder;
+import io.spirula.librados.IoCtx;
+import io.spirula.mgr.client.Requests;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Detaches clones from their parents, and removes the snapshots that only these clones have kept. Ceph: librbd's
+ * image/DetachChildRequest.cc and operation/SnapshotRemoveRequest.cc.
+ */
+final class Clones {
+    private static final Logger LOG = LoggerFactory.getLogger(Clones.class);
+
+    /** The number of ancestors that one removal cleans up. Damaged headers may form a cycle. */
+    private static final int GENERATIONS_MAX = 64;
+
+    private final Consumer<Image> whenChildless;
+    private int generation;
+
+    /** @param whenChildless receives each parent that has lost its last snapshot */
+    Clones(Consumer<Image> whenChildless) {
+        this.whenChildless = whenChildless;
+    }
+
+    /** Removes an image from its parent's list of clones. Does nothing if it has no parent. */
+    void detach(Image child) {
+        Image.Parent link = child.parent();
+        if (link == null) {
+            return;
+        }
+        IoCtx io = child.pool().io();
+        if (!child.isCloneOfVersion2()) {
+            Consumer<Encoder> entry = in -> in.u64(link.pool())
+                    .string(link.image())
+                    .u64(link.snapshot())
+                    .string(child.id());
+            Requests.ifExists(() -> child.pool().change("rbd_children", "remove_child", entry));
+            return;
+        }
+        RbdPool pool = child.pool().other(link.pool(), link.namespace());
+        if (pool == null) {
+            return;
+        }
+        Image parent = new Image(pool, link.image());
+        Consumer<Encoder> spec = in -> in.u64(io.poolId()).string(child.id()).bytes(io.namespace());
+        Requests.ifExists(() ->
+                parent.change("child_detach", in -> in.u64(link.snapshot()).struct(2, 1, spec)));
+        Image.Snapshot snapshot = parent.snapshot(link.snapshot());
+        if (generation++ >= GENERATIONS_MAX) {
+            return;
+        }
+        if (snapshot != null && snapshot.isLeftOver()) {
+            Requests.ifExists(() -> release(parent, snapshot));
+        }
+        List<Long> remaining = Requests.orNull(parent::snapshotIds);
+        if (remaining == null || remaining.isEmpty()) {
+            whenChildless.accept(parent);
+        }
+    }
+
+    /** Removes a parent's snapshot if that is possible now. Otherwise it stays until the parent is removed. */
+    private void release(Image parent, Image.Snapshot snapshot) {
+        if (parent.hasUnknownFeatures() || parent.has(Image.MIGRATING) || parent.hasForeignData()) {
+            return;
+        }
+        boolean needsLock = parent.has(Image.FAST_DIFF | Image.JOURNALING);
+        try (ImageLock lock = needsLock ? ImageLock.tryTake(parent) : null) {
+            if (needsLock && lock == null) {
+                // The holder has the object map in its memory, so it must do the work.
+                new ImageClients(parent).removeSnapshot(snapshot);
+            } else {
+                removeSnapshot(parent, parent.pool(), snapshot.id());
+                new ImageClients(parent).headerChanged();
+            }
+        }
+        if (parent.snapshot(snapshot.id()) != null) {
+            LOG.info("the client that holds {} has not yet removed its snapshot {}", parent.header(), snapshot.id());
+        }
+    }
+
+    /**
+     * Removes a snapshot that has no clones, and frees its id in the pool {@code data}. The caller holds the image's
+     * lock if it needs one.
+     */
+    void removeSnapshot(Image image, RbdPool data, long snapshot) {
+        List<Long> others = Stream.concat(image.snapshotIds().stream(), Stream.of(Image.HEAD))
+                .filter(id -> id != snapshot)
+                .toList();
+        if (image.usesParent(snapshot) && others.stream().noneMatch(image::usesParent)) {
+            detach(image);
+        }
+        if (image.has(Image.FAST_DIFF)) {
+            long next = others.stream().filter(id -> id > snapshot).findFirst().orElse(Image.HEAD);
+            passOnChanges(image, snapshot, next);
+        }
+        image.pool().remove(image.objectMap(snapshot));
+        Requests.ifExists(() -> data.io().removeSelfManagedSnapshot(snapshot));
+        Requests.ifExists(() -> image.change("snapshot_remove", in -> in.u64(snapshot)));
+    }
+
+    /** Marks the objects that changed before a snapshot as changed in the next object map, or marks that as invalid. */
+    private static void passOnChanges(Image image, long snapshot, long next) {
+        RbdPool pool = image.pool();
+        if (!image.hasObject(image.objectMap(snapshot))) {
+            return; // An earlier attempt has passed them on.
+        }
+        Decoder map = image.hasValidObjectMap(snapshot) ? DataObjects.loadMap(image, snapshot) : null;
+        if (map != null && DataObjects.loadMap(image, next) != null) {
+            pool.change(image.objectMap(next), "object_map_snap_remove", in -> in.raw(map.rest()));
+        } else {
+            image.invalidateObjectMap(next);
+        }
+    }
+}

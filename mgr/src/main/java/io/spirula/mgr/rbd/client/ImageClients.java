@@ -1,0 +1,79 @@
+package io.spirula.mgr.rbd.client;
+
+import io.spirula.common.command.Refusal;
+import io.spirula.common.encoding.Bytes;
+import io.spirula.common.encoding.Decoder;
+import io.spirula.common.encoding.Encoder;
+import io.spirula.common.types.Errno;
+import java.time.Duration;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+
+/**
+ * Sends requests to the clients that have an image open. The messages have version 6, in which the holder of the lock
+ * replies when it has done the work. Ceph: librbd/WatchNotifyTypes.h, ImageWatcher.cc.
+ */
+record ImageClients(Image image) {
+    private static final int REQUEST_LOCK = 2;
+    private static final int HEADER_UPDATE = 3;
+    private static final int SNAP_CREATE = 8;
+    private static final int SNAP_REMOVE = 9;
+    private static final int QUIESCE = 18;
+    private static final int UNQUIESCE = 19;
+
+    /** The time that librbd grants for a client's hook, which may freeze a file system. */
+    private static final Duration WORK_PATIENCE = Duration.ofSeconds(50);
+
+    private static final Duration HANDOVER = Duration.ofMillis(100);
+
+    void headerChanged() {
+        image.announce(HEADER_UPDATE, RbdPool.NO_INPUT);
+    }
+
+    /** Asks the holder of the lock for a snapshot. Returns its negative errno, or 0 if none is known. */
+    int createSnapshot(Bytes name, Bytes namespace) {
+        return request(SNAP_CREATE, out -> out.bytes(name).raw(namespace));
+    }
+
+    /** Asks the holder of the lock to remove a snapshot. */
+    void removeSnapshot(Image.Snapshot snapshot) {
+        image.announce(SNAP_REMOVE, out -> out.bytes(snapshot.name()).raw(snapshot.namespace()));
+    }
+
+    /** Asks the holder to release the lock, and gives it a moment to complete its writes. */
+    void requestLock() {
+        image.announce(REQUEST_LOCK, out -> out.u64(self()).u64(0).bool(false));
+        LockSupport.parkNanos(HANDOVER.toNanos());
+    }
+
+    /** Runs {@code work} while the clients' hooks keep the image consistent. Throws Refusal if a hook fails. */
+    long whileQuiesced(LongSupplier work) {
+        long number = ThreadLocalRandom.current().nextLong();
+        Consumer<Encoder> id = out -> out.u64(self()).u64(1).u64(number);
+        try {
+            int result = request(QUIESCE, id);
+            if (result < 0 && result != -Errno.EOPNOTSUPP) {
+                throw new Refusal(-result, "a client fails to quiesce it, with error " + -result);
+            }
+            return work.getAsLong();
+        } finally {
+            image.announce(UNQUIESCE, id);
+        }
+    }
+
+    private long self() {
+        return image.pool().rados().instanceId();
+    }
+
+    /** Returns the first negative errno among the replies, or 0. */
+    private int request(int operation, Consumer<Encoder> payload) {
+        return image.announce(operation, payload, WORK_PATIENCE).replies().stream()
+                .filter(reply -> !reply.payload().isEmpty())
+                .mapToInt(reply -> new Decoder(reply.payload()).struct(1, (in, version) -> in.i32()))
+                .filter(result -> result < 0)
+                .findFirst()
+                .orElse(0);
+    }
+}

@@ -1,0 +1,192 @@
+package io.spirula.mgr.rbd.client;
+
+import io.spirula.common.command.Refusal;
+import io.spirula.common.encoding.Bytes;
+import io.spirula.common.env.Clock;
+import io.spirula.common.pg.ListWatchersResponse;
+import io.spirula.common.types.Errno;
+import io.spirula.mgr.client.Requests;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.DoubleConsumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * One attempt to remove an image. Nothing is deleted before all checks have passed and the trash lists the image as
+ * being removed, so that nobody can restore it. That entry is deleted last, and every step can be repeated: another
+ * attempt, or {@code rbd rm}, completes an interrupted one. Ceph: librbd's api/Trash.cc, image/PreRemoveRequest.cc and
+ * image/RemoveRequest.cc.
+ */
+final class ImageRemoval {
+    private static final Logger LOG = LoggerFactory.getLogger(ImageRemoval.class);
+    /** The code of the notification that an image has left the trash. */
+    private static final int IMAGE_REMOVED = 1;
+
+    private final Clock clock;
+    private final DataObjects objects;
+    private final Clones clones = new Clones(this::removeUnusedParent);
+
+    ImageRemoval(Clock clock, BooleanSupplier canceled) {
+        this.clock = clock;
+        objects = new DataObjects(canceled);
+    }
+
+    /**
+     * Removes an image if it still has a name. Returns false if it does not exist under that name. Throws Refusal if
+     * the image must stay.
+     */
+    boolean removeNamed(Image image, String name, DoubleConsumer progress) {
+        TrashEntry entry = TrashEntry.of(image);
+        if (entry == null ? !image.name().equals(name) : entry.source() != TrashEntry.SOURCE_REMOVING) {
+            return false;
+        }
+        remove(image, () -> moveToTrash(image, name, entry), progress);
+        return true;
+    }
+
+    /** Removes an image from the trash. Returns false if it is not there. Throws Refusal if the image must stay. */
+    boolean removeTrashed(Image image, DoubleConsumer progress) {
+        TrashEntry entry = TrashEntry.of(image);
+        if (entry == null) {
+            return false;
+        }
+        if (clock.now().isBefore(entry.keptUntil())) {
+            throw new Refusal(
+                    Errno.EPERM, "its deferment ends at " + entry.keptUntil().truncatedTo(ChronoUnit.SECONDS));
+        }
+        if (entry.state() != TrashEntry.NORMAL && entry.state() != TrashEntry.REMOVING) {
+            throw new Refusal(Errno.EBUSY, "it is being moved to or from the trash");
+        }
+        remove(image, () -> markAsRemoving(image, TrashEntry.NORMAL), progress);
+        return true;
+    }
+
+    /** @param condemn makes the trash list the image as being removed */
+    private void remove(Image image, Runnable condemn, DoubleConsumer progress) {
+        RbdPool pool = image.pool();
+        if (image.exists()) {
+            ImageLock lock = lock(image);
+            try (lock) {
+                // The image may have changed before it was locked.
+                checkWatchers(image);
+                checkHeader(image);
+                objects.checkCanceled();
+                condemn.run();
+                image.snapshotIds().forEach(snapshot -> removeLeftOver(image, snapshot));
+                objects.removeData(image, progress);
+                if (!image.snapshotIds().isEmpty()) {
+                    throw new Refusal(Errno.ENOTEMPTY, "it got a snapshot while it was being removed");
+                }
+                clones.detach(image);
+                pool.remove(image.header());
+            }
+        } else {
+            condemn.run();
+        }
+        objects.removeJournal(image);
+        pool.remove(image.objectMap(Image.HEAD));
+        Requests.ifExists(() -> pool.change(TrashEntry.OBJECT, "trash_remove", in -> in.string(image.id())));
+        pool.announce(TrashEntry.OBJECT, 1, out -> out.u32(IMAGE_REMOVED).string(image.id()), RbdPool.NOTIFY_PATIENCE);
+    }
+
+    private void removeLeftOver(Image image, long id) {
+        Image.Snapshot snapshot = image.snapshot(id);
+        if (snapshot != null) {
+            refuseIf(!snapshot.isLeftOver(), Errno.ENOTEMPTY, "it got a snapshot while it was being removed");
+            refuseIf(image.hasForeignData(), Errno.EPERM, "it has a snapshot in another pool: use the rbd tool");
+            clones.removeSnapshot(image, image.pool(), id);
+        }
+    }
+
+    /** Checks an image and takes its lock. Returns null if its features include no lock. */
+    private static @Nullable ImageLock lock(Image image) {
+        checkHeader(image);
+        if (!image.has(Image.EXCLUSIVE_LOCK)) {
+            return null;
+        }
+        String held = "another client holds its lock";
+        refuseIf(!ImageLock.breakAbandoned(image), Errno.EBUSY, held);
+        checkWatchers(image); // A client that has the image open is not disturbed by a lock.
+        ImageLock lock = ImageLock.tryTake(image);
+        refuseIf(lock == null, Errno.EBUSY, held);
+        return lock;
+    }
+
+    private static void checkHeader(Image image) {
+        refuseIf(image.hasUnknownFeatures(), Errno.EROFS, "it has unknown features");
+        refuseIf(image.has(Image.MIGRATING), Errno.EBUSY, "it is being migrated");
+        refuseIf(image.isMirrored(), Errno.EOPNOTSUPP, "it is mirrored");
+        for (long id : image.snapshotIds()) {
+            Image.Snapshot snapshot = image.snapshot(id);
+            refuseIf(snapshot != null && !snapshot.isLeftOver(), Errno.ENOTEMPTY, "it has snapshots or clones");
+        }
+        refuseIf(image.isInGroup(), Errno.EMLINK, "it is in a group");
+    }
+
+    private static void checkWatchers(Image image) {
+        for (ListWatchersResponse.Watcher watcher : image.pool().io().listWatchers(Bytes.of(image.header()))) {
+            refuseIf(
+                    watcher.client().number() != image.pool().rados().instanceId(),
+                    Errno.EBUSY,
+                    watcher.client() + " at " + watcher.addr() + " has it open");
+        }
+    }
+
+    private static void refuseIf(boolean condition, int errno, String why) {
+        if (condition) {
+            throw new Refusal(errno, why);
+        }
+    }
+
+    /**
+     * Takes an image's name away. Ceph: librbd's trash/MoveRequest.cc.
+     *
+     * @param begun the entry that an earlier attempt has made, or null
+     */
+    private void moveToTrash(Image image, String name, @Nullable TrashEntry begun) {
+        RbdPool pool = image.pool();
+        if (begun == null) {
+            Instant now = clock.now();
+            TrashEntry entry = new TrashEntry(TrashEntry.SOURCE_REMOVING, name, now, now, TrashEntry.MOVING);
+            pool.change(TrashEntry.OBJECT, "trash_add", in -> entry.encode(in.string(image.id())));
+        }
+        String current = image.name();
+        if (current.equals(name)) {
+            // The name may belong to a new image as soon as its object is gone.
+            if (pool.lookUp("rbd_id." + name, "get_id", "").equals(image.id())) {
+                pool.remove("rbd_id." + name);
+            }
+            pool.change(
+                    RbdPool.DIRECTORY, "dir_remove_image", in -> in.string(name).string(image.id()));
+        } else if (!current.isEmpty()) {
+            pool.change(TrashEntry.OBJECT, "trash_remove", in -> in.string(image.id()));
+            throw new Refusal(Errno.EBUSY, "it has been renamed");
+        }
+        markAsRemoving(
+                image, begun != null && begun.state() == TrashEntry.NORMAL ? TrashEntry.NORMAL : TrashEntry.MOVING);
+    }
+
+    /** Fails unless the image's entry in the trash has the expected state or is marked already. */
+    private static void markAsRemoving(Image image, int expected) {
+        image.pool()
+                .change(
+                        TrashEntry.OBJECT,
+                        "trash_state_set",
+                        in -> in.string(image.id()).u8(TrashEntry.REMOVING).u8(expected));
+    }
+
+    /** Removes a parent that has waited in the trash for the end of its clones. */
+    private void removeUnusedParent(Image parent) {
+        TrashEntry entry = TrashEntry.of(parent);
+        if (entry != null && entry.source() == TrashEntry.SOURCE_PARENT) {
+            try {
+                removeTrashed(parent, done -> {});
+            } catch (Refusal refusal) {
+                LOG.info("the parent {} stays in the trash: {}", parent.header(), refusal.text());
+            }
+        }
+    }
+}

@@ -1,0 +1,241 @@
+package io.spirula.mgr.rbd.client;
+
+import io.spirula.common.auth.CryptoKey;
+import io.spirula.common.command.Refusal;
+import io.spirula.common.encoding.Bytes;
+import io.spirula.common.encoding.Decoder;
+import io.spirula.common.encoding.Encoder;
+import io.spirula.common.types.Errno;
+import io.spirula.librados.RadosException;
+import io.spirula.mgr.client.Requests;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.function.Consumer;
+
+/**
+ * Takes one mirror snapshot of a primary image, and removes those that no peer needs. If a client holds the image's
+ * lock, it is asked to do both, so that its writes go on. Ceph: librbd's mirror/snapshot/CreatePrimaryRequest.cc,
+ * UnlinkPeerRequest.cc and SetImageStateRequest.cc, and operation/SnapshotCreateRequest.cc.
+ *
+ * <p>The header of an image can name any snapshot id of any data pool, also one where its writer has no rights. So the
+ * name of a snapshot that this class takes contains a signature, without which it frees no id in another pool.
+ */
+final class MirrorSnapshot {
+    /** The features that each site chooses by itself. Ceph: RBD_FEATURES_IMPLICIT_ENABLE. */
+    private static final long LOCAL_FEATURES = Image.STRIPING
+            | Image.FAST_DIFF
+            | Image.DATA_POOL
+            | Image.OPERATIONS
+            | Image.MIGRATING
+            | Image.NON_PRIMARY
+            | Image.DIRTY_CACHE;
+
+    private static final int ATTEMPTS = 10;
+    private static final int METADATA_A_PAGE = 64;
+    private static final long METADATA_BYTES_MAX = 16 << 20;
+
+    private final Image image;
+    private final RbdPool pool;
+    private final ImageClients clients;
+    private final String prefix;
+    private final List<String> peers;
+    private final Bytes secret;
+
+    /**
+     * Prepares a snapshot.
+     *
+     * @param peers the peers that must copy it
+     * @param secret the key for the signatures
+     */
+    MirrorSnapshot(Image image, String globalId, List<String> peers, Bytes secret) {
+        this.image = image;
+        this.peers = peers;
+        this.secret = secret;
+        pool = image.pool();
+        clients = new ImageClients(image);
+        prefix = ".mirror.primary." + globalId + ".";
+    }
+
+    /**
+     * Takes the snapshot, unless the image is not primary. Throws Refusal or RadosException if that fails.
+     *
+     * @param kept the greatest number of snapshots that wait for one peer
+     */
+    void take(int kept) {
+        for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
+            // The lock of a copy belongs to rbd-mirror, and is not touched.
+            if (!Mirroring.isPrimary(image)) {
+                return;
+            }
+            if (peers.isEmpty()) {
+                throw new Refusal(Errno.EINVAL, "its pool has no peer to send to");
+            }
+            boolean needsLock = image.has(Image.EXCLUSIVE_LOCK);
+            try (ImageLock lock = needsLock ? ImageLock.tryTake(image) : null) {
+                if (lock != null || !needsLock) {
+                    takeHere(kept);
+                    return;
+                }
+            }
+            if (takeByHolder(kept)) {
+                return;
+            }
+        }
+        throw new Refusal(Errno.EBUSY, "the client that holds its lock neither takes the snapshot nor gives way");
+    }
+
+    /** Returns false if no client has taken the snapshot. */
+    private boolean takeByHolder(int kept) {
+        Bytes name = Bytes.of(prefix + UUID.randomUUID());
+        int result = clients.createSnapshot(name, MirrorMark.fresh(peers));
+        if (Mirroring.marks(image).stream()
+                .anyMatch(m -> m.complete() && m.snapshot().name().equals(name))) {
+            obsolete(kept).forEach(clients::removeSnapshot);
+            return true;
+        }
+        if (result == -Errno.EOPNOTSUPP) {
+            clients.requestLock(); // The kernel's client takes no snapshots.
+        } else if (result < 0) {
+            throw new Refusal(-result, "the client that holds its lock answers with error " + -result);
+        }
+        return false;
+    }
+
+    private void takeHere(int kept) {
+        if (!Mirroring.isPrimary(image)) {
+            return;
+        }
+        if (image.hasUnknownFeatures() || image.has(Image.JOURNALING | Image.DIRTY_CACHE | Image.MIGRATING)) {
+            throw new Refusal(
+                    Errno.EOPNOTSUPP, "it has a journal, a dirty cache or a migration, and no client holds its lock");
+        }
+        RbdPool data = image.dataPool();
+        if (data == null) {
+            throw new Refusal(Errno.ENOENT, "its data pool does not exist");
+        }
+        long id = clients.whileQuiesced(() -> add(data));
+        pool.io().writeFull(Bytes.of(stateObject(id, 0)), state());
+        image.change(
+                "mirror_image_snapshot_set_copy_progress",
+                in -> in.u64(id).bool(true).u64(0));
+        clients.headerChanged();
+        for (Image.Snapshot old : obsolete(kept)) {
+            if (data.io().poolId() == pool.io().poolId() || old.name().equals(signedName(data, old.id()))) {
+                for (int part = 0; image.hasObject(stateObject(old.id(), part)); part++) {
+                    pool.remove(stateObject(old.id(), part));
+                }
+                new Clones(parent -> {}).removeSnapshot(image, data, old.id());
+                clients.headerChanged();
+            }
+        }
+    }
+
+    /** Adds the snapshot to the header and the object maps, and returns its id. */
+    private long add(RbdPool data) {
+        long id = data.io().createSelfManagedSnapshot();
+        boolean isMapped = image.has(Image.OBJECT_MAP);
+        Decoder map = isMapped ? DataObjects.loadMap(image, Image.HEAD) : null;
+        if (map != null) {
+            pool.change(image.objectMap(id), "object_map_save", in -> in.raw(map.rest()));
+        }
+        try {
+            image.change(
+                    "snapshot_add", in -> in.bytes(signedName(data, id)).u64(id).raw(MirrorMark.fresh(peers)));
+        } catch (RadosException e) {
+            if (e.is(Errno.ESTALE) || e.is(Errno.EDQUOT) || e.is(Errno.ENOENT)) {
+                pool.remove(image.objectMap(id));
+                data.io().removeSelfManagedSnapshot(id);
+            }
+            throw e;
+        }
+        if (map != null && image.has(Image.FAST_DIFF)) {
+            pool.change(image.objectMap(Image.HEAD), "object_map_snap_add", RbdPool.NO_INPUT);
+        } else if (map == null && isMapped) {
+            image.invalidateObjectMap(id);
+        }
+        // Writers without a lock must know the snapshot before it is complete and a peer copies it.
+        clients.headerChanged();
+        return id;
+    }
+
+    private Bytes signedName(RbdPool data, long id) {
+        Bytes signed = new Encoder().u64(data.io().poolId()).u64(id).toBytes();
+        Decoder signature = new Decoder(Bytes.wrap(CryptoKey.hmacSha256(secret, signed.toArray(), signed.size())));
+        return Bytes.of(prefix + new UUID(signature.u64(), signature.u64()));
+    }
+
+    private String stateObject(long snapshot, int part) {
+        return "rbd_mirror_snapshot." + image.id() + "." + snapshot + "." + part;
+    }
+
+    /** Returns the settings and the user's snapshots that the copy must get. Ceph: ImageStateHeader, ImageState. */
+    private Bytes state() {
+        List<Image.Snapshot> ofUser =
+                image.snapshots().stream().filter(Image.Snapshot::isOfUser).toList();
+        Consumer<Encoder> state = out -> out.string(image.name())
+                .u64(image.query("get_features", Image.HEAD).u64() & ~LOCAL_FEATURES)
+                .u64(image.query("snapshot_get_limit").u64())
+                .list(ofUser, this::encodeState)
+                .map(metadata(), (key, o) -> o.bytes(key), (value, o) -> o.bytes(value));
+        return new Encoder().struct(1, 1, out -> out.u32(1)).struct(1, 1, state).toBytes();
+    }
+
+    private void encodeState(Image.Snapshot snapshot, Encoder out) {
+        int protection = image.query("get_protection_status", snapshot.id()).u8();
+        out.u64(snapshot.id());
+        out.struct(1, 1, o -> o.raw(snapshot.namespace()).bytes(snapshot.name()).u8(protection));
+    }
+
+    /** Returns the image's metadata without the keys that are librbd's own. */
+    private Map<Bytes, Bytes> metadata() {
+        TreeMap<Bytes, Bytes> all = new TreeMap<>();
+        long bytes = 0;
+        for (boolean more = true; more; ) {
+            Decoder page = pool.query(
+                    image.header(),
+                    "metadata_list",
+                    in -> in.bytes(all.isEmpty() ? Bytes.EMPTY : all.lastKey()).u64(METADATA_A_PAGE));
+            bytes += page.remaining();
+            if (bytes > METADATA_BYTES_MAX) {
+                throw new Refusal(Errno.E2BIG, "it has more than 16 MiB of metadata");
+            }
+            Map<Bytes, Bytes> pairs = page.map(Decoder::name, Decoder::bytes);
+            all.putAll(pairs);
+            more = pairs.size() == METADATA_A_PAGE;
+        }
+        all.keySet().removeIf(key -> key.startsWith(Bytes.of(".rbd")));
+        return all;
+    }
+
+    /**
+     * Returns the snapshots that no peer needs. Before, unlinks each peer from interrupted snapshots and from those
+     * that are too many. A peer keeps its oldest snapshots, which it may be copying, and the newest.
+     */
+    private List<Image.Snapshot> obsolete(int kept) {
+        List<MirrorMark> marks = Mirroring.marks(image);
+        List<MirrorMark> older = marks.subList(0, Math.max(0, marks.size() - 1));
+        for (String peer : peers) {
+            int waiting = 0;
+            for (MirrorMark mark : older) {
+                if (!mark.isPrimary()) {
+                    waiting = 0; // Only the snapshots since the last promotion count.
+                } else if (mark.peers().contains(peer) && (!mark.complete() || ++waiting >= kept)) {
+                    Requests.ifExists(() -> image.change(
+                            "mirror_image_snapshot_unlink_peer",
+                            in -> in.u64(mark.snapshot().id()).string(peer)));
+                }
+            }
+        }
+        return older.stream()
+                .map(mark -> image.snapshot(mark.snapshot().id()))
+                .filter(Objects::nonNull)
+                .map(MirrorMark::of)
+                .filter(Objects::nonNull)
+                .filter(mark -> mark.peers().isEmpty() && mark.snapshot().children() == 0)
+                .map(MirrorMark::snapshot)
+                .toList();
+    }
+}

@@ -1,0 +1,77 @@
+package io.spirula.mgr.rbd.client;
+
+import io.spirula.common.encoding.Decoder;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** The mirroring settings of one namespace of a pool. All methods throw RadosException. */
+record Mirroring(RbdPool pool) {
+    private static final String OBJECT = "rbd_mirroring";
+    private static final int MODE_IMAGE = 1;
+    private static final int ENABLED = 1;
+    private static final int BY_SNAPSHOTS = 1;
+    private static final int RECEIVE_ONLY = 0;
+
+    /** Returns whether mirroring is enabled for each image separately. */
+    boolean isByImage() {
+        Decoder mode = pool.find(OBJECT, "mirror_mode_get", RbdPool.NO_INPUT);
+        return mode != null && mode.u32() == MODE_IMAGE;
+    }
+
+    /** Returns the ids of the mirrored images of both modes: all, or at least {@code most}. */
+    List<String> images(int most) {
+        return pool.names(
+                OBJECT,
+                "mirror_image_list",
+                most,
+                in -> in.map(Decoder::string, Decoder::string).keySet());
+    }
+
+    /** Returns the id that an image has at all sites, or null unless the image is mirrored by snapshots. */
+    @Nullable
+    String globalId(String image) {
+        record Entry(String globalId, int state, int mode) {}
+        Decoder found = pool.find(OBJECT, "mirror_image_get", in -> in.string(image));
+        Entry entry = found == null
+                ? null
+                : found.struct(2, (in, version) -> new Entry(in.string(), in.u8(), version >= 2 ? in.u8() : 0));
+        return entry != null && entry.state == ENABLED && entry.mode == BY_SNAPSHOTS ? entry.globalId : null;
+    }
+
+    /** Returns the ids of the peers that images are sent to. Only a pool's default namespace has peers. */
+    List<String> receivers() {
+        Decoder found = pool.find(OBJECT, "mirror_peer_list", RbdPool.NO_INPUT);
+        List<Peer> peers = found == null ? List.of() : found.list(in -> in.struct(2, Peer::decode));
+        return peers.stream()
+                .filter(peer -> peer.direction != RECEIVE_ONLY)
+                .map(Peer::id)
+                .sorted()
+                .toList();
+    }
+
+    private record Peer(String id, int direction) {
+        static Peer decode(Decoder in, int version) {
+            String id = in.string();
+            // The names of the site and of the client, and a pool, come before the direction.
+            in.name();
+            in.name();
+            in.skip(8);
+            return new Peer(id, version >= 2 ? in.u8() : -1);
+        }
+    }
+
+    /** Returns an image's mirror snapshots, the oldest first. */
+    static List<MirrorMark> marks(Image image) {
+        return image.snapshots().stream()
+                .map(MirrorMark::of)
+                .filter(Objects::nonNull)
+                .toList();
+    }
+
+    /** Returns whether this site may write to an image that is mirrored by snapshots. */
+    static boolean isPrimary(Image image) {
+        List<MirrorMark> marks = marks(image);
+        return !marks.isEmpty() && marks.getLast().isPrimary();
+    }
+}

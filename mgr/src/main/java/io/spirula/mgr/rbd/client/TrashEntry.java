@@ -1,0 +1,41 @@
+package io.spirula.mgr.rbd.client;
+
+import io.spirula.common.encoding.Decoder;
+import io.spirula.common.encoding.Encoder;
+import java.time.Instant;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The entry of an image in the trash. Ceph: cls::rbd::TrashImageSpec.
+ *
+ * @param source the reason why the image is there
+ * @param keptUntil the end of the deferment
+ */
+record TrashEntry(int source, String name, Instant deleted, Instant keptUntil, int state) {
+    static final String OBJECT = "rbd_trash";
+
+    /** The image is in the trash only while it is being removed. */
+    static final int SOURCE_REMOVING = 3;
+    /** The image was removed while it had clones, and goes with the last of them. */
+    static final int SOURCE_PARENT = 4;
+
+    static final int NORMAL = 0;
+    static final int MOVING = 1;
+    static final int REMOVING = 2;
+
+    static @Nullable TrashEntry of(Image image) {
+        Decoder entry = image.pool().find(OBJECT, "trash_get", in -> in.string(image.id()));
+        return entry == null ? null : entry.struct(2, TrashEntry::decode);
+    }
+
+    private static TrashEntry decode(Decoder in, int version) {
+        return new TrashEntry(in.u8(), in.string(), in.time(), in.time(), version >= 2 ? in.u8() : NORMAL);
+    }
+
+    void encode(Encoder out) {
+        out.struct(
+                2,
+                1,
+                o -> o.u8(source).string(name).time(deleted).time(keptUntil).u8(state));
+    }
+}

@@ -1,0 +1,331 @@
+package io.spirula.mgr.session;
+
+import static io.spirula.common.config.MgrConf.MGR_STATS_PERIOD;
+import static io.spirula.common.config.MgrConf.MGR_STATS_THRESHOLD;
+
+import io.spirula.common.auth.AuthMethod;
+import io.spirula.common.auth.AuthSettings;
+import io.spirula.common.auth.AuthenticatedPeer;
+import io.spirula.common.auth.EntityAuth;
+import io.spirula.common.auth.caps.MonCaps;
+import io.spirula.common.command.CommandCall;
+import io.spirula.common.command.Outcome;
+import io.spirula.common.config.Config;
+import io.spirula.common.control.OsdIds;
+import io.spirula.common.control.RequestQueue;
+import io.spirula.common.env.Clock;
+import io.spirula.common.env.LogLimit;
+import io.spirula.common.env.Reactor;
+import io.spirula.common.maps.OsdMap;
+import io.spirula.common.message.Command;
+import io.spirula.common.message.CommandReply;
+import io.spirula.common.message.Message;
+import io.spirula.common.message.MessageType;
+import io.spirula.common.message.mgr.ImageLoad;
+import io.spirula.common.message.mgr.MgrClose;
+import io.spirula.common.message.mgr.MgrCommand;
+import io.spirula.common.message.mgr.MgrCommandReply;
+import io.spirula.common.message.mgr.MgrConfigure;
+import io.spirula.common.message.mgr.MgrOpen;
+import io.spirula.common.message.mgr.MgrReport;
+import io.spirula.common.message.osd.PgStatsReport;
+import io.spirula.common.mgrlink.MonitorLink;
+import io.spirula.common.msgr.Connection;
+import io.spirula.common.msgr.Dispatcher;
+import io.spirula.common.types.EntityName;
+import io.spirula.common.types.EntityType;
+import io.spirula.common.types.Uuid;
+import io.spirula.mgr.cluster.ClusterView;
+import io.spirula.mgr.cluster.MonitorClient;
+import io.spirula.mgr.stats.DaemonReports;
+import io.spirula.mgr.stats.ServiceDaemons;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.SequencedSet;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The sessions of daemons and clients with the active manager. Stores their reports, and passes their commands to the
+ * monitor, which checks them. Ceph: DaemonServer.
+ */
+public final class DaemonServer implements Dispatcher {
+    private static final Logger LOG = LoggerFactory.getLogger(DaemonServer.class);
+
+    private final ClusterView cluster;
+    private final MonitorClient monitor;
+    private final DaemonReports reports;
+    private final Listener listener;
+    private final RequestQueue queue;
+    private final AuthSettings auth;
+    private final Uuid fsid;
+    private final Clock clock;
+    private final LogLimit lines;
+    private final int statsPeriodSeconds;
+    private final int statsThreshold;
+    private final SequencedSet<Connection> connections = new LinkedHashSet<>();
+    private Set<Long> imagePools = Set.of();
+    private Consumer<List<ImageLoad>> imageLoads = loads -> {};
+    private boolean active;
+
+    /** Is told about reports that concern the monitor. */
+    public interface Listener {
+        /** Called after an OSD's statistics have been stored. */
+        void statisticsReported(PgStatsReport report);
+
+        /** Called after a daemon of a service has registered or unregistered. */
+        void serviceChanged(String service);
+    }
+
+    public DaemonServer(
+            ClusterView cluster,
+            MonitorClient monitor,
+            DaemonReports reports,
+            Listener listener,
+            AuthSettings auth,
+            Reactor reactor,
+            Config config) {
+        this.cluster = cluster;
+        this.monitor = monitor;
+        this.reports = reports;
+        this.listener = listener;
+        this.auth = auth;
+        fsid = cluster.monMap().fsid();
+        clock = reactor.clock();
+        lines = new LogLimit(clock);
+        // The monitor's queue charges for commits.
+        queue = new RequestQueue(reactor, connections::size, () -> 0);
+        statsPeriodSeconds = (int) config.get(MGR_STATS_PERIOD).toSeconds();
+        statsThreshold = config.get(MGR_STATS_THRESHOLD).intValue();
+    }
+
+    /** Applies a new OSD map to the reports. */
+    public void follow(OsdMap map) {
+        if (active) {
+            reports.pgMap().follow(map, clock.now());
+            // The connection of an OSD that hangs or has lost power stays open.
+            reports.health().forgetIf(this::isDownOsd);
+        }
+    }
+
+    /** Drops the requests of closed connections. Called every few seconds. */
+    public void tick() {
+        queue.tick();
+    }
+
+    private boolean isDownOsd(EntityName name) {
+        return name.type() == EntityType.OSD && !cluster.osdMap().isUp(OsdIds.of(name));
+    }
+
+    /** Sends a message to an OSD. Returns false if the OSD is not connected. */
+    public boolean send(int osd, Message message) {
+        Optional<Connection> to = newest(OsdIds.name(osd));
+        to.ifPresent(connection -> connection.send(message));
+        return to.isPresent();
+    }
+
+    /** Returns a daemon's newest connection. Those of its earlier instances may still be open. */
+    private Optional<Connection> newest(EntityName name) {
+        return connections.reversed().stream()
+                .filter(c -> {
+                    AuthenticatedPeer peer = c.authenticated();
+                    return peer != null && peer.name().equals(name);
+                })
+                .findFirst();
+    }
+
+    /** Asks all OSDs to count the operations on the rbd images of some pools, and passes their reports on. */
+    public void countImages(Set<Long> pools, Consumer<List<ImageLoad>> receiver) {
+        imageLoads = receiver;
+        if (!pools.equals(imagePools)) {
+            imagePools = pools;
+            connections.stream().filter(DaemonServer::isOsd).toList().forEach(this::configure);
+        }
+    }
+
+    private static boolean isOsd(Connection connection) {
+        AuthenticatedPeer peer = connection.authenticated();
+        return peer != null && peer.name().type() == EntityType.OSD;
+    }
+
+    private void configure(Connection connection) {
+        Set<Long> pools = isOsd(connection) ? imagePools : Set.of();
+        connection.send(new MgrConfigure(statsPeriodSeconds, statsThreshold, ImageLoad.query(pools)));
+    }
+
+    /** Activates the manager after this monitor has become the leader. */
+    public void activate() {
+        if (!active) {
+            active = true;
+            reports.clear();
+            reports.pgMap().follow(cluster.osdMap(), clock.now());
+            reports.pgMap().sample(clock.now());
+        }
+    }
+
+    /**
+     * Deactivates the manager after another monitor has become the leader. Connected daemons find the new manager in
+     * the manager map.
+     */
+    public void deactivate() {
+        active = false;
+        reports.clear();
+        List<Connection> all = List.copyOf(connections);
+        connections.clear();
+        all.forEach(Connection::close);
+    }
+
+    @Override
+    public void reset(Connection connection) {
+        connections.remove(connection);
+        AuthenticatedPeer peer = connection.authenticated();
+        if (peer != null) {
+            reports.mdsCounters().forget(peer.globalId());
+        }
+        if (peer != null && newest(peer.name()).isEmpty()) {
+            reports.health().forgetIf(peer.name()::equals);
+            reports.configs().forget(peer.name().toString());
+        }
+    }
+
+    @Override
+    public void dispatch(Connection connection, Message message) {
+        AuthenticatedPeer peer = connection.authenticated();
+        if (peer == null || !active) {
+            connection.close();
+            return;
+        }
+        connections.add(connection);
+        MonCaps caps = peer.name().type() == EntityType.CLIENT ? monCaps(connection, peer) : MonCaps.ALL;
+        if (!queue.submit(peer.name(), caps, connection, message, (m, done) -> handle(connection, peer, m, done))) {
+            lines.log(peer.name(), LOG::info, () -> "closed a session of " + peer.name() + ": too many requests wait");
+            connection.close();
+            reset(connection);
+        }
+    }
+
+    @Override
+    public void denied(Connection connection, MessageType<?> type) {
+        AuthenticatedPeer peer = connection.authenticated();
+        EntityName name = peer == null ? CommandCall.Caller.NOBODY.name() : peer.name();
+        monitor.denied(new CommandCall.Caller(name, connection.peerId(), connection.peerAddrs()), "message=" + type);
+    }
+
+    private void handle(Connection connection, AuthenticatedPeer peer, Message message, Runnable done) {
+        if (!(message instanceof MgrCommand || message instanceof Command)) {
+            done.run();
+        }
+        switch (message) {
+            case MgrOpen m -> {
+                reports.mdsCounters().forget(peer.globalId());
+                register(connection, peer, m);
+                queue.chargeRecords(peer.name(), 1);
+                reports.configs().reported(peer.name().toString(), m.config());
+                configure(connection);
+            }
+            case MgrClose m -> {
+                reports.services()
+                        .unregister(new ServiceDaemons.Name(m.serviceName(), m.daemonName()), peer.globalId());
+                listener.serviceChanged(m.serviceName());
+                connection.send(m); // The daemon waits for this.
+            }
+            case MgrReport m -> {
+                serviceReport(connection, peer, m);
+                boolean counts = peer.name().type() != EntityType.CLIENT && !isDownOsd(peer.name());
+                reports.health().apply(peer.name(), counts ? m.healthMetrics() : List.of());
+                if (isOsd(connection)) {
+                    imageLoads.accept(ImageLoad.reported(m));
+                } else if (peer.name().type() == EntityType.MDS) {
+                    reports.mdsCounters().apply(peer.globalId(), m, clock.nanoTime());
+                }
+                reports.configs().reported(peer.name().toString(), m.config());
+            }
+            case PgStatsReport m -> stats(peer, m);
+            case MgrCommand m ->
+                run(connection, peer, m, done, o -> new MgrCommandReply(m.tid(), o.result(), o.text(), o.output()));
+            case Command m ->
+                run(connection, peer, m, done, o -> new CommandReply(m.tid(), o.result(), o.text(), o.output()));
+            default -> LOG.debug("{} sends {}, which is not for a manager", peer.name(), message.type());
+        }
+    }
+
+    private void register(Connection connection, AuthenticatedPeer peer, MgrOpen m) {
+        MgrOpen.Service service = m.service();
+        if (service == null || peer.name().type() != EntityType.CLIENT) {
+            return;
+        }
+        if (m.serviceName().equals(ServiceDaemons.GATEWAYS)
+                && !monCaps(connection, peer).allows("osd", "w")) {
+            lines.log(peer.name(), LOG::warn, () -> peer.name() + " needs mon 'allow rw' to register as a gateway");
+            denied(connection, m.type());
+            return;
+        }
+        var name = new ServiceDaemons.Name(m.serviceName(), m.daemonName());
+        if (reports.services()
+                .register(
+                        name,
+                        peer.name(),
+                        peer.globalId(),
+                        connection.peerAddrs().front(),
+                        service.metadata(),
+                        service.status())) {
+            connection.attach(name);
+            listener.serviceChanged(m.serviceName());
+        } else {
+            lines.log(
+                    peer.name(),
+                    LOG::warn,
+                    () -> peer.name() + " is not added to the service map: it is full, or the name is taken");
+        }
+    }
+
+    private void serviceReport(Connection connection, AuthenticatedPeer peer, MgrReport m) {
+        if (connection.attachment() instanceof ServiceDaemons.Name name
+                && !reports.services().reported(name, peer.globalId(), m.daemonStatus())) {
+            // The daemon was silent for too long. It registers again on a new connection.
+            connection.close();
+            reset(connection);
+        }
+    }
+
+    private void stats(AuthenticatedPeer peer, PgStatsReport m) {
+        int osd = OsdIds.of(peer.name());
+        if (osd < 0 || !m.fsid().equals(fsid)) {
+            return;
+        }
+        reports.pgMap().apply(osd, m, cluster.osdMap());
+        reports.pgMap().sample(clock.now());
+        listener.statisticsReported(m);
+    }
+
+    private void run(
+            Connection connection,
+            AuthenticatedPeer peer,
+            Message command,
+            Runnable done,
+            Function<Outcome, Message> reply) {
+        var client = new MonitorLink.Client(peer, connection.peerId(), connection.peerAddrs(), connection.socketAddr());
+        monitor.clientCommand(client, command, outcome -> {
+            done.run();
+            connection.send(reply.apply(outcome));
+        });
+    }
+
+    private MonCaps monCaps(Connection connection, AuthenticatedPeer peer) {
+        EntityAuth key = cluster.state().keys().get(peer.name());
+        return needsNoKey(peer)
+                ? MonCaps.ALL
+                : MonCaps.of(
+                        key == null ? "" : key.caps().getOrDefault("mon", ""),
+                        peer.name(),
+                        connection.socketAddr().ip());
+    }
+
+    private boolean needsNoKey(AuthenticatedPeer peer) {
+        return peer.name().type() == EntityType.MON || auth.serviceMethods().contains(AuthMethod.NONE);
+    }
+}

@@ -1,0 +1,2 @@
+/** The sessions of daemons and clients with the manager. */
+package io.spirula.mgr.session;

@@ -1,0 +1,20 @@
+package io.spirula.mgr.stats;
+
+import io.spirula.common.control.DaemonConfigs;
+import io.spirula.common.env.Clock;
+
+/** The places where the sessions store what daemons report. A manager that becomes active begins with empty ones. */
+public record DaemonReports(
+        PgMap pgMap, DaemonHealth health, DaemonConfigs configs, MdsCounters mdsCounters, ServiceDaemons services) {
+    public DaemonReports(Clock clock) {
+        this(new PgMap(), new DaemonHealth(), new DaemonConfigs(), new MdsCounters(), new ServiceDaemons(clock));
+    }
+
+    public void clear() {
+        pgMap.clear();
+        mdsCounters.clear();
+        health.clear();
+        configs.clear();
+        services.clear();
+    }
+}

@@ -1,0 +1,345 @@
+package io.spirula.mgr.stats;
+
+import io.spirula.common.control.PgDigest;
+import io.spirula.common.control.Pools;
+import io.spirula.common.control.StatsDelta;
+import io.spirula.common.maps.OsdMap;
+import io.spirula.common.maps.pool.PgPool;
+import io.spirula.common.message.osd.PgStatsReport;
+import io.spirula.common.pg.ObjectStats;
+import io.spirula.common.pg.PgState;
+import io.spirula.common.pg.PgStats;
+import io.spirula.common.pg.ScrubHistory;
+import io.spirula.common.pg.stats.OsdStat;
+import io.spirula.common.pg.stats.StoreStatfs;
+import io.spirula.common.types.EVersion;
+import io.spirula.common.types.IntervalSet;
+import io.spirula.common.types.PgId;
+import io.spirula.common.types.Uuid;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/** The latest statistics of all placement groups and OSDs, with sums by pool. Ceph: PGMap. */
+public final class PgMap extends PgSums {
+    /** The period for the computation of rates. Ceph: mon_delta_reset_interval, 10 s. */
+    private static final Duration RATE_WINDOW = Duration.ofSeconds(10);
+
+    private static final Duration SAMPLE_INTERVAL = Duration.ofSeconds(1);
+
+    private final TreeMap<PgId, PgStats> pgs = new TreeMap<>();
+    private final TreeMap<Integer, OsdStat> osds = new TreeMap<>();
+    private final TreeMap<Integer, Map<Long, StoreStatfs>> poolSpaces = new TreeMap<>();
+    private final TreeMap<Integer, Integer> epochs = new TreeMap<>();
+    private @Nullable PgDigest digest;
+    private long version;
+    private Instant stamp = Instant.EPOCH;
+    private OsdMap followed = OsdMap.empty(Uuid.ZERO);
+
+    /** The sums of all statistics at one point in time, from which rates are computed. */
+    private record Sample(Instant at, Map<Long, ObjectStats> byPool) {}
+
+    private final ArrayDeque<Sample> samples = new ArrayDeque<>();
+
+    /** Removes the statistics of all placement groups and OSDs. */
+    public void clear() {
+        digest = null;
+        pgs.forEach(this::remove);
+        pgs.clear();
+        followed = OsdMap.empty(Uuid.ZERO);
+        osds.clear();
+        poolSpaces.clear();
+        epochs.clear();
+        samples.clear();
+    }
+
+    /** Applies an OSD's report. Ignores statistics that are older than the known ones. */
+    public void apply(int osd, PgStatsReport report, OsdMap map) {
+        if (!map.exists(osd)) {
+            return;
+        }
+        digest = null;
+        osds.put(osd, current(osd, report.osdStat(), map));
+        poolSpaces.put(osd, map.isUp(osd) || map.isIn(osd) ? report.poolStats() : Map.of());
+        epochs.put(osd, report.epoch());
+        report.pgStats().forEach((pg, stats) -> {
+            if (!Pools.contain(map, pg)) {
+                return;
+            }
+            PgStats known = pgs.get(pg);
+            if (known != null && isUnheard(known)) {
+                // The operations before a placement group's first report do not count for the current rate.
+                samples.clear();
+            }
+            if (known == null || isNewer(stats, known)) {
+                put(pg, map.isUp(osd) ? stats : stats.with(b -> b.state |= PgState.STALE));
+            }
+        });
+    }
+
+    /** Returns zeros for an OSD that is down and out, whose space and warnings no longer concern the cluster. */
+    private static OsdStat current(int osd, OsdStat reported, OsdMap map) {
+        return map.isUp(osd) || map.isIn(osd) ? reported : OsdStat.ZERO;
+    }
+
+    private static boolean isUnheard(PgStats stats) {
+        return stats.reportedEpoch() == 0;
+    }
+
+    private void put(PgId pg, PgStats stats) {
+        PgStats before = pgs.put(pg, stats);
+        if (before != null) {
+            remove(pg, before);
+        }
+        add(pg, stats);
+    }
+
+    private static boolean isNewer(PgStats stats, PgStats known) {
+        int byEpoch = Integer.compareUnsigned(stats.reportedEpoch(), known.reportedEpoch());
+        return byEpoch > 0 || byEpoch == 0 && stats.reportedSequence() >= known.reportedSequence();
+    }
+
+    /**
+     * Applies a new OSD map: removes placement groups that no longer exist, and adds new ones, which have no report
+     * yet.
+     */
+    public void follow(OsdMap map, Instant now) {
+        digest = null;
+        if (!groupsOf(map).equals(groupsOf(followed))) {
+            followPools(map, now);
+        }
+        osds.keySet().removeIf(osd -> !map.exists(osd));
+        osds.replaceAll((osd, stat) -> current(osd, stat, map));
+        poolSpaces.keySet().removeIf(osd -> !map.isUp(osd) && !map.isIn(osd));
+        epochs.keySet().removeIf(osd -> !map.isUp(osd));
+        markStale(map);
+        followed = map;
+    }
+
+    private static Map<Long, Integer> groupsOf(OsdMap map) {
+        Map<Long, Integer> counts = new TreeMap<>();
+        map.pools().forEach((id, pool) -> counts.put(id, pool.pgNum()));
+        return counts;
+    }
+
+    private void followPools(OsdMap map, Instant now) {
+        pgs.entrySet().removeIf(e -> {
+            boolean isGone = !Pools.contain(map, e.getKey());
+            if (isGone) {
+                remove(e.getKey(), e.getValue());
+            }
+            return isGone;
+        });
+        PgStats unheard = unheard(now);
+        map.pools().forEach((id, pool) -> {
+            PgPool before = followed.pool(id);
+            if (before != null && before.pgNum() == pool.pgNum()) {
+                return;
+            }
+            for (int seed = 0; seed < pool.pgNum(); seed++) {
+                PgId pg = new PgId(id, seed);
+                if (!pgs.containsKey(pg)) {
+                    put(pg, unheard);
+                }
+            }
+        });
+    }
+
+    /**
+     * Returns the initial statistics of a placement group without a report. Its times are the current time, so that it
+     * does not appear to be stuck or overdue for a scrub.
+     */
+    private static PgStats unheard(Instant now) {
+        PgStats.Stamps stamps = new PgStats.Stamps(now, now, now, now, now, now, now, now, now, now);
+        ScrubHistory scrub = new ScrubHistory(EVersion.ZERO, now, EVersion.ZERO, now, now);
+        return PgStats.EMPTY.with(b -> {
+            b.stamps = stamps;
+            b.scrub = scrub;
+        });
+    }
+
+    /** Marks placement groups as stale if their primary is down, because no OSD reports their state. */
+    private void markStale(OsdMap map) {
+        SortedSet<Integer> wentDown = new TreeSet<>();
+        for (int osd = 0; osd < Math.max(map.maxOsd(), followed.maxOsd()); osd++) {
+            if (map.isDown(osd) && (followed.isUp(osd) || osd >= followed.maxOsd())) {
+                wentDown.add(osd);
+            }
+        }
+        if (wentDown.isEmpty()) {
+            return;
+        }
+        pgs.forEach((pg, stats) -> {
+            boolean silent = wentDown.contains(stats.mapping().actingPrimary());
+            if (silent && !isUnheard(stats) && (stats.state() & PgState.STALE) == 0) {
+                // This replaces a value, which the iteration permits.
+                put(pg, stats.with(b -> b.state |= PgState.STALE));
+            }
+        });
+    }
+
+    /** Records the current sums for the computation of rates. */
+    public void sample(Instant now) {
+        digest = null;
+        version++;
+        stamp = now;
+        if (!samples.isEmpty() && samples.getLast().at.plus(SAMPLE_INTERVAL).isAfter(now)) {
+            return;
+        }
+        samples.addLast(new Sample(now, byPool()));
+        while (samples.size() > 2 && samples.getFirst().at.plus(RATE_WINDOW).isBefore(now)) {
+            samples.removeFirst();
+        }
+    }
+
+    /**
+     * Returns the oldest OSD map that is still needed: the last one in which some placement group was clean, or the map
+     * that some OSD has. Returns 0 while a placement group has not reported. Ceph:
+     * OSDMonitor::get_min_last_epoch_clean.
+     */
+    public long minLastEpochClean() {
+        int oldest = minLastEpochClean(followed.epoch());
+        for (int epoch : epochs.values()) {
+            oldest = Integer.compareUnsigned(epoch, oldest) < 0 ? epoch : oldest;
+        }
+        return Integer.toUnsignedLong(oldest);
+    }
+
+    /** Returns the epoch of the OSD map that each OSD has, for OSDs that are up. */
+    public SortedMap<Integer, Integer> epochs() {
+        return Collections.unmodifiableSortedMap(epochs);
+    }
+
+    public NavigableMap<PgId, PgStats> pgs() {
+        return Collections.unmodifiableNavigableMap(pgs);
+    }
+
+    /** Returns the statistics of a pool's placement groups. */
+    public Collection<PgStats> groups(long pool) {
+        return pgs().subMap(new PgId(pool, 0), new PgId(pool + 1, 0)).values();
+    }
+
+    public SortedMap<Integer, OsdStat> osds() {
+        return Collections.unmodifiableSortedMap(osds);
+    }
+
+    public long version() {
+        return version;
+    }
+
+    public Instant stamp() {
+        return stamp;
+    }
+
+    /**
+     * Returns the removed snapshots of a pool whose data all its placement groups have deleted. None if the state of a
+     * group is unknown or it is not active. Ceph: PGMap::calc_purged_snaps.
+     */
+    public IntervalSet purgedSnaps(long pool) {
+        IntervalSet common = null;
+        for (PgStats stats : groups(pool)) {
+            boolean isActive = (stats.state() & (PgState.ACTIVE | PgState.STALE)) == PgState.ACTIVE;
+            if (!isActive || stats.purgedSnaps().isEmpty()) {
+                return IntervalSet.EMPTY;
+            }
+            common = common == null ? stats.purgedSnaps() : common.intersect(stats.purgedSnaps());
+        }
+        return common == null ? IntervalSet.EMPTY : common;
+    }
+
+    /** Returns the total space of the OSDs that are in. */
+    public StoreStatfs space(OsdMap map) {
+        return digest().space(map);
+    }
+
+    /** Returns the number of PGs in each state, in descending order. */
+    public Map<String, Integer> states() {
+        return digest().states();
+    }
+
+    /** Returns the space that a pool uses in all stores, or null if none has reported it. */
+    public @Nullable StoreStatfs poolSpace(long pool) {
+        StoreStatfs sum = null;
+        for (Map<Long, StoreStatfs> byPool : poolSpaces.values()) {
+            StoreStatfs part = byPool.get(pool);
+            if (part != null) {
+                sum = sum == null ? part : sum.plus(part);
+            }
+        }
+        return sum;
+    }
+
+    public StatsDelta delta(@Nullable Long pool) {
+        if (samples.size() < 2) {
+            return StatsDelta.ZERO;
+        }
+        Sample first = samples.getFirst();
+        Sample last = samples.getLast();
+        ObjectStats sum = ObjectStats.ZERO;
+        for (Map.Entry<Long, ObjectStats> e : last.byPool.entrySet()) {
+            ObjectStats before = first.byPool.get(e.getKey());
+            if ((pool == null || pool.equals(e.getKey())) && before != null) {
+                sum = sum.plus(e.getValue().minus(before));
+            }
+        }
+        return new StatsDelta(sum, Duration.between(first.at, last.at).toMillis() / 1000.0);
+    }
+
+    public long objects(long pool) {
+        return pool(pool).get(ObjectStats.Counter.OBJECTS);
+    }
+
+    /** Returns the bytes that count against a pool's quota: the sizes of its objects, and unlike in Ceph its omaps. */
+    public long quotaBytes(long pool) {
+        StoreStatfs space = poolSpace(pool);
+        return pool(pool).get(ObjectStats.Counter.BYTES) + (space == null ? 0 : perCopy(pool, space.omapAllocated()));
+    }
+
+    /** Returns the space that a pool takes in the stores, without its redundancy. */
+    public long usedBytes(long pool) {
+        StoreStatfs space = poolSpace(pool);
+        return space == null
+                ? pool(pool).get(ObjectStats.Counter.BYTES)
+                : perCopy(pool, space.allocated() + space.omapAllocated());
+    }
+
+    private long perCopy(long id, long rawBytes) {
+        PgPool pool = followed.pool(id);
+        return pool == null ? 0 : (long) (rawBytes / Math.max(1, followed.rawUsedRate(pool)));
+    }
+
+    /** Returns the sums of the current statistics. They are computed once after each change. */
+    public PgDigest digest() {
+        if (digest == null) {
+            SortedMap<Long, PgDigest.Pool> pools = new TreeMap<>();
+            byPool().keySet().forEach(pool -> pools.put(pool, digest(pool)));
+            digest = new PgDigest(version, total(), delta(null), byState(), pools, osds, epochs, minLastEpochClean());
+        }
+        return digest;
+    }
+
+    private PgDigest.Pool digest(long pool) {
+        boolean isComplete = true;
+        long lastEpochClean = Long.MAX_VALUE;
+        for (PgStats stats : groups(pool)) {
+            isComplete &= !isUnheard(stats);
+            lastEpochClean = Math.min(lastEpochClean, Integer.toUnsignedLong(stats.knownCleanIn()));
+        }
+        return new PgDigest.Pool(
+                pool(pool), poolSpace(pool), quotaBytes(pool), purgedSnaps(pool), isComplete, lastEpochClean);
+    }
+
+    /** Returns whether an OSD is in the up set or the acting set of a placement group. */
+    public static boolean isMappedTo(PgStats stats, int osd) {
+        return stats.mapping().acting().contains(osd) || stats.mapping().up().contains(osd);
+    }
+}

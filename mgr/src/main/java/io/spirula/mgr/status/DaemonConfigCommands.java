@@ -1,0 +1,162 @@
+package io.spirula.mgr.status;
+
+import static io.spirula.common.control.Refusals.invalidIf;
+import static io.spirula.common.control.Refusals.orMissing;
+import static io.spirula.common.control.Refusals.refuseIf;
+
+import io.spirula.common.command.CommandCall;
+import io.spirula.common.command.Json;
+import io.spirula.common.command.Outcome;
+import io.spirula.common.config.Config;
+import io.spirula.common.config.Option;
+import io.spirula.common.config.OptionTable;
+import io.spirula.common.control.Answers;
+import io.spirula.common.control.CommandCatalog;
+import io.spirula.common.control.DaemonConfigs;
+import io.spirula.common.control.OptionAccess;
+import io.spirula.common.format.TextTable;
+import io.spirula.common.types.Errno;
+import io.spirula.mgr.cluster.ClusterView;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Set;
+import java.util.TreeMap;
+
+/**
+ * The commands that show the configuration of running daemons ({@code ceph config show}). Daemons report it to the
+ * manager. Source: mgr/DaemonServer.cc.
+ *
+ * @param here the configurations of the daemons in this process, which do not report them
+ */
+public record DaemonConfigCommands(ClusterView cluster, DaemonConfigs daemons, List<Config> here) {
+    private static final int DEFAULT = 0;
+    private static final List<String> SOURCES =
+            List.of("default", "mon", "file", "env", "cmdline", "override", "final");
+
+    public void register(CommandCatalog commands) {
+        commands.on("config show", this::show);
+        commands.on("config show-with-defaults", c -> table(c, withDefaults(state(c))));
+    }
+
+    private DaemonConfigs.State state(CommandCall call) {
+        DaemonConfigs.State state = withSecrets(call);
+        TreeMap<String, NavigableMap<Integer, String>> values = new TreeMap<>(state.values());
+        values.replaceAll((option, levels) -> {
+            TreeMap<Integer, String> shown = new TreeMap<>(levels);
+            shown.replaceAll((level, value) -> OptionAccess.shown(option, call, value));
+            return shown;
+        });
+        TreeMap<String, String> ignored = new TreeMap<>(state.ignored());
+        ignored.replaceAll((option, value) -> OptionAccess.shown(option, call, value));
+        return new DaemonConfigs.State(values, ignored);
+    }
+
+    private DaemonConfigs.State withSecrets(CommandCall call) {
+        String who = call.string("who");
+        for (Config config : here) {
+            if (config.name().toString().equals(who)) {
+                return withIgnored(new DaemonConfigs.State(config.levels(), new TreeMap<>(config.ignored())));
+            }
+        }
+        invalidIf(!isDaemonName(who), "invalid daemon name: use <type>.<id>");
+        DaemonConfigs.State ofMonitor = cluster.state().monitorConfigs().get(who);
+        DaemonConfigs.State state =
+                orMissing(ofMonitor == null ? daemons.of(who) : ofMonitor, "no config state for daemon " + who);
+        return withIgnored(state);
+    }
+
+    /** Returns whether a text has the form of a daemon's name, with any type. */
+    static boolean isDaemonName(String who) {
+        return who.indexOf('.') > 0;
+    }
+
+    /**
+     * Returns a daemon's configuration including the monitors' options that it ignores, with the values that apply
+     * instead.
+     */
+    private static DaemonConfigs.State withIgnored(DaemonConfigs.State state) {
+        TreeMap<String, NavigableMap<Integer, String>> all = new TreeMap<>(state.values());
+        for (String name : state.ignored().keySet()) {
+            Option option = OptionTable.find(name);
+            if (option != null) {
+                all.putIfAbsent(name, new TreeMap<>(Map.of(DEFAULT, option.defaultFor(true))));
+            }
+        }
+        return new DaemonConfigs.State(all, state.ignored());
+    }
+
+    private Outcome show(CommandCall call) {
+        DaemonConfigs.State state = state(call);
+        if (!call.has("key")) {
+            return table(call, state);
+        }
+        String key = call.string("key");
+        Option option = OptionTable.find(key);
+        NavigableMap<Integer, String> levels = state.values().get(key);
+        if (levels != null && !levels.isEmpty()) {
+            return Outcome.output(levels.lastEntry().getValue() + "\n");
+        }
+        refuseIf(levels == null && option == null, Errno.ENOENT, "");
+        return Outcome.output((option != null && option.name().equals(key) ? option.defaultFor(true) : "") + "\n");
+    }
+
+    private static DaemonConfigs.State withDefaults(DaemonConfigs.State state) {
+        TreeMap<String, NavigableMap<Integer, String>> all = new TreeMap<>();
+        for (Option option : OptionTable.all()) {
+            all.put(option.name(), new TreeMap<>(Map.of(DEFAULT, option.defaultFor(true))));
+        }
+        state.values().forEach((option, levels) -> {
+            TreeMap<Integer, String> merged = new TreeMap<>(all.getOrDefault(option, Collections.emptyNavigableMap()));
+            merged.putAll(levels);
+            all.put(option, merged);
+        });
+        return new DaemonConfigs.State(all, state.ignored());
+    }
+
+    private static String source(int level) {
+        return level >= 0 && level < SOURCES.size() ? SOURCES.get(level) : Integer.toString(level);
+    }
+
+    private static Outcome table(CommandCall call, DaemonConfigs.State state) {
+
+        TextTable table = new TextTable("NAME", "VALUE", "SOURCE", "OVERRIDES", "IGNORES");
+        List<Object> rows = new ArrayList<>();
+        state.values().forEach((option, levels) -> {
+            if (levels.isEmpty()) {
+                return;
+            }
+            Map.Entry<Integer, String> value = levels.lastEntry();
+            TreeMap<Integer, String> weaker = new TreeMap<>(levels.headMap(value.getKey(), false));
+            weaker.remove(DEFAULT);
+            Set<Map.Entry<Integer, String>> overridden = weaker.descendingMap().entrySet();
+            String ignored = state.ignored().get(option);
+            String overrides =
+                    Answers.joined(Json.list(overridden, e -> source(e.getKey()) + "[" + e.getValue() + "]"));
+            table.row(
+                    option,
+                    value.getValue(),
+                    source(value.getKey()),
+                    overrides,
+                    ignored == null ? "" : "mon[" + ignored + "]");
+            Json row = Json.object()
+                    .put("name", option)
+                    .put("value", value.getValue())
+                    .put("source", source(value.getKey()));
+            if (!overridden.isEmpty()) {
+                row.put("overrides", Json.list(overridden, e -> sourced(source(e.getKey()), e.getValue())));
+            }
+            if (ignored != null) {
+                row.put("ignores", List.of(sourced("mon", ignored)));
+            }
+            rows.add(row);
+        });
+        return Answers.of(call, table::toString, () -> rows);
+    }
+
+    private static Json sourced(String source, String value) {
+        return Json.object().put("source", source).put("value", value);
+    }
+}

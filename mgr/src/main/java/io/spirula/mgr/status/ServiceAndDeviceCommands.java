@@ -1,0 +1,86 @@
+package io.spirula.mgr.status;
+
+import static io.spirula.common.control.Refusals.invalidIf;
+
+import io.spirula.common.command.CommandCall;
+import io.spirula.common.command.Outcome;
+import io.spirula.common.control.Answers;
+import io.spirula.common.control.CommandCatalog;
+import io.spirula.common.control.StatsDelta;
+import io.spirula.common.format.Numbers;
+import io.spirula.common.format.TextTable;
+import io.spirula.common.pg.ObjectStats;
+import io.spirula.common.types.Errno;
+import io.spirula.mgr.cluster.MonitorClient;
+import io.spirula.mgr.stats.PgMap;
+import io.spirula.mgr.stats.ServiceDaemons;
+import java.util.List;
+
+/** The commands for services, devices and I/O rates. Sources: mgr/DaemonServer.cc, pybind/mgr/devicehealth, iostat. */
+public record ServiceAndDeviceCommands(MonitorClient monitor, PgMap pgMap, ServiceDaemons serviceDaemons) {
+    public void register(CommandCatalog commands) {
+        commands.json("service dump", c -> serviceDaemons.dump());
+        commands.json("service status", c -> serviceDaemons.status());
+        commands.on("device ls", c -> noDevices(c, "DEVICE", "HOST:DEV", "DAEMONS", "WEAR", "LIFE EXPECTANCY"));
+        commands.on("device info", c -> Outcome.refused(Errno.ENOENT, "device " + c.string("devid") + " not found"));
+        commands.on("device ls-by-daemon", ServiceAndDeviceCommands::devicesOf);
+        commands.on("device ls-by-host", c -> noDevices(c, "DEVICE", "DEV", "DAEMONS", "EXPECTED FAILURE"));
+        commands.on("device monitoring on", c -> monitoring(true));
+        commands.on("device monitoring off", c -> monitoring(false));
+        commands.on("iostat", this::iostat);
+    }
+
+    private Outcome monitoring(boolean on) {
+        monitor.setOption("mgr", "mgr/devicehealth/enable_monitoring", Boolean.toString(on));
+        return Outcome.committed("");
+    }
+
+    private static Outcome noDevices(CommandCall call, String... headings) {
+        return Answers.of(call, new TextTable(headings)::toString, List::of);
+    }
+
+    private static Outcome devicesOf(CommandCall call) {
+        invalidIf(
+                !DaemonConfigCommands.isDaemonName(call.string("who")),
+                call.string("who") + " is not a valid daemon name");
+        return noDevices(call, "DEVICE", "HOST:DEV", "EXPECTED FAILURE");
+    }
+
+    /**
+     * Returns a line with the current rates of clients' reads and writes, optionally below a heading. Source:
+     * pybind/mgr/iostat.
+     */
+    private Outcome iostat(CommandCall call) {
+        long width = call.integer("width", 80);
+        invalidIf(width < 0 || width > 10_000, "no terminal is " + width + " columns wide");
+        StatsDelta now = pgMap.delta(null);
+        long read = now.rate(ObjectStats.Counter.READ_KIB);
+        long written = now.rate(ObjectStats.Counter.WRITE_KIB);
+        long reads = now.rate(ObjectStats.Counter.READS);
+        long writes = now.rate(ObjectStats.Counter.WRITES);
+        List<String> headings = List.of("Read", "Write", "Total", "Read IOPS", "Write IOPS", "Total IOPS");
+        List<String> values = List.of(
+                Numbers.bytes(read) + "/s",
+                Numbers.bytes(written) + "/s",
+                Numbers.bytes(read + written) + "/s",
+                Long.toString(reads),
+                Long.toString(writes),
+                Long.toString(reads + writes));
+        int column = (int) Math.max(12, width / headings.size() - 1);
+        StringBuilder out = new StringBuilder();
+        if (call.flag("print_header")) {
+            String rule = ("+" + "-".repeat(column)).repeat(headings.size()) + "+\n";
+            out.append(rule).append(line(headings, column)).append(rule);
+        }
+        return Outcome.output(out.append(line(values, column)).toString());
+    }
+
+    private static String line(List<String> cells, int width) {
+        StringBuilder line = new StringBuilder();
+        cells.forEach(c -> line.append('|')
+                .append(" ".repeat(Math.max(0, width - 1 - c.length())))
+                .append(c)
+                .append(' '));
+        return line.append("|\n").toString();
+    }
+}

@@ -1,0 +1,97 @@
+package io.spirula.mgr.volumes;
+
+import static io.spirula.common.control.Refusals.refuseIf;
+
+import io.spirula.common.command.CommandCall;
+import io.spirula.common.command.Json;
+import io.spirula.common.command.Outcome;
+import io.spirula.common.encoding.Bytes;
+import io.spirula.common.maps.fs.MdsCompat;
+import io.spirula.common.maps.fs.MdsInfo;
+import io.spirula.common.maps.fs.MdsMap;
+import io.spirula.common.maps.fs.MdsState;
+import io.spirula.common.types.Errno;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
+
+/**
+ * One call of {@code fs quiesce}. It turns the members into paths, and passes the rest on to rank 0, which keeps the
+ * sets. The manager has no state of its own. Source: VolumeClient.quiesce in the module volumes.
+ *
+ * @param allowed tells whether the sender's capabilities permit the command with some arguments
+ */
+record QuiesceCommand(CommandCall call, Predicate<Map<String, String>> allowed) {
+    private static final int MAX_MEMBERS = 1024;
+    private static final Duration PATIENCE = Duration.ofMinutes(1);
+
+    /** The metadata server ends an await after an hour. */
+    private static final Duration AWAIT_PATIENCE = PATIENCE.plusHours(1);
+
+    /** Fails or throws with a {@code Refusal}. */
+    CompletableFuture<Outcome> run(Subvolumes client, Subvolumes.Volume volume, MdsMap fs) {
+        MdsInfo leader = fs.holder(0);
+        if (leader == null || leader.state() != MdsState.ACTIVE) {
+            return refused(Errno.EAGAIN, "rank 0 of '" + fs.name() + "' is not active, try again");
+        }
+        if (!fs.compat().canWrite(MdsCompat.SPIRULA)) {
+            return refused(Errno.EOPNOTSUPP, "Ceph's metadata servers cannot quiesce with these monitors");
+        }
+        // In Ceph, the daemon that is named only points to the leader.
+        long named = call.integer("with_leader", leader.gid());
+        refuseIf(!fs.daemons().containsKey(named), Errno.ENOENT, "mds." + named + " does not serve this volume");
+        if (call.flag("leader")) {
+            return CompletableFuture.completedFuture(Outcome.output("mds." + named + "\n")
+                    .withText("Resolved the quiesce leader for volume '" + fs.name() + "' as gid " + named));
+        }
+        List<String> members = call.strings("members");
+        refuseIf(members.size() > MAX_MEMBERS, Errno.E2BIG, "a command names at most " + MAX_MEMBERS + " members");
+        Duration patience = call.flag("await") || call.has("await_for") ? AWAIT_PATIENCE : PATIENCE;
+        return client.paths(volume, members.stream().map(this::getpath).toList())
+                .thenCompose(paths -> client.tell(leader, forRank(paths), patience));
+    }
+
+    private static CompletableFuture<Outcome> refused(int errno, String text) {
+        return CompletableFuture.completedFuture(Outcome.refused(errno, text));
+    }
+
+    /** Returns the command that finds a member, if the sender may name that member alone and with its real group. */
+    private CommandCall getpath(String member) {
+        String[] names = member.replaceAll("^(file:)?/*|(?<!/)/+$", "").split("/", -1);
+        refuseIf(
+                names.length > 2,
+                Errno.EINVAL,
+                "The `<group>/<subvol>` member syntax is accepted with no more than one group");
+        Map<String, String> arguments = new HashMap<>(call.texts());
+        arguments.put("members", "[" + member + "]");
+        arguments.put("sub_name", names[names.length - 1]);
+        if (names.length == 2) {
+            arguments.put("group_name", names[0]);
+        }
+        refuseIf(!allowed.test(arguments), Errno.EACCES, "access denied to the member '" + member + "'");
+        arguments.keySet().retainAll(List.of("vol_name", "group_name", "sub_name"));
+        return new CommandCall("fs subvolume getpath", Map.copyOf(arguments), Bytes.EMPTY, call.sender(), List.of());
+    }
+
+    /** Returns the command for the rank. A key whose capabilities limit the arguments gets only its own sets. */
+    private Json forRank(List<String> paths) {
+        Json command = Json.object()
+                .put("prefix", "quiesce db")
+                .put("roots", paths)
+                .put("owner", call.sender().entity())
+                .put("own_only", !allowed.test(Map.of("vol_name", call.string("vol_name"))));
+        for (String name : List.of("include", "exclude", "reset", "release", "cancel", "query", "all", "await")) {
+            command.put(name, call.flag(name));
+        }
+        for (String name : List.of("set_id", "if_version", "timeout", "expiration", "await_for")) {
+            if (call.has(name)) {
+                Object value = call.arguments().get(name);
+                command.put(name, value instanceof Double seconds ? Json.raw(seconds.toString()) : value);
+            }
+        }
+        return command;
+    }
+}

@@ -1,0 +1,146 @@
+package io.spirula.mgr.volumes;
+
+import static io.spirula.common.config.MonConf.MON_ALLOW_POOL_DELETE;
+import static io.spirula.common.control.Refusals.orMissing;
+import static io.spirula.common.control.Refusals.refuseIf;
+
+import io.spirula.common.command.CommandCall;
+import io.spirula.common.command.Json;
+import io.spirula.common.command.Outcome;
+import io.spirula.common.command.Refusal;
+import io.spirula.common.config.Config;
+import io.spirula.common.control.Answers;
+import io.spirula.common.control.PoolSpace;
+import io.spirula.common.format.Numbers;
+import io.spirula.common.maps.fs.FsMap;
+import io.spirula.common.maps.fs.MdsMap;
+import io.spirula.common.types.Errno;
+import io.spirula.mgr.cluster.ClusterView;
+import io.spirula.mgr.cluster.MonitorClient;
+import io.spirula.mgr.stats.PgMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The commands that create, list and remove volumes: file systems with their pools.
+ *
+ * @param config the monitor's configuration
+ */
+record VolumeCommands(ClusterView cluster, MonitorClient monitor, PgMap pgMap, Config config) {
+    private static final String SURE = "--yes-i-really-mean-it";
+
+    /** Runs a command of the monitors. The future fails if the command does. */
+    private CompletableFuture<Outcome> run(String prefix, Map<String, Object> arguments) {
+        monitor.stageCommand(prefix, arguments);
+        return monitor.commit();
+    }
+
+    Outcome list(CommandCall call) {
+        FsMap visible = cluster.fsMap().limitedTo(call.sender().caps()::seesFileSystem);
+        return Answers.indented(
+                Json.list(visible.fileSystems().values(), fs -> Json.object().put("name", fs.name())));
+    }
+
+    /** Creates a volume. If a step fails, the pools stay, and the same command completes the volume. */
+    CompletableFuture<Outcome> create(CommandCall call) {
+        String name = call.string("name");
+        if (!call.string("meta_pool").isEmpty() || !call.string("data_pool").isEmpty()) {
+            refuseIf(call.string("data_pool").isEmpty(), Errno.EINVAL, "data pool name isn't passed");
+            refuseIf(call.string("meta_pool").isEmpty(), Errno.EINVAL, "metadata pool name isn't passed");
+            return createOn(name, call.string("meta_pool"), call.string("data_pool"));
+        }
+        String metadata = "cephfs." + name + ".meta";
+        String data = "cephfs." + name + ".data";
+        FsMap map = cluster.fsMap();
+        MdsMap existing = map.fileSystems().get(map.idOf(name));
+        if (existing != null && !pool(existing.metadataPool()).equals(metadata)) {
+            throw new Refusal(Errno.EINVAL, "filesystem already exists with name '" + name + "'");
+        }
+        return run("osd pool create", Map.of("pool", metadata))
+                .thenCompose(o -> run("osd pool create", Map.of("pool", data, "bulk", true)))
+                .thenCompose(o -> createOn(name, metadata, data));
+    }
+
+    private CompletableFuture<Outcome> createOn(String name, String metadata, String data) {
+        return run("fs new", Map.of("fs_name", name, "metadata", metadata, "data", data))
+                .thenApply(o -> Outcome.text("Volume created successfully (no MDS daemons created)"));
+    }
+
+    /** Renames the file system of a volume. It succeeds if that has been done before. */
+    CompletableFuture<Outcome> renameFileSystem(CommandCall call) {
+        refuseIf(
+                !call.flag("yes_i_really_mean_it"),
+                Errno.EPERM,
+                "WARNING: This will rename the filesystem and possibly its pools. It is a potentially disruptive"
+                        + " operation, clients' cephx credentials need reauthorized to access the file system and its"
+                        + " pools with the new name. Add " + SURE + " if you are sure you wish to continue.");
+        String from = call.string("vol_name");
+        String to = call.string("new_vol_name");
+        return run("fs rename", Map.of("fs_name", from, "new_fs_name", to, "yes_i_really_mean_it", true))
+                .exceptionally(error -> {
+                    Throwable cause = error instanceof CompletionException ? error.getCause() : error;
+                    if (cause instanceof Refusal r) {
+                        throw new Refusal(
+                                r.errno(), "Failed to rename file system '" + from + "' to '" + to + "'; " + r.text());
+                    }
+                    throw new CompletionException(cause);
+                });
+    }
+
+    private String pool(long id) {
+        return String.valueOf(cluster.osdMap().poolName(id));
+    }
+
+    CompletableFuture<Outcome> remove(CommandCall call) {
+        String name = call.string("vol_name");
+        refuseIf(
+                !call.string("yes-i-really-mean-it").equals(SURE),
+                Errno.EPERM,
+                "WARNING: this will *PERMANENTLY DESTROY* all data stored in the filesystem '" + name
+                        + "'. If you are *ABSOLUTELY CERTAIN* that is what you want, re-issue the command followed by "
+                        + SURE + ".");
+        refuseIf(
+                !config.get(MON_ALLOW_POOL_DELETE),
+                Errno.EPERM,
+                "pool deletion is disabled; you must first set the mon_allow_pool_delete config option to true"
+                        + " before volumes can be deleted");
+        FsMap map = cluster.fsMap();
+        MdsMap fs = orMissing(map.fileSystems().get(map.idOf(name)), "volume " + name + " doesn't exist");
+        String metadata = pool(fs.metadataPool());
+        List<String> data = fs.dataPools().stream().map(this::pool).toList();
+        CompletableFuture<Outcome> steps = run("fs fail", Map.of("fs_name", name, "yes_i_really_mean_it", true))
+                .thenCompose(o -> run("fs rm", Map.of("fs_name", name, "yes_i_really_mean_it", true)));
+        for (String pool : Stream.concat(Stream.of(metadata), data.stream()).toList()) {
+            steps = steps.thenCompose(
+                    o -> run("osd pool rm", Map.of("pool", pool, "pool2", pool, "yes_i_really_really_mean_it", true)));
+        }
+        return steps.thenApply(o -> Outcome.output(
+                "metadata pool: " + metadata + " data pool: ['" + String.join("', '", data) + "'] removed\n"));
+    }
+
+    Outcome info(CommandCall call, MdsMap fs, List<String> monitors, Subvolumes.@Nullable Usage usage) {
+        Function<Long, Object> size = bytes -> call.flag("human_readable") ? Numbers.inWidth(bytes, 5) : bytes;
+        Function<Long, Object> pool = id -> {
+            PoolSpace space = PoolSpace.of(cluster.osdMap(), pgMap.digest(), id);
+            return Json.object()
+                    .put("avail", size.apply(space.available()))
+                    .put("name", pool(id))
+                    .put("used", size.apply(space.used()));
+        };
+        Json json = Json.object().put("mon_addrs", monitors);
+        if (usage != null) {
+            json.put("pending_subvolume_deletions", usage.pendingDeletions());
+        }
+        json.put(
+                "pools",
+                Json.object()
+                        .put("data", Json.list(fs.dataPools(), pool))
+                        .put("metadata", List.of(pool.apply(fs.metadataPool()))));
+        return Answers.indented(usage == null ? json : json.put("used_size", size.apply(usage.bytes())));
+    }
+}

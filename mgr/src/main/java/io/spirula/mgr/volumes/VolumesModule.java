@@ -1,0 +1,275 @@
+package io.spirula.mgr.volumes;
+
+import static io.spirula.common.control.Refusals.refuseIf;
+
+import io.spirula.common.auth.CryptoKey;
+import io.spirula.common.auth.caps.MonCaps;
+import io.spirula.common.command.CommandCall;
+import io.spirula.common.command.CommandSpec;
+import io.spirula.common.command.Outcome;
+import io.spirula.common.command.Refusal;
+import io.spirula.common.config.Config;
+import io.spirula.common.env.Reactor;
+import io.spirula.common.maps.fs.FsMap;
+import io.spirula.common.maps.fs.MdsMap;
+import io.spirula.common.maps.fs.MdsState;
+import io.spirula.common.mgrlink.ModuleClient;
+import io.spirula.common.mgrlink.MonitorChange;
+import io.spirula.common.types.Errno;
+import io.spirula.mgr.cluster.ClusterView;
+import io.spirula.mgr.cluster.MonitorClient;
+import io.spirula.mgr.module.ManagerCommands;
+import io.spirula.mgr.module.ManagerModule;
+import io.spirula.mgr.module.ModuleKey;
+import io.spirula.mgr.module.ModuleQueue;
+import io.spirula.mgr.stats.PgMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Runs the commands for volumes and subvolumes in the active manager, and copies the files of clones and deletes those
+ * of removed subvolumes in the background. {@code commands.tsv} describes the commands.
+ */
+public final class VolumesModule implements ManagerModule {
+    private static final Logger LOG = LoggerFactory.getLogger(VolumesModule.class);
+    private static final Pattern COMMANDS = Pattern.compile("fs (volume|subvolume|subvolumegroup|clone) .*|fs quiesce");
+    private static final Outcome NOT_READY =
+            Outcome.refused(Errno.EAGAIN, "the volumes module is not ready, try again");
+
+    private final ClusterView cluster;
+    private final MonitorClient monitor;
+    private final Config config;
+    private final Reactor reactor;
+    private final VolumeCommands volumes;
+    private final ModuleKey moduleKey;
+    private final ModuleQueue waiting;
+
+    /** The file systems that are known to have no clones to copy and no trash, or will be once their work ends. */
+    private final Set<Integer> settled = new TreeSet<>();
+
+    /** The file systems whose work is under way. */
+    private final Set<Integer> working = new TreeSet<>();
+
+    private final Subvolumes.@Nullable Connector connector;
+    private @Nullable Subvolumes subvolumes;
+
+    /** The key and the monitors that {@link #subvolumes} uses. */
+    private List<Object> connectedWith = List.of();
+
+    /**
+     * @param connector null if only the commands that need no client of the file system shall work
+     * @param config the monitor's configuration
+     */
+    public VolumesModule(
+            Subvolumes.@Nullable Connector connector,
+            ClusterView cluster,
+            MonitorClient monitor,
+            PgMap pgMap,
+            Config config,
+            Reactor reactor) {
+        this.connector = connector;
+        this.cluster = cluster;
+        this.monitor = monitor;
+        this.config = config;
+        this.reactor = reactor;
+
+        // The commands of one volume take turns in its client.
+        waiting = new ModuleQueue(reactor, monitor, Integer.MAX_VALUE);
+        volumes = new VolumeCommands(cluster, monitor, pgMap, config);
+        moduleKey = new ModuleKey(cluster, monitor, ModuleClient.VOLUMES);
+    }
+
+    @Override
+    public void register(ManagerCommands commands) {
+        commands.catalog()
+                .specs()
+                .filter(spec -> COMMANDS.matcher(spec.prefix()).matches())
+                .forEach(spec ->
+                        commands.delegate(spec.prefix(), (call, allowed, reply) -> handle(spec, call, allowed, reply)));
+    }
+
+    private void handle(
+            CommandSpec spec, CommandCall call, Predicate<Map<String, String>> allowed, Consumer<Outcome> reply) {
+        // The module works with all capabilities, so the sender's limit to some file systems is checked here.
+        String volume = call.string(spec.prefix().equals("fs volume create") ? "name" : "vol_name");
+        MonCaps caps = call.sender().caps();
+        for (String name : List.of(volume, call.string("new_vol_name", volume))) {
+            if (spec.isWrite() && caps.allows("fs", "w")
+                    ? !caps.changesFileSystem(name)
+                    : !spec.prefix().equals("fs volume ls") && !caps.seesFileSystem(name)) {
+                reply.accept(Outcome.refused(Errno.EPERM, "Permission denied: '" + CommandCall.shown(name) + "'"));
+                return;
+            }
+        }
+        if (!cluster.isActive()) {
+            reply.accept(NOT_READY);
+            return;
+        }
+        waiting.submit(
+                call,
+                () -> CompletableFuture.completedFuture(call)
+                        .thenCompose(same -> run(call, allowed))
+                        .exceptionally(VolumesModule::refused),
+                reply);
+    }
+
+    private static Outcome refused(Throwable error) {
+        Throwable cause = error instanceof CompletionException && error.getCause() != null ? error.getCause() : error;
+        if (cause instanceof Refusal r) {
+            return Outcome.refused(r.errno(), CommandCall.shown(r.text()));
+        }
+        LOG.warn("a command for volumes has failed", cause);
+        return Outcome.refused(Errno.EIO, CommandCall.shown(cause.toString()));
+    }
+
+    private CompletableFuture<Outcome> run(CommandCall call, Predicate<Map<String, String>> allowed) {
+        refuseIf(!call.string("earmark").isEmpty(), Errno.EOPNOTSUPP, "earmarks of subvolumes are not supported");
+        refuseIf(
+                call.has("normalization") || call.has("casesensitive") && !call.flag("casesensitive"),
+                Errno.EOPNOTSUPP,
+                "case-insensitive directories and the normalization of names are not supported");
+        return switch (call.prefix()) {
+            case "fs volume ls" -> CompletableFuture.completedFuture(volumes.list(call));
+            case "fs volume create" -> volumes.create(call);
+            case "fs volume rm" -> volumes.remove(call);
+            case "fs volume rename" ->
+                volumes.renameFileSystem(call)
+                        .thenCompose(o -> monitor.submit(new MonitorChange.RenameVolumePools(call)));
+            default -> {
+                String name = call.string("vol_name");
+                int id = cluster.fsMap().idOf(name);
+                refuseIf(id == FsMap.NONE, Errno.ENOENT, "FS '" + name + "' not found");
+                MdsMap fs = cluster.fsMap().fileSystem(id);
+                if (connector == null) {
+                    throw new Refusal(Errno.EOPNOTSUPP, "this manager was started without a client of file systems");
+                }
+                refuseIf(
+                        fs.up().isEmpty(),
+                        Errno.EAGAIN,
+                        "FS '" + name + "' has no metadata server: start one, and try again");
+                yield moduleKey.created().thenCompose(v -> run(call, allowed, fs, volume(id)));
+            }
+        };
+    }
+
+    private CompletableFuture<Outcome> run(
+            CommandCall call, Predicate<Map<String, String>> allowed, MdsMap fs, Subvolumes.Volume volume) {
+        Subvolumes client = subvolumes();
+        if (client == null) {
+            return CompletableFuture.completedFuture(NOT_READY);
+        }
+        return switch (call.prefix()) {
+            case "fs volume info" ->
+                client.usage(volume)
+                        .thenApplyAsync(
+                                usage -> volumes.info(call, fs, volume.monitors(), usage.orElse(null)), reactor);
+            case "fs subvolume authorize", "fs subvolume deauthorize", "fs subvolume authorized_list" ->
+                client.locate(volume, call)
+                        .thenComposeAsync(
+                                place -> monitor.submit(new MonitorChange.SubvolumeAccess(call, place)), reactor);
+            case "fs subvolume create", "fs subvolume rm", "fs subvolume snapshot rm", "fs subvolume snapshot clone" ->
+                client.run(volume, call)
+                        .whenCompleteAsync(
+                                (outcome, error) -> {
+                                    if (error != null || !call.prefix().endsWith("create")) {
+                                        settled.remove(volume.id());
+                                        tick();
+                                    }
+                                },
+                                reactor);
+            case "fs quiesce" -> new QuiesceCommand(call, allowed).run(client, volume, fs);
+            default -> client.run(volume, call);
+        };
+    }
+
+    private Subvolumes.Volume volume(int id) {
+        List<String> monitors = cluster.monMap().members().stream()
+                .map(m -> m.addrs().front().hostPort())
+                .toList();
+        return new Subvolumes.Volume(id, cluster.osdMap().poolNames(), monitors);
+    }
+
+    /** Returns the access to subvolumes, or null if its client has no key. */
+    private @Nullable Subvolumes subvolumes() {
+        CryptoKey key = moduleKey.committed();
+        if (key == null || connector == null) {
+            return null;
+        }
+        List<Object> current = List.of(key, cluster.monMap().epoch());
+        if (subvolumes == null || !current.equals(connectedWith)) {
+            disconnect();
+            connectedWith = current;
+            subvolumes = connector.connect(moduleKey.config(config, key), reactor.clock());
+        }
+        return subvolumes;
+    }
+
+    /** Begins the background work of the file systems that may have some. */
+    @Override
+    public void tick() {
+        if (subvolumes != null) {
+            subvolumes.retain(cluster.fsMap().fileSystems().keySet());
+        }
+        cluster.fsMap().fileSystems().forEach((id, fs) -> {
+            Subvolumes client = cluster.isActive() ? subvolumes() : null;
+            if (client != null
+                    && fs.count(MdsState.ACTIVE) > 0
+                    && !fs.isDegraded()
+                    && !working.contains(id)
+                    && settled.add(id)) {
+                work(client, id);
+            }
+        });
+    }
+
+    @SuppressWarnings("FutureReturnValueIgnored") // After an error, a later tick begins again.
+    private void work(Subvolumes client, int id) {
+        working.add(id);
+        client.work(volume(id))
+                .whenCompleteAsync(
+                        (done, error) -> {
+                            working.remove(id);
+                            if (error != null) {
+                                LOG.info(
+                                        "cannot copy the clones or empty the trash of file system {} now: {}",
+                                        id,
+                                        refused(error).text());
+                                settled.remove(id);
+                            } else if (!done || !settled.contains(id)) {
+                                settled.remove(id);
+                                tick();
+                            }
+                        },
+                        reactor);
+    }
+
+    private void disconnect() {
+        if (subvolumes != null) {
+            subvolumes.close();
+            subvolumes = null;
+        }
+    }
+
+    /** Forgets the work in flight, whose end a module that has failed does not see. */
+    @Override
+    public void stop() {
+        working.clear();
+    }
+
+    @Override
+    public void pause() {
+        disconnect();
+        settled.clear();
+        waiting.abort(NOT_READY);
+    }
+}

@@ -1,0 +1,304 @@
+package io.spirula.mgr.volumes.client;
+
+import io.spirula.common.auth.AuthSettings;
+import io.spirula.common.auth.ClientAuth;
+import io.spirula.common.auth.Keyring;
+import io.spirula.common.command.Outcome;
+import io.spirula.common.command.Refusal;
+import io.spirula.common.config.Config;
+import io.spirula.common.config.SystemNames;
+import io.spirula.common.encoding.Bytes;
+import io.spirula.common.maps.fs.FsMap;
+import io.spirula.common.maps.fs.MdsCompat;
+import io.spirula.common.maps.fs.MdsInfo;
+import io.spirula.common.maps.fs.MdsMap;
+import io.spirula.common.maps.mon.MonInfo;
+import io.spirula.common.message.Command;
+import io.spirula.common.message.CommandReply;
+import io.spirula.common.message.Message;
+import io.spirula.common.message.cephfs.Caller;
+import io.spirula.common.message.cephfs.ClientReply;
+import io.spirula.common.message.cephfs.ClientRequest;
+import io.spirula.common.message.cephfs.ClientSession;
+import io.spirula.common.message.cephfs.FilePath;
+import io.spirula.common.message.cephfs.MdsOp;
+import io.spirula.common.message.cephfs.RequestArgs;
+import io.spirula.common.message.mon.FsMapMessage;
+import io.spirula.common.monclient.InitialMonitors;
+import io.spirula.common.monclient.MonClient;
+import io.spirula.common.monclient.MonClientException;
+import io.spirula.common.monclient.MonClientListener;
+import io.spirula.common.monclient.MonClientSettings;
+import io.spirula.common.msgr.Connection;
+import io.spirula.common.msgr.Dispatcher;
+import io.spirula.common.msgr.Messenger;
+import io.spirula.common.msgr.MessengerOptions;
+import io.spirula.common.msgr.Policy;
+import io.spirula.common.msgr.netty.NettyMessenger;
+import io.spirula.common.msgr.netty.NettyReactor;
+import io.spirula.common.types.EntityId;
+import io.spirula.common.types.EntityType;
+import io.spirula.common.types.Errno;
+import io.spirula.librados.RadosInternals;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A client of the metadata servers with a thread of its own, for one job. Its calls block, have a deadline, and throw
+ * {@link Refusal} if they fail. One thread at a time may use it.
+ */
+public final class MdsClient implements AutoCloseable {
+    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration FAREWELL = Duration.ofSeconds(10);
+
+    private final Config config;
+    private final NettyReactor reactor;
+    private final ClientAuth auth;
+    private final Messenger messenger;
+    private final MonClient monitors;
+    private final MdsSessions sessions;
+    private final MdsCommands commands;
+    private final int fileSystem;
+    private final CompletableFuture<Void> hasMap = new CompletableFuture<>();
+    private volatile FsMap map = FsMap.FIRST;
+    private long lastTid;
+
+    private MdsClient(Config config, int fileSystem) {
+        this.config = config.with(Map.of()); // This copy gets the monitors' options.
+        this.fileSystem = fileSystem;
+        List<MonInfo> first = InitialMonitors.find(config, new SystemNames(PATIENCE));
+        AuthSettings settings = AuthSettings.configured(EntityType.CLIENT, config);
+        Keyring keyring = RadosInternals.keyring(config);
+        RandomGenerator random = new SecureRandom();
+        reactor = NettyReactor.start("mds-client");
+        auth = new ClientAuth(
+                settings, config.name(), keyring, List.of(EntityType.MON, EntityType.MDS), random, reactor.clock());
+        MessengerOptions options = MessengerOptions.client().withPolicy(EntityType.MDS, Policy.LOSSLESS_CLIENT);
+        messenger = new NettyMessenger(reactor, new EntityId(EntityType.CLIENT, -1), options, auth, null, random);
+        Events events = new Events();
+        messenger.setDispatcher(events);
+        monitors = new MonClient(MonClientSettings.of(config), first, reactor, random, messenger, auth, events);
+        // One quiesced subvolume must not stop the manager's work on all others.
+        sessions = new MdsSessions(
+                messenger, Map.of("entity_id", config.name().id(), "root", "/", ClientSession.NO_QUIESCE_WAIT, "true"));
+        commands = new MdsCommands(messenger, reactor);
+    }
+
+    /**
+     * Connects to the monitors.
+     *
+     * @param fileSystem the id of the file system for requests, or {@link FsMap#NONE} for a client that sends commands
+     *     only
+     */
+    public static MdsClient connect(Config config, int fileSystem) {
+        MdsClient client = new MdsClient(config, fileSystem);
+        try {
+            client.await("the monitors", PATIENCE, () -> {
+                client.monitors.subscribe("fsmap", 0);
+                client.monitors.start();
+                return client.monitors.authenticated(PATIENCE).thenCompose(v -> client.hasMap);
+            });
+            return client;
+        } catch (Refusal r) {
+            client.close();
+            throw r;
+        }
+    }
+
+    /** Returns the options of this client, with those that the monitors have sent. */
+    Config config() {
+        return config;
+    }
+
+    private final class Events implements Dispatcher, MonClientListener {
+        @Override
+        public void sessionOpened(long globalId) {
+            messenger.setSelf(new EntityId(EntityType.CLIENT, globalId));
+        }
+
+        @Override
+        public void configured(Map<String, String> options) {
+            config.setMonitors(options);
+            auth.configure(AuthSettings.configured(EntityType.CLIENT, config));
+        }
+
+        @Override
+        public void dispatch(Connection connection, Message message) {
+            if (monitors.dispatch(connection, message)) {
+                return;
+            }
+            switch (message) {
+                case FsMapMessage m
+                when connection.peerType() == EntityType.MON -> {
+                    monitors.got("fsmap", m.epoch());
+                    map = FsMap.CODEC.fromBytes(m.map());
+                    sessions.mapChanged(mdsMap());
+                    commands.retain(map.daemons()::containsKey);
+                    hasMap.complete(null);
+                }
+                case CommandReply m -> commands.received(m);
+                default -> sessions.dispatch(connection, message);
+            }
+        }
+
+        @Override
+        public void connected(Connection connection) {
+            monitors.connected(connection);
+        }
+
+        @Override
+        public void refused(Connection connection) {
+            monitors.refused(connection); // The map will name the successor of a dead metadata server.
+        }
+
+        @Override
+        public void reset(Connection connection) {
+            if (!monitors.reset(connection)) {
+                remoteReset(connection);
+            }
+        }
+
+        @Override
+        public void remoteReset(Connection connection) {
+            sessions.reset(connection);
+            commands.reset(connection);
+        }
+    }
+
+    /** Returns whether Spirula's metadata server serves the file system, and not Ceph's. */
+    boolean isServedBySpirula() {
+        return mdsMap().compat().canWrite(MdsCompat.SPIRULA);
+    }
+
+    MdsMap mdsMap() {
+        return map.fileSystems().getOrDefault(fileSystem, MdsMap.EMPTY);
+    }
+
+    /** Returns the newest map that has arrived. */
+    public FsMap map() {
+        return map;
+    }
+
+    /** Sends a command to one daemon, as {@code ceph tell} does. */
+    public Outcome tell(MdsInfo daemon, String json, Bytes input) {
+        return await("mds." + daemon.name(), PATIENCE, () -> tellLater(daemon, json, input, PATIENCE));
+    }
+
+    /** Sends a command without blocking. Any thread may call this, also while other commands are in flight. */
+    CompletableFuture<Outcome> tellLater(MdsInfo daemon, String json, Bytes input, Duration patience) {
+        Supplier<CompletableFuture<Outcome>> send = () -> {
+            if (!map.daemons().containsKey(daemon.gid())) {
+                throw new Refusal(Errno.EAGAIN, "mds." + daemon.name() + " has been replaced, try again");
+            }
+            return commands.send(daemon, tid -> new Command(tid, monitors.fsid(), List.of(json), input), patience);
+        };
+        return CompletableFuture.supplyAsync(send, reactor).thenCompose(sent -> sent);
+    }
+
+    /** Creates a request on behalf of root. */
+    ClientRequest request(MdsOp op, RequestArgs args, FilePath path, FilePath path2, Bytes data) {
+        return ClientRequest.of(
+                ++lastTid, op, Caller.ROOT, args, path, path2, reactor.clock().now(), data);
+    }
+
+    ClientRequest request(MdsOp op, RequestArgs args, FilePath path) {
+        return request(op, args, path, FilePath.NONE, Bytes.EMPTY);
+    }
+
+    ClientRequest setxattr(long ino, String name, Bytes value) {
+        return request(MdsOp.SETXATTR, new RequestArgs.Setxattr(0, 0), FilePath.of(ino), FilePath.of(0, name), value);
+    }
+
+    /** Sends a request, and returns its reply if it has succeeded. */
+    ClientReply call(ClientRequest request) {
+        ClientReply reply = send(List.of(request)).getFirst();
+        if (reply.result() == -Errno.ESTALE) {
+            // Without a capability on it, the inode may have left the daemon's cache.
+            send(Stream.of(request.path().ino(), request.path2().ino())
+                    .filter(ino -> ino != 0)
+                    .map(ino -> request(MdsOp.LOOKUPINO, new RequestArgs.LookupIno(0, 0), FilePath.of(ino)))
+                    .toList());
+            reply = send(List.of(renewed(request))).getFirst();
+        }
+        return checked(reply);
+    }
+
+    /** Sends a request for each item, all together, and returns the replies if all have succeeded. */
+    <T> List<ClientReply> callAll(List<T> items, Function<T, ClientRequest> request) {
+        List<ClientRequest> requests = items.stream().map(request).toList();
+        List<ClientReply> replies = new ArrayList<>();
+        for (ClientReply reply : send(requests)) {
+            replies.add(reply.result() == -Errno.ESTALE ? call(renewed(requests.get(replies.size()))) : checked(reply));
+        }
+        return replies;
+    }
+
+    private ClientRequest renewed(ClientRequest r) {
+        return request(Objects.requireNonNull(r.op()), r.args(), r.path(), r.path2(), r.data());
+    }
+
+    static ClientReply checked(ClientReply reply) {
+        if (reply.result() < 0) {
+            throw new Refusal(
+                    -reply.result(), "error in " + MdsOp.of(reply.code()) + ": " + Errno.textOf(-reply.result()));
+        }
+        return reply;
+    }
+
+    /** Sends requests together, and returns their durable replies. */
+    List<ClientReply> send(List<ClientRequest> requests) {
+        return await("the metadata servers", PATIENCE, () -> {
+            List<CompletableFuture<ClientReply>> replies =
+                    requests.stream().map(sessions::submit).toList();
+            return CompletableFuture.allOf(replies.toArray(CompletableFuture<?>[]::new))
+                    .thenApply(
+                            v -> replies.stream().map(CompletableFuture::join).toList());
+        });
+    }
+
+    private <T> T await(String whom, Duration most, Supplier<CompletableFuture<T>> start) {
+        try {
+            return CompletableFuture.supplyAsync(start, reactor)
+                    .thenCompose(started -> started)
+                    .get(most.toNanos(), TimeUnit.NANOSECONDS);
+        } catch (TimeoutException e) {
+            throw new Refusal(Errno.ETIMEDOUT, "no answer from " + whom + " within " + most.toSeconds() + " s");
+        } catch (InterruptedException e) {
+            throw new Refusal(Errno.EINTR, "interrupted");
+        } catch (ExecutionException e) {
+            throw switch (e.getCause()) {
+                case Refusal r -> r;
+                case MonClientException m -> new Refusal(m.errno(), String.valueOf(m.getMessage()));
+                case null, default -> new IllegalStateException(e);
+            };
+        }
+    }
+
+    @Override
+    public void close() {
+        try {
+            await("the metadata servers", FAREWELL, sessions::close);
+        } catch (Refusal r) {
+            LoggerFactory.getLogger(MdsClient.class).info("leaving a session to time out: {}", r.text());
+        } finally {
+            reactor.execute(() -> {
+                monitors.shutdown();
+                messenger.shutdown();
+            });
+            reactor.close();
+        }
+    }
+}

@@ -1,0 +1,89 @@
+package io.spirula.mgr.volumes.client;
+
+import io.spirula.common.command.Outcome;
+import io.spirula.common.command.Refusal;
+import io.spirula.common.env.Reactor;
+import io.spirula.common.maps.fs.MdsInfo;
+import io.spirula.common.message.Command;
+import io.spirula.common.message.CommandReply;
+import io.spirula.common.msgr.Connection;
+import io.spirula.common.msgr.Messenger;
+import io.spirula.common.types.EntityType;
+import io.spirula.common.types.Errno;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.LongFunction;
+import java.util.function.LongPredicate;
+
+/**
+ * A client's unanswered commands to metadata servers. A command is sent once, and fails with EPIPE if its daemon leaves
+ * the map or closes the connection. All methods are called on the reactor.
+ */
+final class MdsCommands {
+    private record Pending(Connection connection, CompletableFuture<Outcome> outcome, Reactor.Timer timer) {}
+
+    private final Messenger messenger;
+    private final Reactor reactor;
+    private final Map<Long, Pending> pending = new HashMap<>();
+
+    /** The connections by the global ids of their daemons. */
+    private final Map<Long, Connection> connections = new HashMap<>();
+
+    private long lastTid;
+
+    MdsCommands(Messenger messenger, Reactor reactor) {
+        this.messenger = messenger;
+        this.reactor = reactor;
+    }
+
+    CompletableFuture<Outcome> send(MdsInfo daemon, LongFunction<Command> withId, Duration patience) {
+        Command command = withId.apply(++lastTid);
+        Connection connection = messenger.connect(EntityType.MDS, daemon.addrs());
+        connections.put(daemon.gid(), connection);
+        var late = new Refusal(
+                Errno.ETIMEDOUT, "no answer from mds." + daemon.name() + " within " + patience.toSeconds() + " s");
+        Reactor.Timer timer = reactor.schedule(patience, () -> fail(command.tid(), late));
+        var added = new Pending(connection, new CompletableFuture<>(), timer);
+        pending.put(command.tid(), added);
+        connection.send(command);
+        return added.outcome;
+    }
+
+    void received(CommandReply reply) {
+        Pending answered = pending.remove(reply.tid());
+        if (answered != null) {
+            answered.timer.cancel();
+            answered.outcome.complete(new Outcome(reply.result(), reply.text(), reply.output(), false));
+        }
+    }
+
+    private void fail(long tid, Refusal why) {
+        Pending failed = pending.remove(tid);
+        if (failed != null) {
+            failed.timer.cancel();
+            failed.outcome.completeExceptionally(why);
+        }
+    }
+
+    void reset(Connection connection) {
+        var why = new Refusal(Errno.EPIPE, "the metadata server has closed the connection");
+        Map.copyOf(pending).forEach((tid, each) -> {
+            if (each.connection.equals(connection)) {
+                fail(tid, why);
+            }
+        });
+    }
+
+    /** Closes the connections to the daemons whose global ids fail a test. */
+    void retain(LongPredicate exists) {
+        Map.copyOf(connections).forEach((gid, connection) -> {
+            if (!exists.test(gid)) {
+                connections.remove(gid);
+                connection.close();
+                reset(connection);
+            }
+        });
+    }
+}

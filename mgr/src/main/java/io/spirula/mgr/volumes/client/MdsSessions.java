@@ -1,0 +1,319 @@
+package io.spirula.mgr.volumes.client;
+
+import io.spirula.common.command.Refusal;
+import io.spirula.common.maps.fs.MdsInfo;
+import io.spirula.common.maps.fs.MdsMap;
+import io.spirula.common.maps.fs.MdsState;
+import io.spirula.common.message.Message;
+import io.spirula.common.message.cephfs.ClientCapRelease;
+import io.spirula.common.message.cephfs.ClientCaps;
+import io.spirula.common.message.cephfs.ClientLease;
+import io.spirula.common.message.cephfs.ClientQuota;
+import io.spirula.common.message.cephfs.ClientReconnect;
+import io.spirula.common.message.cephfs.ClientReply;
+import io.spirula.common.message.cephfs.ClientRequest;
+import io.spirula.common.message.cephfs.ClientRequestForward;
+import io.spirula.common.message.cephfs.ClientSession;
+import io.spirula.common.message.cephfs.ClientSnap;
+import io.spirula.common.message.cephfs.InodeStat;
+import io.spirula.common.message.cephfs.Listing;
+import io.spirula.common.message.cephfs.MdsOp;
+import io.spirula.common.msgr.Connection;
+import io.spirula.common.msgr.Messenger;
+import io.spirula.common.types.EntityType;
+import io.spirula.common.types.Errno;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A client's sessions with the ranks of one file system. It caches nothing: it gives back every capability and lease at
+ * once. A request ends with its durable reply, and is sent again if another daemon takes over its rank. All methods are
+ * called on the reactor.
+ */
+final class MdsSessions {
+    private enum Phase {
+        NEW,
+        OPENING,
+        OPEN,
+        /** Another daemon recovers the rank, and will wait for this client to reconnect. */
+        LOST,
+        CLOSING
+    }
+
+    private static final class RankSession {
+        private Phase phase = Phase.NEW;
+        private long gid;
+        private @Nullable Connection connection;
+
+        /** The number of messages that the daemon has sent by itself. The request to close must repeat it. */
+        private long pushed;
+
+        void send(Message message) {
+            if (connection != null) {
+                connection.send(message);
+            }
+        }
+    }
+
+    private static final class Pending {
+        private final ClientRequest request;
+        private final CompletableFuture<ClientReply> reply = new CompletableFuture<>();
+        private int rank;
+        private int attempts;
+        private int forwards;
+
+        /** The highest rank that was asked because another one did not know the request's inode. */
+        private int searchedUpTo;
+
+        private boolean sent;
+
+        Pending(ClientRequest request) {
+            this.request = request;
+        }
+    }
+
+    private final Messenger messenger;
+    private final Map<String, String> metadata;
+    private final Map<Integer, RankSession> sessions = new TreeMap<>();
+    private final TreeMap<Long, Pending> pending = new TreeMap<>();
+    private MdsMap map = MdsMap.EMPTY;
+    private @Nullable CompletableFuture<Void> closed;
+
+    MdsSessions(Messenger messenger, Map<String, String> metadata) {
+        this.messenger = messenger;
+        this.metadata = metadata;
+    }
+
+    void mapChanged(MdsMap next) {
+        map = next;
+        sessions.forEach((rank, session) -> {
+            MdsInfo holder = map.holder(rank);
+            if (session.connection != null && (holder == null || holder.gid() != session.gid)) {
+                session.connection.close();
+                session.connection = null;
+                session.phase = session.phase == Phase.OPENING && !hasRequests(rank) ? Phase.NEW : Phase.LOST;
+                pending.values().stream().filter(p -> p.rank == rank).forEach(p -> p.sent = false);
+            }
+        });
+        advance();
+    }
+
+    private boolean hasRequests(int rank) {
+        return pending.values().stream().anyMatch(p -> p.rank == rank);
+    }
+
+    CompletableFuture<ClientReply> submit(ClientRequest request) {
+        Pending added = new Pending(request);
+        pending.put(request.tid(), added);
+        advance();
+        return added.reply;
+    }
+
+    /** Closes all sessions, so that no daemon waits for this client after a failover. */
+    CompletableFuture<Void> close() {
+        CompletableFuture<Void> done = new CompletableFuture<>();
+        closed = done;
+        pending.clear();
+        advance();
+        return done;
+    }
+
+    /** Sends all messages that the states of the ranks and the sessions allow. */
+    private void advance() {
+        for (Pending p : pending.values()) {
+            p.rank = map.in().contains(p.rank) ? p.rank : 0;
+            sessions.computeIfAbsent(p.rank, rank -> new RankSession());
+        }
+        sessions.forEach(this::advance);
+        if (closed != null && sessions.values().stream().allMatch(s -> s.phase == Phase.NEW)) {
+            closed.complete(null);
+        }
+    }
+
+    private void advance(int rank, RankSession session) {
+        MdsInfo holder = map.holder(rank);
+        if (holder == null) {
+            return;
+        }
+        if (session.phase == Phase.LOST && holder.state() == MdsState.RECONNECT) {
+            connect(session, holder, Phase.OPEN, new ClientReconnect(List.of(), false));
+        }
+        if (holder.state() != MdsState.ACTIVE && holder.state() != MdsState.STOPPING) {
+            return;
+        }
+        if (session.phase == Phase.LOST) {
+            session.phase = Phase.NEW; // The daemon did not wait, so it does not know the session.
+        }
+        if (session.phase == Phase.NEW && hasRequests(rank)) {
+            connect(session, holder, Phase.OPENING, ClientSession.requestOpen(metadata));
+        } else if (session.phase == Phase.OPEN && closed != null) {
+            session.phase = Phase.CLOSING;
+            session.send(ClientSession.of(ClientSession.REQUEST_CLOSE, session.pushed));
+        } else if (session.phase == Phase.OPEN) {
+            pending.values().stream().filter(p -> p.rank == rank && !p.sent).forEach(p -> send(session, p));
+        }
+    }
+
+    private void connect(RankSession session, MdsInfo holder, Phase phase, Message first) {
+        session.connection = messenger.connect(EntityType.MDS, holder.addrs());
+        session.gid = holder.gid();
+        session.phase = phase;
+        session.pushed = 0;
+        session.send(first);
+    }
+
+    private void send(RankSession session, Pending p) {
+        ClientRequest r = p.request;
+        p.sent = true;
+        session.send(new ClientRequest(
+                r.tid(),
+                pending.firstKey(),
+                map.epoch(),
+                0,
+                p.attempts++,
+                p.forwards,
+                r.code(),
+                r.caller(),
+                0,
+                r.args(),
+                r.path(),
+                r.path2(),
+                List.of(),
+                r.stamp(),
+                r.data(),
+                r.encryption()));
+    }
+
+    private @Nullable RankSession sessionOf(Connection connection) {
+        return sessions.values().stream()
+                .filter(s -> connection.equals(s.connection))
+                .findFirst()
+                .orElse(null);
+    }
+
+    void dispatch(Connection connection, Message message) {
+        RankSession session = sessionOf(connection);
+        if (session == null) {
+            return;
+        }
+        switch (message) {
+            case ClientSession m -> received(session, m);
+            case ClientReply m -> received(session, m);
+            case ClientRequestForward m -> {
+                Pending p = pending.get(m.tid());
+                if (p != null) {
+                    p.forwards = m.forwards();
+                    redirect(p, m.rank());
+                }
+            }
+            case ClientCaps m -> {
+                var item = new ClientCapRelease.Item(
+                        m.cap().ino(), m.cap().id(), m.cap().seq());
+                session.send(new ClientCapRelease(List.of(item), 0));
+                pushed(session);
+            }
+            case ClientLease m -> {
+                session.send(new ClientLease(ClientLease.RELEASE, m.directory(), m.seq(), 0, m.name()));
+                pushed(session);
+            }
+            case ClientSnap _, ClientQuota _ -> pushed(session);
+            default -> {} // Daemons also send their maps, which the monitors deliver, too.
+        }
+    }
+
+    private static void pushed(RankSession session) {
+        session.pushed++;
+        if (session.phase == Phase.CLOSING) {
+            session.send(ClientSession.of(ClientSession.REQUEST_CLOSE, session.pushed));
+        }
+    }
+
+    private void received(RankSession session, ClientSession m) {
+        switch (m.op()) {
+            case ClientSession.OPEN -> {
+                session.phase = session.phase == Phase.OPENING ? Phase.OPEN : session.phase;
+                advance();
+            }
+            case ClientSession.CLOSE ->
+                ended(session, new Refusal(Errno.EAGAIN, "the metadata server has closed the session; try again"));
+            case ClientSession.REJECT -> {
+                String reason = m.metadata().getOrDefault("error_string", "no reason given");
+                ended(session, new Refusal(Errno.EPERM, "the metadata server refuses the session: " + reason));
+            }
+            case ClientSession.FLUSHMSG -> session.send(ClientSession.of(ClientSession.FLUSHMSG_ACK, m.seq()));
+            default -> {} // A client without a cache needs no renewals, and has nothing to recall.
+        }
+    }
+
+    /** Handles a connection whose daemon has forgotten the session. */
+    void reset(Connection connection) {
+        RankSession session = sessionOf(connection);
+        if (session != null) {
+            ended(session, new Refusal(Errno.EAGAIN, "the metadata server has dropped the session; try again"));
+        }
+    }
+
+    private void ended(RankSession session, Refusal why) {
+        if (session.connection != null) {
+            session.connection.close();
+        }
+        List<Pending> failed = pending.values().stream()
+                .filter(p -> session.equals(sessions.get(p.rank)))
+                .toList();
+        pending.values().removeAll(failed);
+        sessions.values().remove(session);
+        failed.forEach(p -> p.reply.completeExceptionally(why));
+        advance();
+    }
+
+    private void received(RankSession session, ClientReply m) {
+        List<InodeStat> inodes = new ArrayList<>();
+        if (m.dentry() != null) {
+            inodes.add(m.dentry().directory());
+        }
+        if (m.target() != null) {
+            inodes.add(m.target());
+        }
+        if (m.code() == MdsOp.READDIR.code() && m.result() >= 0) {
+            Listing.CODEC.fromBytes(m.extra()).entries().forEach(e -> inodes.add(e.inode()));
+        }
+        List<ClientCapRelease.Item> caps = inodes.stream()
+                .filter(i -> i.cap().id() != 0)
+                .map(i ->
+                        new ClientCapRelease.Item(i.ino(), i.cap().id(), i.cap().seq()))
+                .toList();
+        if (!caps.isEmpty()) {
+            session.send(new ClientCapRelease(caps, 0));
+        }
+        Pending p = pending.get(m.tid());
+        if (!m.safe()) {
+            session.send(ClientSession.of(ClientSession.REQUEST_FLUSH_MDLOG, 0));
+        } else if (p != null && !(m.result() == -Errno.ESTALE && askNextRank(p))) {
+            pending.remove(m.tid());
+            p.reply.complete(m);
+        }
+    }
+
+    /**
+     * Sends a request to the next rank, and returns false if there is none. Ceph's server does not forward a request
+     * about snapshots unless it caches the directory.
+     */
+    private boolean askNextRank(Pending p) {
+        Integer next = map.in().higher(p.searchedUpTo);
+        if (next != null) {
+            p.searchedUpTo = next;
+            redirect(p, next);
+        }
+        return next != null;
+    }
+
+    private void redirect(Pending p, int rank) {
+        p.rank = rank;
+        p.sent = false;
+        advance();
+    }
+}

@@ -1,0 +1,177 @@
+package io.spirula.mgr.volumes.client;
+
+import io.spirula.common.command.CommandCall;
+import io.spirula.common.command.Json;
+import io.spirula.common.command.Outcome;
+import io.spirula.common.command.Refusal;
+import io.spirula.common.config.Config;
+import io.spirula.common.encoding.Bytes;
+import io.spirula.common.env.Clock;
+import io.spirula.common.maps.fs.FsMap;
+import io.spirula.common.maps.fs.MdsInfo;
+import io.spirula.common.mgrlink.SubvolumePlace;
+import io.spirula.common.types.Errno;
+import io.spirula.librados.Rados;
+import io.spirula.librados.RadosInternals;
+import io.spirula.mgr.volumes.Subvolumes;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/**
+ * The manager's work on subvolumes through the metadata servers. The jobs of a volume run one after the other on a
+ * virtual thread, each with a new client; the caller limits them.
+ */
+public final class MdsSubvolumes implements Subvolumes {
+    /** The time for which copying for clones, and then emptying the trash, may each delay commands. */
+    private static final Duration SLICE = Duration.ofSeconds(1);
+
+    private final Config config;
+    private final Clock clock;
+    private final Supplier<Rados> osds;
+
+    /** The last job of each volume. Only the caller's reactor uses it. */
+    private final Map<Integer, CompletableFuture<?>> last = new HashMap<>();
+
+    /** The progress of each volume's clones. Only the caller's reactor uses the map. */
+    private final Map<Integer, Cloner> cloners = new HashMap<>();
+
+    /** The client that the commands for metadata servers share while there are any, and their number. */
+    private CompletableFuture<MdsClient> teller = new CompletableFuture<>();
+
+    private int tells;
+    private volatile boolean closed;
+
+    public MdsSubvolumes(Config config, Clock clock) {
+        this(config, clock, () -> RadosInternals.connect(config.with(Map.of("client_mount_timeout", "30"))));
+    }
+
+    /** @param osds connects a new client of the OSDs */
+    MdsSubvolumes(Config config, Clock clock, Supplier<Rados> osds) {
+        this.config = config;
+        this.clock = clock;
+        this.osds = osds;
+    }
+
+    @Override
+    public CompletableFuture<Outcome> run(Volume volume, CommandCall call) {
+        String[] words = call.prefix().split(" ", 3);
+        return job(volume, client -> {
+            VolumeTree tree = new VolumeTree(client, volume, call);
+            return switch (words[1]) {
+                case "subvolumegroup" -> new GroupCommand(tree, call).run(words[2]);
+                case "clone" -> new SubvolumeCommand(tree, call).clone(words[2]);
+                default -> new SubvolumeCommand(tree, call).run(words[2]);
+            };
+        });
+    }
+
+    @Override
+    public CompletableFuture<SubvolumePlace> locate(Volume volume, CommandCall call) {
+        return job(volume, client -> new SubvolumeCommand(new VolumeTree(client, volume, call), call).place());
+    }
+
+    @Override
+    public CompletableFuture<List<String>> paths(Volume volume, List<CommandCall> calls) {
+        if (calls.isEmpty()) {
+            return CompletableFuture.completedFuture(List.of());
+        }
+        return job(volume, client -> {
+            Directory root = Directory.root(client);
+            return calls.stream()
+                    .map(call -> new SubvolumeCommand(new VolumeTree(volume, call, root, "group_name"), call)
+                            .place()
+                            .path())
+                    .toList();
+        });
+    }
+
+    @Override
+    public synchronized CompletableFuture<Outcome> tell(MdsInfo daemon, Json command, Duration patience) {
+        if (tells++ == 0) {
+            teller = CompletableFuture.supplyAsync(
+                    () -> MdsClient.connect(config, FsMap.NONE), Thread::startVirtualThread);
+        }
+        String json = Json.render(command, "json").utf8();
+        return teller.thenCompose(client -> client.tellLater(daemon, json, Bytes.EMPTY, patience))
+                .whenComplete((outcome, error) -> told());
+    }
+
+    @SuppressWarnings("FutureReturnValueIgnored") // The commands have got the error of a failed connection.
+    private synchronized void told() {
+        if (--tells == 0) {
+            teller.thenAcceptAsync(MdsClient::close, Thread::startVirtualThread);
+        }
+    }
+
+    @Override
+    public CompletableFuture<Optional<Usage>> usage(Volume volume) {
+        return job(
+                volume,
+                client -> volumes(client).map(d -> new Usage(d.stat().tree().bytes(), new Trash(d).size())));
+    }
+
+    @Override
+    public CompletableFuture<Boolean> work(Volume volume) {
+        Cloner cloner = cloners.computeIfAbsent(volume.id(), id -> new Cloner(clock, osds));
+        return job(volume, client -> volumes(client).map(d -> work(cloner, d)).orElse(true));
+    }
+
+    private boolean work(Cloner cloner, Directory volumes) {
+        Cloner.State clones = cloner.work(volumes, SLICE);
+        long start = clock.nanoTime();
+        boolean purged = new Trash(volumes).purge(() -> closed || clock.nanoTime() - start > SLICE.toNanos());
+        if (purged && clones == Cloner.State.STALLED) {
+            throw new Refusal(Errno.EAGAIN, "the clones wait for their OSDs");
+        }
+        return purged && clones == Cloner.State.IDLE;
+    }
+
+    private static Optional<Directory> volumes(MdsClient client) {
+        return Optional.ofNullable(Directory.root(client).find(VolumeTree.VOLUMES));
+    }
+
+    private <T> CompletableFuture<T> job(Volume volume, Function<MdsClient, T> work) {
+        return enqueue(volume.id(), () -> {
+            if (closed) {
+                throw new Refusal(Errno.EAGAIN, "this manager is not active");
+            }
+            try (MdsClient client = MdsClient.connect(config, volume.id())) {
+                return work.apply(client);
+            }
+        });
+    }
+
+    private <T> CompletableFuture<T> enqueue(int volume, Supplier<T> work) {
+        last.values().removeIf(CompletableFuture::isDone);
+        CompletableFuture<T> job = last.getOrDefault(volume, CompletableFuture.allOf())
+                .handleAsync((before, error) -> work.get(), Thread::startVirtualThread);
+        last.put(volume, job);
+        return job;
+    }
+
+    @Override
+    public void retain(Set<Integer> volumes) {
+        cloners.forEach((id, cloner) -> {
+            if (!volumes.contains(id)) {
+                enqueue(id, () -> {
+                    cloner.disconnect();
+                    return id;
+                });
+            }
+        });
+        cloners.keySet().retainAll(volumes);
+    }
+
+    @Override
+    public void close() {
+        closed = true;
+        retain(Set.of());
+    }
+}

@@ -1,0 +1,115 @@
+package io.spirula.mgr.volumes.client;
+
+import io.spirula.common.command.Refusal;
+import io.spirula.common.encoding.Bytes;
+import io.spirula.common.message.cephfs.InodeStat;
+import io.spirula.common.message.cephfs.Listing;
+import io.spirula.common.types.Errno;
+import java.util.ArrayDeque;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.UUID;
+import java.util.function.BooleanSupplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** The directory {@code /volumes/_deleting}, into which subvolumes are moved at once, and which is emptied later. */
+record Trash(Directory volumes) {
+    static final String NAME = "_deleting";
+
+    /** The trash within a subvolume that keeps its snapshots. Nothing can be moved out of a subvolume. */
+    private static final String INNER = ".trash";
+
+    private static final Pattern LINK = Pattern.compile("/volumes/([^/]+)/([^/]+)/\\.trash/([^/]+)");
+    private static final int MODE = 0700;
+    private static final int BATCH = 256;
+
+    /** A directory that is being emptied, with its name in its parent. */
+    private record Level(Directory parent, Bytes name, Directory directory) {}
+
+    void add(Directory parent, String name) {
+        parent.rename(name, volumes.make(NAME, MODE), UUID.randomUUID().toString());
+    }
+
+    /** Moves a subvolume's data into its inner trash, and links to it from here. */
+    void addInside(Directory subvolume, String name) {
+        Directory inner = subvolume.make(INNER, MODE);
+        subvolume.rename(name, inner, name);
+        volumes.make(NAME, MODE).symlink(name, inner.path() + "/" + name);
+    }
+
+    int size() {
+        Directory trash = volumes.find(NAME);
+        return trash == null ? 0 : (int) trash.entries().count();
+    }
+
+    /** Removes files until the trash is empty, and returns true, or until {@code pause} says so. */
+    boolean purge(BooleanSupplier pause) {
+        Directory trash = volumes.find(NAME);
+        if (trash == null) {
+            return true;
+        }
+        Refusal failure = null;
+        for (Iterator<Listing.Entry> entries = trash.entries().iterator(); entries.hasNext(); ) {
+            Listing.Entry entry = entries.next();
+            try {
+                if (!purge(trash, entry.name(), entry.inode(), pause)) {
+                    return false;
+                }
+            } catch (Refusal r) {
+                if (r.errno() == Errno.ETIMEDOUT || r.errno() == Errno.EINTR) {
+                    throw r;
+                }
+                failure = r; // An entry that cannot be removed must not keep the others.
+            }
+        }
+        if (failure != null) {
+            throw failure;
+        }
+        return true;
+    }
+
+    private boolean purge(Directory trash, Bytes name, InodeStat entry, BooleanSupplier pause) {
+        if (entry.isDirectory()) {
+            return removeTree(new Level(trash, name, trash.listed(entry)), pause);
+        }
+        Matcher link = LINK.matcher(entry.symlink().utf8());
+        Directory inner = link.matches() ? volumes.findBelow(link.group(1), link.group(2), INNER) : null;
+        Directory data = inner == null ? null : inner.find(link.group(3));
+        if (inner != null && data != null && !removeTree(new Level(inner, Bytes.of(link.group(3)), data), pause)) {
+            return false;
+        }
+        trash.unlink(List.of(name));
+        return !pause.getAsBoolean();
+    }
+
+    /**
+     * Removes a tree without recursion, because its owner chose its depth. Pauses only after it has removed something.
+     */
+    private static boolean removeTree(Level top, BooleanSupplier pause) {
+        ArrayDeque<Level> levels = new ArrayDeque<>(List.of(top));
+        while (!levels.isEmpty()) {
+            Level level = levels.getLast();
+            SortedMap<Bytes, InodeStat> entries = level.directory.entries(BATCH);
+            List<Bytes> files = entries.entrySet().stream()
+                    .filter(e -> !e.getValue().isDirectory())
+                    .map(Map.Entry::getKey)
+                    .toList();
+            if (entries.isEmpty()) {
+                level.parent.removeDirectory(levels.removeLast().name);
+            } else if (files.isEmpty()) {
+                Map.Entry<Bytes, InodeStat> first = entries.firstEntry();
+                levels.addLast(new Level(level.directory, first.getKey(), level.directory.listed(first.getValue())));
+                continue;
+            } else {
+                level.directory.unlink(files);
+            }
+            if (pause.getAsBoolean()) {
+                return false;
+            }
+        }
+        return true;
+    }
+}

@@ -1,0 +1,303 @@
+package io.spirula.mgr.volumes.client;
+
+import io.spirula.common.command.CommandCall;
+import io.spirula.common.command.Refusal;
+import io.spirula.common.encoding.Bytes;
+import io.spirula.common.maps.pool.SnapContext;
+import io.spirula.common.message.cephfs.CapBits;
+import io.spirula.common.message.cephfs.ClientReply;
+import io.spirula.common.message.cephfs.ClientRequest;
+import io.spirula.common.message.cephfs.FileLayout;
+import io.spirula.common.message.cephfs.FilePath;
+import io.spirula.common.message.cephfs.InlineData;
+import io.spirula.common.message.cephfs.InodeStat;
+import io.spirula.common.message.cephfs.LeaseStat;
+import io.spirula.common.message.cephfs.Listing;
+import io.spirula.common.message.cephfs.MdsOp;
+import io.spirula.common.message.cephfs.Ownership;
+import io.spirula.common.message.cephfs.RequestArgs;
+import io.spirula.common.message.cephfs.SnapRealm;
+import io.spirula.common.types.Errno;
+import io.spirula.librados.AsyncIoCtx;
+import io.spirula.librados.IoCtx;
+import io.spirula.librados.Rados;
+import io.spirula.librados.RadosException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.function.Supplier;
+
+/**
+ * The copy of a tree in a snapshot into an empty directory, in short steps. The metadata server creates the inodes a
+ * page at a time, and the data is copied object by object, so a file keeps its striping and its missing objects.
+ */
+final class TreeCopy {
+    private static final int PIECE_BYTES = 2 << 20;
+    private static final int PIECES_AT_ONCE = 8;
+    /** The limit of {@link #levels}. It takes a full page of subdirectories at each of 64 depths to reach it. */
+    private static final int LEVELS_MAX = 16_384;
+
+    /** The limit of each level's path. Ceph's metadata server has none. */
+    private static final int PATH_BYTES_MAX = 4096;
+
+    /** Asks for all attributes, and for inline data. */
+    private static final RequestArgs WHOLE = new RequestArgs.Getattr(CapBits.ANY_SHARED | CapBits.FILE_READ);
+
+    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final int OWNER_AND_TIMES = RequestArgs.Setattr.MODE
+            | RequestArgs.Setattr.UID
+            | RequestArgs.Setattr.GID
+            | RequestArgs.Setattr.MTIME
+            | RequestArgs.Setattr.ATIME;
+
+    /** A directory whose entries are being copied. */
+    private record Level(FilePath path, RequestArgs attributes, long target, Pages pages, long entries) {
+        Level(FilePath path, InodeStat source, long target) {
+            this(
+                    path,
+                    TreeCopy.attributes(OWNER_AND_TIMES, source),
+                    target,
+                    new Pages(MdsOp.READDIR, path),
+                    source.files() + source.subdirectories());
+        }
+    }
+
+    /** A file whose data is being copied. The context keeps older snapshots from retaining the new objects. */
+    private record File(InodeStat source, InodeStat target, SnapContext context) {}
+
+    /** The directories that await their next page; the last one comes first, and ends before its parent. */
+    private final ArrayDeque<Level> levels = new ArrayDeque<>();
+
+    private final List<File> files = new ArrayList<>();
+    private Position position = Position.START;
+    private long roomBytes;
+
+    /** The next piece of data: an index into {@link #files}, an object of that file, and an offset in the object. */
+    private record Position(int file, long object, long offset) {
+        static final Position START = new Position(0, 0, 0);
+    }
+
+    /** @param roomBytes the limit of the sum of the files' sizes, because servers leave quotas to their clients */
+    TreeCopy(FilePath path, InodeStat source, long target, long roomBytes) {
+        this.roomBytes = roomBytes;
+        levels.add(new Level(path, source, target));
+    }
+
+    boolean isDone() {
+        return levels.isEmpty();
+    }
+
+    /** Returns whether the next step copies data. Only such a step may be repeated after it has failed. */
+    boolean isAtData() {
+        return position.file < files.size();
+    }
+
+    void step(MdsClient client, Supplier<Rados> rados) {
+        if (isAtData()) {
+            copyPieces(rados);
+            return;
+        }
+        Level level = levels.getLast();
+        if (levels.size() > LEVELS_MAX) {
+            throw new Refusal(Errno.E2BIG, "the tree is too deep and too wide");
+        } else if (level.path.path().size() > PATH_BYTES_MAX) {
+            throw new Refusal(Errno.ENAMETOOLONG, "a path in the snapshot is too long");
+        } else if (level.pages.hasNext()) {
+            copyEntries(client, level, completed(client, level.path, level.pages.next(client)));
+        } else {
+            requireIntact(client, level::path, level.pages.count() == level.entries);
+            client.call(setattr(client, level.attributes, level.target));
+            levels.removeLast();
+        }
+    }
+
+    /**
+     * Returns a page of a listing with the final attributes of its inodes. Ceph's server lists an inode before its
+     * writer has flushed it for the snapshot, and shows that by withholding capabilities. It may also omit inline data.
+     */
+    private static List<Listing.Entry> completed(MdsClient client, FilePath directory, List<Listing.Entry> page) {
+        List<Listing.Entry> entries = new ArrayList<>();
+        List<Bytes> doubtful = new ArrayList<>();
+        for (Listing.Entry entry : page) {
+            InodeStat inode = entry.inode();
+            if ((inode.cap().caps() & CapBits.ANY_SHARED) == CapBits.ANY_SHARED
+                    && !inode.inline().equals(InlineData.OMITTED)) {
+                entries.add(entry);
+            } else {
+                doubtful.add(entry.name());
+            }
+        }
+        List<ClientReply> replies =
+                client.callAll(doubtful, name -> client.request(MdsOp.GETATTR, WHOLE, below(directory, name)));
+        for (int i = 0; i < replies.size(); i++) {
+            entries.add(new Listing.Entry(doubtful.get(i), LeaseStat.NONE, Directory.target(replies.get(i))));
+        }
+        return entries;
+    }
+
+    /** Returns the final attributes of an inode in a snapshot. */
+    static InodeStat stat(MdsClient client, FilePath path) {
+        InodeStat inode = Directory.target(client.call(client.request(MdsOp.GETATTR, WHOLE, path)));
+        requireVersion(client, () -> path, inode);
+        return inode;
+    }
+
+    /** Refuses an inode that a repair has restored. Older snapshots show it with its current size and owner. */
+    private static void requireVersion(MdsClient client, Supplier<FilePath> path, InodeStat inode) {
+        requireIntact(client, path, !inode.snapTime().equals(Instant.EPOCH));
+    }
+
+    /** Fails the copy unless a check holds. Only Spirula's server promises exact counts and times in snapshots. */
+    private static void requireIntact(MdsClient client, Supplier<FilePath> path, boolean isIntact) {
+        if (!isIntact && client.isServedBySpirula()) {
+            throw new Refusal(
+                    Errno.EIO,
+                    "the snapshot is damaged at "
+                            + CommandCall.shown(path.get().path().utf8()));
+        }
+    }
+
+    private void copyEntries(MdsClient client, Level level, List<Listing.Entry> entries) {
+        entries.forEach(e -> requireVersion(client, () -> below(level.path, e.name()), e.inode()));
+        client.callAll(entries, e -> creation(client, level.target, e));
+        // A durable reply does not describe the new inode.
+        List<ClientReply> created = client.callAll(
+                entries, e -> client.request(MdsOp.LOOKUP, Directory.EVERYTHING, new FilePath(level.target, e.name())));
+        files.clear();
+        position = Position.START;
+        List<ClientRequest> layouts = new ArrayList<>();
+        List<ClientRequest> sizes = new ArrayList<>();
+        List<ClientRequest> owners = new ArrayList<>();
+        for (int i = 0; i < entries.size(); i++) {
+            InodeStat source = entries.get(i).inode();
+            InodeStat target = Directory.target(created.get(i));
+            if (source.isDirectory()) {
+                levels.add(new Level(below(level.path, entries.get(i).name()), source, target.ino()));
+                continue;
+            }
+            owners.add(setattr(client, attributes(OWNER_AND_TIMES, source), target.ino()));
+            if (source.owner().type() == Ownership.FILE && source.size().bytes() > 0) {
+                if (target.inline().isInline()) {
+                    throw new Refusal(Errno.EOPNOTSUPP, "Ceph's metadata server keeps the data of new files inline");
+                }
+                if (source.size().bytes() > roomBytes) {
+                    throw new Refusal(Errno.EDQUOT, "the snapshot does not fit into the quota of the subvolume group");
+                }
+                roomBytes -= source.size().bytes();
+                Bytes striping = striping(source.layout());
+                if (!striping.equals(striping(target.layout()))) {
+                    layouts.add(client.setxattr(target.ino(), "ceph.file.layout", striping));
+                }
+                sizes.add(setattr(client, attributes(RequestArgs.Setattr.LENGTH, source), target.ino()));
+                files.add(new File(source, target, context(created.get(i))));
+            }
+        }
+        // The sizes precede the data, so that the removal of an unfinished copy finds all objects.
+        List.of(layouts, sizes, owners).forEach(requests -> client.callAll(requests, request -> request));
+    }
+
+    static FilePath below(FilePath directory, Bytes name) {
+        return new FilePath(directory.ino(), Bytes.concat(List.of(directory.path(), Bytes.of("/"), name)));
+    }
+
+    /** Returns the request that creates an inode like that of an entry, with its extended attributes. */
+    static ClientRequest creation(MdsClient client, long directory, Listing.Entry entry) {
+        InodeStat source = entry.inode();
+        FilePath path = new FilePath(directory, entry.name());
+        return source.owner().type() == Ownership.SYMLINK
+                ? client.request(
+                        MdsOp.SYMLINK, RequestArgs.NONE, path, new FilePath(0, source.symlink()), source.xattrs())
+                : client.request(
+                        source.isDirectory() ? MdsOp.MKDIR : MdsOp.MKNOD,
+                        new RequestArgs.Make(source.owner().mode(), source.rdev()),
+                        path,
+                        FilePath.NONE,
+                        source.xattrs());
+    }
+
+    private static RequestArgs attributes(int mask, InodeStat source) {
+        return new RequestArgs.Setattr(
+                mask,
+                source.owner(),
+                source.times().mtime(),
+                source.times().atime(),
+                source.times().btime(),
+                source.size().bytes(),
+                0);
+    }
+
+    private static ClientRequest setattr(MdsClient client, RequestArgs args, long target) {
+        return client.request(MdsOp.SETATTR, args, FilePath.of(target));
+    }
+
+    private static Bytes striping(FileLayout layout) {
+        return Bytes.of("stripe_unit=" + layout.stripeUnit() + " stripe_count=" + layout.stripeCount() + " object_size="
+                + layout.objectSize());
+    }
+
+    private static SnapContext context(ClientReply reply) {
+        List<SnapRealm> realms = SnapRealm.TRACE.fromBytes(reply.snapTrace());
+        return new SnapContext(realms.stream().mapToLong(SnapRealm::seq).max().orElse(0), List.of());
+    }
+
+    private void copyPieces(Supplier<Rados> rados) {
+        try {
+            List<CompletableFuture<Void>> pieces = new ArrayList<>();
+            Position at = position;
+            while (at.file < files.size() && pieces.size() < PIECES_AT_ONCE) {
+                File file = files.get(at.file);
+                FileLayout layout = file.source.layout();
+                long size = file.source.size().bytes();
+                long left = layout.objectBytes(at.object, size) - at.offset;
+                pieces.add(copy(rados.get(), file, at, (int) Math.min(left, PIECE_BYTES)));
+                if (file.source.inline().isInline()
+                        || (left <= PIECE_BYTES && at.object + 1 >= layout.objectCount(size))) {
+                    at = new Position(at.file + 1, 0, 0);
+                } else if (left <= PIECE_BYTES) {
+                    at = new Position(at.file, at.object + 1, 0);
+                } else {
+                    at = new Position(at.file, at.object, at.offset + PIECE_BYTES);
+                }
+            }
+            CompletableFuture.allOf(pieces.toArray(CompletableFuture<?>[]::new)).join();
+            position = at;
+        } catch (CompletionException | RadosException e) {
+            RadosException cause = RadosException.of(e);
+            throw new Refusal(cause.errno(), "cannot copy data: " + cause.getMessage());
+        }
+    }
+
+    private static CompletableFuture<Void> copy(Rados rados, File file, Position at, int length) {
+        InodeStat source = file.source;
+        CompletableFuture<Bytes> read = source.inline().isInline()
+                ? CompletableFuture.completedFuture(source.inline().data())
+                : pool(rados, source)
+                        .atSnapshot(source.snap())
+                        .async()
+                        .read(Bytes.of(FileLayout.objectName(source.ino(), at.object)), at.offset, length)
+                        .exceptionally(TreeCopy::hole);
+        AsyncIoCtx target =
+                pool(rados, file.target).withSnapContext(file.context).async();
+        return read.thenCompose(data -> data.isEmpty()
+                ? CompletableFuture.allOf()
+                : target.write(Bytes.of(FileLayout.objectName(file.target.ino(), at.object)), at.offset, data));
+    }
+
+    private static Bytes hole(Throwable error) {
+        RadosException cause = RadosException.of(error);
+        if (!cause.is(Errno.ENOENT)) {
+            throw cause;
+        }
+        return Bytes.EMPTY;
+    }
+
+    private static IoCtx pool(Rados rados, InodeStat file) {
+        return rados.ioCtx(file.layout().pool())
+                .withNamespace(file.layout().namespace())
+                .withTimeout(PATIENCE);
+    }
+}

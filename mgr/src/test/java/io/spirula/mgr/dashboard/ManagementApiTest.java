@@ -1,0 +1,51 @@
+package io.spirula.mgr.dashboard;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import io.spirula.common.admin.http.PageRequest;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class ManagementApiTest {
+    @ParameterizedTest
+    @CsvSource({
+        "           ,                         , false",
+        "           , https://mon.example:8443, false",
+        "           , https://mon.example:8000, true",
+        "           , null                    , true",
+        "same-origin, https://proxy.example  , false",
+        "same-site  , https://mon.example:8000, true",
+        "cross-site , https://other.example  , true",
+    })
+    void pagesOfOtherOriginsAreRecognized(String site, String origin, boolean isForeign) {
+        Map<String, List<String>> headers = new TreeMap<>(Map.of("Host", List.of("mon.example:8443")));
+        if (site != null) {
+            headers.put("Sec-Fetch-Site", List.of(site));
+        }
+        if (origin != null) {
+            headers.put("Origin", List.of(origin));
+        }
+        PageRequest request = new PageRequest("POST", "/api/auth/logout", "", headers, new byte[0], "192.0.2.1");
+        assertEquals(isForeign, ManagementApi.isForeign(request));
+    }
+
+    @Test
+    void aBodyWithTooManyTokensIsRefused() {
+        assertEquals(10_001, parsedElements(10_000));
+        assertThrows(ApiError.class, () -> parsedElements(30_000));
+    }
+
+    private static int parsedElements(int commas) {
+        byte[] body = ("{\"a\":[" + "0,".repeat(commas) + "0]}").getBytes(StandardCharsets.UTF_8);
+        var request = new PageRequest("POST", "/", "", Map.of("Content-Type", List.of("application/json")), body, "");
+        return ManagementApi.body(request, new Route("POST", "/", "", Route.Access.ANYBODY, List.of(), call -> null))
+                .path("a")
+                .size();
+    }
+}

@@ -1,0 +1,99 @@
+package io.spirula.mon.daemon;
+
+import static io.spirula.common.control.Refusals.invalidIf;
+
+import io.spirula.common.auth.EntityAuth;
+import io.spirula.common.auth.KeyType;
+import io.spirula.common.command.Outcome;
+import io.spirula.common.command.Refusal;
+import io.spirula.common.encoding.Bytes;
+import io.spirula.common.mgrlink.ModuleClient;
+import io.spirula.common.mgrlink.MonitorChange;
+import io.spirula.common.mgrlink.MonitorState;
+import io.spirula.common.types.Errno;
+import io.spirula.mon.CommandRunner;
+import io.spirula.mon.auth.AuthService;
+import io.spirula.mon.config.ConfigKeyService;
+import io.spirula.mon.config.ConfigService;
+import io.spirula.mon.fs.SubvolumeKeys;
+import io.spirula.mon.fs.VolumePools;
+import io.spirula.mon.mdsmap.MdsmapService;
+import io.spirula.mon.mgrmap.MgrmapService;
+import io.spirula.mon.osdmap.OsdmapService;
+import io.spirula.mon.service.Proposals;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** Makes and commits the changes that the manager asks for. */
+record ManagerChanges(
+        OsdmapService osdmap,
+        MdsmapService mdsmap,
+        MgrmapService mgrmap,
+        AuthService auth,
+        ConfigService options,
+        ConfigKeyService configKeys,
+        Proposals proposals,
+        CommandRunner commands) {
+    private static final Outcome NOT_READY = Outcome.refused(Errno.EAGAIN, "the manager is not ready, try again");
+
+    /** Replies after the commit, with the first refusal or else the last outcome. */
+    void submit(List<MonitorChange> changes, Consumer<Outcome> reply) {
+        boolean queued = proposals.whenWriteable(() -> {
+            List<Outcome> outcomes = changes.stream().map(this::attempt).toList();
+            Outcome outcome =
+                    outcomes.stream().filter(o -> o.result() < 0).findFirst().orElse(outcomes.getLast());
+            proposals.hurry();
+            proposals.whenCommitted(() -> reply.accept(outcome));
+        });
+        if (!queued) {
+            reply.accept(NOT_READY);
+        }
+    }
+
+    private Outcome attempt(MonitorChange change) {
+        try {
+            return make(change);
+        } catch (Refusal r) {
+            return Outcome.refused(r.errno(), r.text());
+        } catch (IllegalArgumentException | ArithmeticException e) {
+            return Outcome.refused(Errno.EINVAL, "invalid argument: " + e.getMessage());
+        }
+    }
+
+    private Outcome make(MonitorChange change) {
+        return switch (change) {
+            case MonitorChange.RunCommand c -> commands.runForManager(c.call());
+            case MonitorChange.StoreValue c -> store(c.key(), c.value());
+            case MonitorChange.PublishService c -> {
+                mgrmap.serve(c.module(), c.url());
+                yield Outcome.committed("");
+            }
+            case MonitorChange.CreateKey c -> createKey(c.client());
+            case MonitorChange.SubvolumeAccess c -> subvolumeKeys().run(c.call(), c.place());
+            case MonitorChange.RenameVolumePools c -> new VolumePools(osdmap, mdsmap, subvolumeKeys()).rename(c.call());
+        };
+    }
+
+    private SubvolumeKeys subvolumeKeys() {
+        return new SubvolumeKeys(auth, configKeys, options);
+    }
+
+    private Outcome store(String key, @Nullable Bytes value) {
+        invalidIf(!key.startsWith(MonitorState.STORE_PREFIX), "the key is not the manager's");
+        if (value == null) {
+            configKeys.remove(key);
+        } else {
+            configKeys.put(key, value);
+        }
+        return Outcome.committed("");
+    }
+
+    private Outcome createKey(ModuleClient client) {
+        if (client.needsNewKey(auth.find(client.entity()))) {
+            // The secret is new, because the creator of the old key may not have these capabilities.
+            auth.put(client.entity(), new EntityAuth(auth.newKey(KeyType.AES256K), client.caps()));
+        }
+        return Outcome.committed("");
+    }
+}

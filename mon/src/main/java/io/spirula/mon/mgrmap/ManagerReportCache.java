@@ -1,0 +1,155 @@
+package io.spirula.mon.mgrmap;
+
+import io.spirula.common.command.Json;
+import io.spirula.common.control.Alarm;
+import io.spirula.common.control.PgDigest;
+import io.spirula.common.env.Reactor;
+import io.spirula.common.mgrlink.ManagerReport;
+import io.spirula.common.types.PgId;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Consumer;
+import java.util.function.LongConsumer;
+
+/**
+ * The latest report of the manager in this monitor's process: statistics, health checks, services and progress. It is
+ * empty unless that manager is the active one. Ceph: MgrStatMonitor.
+ */
+public final class ManagerReportCache {
+    /** The time after which requests go on with an older report, so that a busy manager cannot block the monitor. */
+    private static final Duration PATIENCE = Duration.ofSeconds(2);
+
+    /** Ceph: mon_mgr_beacon_grace. */
+    private static final Duration GRACE = Duration.ofSeconds(30);
+
+    /** Asks the manager for a report. */
+    @FunctionalInterface
+    public interface Source {
+        /** @param reply must be called on the monitor's reactor */
+        void request(boolean withPgDump, Consumer<ManagerReport> reply);
+    }
+
+    private final Reactor reactor;
+    private final Source source;
+    private final Consumer<PgId> created;
+    private final Alarm deadline;
+    private ManagerReport latest = ManagerReport.EMPTY;
+    private Json pgDump = Json.object();
+    private boolean active;
+
+    /** The tasks that wait for the request in flight. */
+    private List<LongConsumer> waiting = new ArrayList<>();
+
+    /** The tasks that came after that request was sent, and therefore need another one. */
+    private List<LongConsumer> next = new ArrayList<>();
+
+    private boolean nextWithPgDump;
+    private boolean inFlight;
+    private boolean late;
+    private long requestedNanos;
+
+    /** @param created receives each PG that an OSD has reported as active */
+    public ManagerReportCache(Reactor reactor, Source source, Consumer<PgId> created) {
+        this.reactor = reactor;
+        this.source = source;
+        this.created = created;
+        deadline = new Alarm(reactor);
+    }
+
+    public ManagerReport latest() {
+        return latest;
+    }
+
+    public PgDigest digest() {
+        return latest.digest();
+    }
+
+    /** Returns the manager's members of {@code ceph report}, as of the last request that asked for them. */
+    public Json pgDump() {
+        return pgDump;
+    }
+
+    /** Returns whether the manager has not answered for so long that its report no longer describes the cluster. */
+    public boolean isOverdue() {
+        return active && late && reactor.clock().nanoTime() - requestedNanos > GRACE.toNanos();
+    }
+
+    /** Accepts reports from now on, because this monitor leads. */
+    public void activate() {
+        active = true;
+    }
+
+    /** Forgets the report, because another monitor leads. */
+    public void deactivate() {
+        active = false;
+        latest = ManagerReport.EMPTY;
+        pgDump = Json.object();
+    }
+
+    public void received(ManagerReport report) {
+        if (active) {
+            latest = report;
+            pgDump = Objects.requireNonNullElse(report.pgDump(), pgDump);
+            report.activePgs().forEach(created);
+        }
+    }
+
+    /**
+     * Runs a task after the manager has reported on everything that this monitor knows now, or after two seconds.
+     *
+     * @param task receives the nanoseconds that the manager has spent on the report
+     */
+    public void refresh(boolean withPgDump, LongConsumer task) {
+        if (!active || late) {
+            task.accept(0);
+            return;
+        }
+        next.add(task);
+        nextWithPgDump |= withPgDump;
+        if (!inFlight) {
+            request();
+        }
+    }
+
+    private void request() {
+        boolean withPgDump = nextWithPgDump;
+        waiting = next;
+        next = new ArrayList<>();
+        nextWithPgDump = false;
+        inFlight = true;
+        requestedNanos = reactor.clock().nanoTime();
+        deadline.set(PATIENCE, this::giveUp);
+        source.request(withPgDump, this::answered);
+    }
+
+    private void giveUp() {
+        late = true;
+        waiting.addAll(next);
+        next = new ArrayList<>();
+        takeWaiting().forEach(task -> task.accept(0));
+    }
+
+    private void answered(ManagerReport report) {
+        deadline.cancel();
+        inFlight = false;
+        late = false;
+        received(report);
+        List<LongConsumer> tasks = takeWaiting();
+        if (!next.isEmpty()) {
+            request();
+        }
+        tasks.forEach(task -> task.accept(report.nanos() / tasks.size()));
+    }
+
+    private List<LongConsumer> takeWaiting() {
+        List<LongConsumer> tasks = waiting;
+        waiting = new ArrayList<>();
+        return tasks;
+    }
+
+    public void stop() {
+        deadline.cancel();
+    }
+}

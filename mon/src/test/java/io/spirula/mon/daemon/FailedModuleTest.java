@@ -1,0 +1,59 @@
+package io.spirula.mon.daemon;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.spirula.common.message.mon.MonCommandAck;
+import io.spirula.common.types.Errno;
+import io.spirula.mgr.daemon.ModuleClients;
+import io.spirula.mgr.rbd.Images;
+import java.lang.reflect.Proxy;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+
+/** Tests how a module of the manager is stopped after an exception, and started again. */
+class FailedModuleTest {
+    private int connections;
+    private boolean isBroken = true;
+    private final TestMonitor mon = new TestMonitor(new ModuleClients((config, clock) -> connect(), null));
+
+    private Images connect() {
+        connections++;
+        if (isBroken) {
+            throw new IllegalStateException("planted");
+        }
+        return (Images) Proxy.newProxyInstance(
+                Images.class.getClassLoader(),
+                new Class<?>[] {Images.class},
+                (self, method, arguments) -> new CompletableFuture<>());
+    }
+
+    private MonCommandAck run(String command) {
+        return mon.command(command.replace('\'', '"'));
+    }
+
+    private String health() {
+        return run("{'prefix':'health','detail':'detail'}").output().utf8();
+    }
+
+    @Test
+    void aCommandCannotStopAModuleButItsOwnWorkDoesUntilTheManagerIsActivatedAgain() {
+        run("{'prefix':'osd pool create','pool':'p'}");
+        assertThat(run("{'prefix':'rbd task add remove','image_spec':'p/disk'}").result())
+                .isNegative();
+        assertThat(health()).doesNotContain("MGR_MODULE_ERROR");
+
+        mon.pass(Duration.ofSeconds(6));
+        assertThat(health()).contains("[ERR] MGR_MODULE_ERROR: Module 'rbd_support' has failed: ", "planted");
+        assertThat(run("{'prefix':'rbd task list'}").result()).isEqualTo(-Errno.EIO);
+        int attempts = connections;
+        mon.pass(Duration.ofMinutes(1));
+        assertThat(connections).isEqualTo(attempts);
+
+        isBroken = false;
+        run("{'prefix':'mgr fail'}");
+        mon.pass(Duration.ofSeconds(6));
+        assertThat(connections).isEqualTo(attempts + 1);
+        assertThat(health()).doesNotContain("MGR_MODULE_ERROR");
+    }
+}
