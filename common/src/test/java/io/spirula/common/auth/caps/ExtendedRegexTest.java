@@ -47,6 +47,20 @@ class ExtendedRegexTest {
                 "^[^/]+/[0-9]+$ 1.2.3.4:0/99 true",
                 "^[^/]+/[0-9]+$ 1.2.3.4:0/ false",
                 "a|| '' true",
+                // RE2 would read these differently.
+                "\\d 1 false",
+                "\\d d true",
+                "\\Qa.\\E QaxE true",
+                "[\\w] a false",
+                "[a\\]b] ] false",
+                "a+? '' true",
+                "a** aa true",
+                "a{01} a true",
+                "[Aa]x|Ay ay false",
+                "Ay|[Aa]x ax true",
+                "[[.-.]a] - true",
+                ". \ud83d\ude00 false",
+                ".+ \ud83d\ude00 true",
             })
     void aWholeTextMatchesOrDoesNot(String expression, String text, boolean matches) {
         ExtendedRegex regex = ExtendedRegex.compile(expression);
@@ -72,10 +86,37 @@ class ExtendedRegexTest {
                 "[b-a]",
                 "[[:nothing:]]",
                 "\\",
-                "a|*"
+                "a|*",
+                "(?i)a",
+                "(?:a)",
+                "a{,2}",
+                "[[:word:]]",
+                "[[:^alpha:]]"
             })
     void whatIsNoExpressionIsRefused(String expression) {
         assertThat(ExtendedRegex.compile(expression)).isNull();
+    }
+
+    @Test
+    void aLineBreakIsAnOrdinaryCharacter() {
+        assertThat(matches("a.b", "a\nb")).isTrue();
+        assertThat(matches("a$", "a\n")).isFalse();
+        assertThat(matches("a$.^b", "a\nb")).isFalse();
+    }
+
+    @Test
+    void emptyPartsCountTowardsTheSize() {
+        assertThat(matches("((){40}){40}", "")).isTrue();
+        assertThat(ExtendedRegex.compile("((){50}){50}")).isNull();
+        assertThat(ExtendedRegex.compile("((a{0}){50}){50}")).isNull();
+    }
+
+    @Test
+    void theLargestExpressionsCanBeMatched() {
+        assertThat(matches("a".repeat(1999), "a".repeat(1999))).isTrue();
+        assertThat(matches("a?".repeat(999), "a")).isTrue();
+        assertThat(matches("a|".repeat(999) + "b", "b")).isTrue();
+        assertThat(ExtendedRegex.compile("a".repeat(2000))).isNull();
     }
 
     @Test
