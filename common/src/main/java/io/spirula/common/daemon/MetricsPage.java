@@ -3,9 +3,9 @@ package io.spirula.common.daemon;
 import static io.spirula.common.config.GlobalConf.EXPORTER_ADDR;
 import static io.spirula.common.config.GlobalConf.EXPORTER_HTTP_PORT;
 
+import io.spirula.common.admin.http.HttpServer;
 import io.spirula.common.admin.http.PageRequest;
 import io.spirula.common.admin.http.PageResponse;
-import io.spirula.common.admin.http.PageServer;
 import io.spirula.common.admin.http.ReactorCall;
 import io.spirula.common.config.Config;
 import io.spirula.common.config.ConfigException;
@@ -41,7 +41,7 @@ public final class MetricsPage implements AutoCloseable {
     }
 
     private final String host;
-    private final @Nullable PageServer server;
+    private final @Nullable HttpServer server;
     private volatile @Nullable Source source;
 
     /**
@@ -55,7 +55,7 @@ public final class MetricsPage implements AutoCloseable {
         server = open(config);
     }
 
-    private @Nullable PageServer open(Config config) {
+    private @Nullable HttpServer open(Config config) {
         String address = config.ifSet(EXPORTER_ADDR).orElse(host);
         long port = config.get(EXPORTER_HTTP_PORT);
         if (port < 0) {
@@ -85,9 +85,9 @@ public final class MetricsPage implements AutoCloseable {
         return null;
     }
 
-    private PageServer listen(String address, int port) throws IOException {
+    private HttpServer listen(String address, int port) throws IOException {
         InetAddress at = InetAddress.getByName(address.replaceAll("[\\[\\]]", ""));
-        return PageServer.listen(new InetSocketAddress(at, port), null, this::answer);
+        return HttpServer.listen(new InetSocketAddress(at, port), null, this::answer);
     }
 
     /** Returns the page's host and port, or an empty text if there is no page. */

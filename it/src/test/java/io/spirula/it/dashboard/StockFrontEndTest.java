@@ -2,9 +2,9 @@ package io.spirula.it.dashboard;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.spirula.common.admin.http.HttpServer;
 import io.spirula.common.admin.http.PageRequest;
 import io.spirula.common.admin.http.PageResponse;
-import io.spirula.common.admin.http.PageServer;
 import io.spirula.it.tier.SystemTier;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -94,7 +94,7 @@ class StockFrontEndTest {
         List<String> failed = new CopyOnWriteArrayList<>();
         try (HttpClient http = HttpClient.newHttpClient();
                 ManagedCluster cluster = ManagedCluster.start(1);
-                PageServer site = PageServer.listen(
+                HttpServer site = HttpServer.listen(
                         new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
                         null,
                         request -> answer(files, cluster.url(), http, failed, request));

@@ -41,7 +41,7 @@ public final class Fuzz {
             Map.entry("caps-mgr", CapsTargets::mgr),
             Map.entry("caps-osd", CapsTargets::osd),
             Map.entry("caps-mds", CapsTargets::mds),
-            Map.entry("page-server", PageServerTarget::create),
+            Map.entry("page-server", HttpServerTarget::create),
             Map.entry("dashboard", DashboardTarget::create),
             Map.entry("dashboard-token", TokenTarget::create),
             Map.entry("s3-http", HttpTarget::create),

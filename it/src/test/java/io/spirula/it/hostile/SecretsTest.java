@@ -194,8 +194,8 @@ class SecretsTest {
         post(http, api + "user", token, "{'username':'bea','password':'@-Of-Another','roles':['read-only']}");
         post(http, api + "auth/check?token=" + token, token, "{}");
         post(http, api + "auth/logout", token, "{}");
-        String key =
-                ServerCertificate.selfSigned("a", Instant.EPOCH, BigInteger.ONE).key();
+        String key = ServerCertificate.selfSigned("a", List.of(), Instant.EPOCH, BigInteger.ONE)
+                .key();
         secret(key.lines().toList().get(2));
         admin.mgrCommand(marked("{'prefix':'dashboard set-ssl-certificate-key'}"), Bytes.of(key))
                 .orThrow();

@@ -110,7 +110,10 @@ class ArchitectureTest {
         check(noClasses()
                 .that()
                 .resideOutsideOfPackages(
-                        "io.spirula.common.msgr.netty..", "io.spirula.rgw.http..", "io.spirula.rgw.kafka..")
+                        "io.spirula.common.admin.http..",
+                        "io.spirula.common.msgr.netty..",
+                        "io.spirula.rgw.http..",
+                        "io.spirula.rgw.kafka..")
                 .should()
                 .dependOnClassesThat()
                 .resideInAPackage("io.netty.."));

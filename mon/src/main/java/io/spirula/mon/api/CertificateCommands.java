@@ -10,10 +10,12 @@ import io.spirula.common.env.Clock;
 import io.spirula.mon.config.ConfigKeyService;
 import io.spirula.mon.service.CommandCatalog;
 import java.math.BigInteger;
+import java.util.List;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
 /** The commands for the API's certificate. Source: dashboard/module.py. */
-record CertificateCommands(ConfigKeyService store, Clock clock, RandomGenerator random) {
+record CertificateCommands(ConfigKeyService store, Supplier<List<String>> hosts, Clock clock, RandomGenerator random) {
     private static final int MAX_BYTES = 65_536;
 
     void register(CommandCatalog commands) {
@@ -30,7 +32,7 @@ record CertificateCommands(ConfigKeyService store, Clock clock, RandomGenerator 
     /** Stores a new certificate. Requires that a proposal is possible. */
     void create() {
         ServerCertificate created = ServerCertificate.selfSigned(
-                "ceph-dashboard", clock.now(), BigInteger.valueOf(random.nextLong(1, Long.MAX_VALUE)));
+                "ceph-dashboard", hosts.get(), clock.now(), BigInteger.valueOf(random.nextLong(1, Long.MAX_VALUE)));
         store.put(ServerSettings.CERTIFICATE, Bytes.of(created.chain()));
         store.put(ServerSettings.KEY, Bytes.of(created.key()));
     }

@@ -6,9 +6,9 @@ import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.spirula.common.admin.http.HttpServer;
 import io.spirula.common.admin.http.PageRequest;
 import io.spirula.common.admin.http.PageResponse;
-import io.spirula.common.admin.http.PageServer;
 import io.spirula.common.command.Json;
 import io.spirula.common.command.Refusal;
 import io.spirula.mon.api.account.Account;
@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * Checks the requests of the API (method, token, permission, arguments) and passes them to their routes. Every refusal
  * is a JSON object with the reason. Other paths are files of the dashboard.
  */
-record ManagementApi(List<Route> routes, Accounts accounts, MonitorAccess monitor) implements PageServer.Handler {
+record ManagementApi(List<Route> routes, Accounts accounts, MonitorAccess monitor) implements HttpServer.Handler {
     private static final Pattern VERSIONED = Pattern.compile("application/vnd\\.ceph\\.api\\.v\\d+\\.\\d+\\+json");
     private static final Pattern COOKIE = Pattern.compile("(?:^|;\\s*)token=([^;]*)");
 

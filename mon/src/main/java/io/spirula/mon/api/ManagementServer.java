@@ -1,6 +1,6 @@
 package io.spirula.mon.api;
 
-import io.spirula.common.admin.http.PageServer;
+import io.spirula.common.admin.http.HttpServer;
 import io.spirula.common.admin.http.ServerCertificate;
 import io.spirula.common.config.Config;
 import io.spirula.common.encoding.Bytes;
@@ -33,7 +33,7 @@ public final class ManagementServer {
     private final CertificateCommands certificates;
     private final Hosts hosts;
     private final History history = new History();
-    private @Nullable PageServer server;
+    private @Nullable HttpServer server;
     private @Nullable ServerSettings applied;
     /** The last failure to start, or an empty text. */
     private String reported = "";
@@ -45,8 +45,8 @@ public final class ManagementServer {
         this.reactor = reactor;
         monitor = new MonitorAccess(reactor, commands);
         accounts = new Accounts(services.configKeys(), reactor.clock(), random);
-        certificates = new CertificateCommands(services.configKeys(), reactor.clock(), random);
         hosts = new Hosts(services);
+        certificates = new CertificateCommands(services.configKeys(), hosts::ofManagers, reactor.clock(), random);
     }
 
     /** Registers the commands for users and certificates. */
@@ -87,7 +87,7 @@ public final class ManagementServer {
         String failure = "";
         try {
             InetSocketAddress address = settings.socketAddress();
-            PageServer started = PageServer.listen(address, context(settings), api(settings));
+            HttpServer started = HttpServer.listen(address, context(settings), api(settings));
             server = started;
             applied = settings;
             uri = uri(settings, started.address());

@@ -3,9 +3,9 @@ package io.spirula.mon.daemon;
 import static io.spirula.common.config.MgrConf.MGR_PROMETHEUS_SERVER_ADDR;
 import static io.spirula.common.config.MgrConf.MGR_PROMETHEUS_SERVER_PORT;
 
+import io.spirula.common.admin.http.HttpServer;
 import io.spirula.common.admin.http.PageRequest;
 import io.spirula.common.admin.http.PageResponse;
-import io.spirula.common.admin.http.PageServer;
 import io.spirula.common.admin.http.ReactorCall;
 import io.spirula.common.config.Config;
 import io.spirula.common.config.ConfigException;
@@ -97,7 +97,7 @@ final class MetricsModule implements AutoCloseable {
     private final Alarm timer;
     private final SharedPage shared;
     private @Nullable Place place;
-    private @Nullable PageServer server;
+    private @Nullable HttpServer server;
     private volatile int port;
 
     /** @param config the manager's configuration */
@@ -150,7 +150,7 @@ final class MetricsModule implements AutoCloseable {
 
     private void open(Place wanted, Level complaint) {
         try {
-            PageServer opened = PageServer.listen(wanted.address(), null, this::answer);
+            HttpServer opened = HttpServer.listen(wanted.address(), null, this::answer);
             server = opened;
             port = opened.address().getPort();
             LOG.info("serving metrics on {}", opened.address());

@@ -57,11 +57,16 @@ class LaunchScriptTest {
     }
 
     private List<String> launch(String kind, boolean train) throws IOException, InterruptedException {
+        return launch("main", kind, train);
+    }
+
+    private List<String> launch(String command, String kind, boolean train) throws IOException, InterruptedException {
         ProcessBuilder builder = new ProcessBuilder(
                         "sh",
                         "-c",
-                        "home=$0; set -- Main main \"$@\"; . \"$home/lib/launch.sh\"",
+                        "home=$0; set -- Main \"$@\"; . \"$home/lib/launch.sh\"",
                         home.toString(),
+                        command,
                         kind,
                         "a b")
                 .redirectErrorStream(true);
@@ -106,6 +111,17 @@ class LaunchScriptTest {
                         program,
                         "Main",
                         "a b");
+    }
+
+    @Test
+    void onlyDaemonsThatServeTlsHaveBouncyCastle() throws Exception {
+        Files.writeString(home.resolve("lib/classpath"), "one.jar:bcprov-jdk18on-1.jar\n");
+        String without = home.resolve("lib/one.jar").toString();
+        String with = without + ":" + home.resolve("lib/bcprov-jdk18on-1.jar");
+        assertThat(launch("ceph-mon", "daemon", false)).contains(with);
+        assertThat(launch("radosgw", "daemon", false)).contains(with);
+        assertThat(launch("ceph-osd", "daemon", false)).contains(without);
+        assertThat(launch("radosgw-admin", "short", false)).contains(without);
     }
 
     @Test

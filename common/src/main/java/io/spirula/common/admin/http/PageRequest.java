@@ -5,7 +5,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A request to a {@link PageServer}.
+ * A request to an {@link HttpServer}.
  *
  * @param path the decoded path, which starts with a slash
  * @param query the text after the question mark as it was sent; empty if there is none

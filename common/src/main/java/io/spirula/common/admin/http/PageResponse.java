@@ -4,7 +4,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** A response of a {@link PageServer}. */
+/** A response of an {@link HttpServer}. */
 public record PageResponse(int status, Map<String, String> headers, byte[] body) {
     /** Returns a response with a text in UTF-8. */
     public static PageResponse of(int status, String contentType, String text) {

@@ -1,9 +1,9 @@
 package io.spirula.common.admin.http;
 
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.io.StringReader;
+import java.io.StringWriter;
 import java.math.BigInteger;
-import java.security.AlgorithmParameters;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
 import java.security.KeyPair;
@@ -13,23 +13,42 @@ import java.security.PrivateKey;
 import java.security.PublicKey;
 import java.security.Signature;
 import java.security.cert.Certificate;
-import java.security.cert.CertificateFactory;
 import java.security.interfaces.ECPublicKey;
 import java.security.interfaces.RSAKey;
 import java.security.spec.ECGenParameterSpec;
 import java.security.spec.PKCS8EncodedKeySpec;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.ZoneOffset;
-import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
-import java.util.Base64;
+import java.util.Date;
 import java.util.List;
-import java.util.Locale;
-import java.util.regex.Matcher;
+import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
+import org.bouncycastle.asn1.pkcs.PrivateKeyInfo;
+import org.bouncycastle.asn1.x500.X500Name;
+import org.bouncycastle.asn1.x500.X500NameBuilder;
+import org.bouncycastle.asn1.x500.style.BCStyle;
+import org.bouncycastle.asn1.x509.BasicConstraints;
+import org.bouncycastle.asn1.x509.ExtendedKeyUsage;
+import org.bouncycastle.asn1.x509.Extension;
+import org.bouncycastle.asn1.x509.GeneralName;
+import org.bouncycastle.asn1.x509.GeneralNames;
+import org.bouncycastle.asn1.x509.KeyPurposeId;
+import org.bouncycastle.asn1.x509.SubjectPublicKeyInfo;
+import org.bouncycastle.cert.X509CertificateHolder;
+import org.bouncycastle.cert.jcajce.JcaX509CertificateConverter;
+import org.bouncycastle.cert.jcajce.JcaX509v3CertificateBuilder;
+import org.bouncycastle.openssl.PEMKeyPair;
+import org.bouncycastle.openssl.PEMParser;
+import org.bouncycastle.operator.OperatorCreationException;
+import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
+import org.bouncycastle.util.IPAddress;
+import org.bouncycastle.util.io.pem.PemObject;
+import org.bouncycastle.util.io.pem.PemWriter;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A server's certificate chain and private key as PEM text.
@@ -38,55 +57,64 @@ import javax.net.ssl.SSLContext;
  * @param key the key without a password, in the form PKCS #8 or in OpenSSL's older forms for RSA and elliptic curves
  */
 public record ServerCertificate(String chain, String key) {
-    private static final Pattern CERTIFICATE =
-            Pattern.compile("-----BEGIN CERTIFICATE-----([A-Za-z0-9+/=\\s]+)-----END");
-    private static final Pattern KEY =
-            Pattern.compile("-----BEGIN (RSA |EC |)PRIVATE KEY-----([A-Za-z0-9+/=\\s]+)-----END");
     private static final Duration LIFETIME = Duration.ofDays(3650);
-    private static final String ECDSA_WITH_SHA256 = "2a8648ce3d040302";
-    private static final String RSA = "2a864886f70d010101";
-    private static final String ELLIPTIC_CURVE = "2a8648ce3d0201";
-    private static final String COMMON_NAME = "550403";
-    private static final DateTimeFormatter TIME =
-            DateTimeFormatter.ofPattern("yyyyMMddHHmmss'Z'", Locale.ROOT).withZone(ZoneOffset.UTC);
+    private static final Pattern DNS_NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9.-]{0,252}");
+    private static final Set<String> CERTIFICATES = Set.of("CERTIFICATE", "X509 CERTIFICATE");
+    private static final Set<String> KEYS =
+            Set.of("PRIVATE KEY", "RSA PRIVATE KEY", "EC PRIVATE KEY", "ENCRYPTED PRIVATE KEY");
 
-    /** Creates a certificate that its own key signs. Browsers warn of it until a user trusts it. */
-    public static ServerCertificate selfSigned(String name, Instant now, BigInteger serial) {
+    /**
+     * Creates a certificate that its own key signs. Browsers warn of it until a user trusts it.
+     *
+     * @param name the subject's common name, which is also its first subjectAltName
+     * @param hosts the DNS names and IP addresses by which clients reach the server; other texts are left out
+     */
+    public static ServerCertificate selfSigned(String name, List<String> hosts, Instant now, BigInteger serial) {
         try {
             KeyPairGenerator generator = KeyPairGenerator.getInstance("EC");
             generator.initialize(new ECGenParameterSpec("secp256r1"));
             KeyPair pair = generator.generateKeyPair();
-            byte[] algorithm = Der.sequence(Der.id(ECDSA_WITH_SHA256));
-            byte[] subject = Der.sequence(Der.set(Der.sequence(Der.id(COMMON_NAME), Der.text(name))));
-            byte[] validity = Der.sequence(
-                    Der.time(TIME.format(now.minus(Duration.ofDays(1)))), Der.time(TIME.format(now.plus(LIFETIME))));
-            byte[] version = Der.value(0xa0, Der.integer(BigInteger.TWO));
-            byte[] content = Der.sequence(
-                    version,
-                    Der.integer(serial),
-                    algorithm,
-                    subject,
-                    validity,
-                    subject,
-                    pair.getPublic().getEncoded());
-            Signature signature = Signature.getInstance("SHA256withECDSA");
-            signature.initSign(pair.getPrivate());
-            signature.update(content);
-            byte[] certificate = Der.sequence(content, algorithm, Der.bits(signature.sign()));
+            X500Name subject = new X500NameBuilder().addRDN(BCStyle.CN, name).build();
+            Date from = Date.from(now.minus(Duration.ofDays(1)));
+            Date until = Date.from(now.plus(LIFETIME));
+            X509CertificateHolder certificate = new JcaX509v3CertificateBuilder(
+                            subject, serial, from, until, subject, pair.getPublic())
+                    .addExtension(Extension.subjectAlternativeName, false, alternativeNames(name, hosts))
+                    .addExtension(Extension.basicConstraints, true, new BasicConstraints(false))
+                    .addExtension(
+                            Extension.extendedKeyUsage, false, new ExtendedKeyUsage(KeyPurposeId.id_kp_serverAuth))
+                    .build(new JcaContentSignerBuilder("SHA256withECDSA").build(pair.getPrivate()));
             return new ServerCertificate(
-                    pem("CERTIFICATE", certificate),
+                    pem("CERTIFICATE", certificate.getEncoded()),
                     pem("PRIVATE KEY", pair.getPrivate().getEncoded()));
-        } catch (GeneralSecurityException e) {
+        } catch (GeneralSecurityException | OperatorCreationException | IOException e) {
             throw new IllegalStateException(e);
         }
     }
 
-    private static String pem(String what, byte[] content) {
-        String text = Base64.getMimeEncoder(64, new byte[] {'\n'}).encodeToString(content);
-        return "-----BEGIN " + what + "-----\n" + text + "\n-----END " + what + "-----\n";
+    private static GeneralNames alternativeNames(String name, List<String> hosts) {
+        return new GeneralNames(Stream.concat(Stream.of(name), hosts.stream())
+                .distinct()
+                .filter(host ->
+                        IPAddress.isValid(host) || DNS_NAME.matcher(host).matches())
+                .map(host ->
+                        new GeneralName(IPAddress.isValid(host) ? GeneralName.iPAddress : GeneralName.dNSName, host))
+                .toArray(GeneralName[]::new));
     }
 
-    /** Returns the TLS configuration of a server. Throws IOException with a one-line message if the texts are wrong. */
+    private static String pem(String type, byte[] content) throws IOException {
+        StringWriter text = new StringWriter();
+        try (PemWriter out = new PemWriter(text)) {
+            out.writeObject(new PemObject(type, content));
+        }
+        return text.toString();
+    }
+
+    /**
+     * Returns the TLS configuration of a server.
+     *
+     * @throws IOException with a one-line message, if the chain or the key is invalid
+     */
     public SSLContext context() throws IOException {
         KeyManagerFactory keys = keyManagers();
         try {
@@ -98,7 +126,11 @@ public record ServerCertificate(String chain, String key) {
         }
     }
 
-    /** Returns the key and the chain for a TLS library. Throws IOException as {@link #context} does. */
+    /**
+     * Returns the key and the chain for a TLS library.
+     *
+     * @throws IOException with a one-line message, if the chain or the key is invalid
+     */
     public KeyManagerFactory keyManagers() throws IOException {
         try {
             Certificate[] certificates = certificates();
@@ -116,47 +148,56 @@ public record ServerCertificate(String chain, String key) {
     }
 
     private Certificate[] certificates() throws IOException, GeneralSecurityException {
-        CertificateFactory factory = CertificateFactory.getInstance("X.509");
         List<Certificate> all = new ArrayList<>();
-        Matcher pem = CERTIFICATE.matcher(chain);
-        while (pem.find()) {
-            all.add(factory.generateCertificate(
-                    new ByteArrayInputStream(Base64.getMimeDecoder().decode(pem.group(1)))));
-        }
-        if (all.isEmpty()) {
-            throw new IOException("there is no certificate in PEM");
+        for (Object found : parse(chain, CERTIFICATES, "certificate")) {
+            all.add(new JcaX509CertificateConverter().getCertificate((X509CertificateHolder) found));
         }
         return all.toArray(new Certificate[0]);
     }
 
     private PrivateKey privateKey(PublicKey certified) throws IOException, GeneralSecurityException {
-        Matcher pem = KEY.matcher(key);
-        if (!pem.find()) {
-            throw new IOException(
-                    key.contains("ENCRYPTED")
-                            ? "the private key has a password: remove it with `openssl pkey`"
-                            : "there is no private key in PEM");
-        }
-        byte[] content = Base64.getMimeDecoder().decode(pem.group(2));
-        if (!pem.group(1).isEmpty()) { // OpenSSL's older forms lack the outer structure.
-            content = Der.sequence(Der.integer(BigInteger.ZERO), algorithm(certified), Der.octets(content));
-        }
-        PrivateKey found =
-                KeyFactory.getInstance(certified.getAlgorithm()).generatePrivate(new PKCS8EncodedKeySpec(content));
+        PrivateKeyInfo info = switch (parse(key, KEYS, "private key").getFirst()) {
+            case PrivateKeyInfo pkcs8 -> pkcs8;
+            // OpenSSL's older forms need not name the curve or the padding, so the certificate does.
+            case PEMKeyPair older ->
+                new PrivateKeyInfo(
+                        SubjectPublicKeyInfo.getInstance(certified.getEncoded()).getAlgorithm(),
+                        older.getPrivateKeyInfo().parsePrivateKey());
+            default -> throw new IOException("the private key has a password: remove it with `openssl pkey`");
+        };
+        PrivateKey found = KeyFactory.getInstance(certified.getAlgorithm())
+                .generatePrivate(new PKCS8EncodedKeySpec(info.getEncoded()));
         if (!belongTogether(found, certified)) {
             throw new IOException("the private key does not belong to the first certificate");
         }
         return found;
     }
 
-    /** Returns the structure that names the algorithm of a key pair, and its curve. */
-    private static byte[] algorithm(PublicKey certified) throws IOException, GeneralSecurityException {
-        if (certified instanceof ECPublicKey point) {
-            AlgorithmParameters curve = AlgorithmParameters.getInstance("EC");
-            curve.init(point.getParams());
-            return Der.sequence(Der.id(ELLIPTIC_CURVE), curve.getEncoded());
+    /** Returns the objects of the given PEM types, and at least one. Other blocks and text are skipped. */
+    private static List<Object> parse(String text, Set<String> types, String what) throws IOException {
+        // Markers may be indented, follow a byte order mark, or share a line in files that were concatenated.
+        String lines = text.replaceAll("-----(BEGIN|END) [A-Z0-9 ]+-----", "\n$0\n");
+        List<Object> found = new ArrayList<>();
+        try (PEMParser parser = new PEMParser(new StringReader(lines)) {
+            @Override
+            public @Nullable PemObject readPemObject() throws IOException {
+                PemObject next = super.readPemObject();
+                while (next != null && !types.contains(next.getType())) {
+                    next = super.readPemObject();
+                }
+                return next;
+            }
+        }) {
+            for (Object next = parser.readObject(); next != null; next = parser.readObject()) {
+                found.add(next);
+            }
+        } catch (IOException | RuntimeException e) { // Bouncy Castle also reports bad input by unchecked exceptions.
+            throw new IOException("the " + what + " is not valid PEM", e);
         }
-        return Der.sequence(Der.id(RSA), Der.value(5, new byte[0]));
+        if (found.isEmpty()) {
+            throw new IOException("there is no " + what + " in PEM");
+        }
+        return found;
     }
 
     /** Returns whether two keys are a pair. With other keys, a server would start and fail in every handshake. */

@@ -7,11 +7,18 @@ import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.io.StringWriter;
 import java.math.BigInteger;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
+import java.security.KeyPair;
 import java.security.KeyPairGenerator;
 import java.security.KeyStore;
 import java.security.cert.CertificateFactory;
@@ -21,15 +28,28 @@ import java.time.Instant;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.Date;
+import java.util.List;
 import java.util.Map;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
+import org.bouncycastle.asn1.pkcs.EncryptedPrivateKeyInfo;
+import org.bouncycastle.asn1.pkcs.PKCSObjectIdentifiers;
+import org.bouncycastle.asn1.x500.X500Name;
+import org.bouncycastle.asn1.x509.AlgorithmIdentifier;
+import org.bouncycastle.cert.jcajce.JcaX509v3CertificateBuilder;
+import org.bouncycastle.openssl.jcajce.JcaPEMWriter;
+import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
+import org.bouncycastle.util.io.pem.PemHeader;
+import org.bouncycastle.util.io.pem.PemObject;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class ServerCertificateTest {
     private static final Instant NOW = Instant.parse("2026-01-02T03:04:05Z");
+    private static final List<String> HOSTS = List.of("node-1.example", "127.0.0.1", "::1", "127.0.0.1", "no name", "");
     private static final ServerCertificate CERTIFICATE =
-            ServerCertificate.selfSigned("ceph-dashboard", NOW, BigInteger.TEN);
+            ServerCertificate.selfSigned("ceph-dashboard", HOSTS, NOW, BigInteger.TEN);
 
     @Test
     void aSelfSignedCertificateIsValidAndServes() throws Exception {
@@ -40,6 +60,81 @@ class ServerCertificateTest {
         parsed.checkValidity(Date.from(NOW));
         assertEquals("CN=ceph-dashboard", parsed.getSubjectX500Principal().getName());
         assertNotNull(CERTIFICATE.context());
+        assertEquals(
+                "[[2, ceph-dashboard], [2, node-1.example], [7, 127.0.0.1], [7, 0:0:0:0:0:0:0:1]]",
+                parsed.getSubjectAlternativeNames().toString());
+        assertEquals(-1, parsed.getBasicConstraints());
+    }
+
+    @Test
+    void aClientThatChecksTheHostNameAcceptsASelfSignedCertificate() throws Exception {
+        ServerCertificate valid = ServerCertificate.selfSigned("test", HOSTS, Instant.now(), BigInteger.ONE);
+        try (HttpServer server = HttpServer.listen(
+                        new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
+                        valid.context(),
+                        request -> PageResponse.of(200, "text/plain", "x".repeat(1 << 20)));
+                HttpClient client =
+                        HttpClient.newBuilder().sslContext(trusting(valid)).build()) {
+            HttpRequest.Builder request = HttpRequest.newBuilder(
+                    URI.create("https://127.0.0.1:" + server.address().getPort()));
+            assertEquals(
+                    1 << 20,
+                    client.send(request.build(), BodyHandlers.ofString()).body().length());
+            request.POST(BodyPublishers.ofByteArray(new byte[2 << 20]));
+            assertEquals(
+                    413, client.send(request.build(), BodyHandlers.ofString()).statusCode());
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"RSA, 1024, SHA256withRSA", "EC, 384, SHA384withECDSA", "Ed25519, 255, Ed25519"})
+    void keysOfAllUsualAlgorithmsAndFormsAreRead(String algorithm, int bits, String signature) throws Exception {
+        KeyPairGenerator generator = KeyPairGenerator.getInstance(algorithm);
+        generator.initialize(bits);
+        KeyPair pair = generator.generateKeyPair();
+        X500Name name = new X500Name("CN=test");
+        String chain = pem(new JcaX509v3CertificateBuilder(
+                        name, BigInteger.ONE, Date.from(NOW), Date.from(NOW), name, pair.getPublic())
+                .build(new JcaContentSignerBuilder(signature).build(pair.getPrivate())));
+        String others =
+                pem(new PemObject("DH PARAMETERS", new byte[9])) + pem(new PemObject("EC PARAMETERS", new byte[9]));
+        String pkcs8 = pem(new PemObject("PRIVATE KEY", pair.getPrivate().getEncoded()));
+        String traditional = pem(pair.getPrivate());
+        for (String key : List.of(pkcs8, traditional)) {
+            String bundle = "Bag Attributes\n" + others + key + chain;
+            for (String text :
+                    List.of(bundle, bundle.replace("\n", "\r\n"), bundle.indent(4), "\ufeff" + key.strip() + chain)) {
+                assertNotNull(new ServerCertificate(text, text).context());
+            }
+        }
+    }
+
+    @Test
+    void aKeyWithAPasswordIsRefusedWithAdvice() throws Exception {
+        byte[] encrypted = new EncryptedPrivateKeyInfo(
+                        new AlgorithmIdentifier(PKCSObjectIdentifiers.id_PBES2), new byte[16])
+                .getEncoded();
+        List<PemHeader> headers = List.of(
+                new PemHeader("Proc-Type", "4,ENCRYPTED"), new PemHeader("DEK-Info", "AES-128-CBC," + "00".repeat(16)));
+        for (PemObject key : List.of(
+                new PemObject("ENCRYPTED PRIVATE KEY", encrypted),
+                new PemObject("RSA PRIVATE KEY", headers, new byte[16]))) {
+            IOException refusal =
+                    assertThrows(IOException.class, new ServerCertificate(CERTIFICATE.chain(), pem(key))::context);
+            assertEquals("the private key has a password: remove it with `openssl pkey`", refusal.getMessage());
+        }
+    }
+
+    private static String pem(Object object) throws IOException {
+        StringWriter text = new StringWriter();
+        try (JcaPEMWriter out = new JcaPEMWriter(text)) {
+            if (object instanceof PemObject block) {
+                out.writeObject(block);
+            } else {
+                out.writeObject(object);
+            }
+        }
+        return text.toString();
     }
 
     @Test
@@ -68,8 +163,8 @@ class ServerCertificateTest {
 
     @Test
     void anotherKeyOfTheSameAlgorithmIsRefused() {
-        String other =
-                ServerCertificate.selfSigned("other", NOW, BigInteger.ONE).key();
+        String other = ServerCertificate.selfSigned("other", HOSTS, NOW, BigInteger.ONE)
+                .key();
         IOException refusal =
                 assertThrows(IOException.class, new ServerCertificate(CERTIFICATE.chain(), other)::context);
         assertEquals("the private key does not belong to the first certificate", refusal.getMessage());
@@ -89,9 +184,9 @@ class ServerCertificateTest {
     /** The reactor of a monitor closes the server when another monitor becomes the leader. */
     @Test
     void aServerClosesWhileAClientDoesNotRead() throws Exception {
-        ServerCertificate valid = ServerCertificate.selfSigned("test", Instant.now(), BigInteger.ONE);
+        ServerCertificate valid = ServerCertificate.selfSigned("test", HOSTS, Instant.now(), BigInteger.ONE);
         byte[] large = new byte[50_000_000];
-        PageServer server = PageServer.listen(
+        HttpServer server = HttpServer.listen(
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
                 valid.context(),
                 request -> new PageResponse(200, Map.of(), large));

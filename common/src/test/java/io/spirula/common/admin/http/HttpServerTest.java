@@ -23,13 +23,13 @@ import java.util.Objects;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-class PageServerTest {
+class HttpServerTest {
     private final HttpClient client = HttpClient.newHttpClient();
-    private final PageServer server;
+    private final HttpServer server;
 
-    PageServerTest() throws IOException {
-        server = PageServer.listen(
-                new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), null, PageServerTest::answer);
+    HttpServerTest() throws IOException {
+        server = HttpServer.listen(
+                new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), null, HttpServerTest::answer);
     }
 
     @AfterEach
@@ -119,7 +119,7 @@ class PageServerTest {
     void anAddressInUseCostsNoFileDescriptor() {
         String[] before = descriptors();
         for (int i = 0; i < 100; i++) {
-            assertThatThrownBy(() -> PageServer.listen(server.address(), null, PageServerTest::answer))
+            assertThatThrownBy(() -> HttpServer.listen(server.address(), null, HttpServerTest::answer))
                     .isInstanceOf(IOException.class);
         }
         assertThat(descriptors().length).isLessThan(before.length + 50);
@@ -167,6 +167,33 @@ class PageServerTest {
     }
 
     @Test
+    void answersAClientThatHasClosedItsOutput() throws Exception {
+        try (Socket socket = connect("127.0.0.1")) {
+            socket.getOutputStream()
+                    .write("GET /a HTTP/1.1\r\n\r\nGET /b HTTP/1.1\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
+            socket.shutdownOutput();
+            assertThat(new String(socket.getInputStream().readAllBytes(), StandardCharsets.US_ASCII))
+                    .containsSubsequence("GET /a ", "GET /b ");
+        }
+    }
+
+    @Test
+    void thePortIsFreeAfterTheServerHasClosed() throws Exception {
+        assertThat(send("GET", "/large", new byte[0]).body()).hasSize(6 << 20);
+        server.close();
+        for (int i = 0; i < 10; i++) {
+            HttpServer.listen(server.address(), null, HttpServerTest::answer).close();
+        }
+    }
+
+    @Test
+    void refusesMalformedRequestLines() throws Exception {
+        for (String line : List.of("GET", "get / HTTP/1.1", "GET / HTTP/2.0", "GET * HTTP/1.1", "GET /%x HTTP/1.1")) {
+            assertThat(raw(line + "||")).as(line).startsWith("HTTP/1.1 400");
+        }
+    }
+
+    @Test
     void refusesMalformedRequests() throws Exception {
         for (String headers : List.of(
                 "no colon",
@@ -175,6 +202,10 @@ class PageServerTest {
                 "Content-Length: 1|Content-Length: 2",
                 "Content-Length: 1|Transfer-Encoding: chunked",
                 "Transfer-Encoding: chunked||x",
+                "Transfer-Encoding: gzip, chunked",
+                "Sec-WebSocket-Key1: a|Sec-WebSocket-Key2: b",
+                "A: b\nC: d",
+                "A: b|".repeat(200) + "A: b",
                 "A: " + "b".repeat(70_000))) {
             assertThat(raw("PUT / HTTP/1.1|" + headers + "||"))
                     .startsWith("HTTP/1.1 400")

@@ -1,6 +1,6 @@
 package io.spirula.it.fuzz;
 
-import io.spirula.common.admin.http.PageServer;
+import io.spirula.common.admin.http.HttpServer;
 import io.spirula.common.daemon.MetricsPage;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.metrics.text.MetricsText;
@@ -14,8 +14,8 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /** The fuzz target for the HTTP server of the metrics and the dashboard. It must answer or close the connection. */
-final class PageServerTarget {
-    private PageServerTarget() {}
+final class HttpServerTarget {
+    private HttpServerTarget() {}
 
     static FuzzTarget create() {
         List<Bytes> seeds = Stream.of(
@@ -25,7 +25,7 @@ final class PageServerTarget {
                 .map(Bytes::of)
                 .toList();
         try {
-            PageServer server = PageServer.listen(
+            HttpServer server = HttpServer.listen(
                     new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
                     null,
                     request -> MetricsPage.answer(request, MetricsText::new));

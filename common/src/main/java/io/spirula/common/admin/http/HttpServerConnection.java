@@ -1,0 +1,349 @@
+package io.spirula.common.admin.http;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFutureListener;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.ChannelPipeline;
+import io.netty.channel.SimpleChannelInboundHandler;
+import io.netty.channel.socket.ChannelInputShutdownEvent;
+import io.netty.channel.socket.DuplexChannel;
+import io.netty.handler.codec.http.DefaultFullHttpResponse;
+import io.netty.handler.codec.http.DefaultHttpResponse;
+import io.netty.handler.codec.http.HttpChunkedInput;
+import io.netty.handler.codec.http.HttpContent;
+import io.netty.handler.codec.http.HttpMethod;
+import io.netty.handler.codec.http.HttpObject;
+import io.netty.handler.codec.http.HttpRequest;
+import io.netty.handler.codec.http.HttpResponse;
+import io.netty.handler.codec.http.HttpResponseEncoder;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import io.netty.handler.codec.http.HttpUtil;
+import io.netty.handler.codec.http.HttpVersion;
+import io.netty.handler.codec.http.LastHttpContent;
+import io.netty.handler.ssl.SslHandler;
+import io.netty.handler.stream.ChunkedStream;
+import io.netty.handler.stream.ChunkedWriteHandler;
+import io.netty.util.ReferenceCountUtil;
+import io.spirula.common.command.Json;
+import io.spirula.common.env.LogLimit;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.net.InetAddress;
+import java.net.ProtocolException;
+import java.net.URI;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Queue;
+import java.util.TreeMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Future;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * One connection of an {@link HttpServer}. It answers one request at a time, and does not read meanwhile. All methods
+ * but {@link #handle} run on the server's event loop.
+ */
+final class HttpServerConnection extends ChannelInboundHandlerAdapter {
+    private static final Logger LOG = LoggerFactory.getLogger(HttpServer.class);
+    private static final int MAX_BODY_BYTES = 1 << 20;
+    private static final int MAX_DRAINED_BYTES = 16 * MAX_BODY_BYTES;
+    /** The most parts of pipelined requests that wait. Beyond that, the connection ends and the client sends again. */
+    private static final int MAX_WAITING_PARTS = 128;
+
+    private static final int SEND_CHUNK_BYTES = 32 << 10;
+    private static final int RECEIVE_SECONDS = 30;
+    private static final int SEND_SECONDS = 60;
+
+    /** The phases of a request, in their order. Each has a deadline, except for the handler's. */
+    private enum Phase {
+        HEAD,
+        BODY,
+        HANDLING,
+        SENDING,
+        CLOSING
+    }
+
+    /** A request whose head has arrived. */
+    private record Incoming(HttpRequest head, URI target, ByteArrayOutputStream body) {}
+
+    private final Channel channel;
+    private final InetAddress client;
+    private final RequestSlots requests;
+    private final HttpServer.Handler handler;
+    private final Executor handlerThreads;
+    private final Queue<HttpObject> waiting = new ArrayDeque<>();
+    private Phase phase = Phase.HEAD;
+    private @Nullable Future<?> deadline;
+    private @Nullable Incoming incoming;
+    private boolean holdsSlot;
+    private boolean inputEnded;
+    /** Whether bytes of the client remain unanswered, so that no further request can be read. */
+    private boolean inputDropped;
+
+    private HttpServerConnection(
+            Channel channel,
+            InetAddress client,
+            RequestSlots requests,
+            HttpServer.Handler handler,
+            Executor handlerThreads) {
+        this.channel = channel;
+        this.client = client;
+        this.requests = requests;
+        this.handler = handler;
+        this.handlerThreads = handlerThreads;
+    }
+
+    /** Makes a new channel serve HTTP. */
+    static void addTo(
+            ChannelPipeline pipeline,
+            InetAddress client,
+            RequestSlots requests,
+            HttpServer.Handler handler,
+            Executor handlerThreads) {
+        var connection = new HttpServerConnection(pipeline.channel(), client, requests, handler, handlerThreads);
+        pipeline.addLast(new StrictRequestDecoder(), new HttpResponseEncoder(), new ChunkedWriteHandler(), connection);
+        connection.enter(Phase.HEAD);
+    }
+
+    private void enter(Phase next) {
+        phase = next;
+        cancelDeadline();
+        if (next != Phase.HANDLING) {
+            int seconds = next == Phase.SENDING ? SEND_SECONDS : RECEIVE_SECONDS;
+            deadline = channel.eventLoop().schedule(() -> close("timeout in " + next), seconds, TimeUnit.SECONDS);
+        }
+        channel.config().setAutoRead(next != Phase.HANDLING && next != Phase.SENDING);
+    }
+
+    private void cancelDeadline() {
+        if (deadline != null) {
+            deadline.cancel(false);
+        }
+    }
+
+    @Override
+    public void channelRead(ChannelHandlerContext context, Object part) {
+        inputDropped |= waiting.size() >= MAX_WAITING_PARTS;
+        if (inputDropped || phase == Phase.CLOSING) {
+            ReferenceCountUtil.release(part);
+        } else {
+            waiting.add((HttpObject) part);
+            readWaiting();
+        }
+    }
+
+    @Override
+    public void userEventTriggered(ChannelHandlerContext context, Object event) {
+        if (event instanceof ChannelInputShutdownEvent) {
+            inputEnded = true;
+            readWaiting();
+        }
+    }
+
+    private void readWaiting() {
+        while ((phase == Phase.HEAD || phase == Phase.BODY) && !waiting.isEmpty()) {
+            HttpObject part = waiting.remove();
+            try {
+                StrictRequestDecoder.checkDecoded(part);
+                if (part instanceof HttpRequest head) {
+                    begin(head);
+                } else {
+                    append(Objects.requireNonNull(incoming), (HttpContent) part);
+                }
+            } catch (ProtocolException e) {
+                refuse(400, "bad_request", String.valueOf(e.getMessage()));
+            } finally {
+                ReferenceCountUtil.release(part);
+            }
+        }
+        if (inputEnded && phase == Phase.BODY) {
+            refuse(400, "bad_request", "incomplete body");
+        } else if (inputEnded && (phase == Phase.HEAD || phase == Phase.CLOSING)) {
+            close("end of input");
+        }
+    }
+
+    private void begin(HttpRequest head) throws ProtocolException {
+        incoming = new Incoming(head, StrictRequestDecoder.checkHead(head), new ByteArrayOutputStream());
+        holdsSlot = requests.tryAcquire(client);
+        if (!holdsSlot) {
+            refuse(503, "unavailable", "too many requests at a time");
+        } else if (HttpUtil.getContentLength(head, 0L) > MAX_BODY_BYTES) {
+            refuseLargeBody();
+        } else {
+            enter(Phase.BODY);
+            if (HttpUtil.is100ContinueExpected(head)) {
+                channel.writeAndFlush(new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.CONTINUE))
+                        .addListener(ChannelFutureListener.CLOSE_ON_FAILURE);
+            }
+        }
+    }
+
+    private void append(Incoming request, HttpContent part) {
+        if (part.content().readableBytes() > MAX_BODY_BYTES - request.body.size()) {
+            refuseLargeBody();
+            return;
+        }
+        request.body.writeBytes(ByteBufUtil.getBytes(part.content()));
+        if (part instanceof LastHttpContent) {
+            PageRequest whole = whole(request);
+            enter(Phase.HANDLING);
+            handlerThreads.execute(() -> handle(whole));
+        }
+    }
+
+    private PageRequest whole(Incoming request) {
+        Map<String, List<String>> headers = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+        for (Map.Entry<String, String> header : request.head.headers()) {
+            headers.computeIfAbsent(header.getKey(), name -> new ArrayList<>()).add(header.getValue());
+        }
+        return new PageRequest(
+                request.head.method().name(),
+                request.target.getPath(),
+                Objects.requireNonNullElse(request.target.getRawQuery(), ""),
+                headers,
+                request.body.toByteArray(),
+                client.getHostAddress());
+    }
+
+    /** Calls the handler on a thread that may block. The client gets a response whatever the handler throws. */
+    private void handle(PageRequest request) {
+        PageResponse response = refusal(500, "internal_error", "internal error, see the daemon's log");
+        try {
+            response = handler.handle(request);
+        } catch (RuntimeException e) {
+            LOG.error("{} {} failed", request.method(), LogLimit.printable(request.path()), e);
+        } finally {
+            sendOnEventLoop(response);
+        }
+    }
+
+    private void sendOnEventLoop(PageResponse response) {
+        try {
+            channel.eventLoop().execute(() -> send(response));
+        } catch (RejectedExecutionException e) {
+            LOG.debug("the server has stopped before it could answer {}", client);
+        }
+    }
+
+    private void refuseLargeBody() {
+        refuse(413, "too_large", "the body is larger than " + MAX_BODY_BYTES + " bytes");
+    }
+
+    private void refuse(int status, String code, String why) {
+        inputDropped = true;
+        send(refusal(status, code, why));
+    }
+
+    /** Returns a refusal in the form that the management API gives its own. */
+    private static PageResponse refusal(int status, String code, String why) {
+        Json reason = Json.object().put("status", status).put("code", code).put("detail", why);
+        return PageResponse.of(
+                status, "application/json", Json.render(reason, "json").utf8());
+    }
+
+    private void send(PageResponse response) {
+        enter(Phase.SENDING);
+        HttpRequest request = incoming == null ? null : incoming.head;
+        incoming = null;
+        boolean keepAlive = !inputDropped
+                && request != null
+                && request.protocolVersion().isKeepAliveDefault()
+                && HttpUtil.isKeepAlive(request);
+        boolean hasBody = response.status() != 204 && response.status() != 304;
+        HttpResponse head =
+                new DefaultHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.valueOf(response.status()));
+        response.headers()
+                .forEach((name, value) -> head.headers()
+                        .add(name, value.replaceAll("\\p{Cntrl}", " ").strip()));
+        if (hasBody) {
+            head.headers().set("Content-Length", response.body().length);
+        }
+        if (!keepAlive) {
+            head.headers().set("Connection", "close");
+        }
+        boolean sendsBody = hasBody && (request == null || !request.method().equals(HttpMethod.HEAD));
+        // In pieces, because Netty copies what it is given to direct memory, which the daemon's messengers need.
+        var body = new ChunkedStream(
+                new ByteArrayInputStream(sendsBody ? response.body() : new byte[0]), SEND_CHUNK_BYTES);
+        channel.write(head).addListener(ChannelFutureListener.CLOSE_ON_FAILURE);
+        channel.writeAndFlush(new HttpChunkedInput(body))
+                .addListener(result -> channel.eventLoop().execute(() -> sent(result.isSuccess(), keepAlive)));
+    }
+
+    private void sent(boolean success, boolean keepAlive) {
+        releaseSlot();
+        if (!success || !channel.isActive()) {
+            close("the response was not sent");
+        } else if (keepAlive && !inputDropped) {
+            enter(Phase.HEAD);
+            readWaiting();
+        } else if (!inputEnded && (inputDropped || !waiting.isEmpty())) {
+            drain();
+        } else {
+            close("last response sent");
+        }
+    }
+
+    /** Discards the client's bytes. Closing with unread bytes would reset the connection, and lose the response. */
+    private void drain() {
+        channel.pipeline().addFirst(new SimpleChannelInboundHandler<ByteBuf>() {
+            private int drained;
+
+            @Override
+            protected void channelRead0(ChannelHandlerContext context, ByteBuf bytes) {
+                drained += bytes.readableBytes();
+                if (drained > MAX_DRAINED_BYTES) {
+                    close("too many bytes after the last response");
+                }
+            }
+        });
+        enter(Phase.CLOSING);
+        SslHandler tls = channel.pipeline().get(SslHandler.class);
+        (tls == null ? channel.newSucceededFuture() : tls.closeOutbound()).addListener(notified -> {
+            if (channel instanceof DuplexChannel socket) {
+                socket.shutdownOutput().addListener(ChannelFutureListener.CLOSE_ON_FAILURE);
+            }
+        });
+    }
+
+    private void close(String why) {
+        if (phase != Phase.HANDLING) {
+            phase = Phase.CLOSING;
+        }
+        cancelDeadline();
+        channel.close().addListener(closed -> LOG.debug("the connection of {} has ended: {}", client, why));
+    }
+
+    @Override
+    public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+        close(cause.toString());
+    }
+
+    @Override
+    public void channelInactive(ChannelHandlerContext context) {
+        cancelDeadline();
+        waiting.forEach(ReferenceCountUtil::release);
+        waiting.clear();
+        if (phase != Phase.HANDLING) { // A running handler keeps its slot, so clients that leave cannot start more.
+            releaseSlot();
+        }
+    }
+
+    private void releaseSlot() {
+        if (holdsSlot) {
+            holdsSlot = false;
+            requests.release(client);
+        }
+    }
+}
