@@ -1,11 +1,11 @@
 package io.spirula.common.command;
 
-import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import io.spirula.common.auth.caps.MonCaps;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.EscapedUtf8;
+import io.spirula.common.json.Jackson;
 import io.spirula.common.types.EntityAddrs;
 import io.spirula.common.types.EntityId;
 import io.spirula.common.types.EntityName;
@@ -85,7 +85,7 @@ public record CommandCall(
         if (text.strip().startsWith("[")) {
             throw new Refusal(Errno.EINVAL, "not JSON object " + shown(text));
         }
-        try (JsonParser json = new JsonFactory().createParser(text)) {
+        try (JsonParser json = Jackson.factory().createParser(text)) {
             arguments = object(json); // Like Ceph, this ignores text after the object. Stock's rbd sends some.
         } catch (IOException e) {
             throw new Refusal(Errno.EINVAL, "unparseable JSON " + shown(text));

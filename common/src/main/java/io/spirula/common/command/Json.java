@@ -1,46 +1,88 @@
 package io.spirula.common.command;
 
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.node.POJONode;
+import com.fasterxml.jackson.databind.util.RawValue;
 import io.spirula.common.encoding.Bytes;
-import io.spirula.common.format.JsonFormatter;
+import io.spirula.common.format.Formatter;
 import io.spirula.common.format.Numbers;
+import io.spirula.common.json.Jackson;
+import io.spirula.common.json.JsonFormatter;
 import io.spirula.common.types.EntityAddr;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.math.BigDecimal;
 import java.math.MathContext;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** JSON whose members keep their order, printed like Ceph's JSONFormatter: compact, or pretty with four spaces. */
+/**
+ * Builds a Jackson tree for the answer of a command from plain Java values, and prints trees with
+ * {@link JsonFormatter}. Neither needs Jackson's mapper, which takes long to load.
+ */
 public final class Json {
-    /** Deeper levels are indented no further, because clients choose the depth of what they report. */
-    private static final int INDENTS_MAX = 16;
+    private static final JsonNodeFactory NODES = JsonNodeFactory.instance;
 
-    /** Existing JSON text that is inserted unchanged. */
-    private record Raw(String text) {}
-
-    private final Map<String, @Nullable Object> members = new LinkedHashMap<>();
+    private final ObjectNode node = NODES.objectNode();
 
     public static Json object() {
         return new Json();
     }
 
-    /** Adds a member. The value is a string, number, boolean, other Json, a list of these, or null. */
+    /**
+     * Adds a member. The value is a string, number, boolean, other Json, {@link JsonNode}, a collection of these, or
+     * null. A collection is copied. Any other value becomes its {@code toString()}.
+     */
     public Json put(String name, @Nullable Object value) {
-        members.put(name, value);
+        node.set(name, tree(value));
         return this;
     }
 
     public Json putAll(Json other) {
-        members.putAll(other.members);
+        node.setAll(other.node);
         return this;
     }
 
-    /** Wraps existing compact JSON, so that it is inserted unchanged. */
+    /** Converts a value that {@link #put} accepts to Jackson's model. */
+    private static JsonNode tree(@Nullable Object value) {
+        return switch (value) {
+            case null -> NODES.nullNode();
+            case String s -> NODES.textNode(s);
+            case Double d -> NODES.numberNode(d.doubleValue());
+            case Float f -> NODES.numberNode(f.doubleValue());
+            case Number n -> NODES.numberNode(n.longValue());
+            case Boolean b -> NODES.booleanNode(b.booleanValue());
+            case Json j -> j.node;
+            case JsonNode given -> given;
+            case Collection<?> list -> {
+                ArrayNode array = NODES.arrayNode(list.size());
+                list.forEach(element -> array.add(tree(element)));
+                yield array;
+            }
+            default -> NODES.textNode(value.toString());
+        };
+    }
+
+    /** Wraps compact JSON text, whose numbers, strings and repeated names are then printed unchanged. */
     public static Object raw(String compact) {
-        return new Raw(compact);
+        return NODES.rawValueNode(new RawValue(compact));
+    }
+
+    /** Returns the JSON value that {@code value} writes. */
+    public static Object written(Consumer<Formatter> value) {
+        JsonFormatter out = JsonFormatter.compact();
+        value.accept(out);
+        return raw(out.toString());
     }
 
     /** Returns a command's output in the format that the call requests. */
@@ -48,86 +90,78 @@ public final class Json {
         return Outcome.output(render(value, call.format()));
     }
 
+    /** Prints a value that {@link #put} accepts: compact for the format {@code json}, otherwise pretty. */
     public static Bytes render(Object value, String format) {
-        StringBuilder out = new StringBuilder(1024);
         boolean pretty = format.equals("json-pretty") || !format.startsWith("json");
-        write(value, out);
-        return Bytes.of(pretty ? indented(out) + "\n" : out.toString());
+        JsonFormatter out = (pretty ? JsonFormatter.pretty() : JsonFormatter.compact()).withShortEscapes();
+        write("", tree(value), out, pretty);
+        String text = out.toString();
+        return Bytes.of(pretty && !text.endsWith("\n") ? text + "\n" : text);
     }
 
-    private static void write(@Nullable Object value, StringBuilder out) {
-        switch (value) {
-            case null -> out.append("null");
-            case String s -> quote(s, out);
-            case Double d -> out.append(number(d, 17));
-            case Float f -> out.append(number(f, 17));
-            case Number n -> out.append(n.longValue());
-            case Boolean b -> out.append(b.booleanValue());
-            case Json j -> writeObject(j, out);
-            case Collection<?> list -> writeArray(list, out);
-            case Raw r -> out.append(r.text);
-            default -> quote(value.toString(), out);
+    private static void write(String name, JsonNode value, Formatter out, boolean pretty) {
+        if (value.isObject()) {
+            out.openObject(name);
+            for (Map.Entry<String, JsonNode> member : value.properties()) {
+                write(member.getKey(), member.getValue(), out, pretty);
+            }
+            out.close();
+        } else if (value.isArray()) {
+            out.openArray(name);
+            for (JsonNode element : value) {
+                write("", element, out, pretty);
+            }
+            out.close();
+        } else if (value.isTextual()) {
+            out.put(name, value.textValue());
+        } else if (value.isFloatingPointNumber()) {
+            out.putRaw(name, number(value.doubleValue(), 17));
+        } else if (value instanceof POJONode wrapper && wrapper.getPojo() instanceof RawValue raw) {
+            writeRaw(name, raw.rawValue().toString(), out, pretty);
+        } else {
+            out.putRaw(name, value.isMissingNode() ? "null" : value.asText());
         }
     }
 
-    private static void writeObject(Json json, StringBuilder out) {
-        int start = out.append('{').length();
-        json.members.forEach((name, value) -> {
-            quote(name, out.append(out.length() == start ? "" : ","));
-            write(value, out.append(':'));
-        });
-        out.append('}');
-    }
-
-    private static void writeArray(Collection<?> list, StringBuilder out) {
-        int start = out.append('[').length();
-        list.forEach(element -> write(element, out.append(out.length() == start ? "" : ",")));
-        out.append(']');
-    }
-
-    /** Converts compact JSON to the pretty layout with four spaces. */
-    private static String indented(StringBuilder compact) {
-        StringBuilder out = new StringBuilder(compact.length() * 2);
-        int level = 0;
-        boolean inString = false;
-        for (int i = 0; i < compact.length(); i++) {
-            char c = compact.charAt(i);
-            if (inString) {
-                out.append(c);
-                if (c == '\\') {
-                    out.append(compact.charAt(++i));
-                } else if (c == '"') {
-                    inString = false;
-                }
-                continue;
-            }
-            char next = i + 1 < compact.length() ? compact.charAt(i + 1) : 0;
-            switch (c) {
-                case '"' -> {
-                    inString = true;
-                    out.append(c);
-                }
-                case '{', '[' -> {
-                    out.append(c);
-                    level++;
-                    if (next != '}' && next != ']') {
-                        out.append('\n').append("    ".repeat(Math.min(level, INDENTS_MAX)));
-                    }
-                }
-                case '}', ']' -> {
-                    level--;
-                    char previous = compact.charAt(i - 1);
-                    if (previous != '{' && previous != '[') {
-                        out.append('\n').append("    ".repeat(Math.min(level, INDENTS_MAX)));
-                    }
-                    out.append(c);
-                }
-                case ',' -> out.append(",\n").append("    ".repeat(Math.min(level, INDENTS_MAX)));
-                case ':' -> out.append(": ");
-                default -> out.append(c);
-            }
+    private static void writeRaw(String name, String json, Formatter out, boolean pretty) {
+        if (!pretty || !isStructure(json)) {
+            out.putRaw(name, json);
+            return;
         }
-        return out.toString();
+        try (JsonParser in = Jackson.factory().createParser(json)) {
+            for (JsonToken token = in.nextToken(); token != null; token = in.nextToken()) {
+                String member = Objects.requireNonNullElse(in.currentName(), name);
+                switch (token) {
+                    case START_OBJECT -> out.openObject(member);
+                    case START_ARRAY -> out.openArray(member);
+                    case END_OBJECT, END_ARRAY -> out.close();
+                    case FIELD_NAME -> {}
+                    case VALUE_STRING -> {
+                        int start = (int) in.currentTokenLocation().getCharOffset();
+                        in.finishToken();
+                        out.putRaw(member, json.substring(start, (int) in.currentLocation().getCharOffset()));
+                    }
+                    default -> out.putRaw(member, in.getText());
+                }
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Returns whether a text is a valid object or array. Like Ceph's, a dump is invalid if it holds {@code nan}. */
+    private static boolean isStructure(String json) {
+        if (!json.startsWith("{") && !json.startsWith("[")) {
+            return false;
+        }
+        try (JsonParser in = Jackson.factory().createParser(json)) {
+            while (in.nextToken() != null) {
+                in.finishToken();
+            }
+            return true;
+        } catch (IOException e) {
+            return false;
+        }
     }
 
     /** Formats a floating point number with a limit of significant digits, like C++ streams. */
@@ -138,20 +172,6 @@ public final class Json {
         BigDecimal rounded =
                 new BigDecimal(value).round(new MathContext(digits)).stripTrailingZeros();
         return Numbers.notation(rounded, -5, digits);
-    }
-
-    private static void quote(String s, StringBuilder out) {
-        out.append('"');
-        for (int i = 0; i < s.length(); i++) {
-            char c = s.charAt(i);
-            switch (c) {
-                case '\r' -> out.append("\\r");
-                case '\b' -> out.append("\\b");
-                case '\f' -> out.append("\\f");
-                default -> JsonFormatter.escape(c, out);
-            }
-        }
-        out.append('"');
     }
 
     /** Returns an address in the form of Ceph's entity_addr_t::dump. */

@@ -2,7 +2,7 @@ package io.spirula.common.maps;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.spirula.common.format.JsonFormatter;
+import io.spirula.common.json.JsonFormatter;
 import io.spirula.common.maps.mgr.MgrMap;
 import io.spirula.common.maps.mon.MonMap;
 import java.util.TimeZone;

@@ -7,6 +7,8 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
@@ -117,6 +119,18 @@ class ArchitectureTest {
                 .should()
                 .dependOnClassesThat()
                 .resideInAPackage("io.netty.."));
+    }
+
+    @Test
+    void thereIsOneJsonMapper() { // Use common.json.Jackson instead.
+        check(noClasses()
+                .that()
+                .resideOutsideOfPackage("io.spirula.common.json")
+                .should()
+                .callConstructor(ObjectMapper.class)
+                .orShould()
+                .dependOnClassesThat()
+                .belongToAnyOf(JsonMapper.class));
     }
 
     @Test

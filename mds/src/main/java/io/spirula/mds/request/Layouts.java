@@ -1,10 +1,10 @@
 package io.spirula.mds.request;
 
-import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.io.JsonStringEncoder;
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.json.Jackson;
 import io.spirula.common.message.cephfs.FileLayout;
 import io.spirula.common.message.cephfs.FileSize;
 import io.spirula.common.message.cephfs.InodeStat;
@@ -113,7 +113,7 @@ final class Layouts {
     /** Returns the fields of a whole layout in JSON. The name of the pool has precedence over its id. */
     private static Map<String, String> jsonFields(String text) {
         Map<String, String> fields = new LinkedHashMap<>(Map.of(".pool_namespace", ""));
-        try (JsonParser json = new JsonFactory().createParser(text)) {
+        try (JsonParser json = Jackson.factory().createParser(text)) {
             FsError.unless(json.nextToken() == JsonToken.START_OBJECT, Errno.EINVAL);
             for (String field = json.nextFieldName(); field != null; field = json.nextFieldName()) {
                 JsonToken value = json.nextToken();

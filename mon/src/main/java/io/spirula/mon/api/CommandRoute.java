@@ -1,6 +1,5 @@
 package io.spirula.mon.api;
 
-import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -9,6 +8,7 @@ import io.spirula.common.command.CommandCall;
 import io.spirula.common.command.Json;
 import io.spirula.common.command.Outcome;
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.json.Jackson;
 import io.spirula.common.types.Errno;
 import io.spirula.mon.api.account.Account;
 import java.io.IOException;
@@ -51,7 +51,7 @@ record CommandRoute(MonitorAccess monitor) {
     }
 
     private static boolean isJson(byte[] output) {
-        try (JsonParser parser = new JsonFactory().createParser(output)) {
+        try (JsonParser parser = Jackson.factory().createParser(output)) {
             parser.nextToken();
             parser.skipChildren();
             return parser.nextToken() == null;

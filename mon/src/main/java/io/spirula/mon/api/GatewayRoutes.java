@@ -4,13 +4,14 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.spirula.common.json.Jackson;
 import io.spirula.mon.api.account.Role.Scope;
 import io.spirula.mon.mgr.ServiceDaemons;
 import java.util.Optional;
 
 /** The routes for the S3 gateway. The path is that of Ceph 18's dashboard, and the document is Spirula's own. */
 record GatewayRoutes(MonitorAccess monitor, ServiceDaemons daemons) {
-    private static final ObjectMapper JSON = new ObjectMapper();
+    private static final ObjectMapper JSON = Jackson.mapper();
 
     void register(Routes routes) {
         routes.in(Scope.RGW)

@@ -4,13 +4,14 @@ import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.ObjectReader;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.spirula.common.admin.http.HttpServer;
 import io.spirula.common.admin.http.PageRequest;
 import io.spirula.common.admin.http.PageResponse;
 import io.spirula.common.command.Json;
 import io.spirula.common.command.Refusal;
+import io.spirula.common.json.Jackson;
 import io.spirula.mon.api.account.Account;
 import io.spirula.mon.api.account.Accounts;
 import java.io.IOException;
@@ -37,7 +38,7 @@ record ManagementApi(List<Route> routes, Accounts accounts, MonitorAccess monito
     /** A body is parsed before the login, and each of its tokens takes far more memory than its text. */
     private static final int TOKENS_MAX = 20_000;
 
-    private static final ObjectMapper JSON = new ObjectMapper(JsonFactory.builder()
+    private static final ObjectReader JSON = Jackson.mapper().reader().with(JsonFactory.builder()
             .streamReadConstraints(
                     StreamReadConstraints.builder().maxTokenCount(TOKENS_MAX).build())
             .build());
@@ -169,7 +170,7 @@ record ManagementApi(List<Route> routes, Accounts accounts, MonitorAccess monito
 
     static ObjectNode body(PageRequest request, Route route) {
         if (!route.isChange() || request.body().length == 0) {
-            return JSON.createObjectNode();
+            return Jackson.mapper().createObjectNode();
         }
         String type = request.header("Content-Type");
         if (type == null || !type.toLowerCase(Locale.ROOT).contains("json")) {

@@ -9,6 +9,7 @@ import io.spirula.common.command.Json;
 import io.spirula.common.command.Outcome;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.env.Reactor;
+import io.spirula.common.json.Jackson;
 import io.spirula.mon.CommandRunner;
 import io.spirula.mon.Permit;
 import java.time.Duration;
@@ -21,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 /** Reads the state of a monitor, and runs its commands, for threads other than its reactor. */
 record MonitorAccess(Reactor reactor, CommandRunner commands) {
     private static final Duration PATIENCE = Duration.ofSeconds(30);
-    private static final ObjectMapper JSON = new ObjectMapper();
+    private static final ObjectMapper JSON = Jackson.mapper();
 
     /** Runs a short task on the reactor and returns its result. */
     <T> T read(Supplier<T> task) {

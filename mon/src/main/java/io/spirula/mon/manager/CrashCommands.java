@@ -15,6 +15,7 @@ import io.spirula.common.config.Config;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.env.Clock;
 import io.spirula.common.format.TextTable;
+import io.spirula.common.json.Jackson;
 import io.spirula.common.maps.HealthCheck;
 import io.spirula.common.types.Errno;
 import io.spirula.mon.config.ConfigKeyService;
@@ -47,8 +48,7 @@ import java.util.function.Predicate;
 public final class CrashCommands {
     private static final String KEYS = "mgr/crash/crash/";
     private static final String ID = "crash_id";
-    private static final ObjectMapper MAPPER =
-            new ObjectMapper().configure(SerializationFeature.ORDER_MAP_ENTRIES_BY_KEYS, true);
+    private static final ObjectMapper MAPPER = Jackson.mapper();
     private static final DateTimeFormatter ARCHIVED =
             DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss.SSSSSS").withZone(ZoneOffset.UTC);
     private static final int REPORT_BYTES_MAX = 64 << 10;
@@ -110,7 +110,7 @@ public final class CrashCommands {
 
     private static Object json(JsonNode node) {
         try {
-            return Json.raw(MAPPER.writeValueAsString(MAPPER.treeToValue(node, Object.class)));
+            return Json.raw(MAPPER.writer(SerializationFeature.ORDER_MAP_ENTRIES_BY_KEYS).writeValueAsString(MAPPER.treeToValue(node, Object.class)));
         } catch (JsonProcessingException e) {
             throw new IllegalStateException(e);
         }

@@ -7,13 +7,13 @@ import static io.spirula.mon.service.Refusals.requireSure;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.spirula.common.command.CommandCall;
 import io.spirula.common.command.Json;
 import io.spirula.common.command.Outcome;
 import io.spirula.common.command.Refusal;
 import io.spirula.common.config.Config;
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.json.Jackson;
 import io.spirula.common.maps.Osd;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.maps.OsdState;
@@ -150,7 +150,7 @@ public record OsdLifeCommands(OsdmapService osdmap, OsdSecrets keys, CrushEdits 
 
     private static JsonNode secrets(Bytes input) {
         try {
-            return new ObjectMapper().readTree(input.isEmpty() ? "{}" : input.utf8());
+            return Jackson.mapper().readTree(input.isEmpty() ? "{}" : input.utf8());
         } catch (JsonProcessingException e) {
             throw new Refusal(Errno.EINVAL, "error parsing secrets JSON");
         }

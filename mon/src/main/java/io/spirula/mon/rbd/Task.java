@@ -1,9 +1,9 @@
 package io.spirula.mon.rbd;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.spirula.common.command.Json;
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.json.Jackson;
 import io.spirula.mon.service.Answers;
 import java.io.IOException;
 import java.util.LinkedHashMap;
@@ -34,7 +34,7 @@ public record Task(long sequence, String id, boolean fromTrash, ImageSpec spec, 
     public static @Nullable Task decode(Bytes stored) {
         JsonNode json;
         try {
-            json = new ObjectMapper().readTree(stored.utf8());
+            json = Jackson.mapper().readTree(stored.utf8());
         } catch (IOException e) {
             return null;
         }

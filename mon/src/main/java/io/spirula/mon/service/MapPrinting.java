@@ -3,7 +3,6 @@ package io.spirula.mon.service;
 import io.spirula.common.command.CommandCall;
 import io.spirula.common.command.Json;
 import io.spirula.common.format.Formatter;
-import io.spirula.common.format.JsonFormatter;
 import io.spirula.common.maps.FormatterSink;
 import io.spirula.common.maps.pool.PgPool;
 import io.spirula.common.types.EntityAddrs;
@@ -17,18 +16,12 @@ public final class MapPrinting {
 
     /** Returns an object with the members that {@code members} writes. */
     public static Object dumped(Consumer<Formatter> members) {
-        JsonFormatter f = JsonFormatter.compact();
-        f.openObject("");
-        members.accept(f);
-        f.close();
-        return Json.raw(f.toString());
+        return Json.written(f -> f.object("", () -> members.accept(f)));
     }
 
     /** Returns the JSON value that {@code value} writes. */
     public static Object written(Consumer<Formatter> value) {
-        JsonFormatter f = JsonFormatter.compact();
-        value.accept(f);
-        return Json.raw(f.toString());
+        return Json.written(value);
     }
 
     /** Returns an object with the part of a CRUSH map's dump that {@code part} writes. */

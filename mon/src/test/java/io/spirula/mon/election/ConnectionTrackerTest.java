@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.within;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Encoder;
 import io.spirula.common.encoding.MalformedInput;
-import io.spirula.common.format.JsonFormatter;
+import io.spirula.common.json.JsonFormatter;
 import io.spirula.mon.election.ConnectionReport.Link;
 import java.io.IOException;
 import java.io.InputStream;

@@ -2,7 +2,7 @@ package io.spirula.osd.daemon;
 
 import static io.spirula.common.config.OsdConf.OSD_CRUSH_INITIAL_WEIGHT;
 
-import io.spirula.common.format.JsonFormatter;
+import io.spirula.common.json.JsonFormatter;
 import io.spirula.osd.location.CrushLocation;
 import java.util.Locale;
 import java.util.function.Consumer;

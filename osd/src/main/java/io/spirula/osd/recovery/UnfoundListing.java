@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.spirula.common.command.Json;
 import io.spirula.common.command.Refusal;
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.json.Jackson;
 import io.spirula.common.pg.PgMissing;
 import io.spirula.common.pg.stats.PgDump;
 import io.spirula.common.types.Errno;
@@ -18,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Creates the output of {@code pg list_unfound}. Source: PrimaryLogPG::do_command. */
 public final class UnfoundListing {
-    private static final ObjectMapper MAPPER = new ObjectMapper();
+    private static final ObjectMapper MAPPER = Jackson.mapper();
     /** The greatest number of objects in one output. Ceph: osd_command_max_records. */
     private static final int MOST = 256;
 

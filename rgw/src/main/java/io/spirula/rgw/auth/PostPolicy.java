@@ -2,8 +2,8 @@ package io.spirula.rgw.auth;
 
 import com.fasterxml.jackson.core.json.JsonReadFeature;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.databind.ObjectReader;
+import io.spirula.common.json.Jackson;
 import io.spirula.rgw.message.Headers;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.message.S3Exception;
@@ -27,9 +27,7 @@ import java.util.Set;
  */
 record PostPolicy(Instant expiration, List<Condition> conditions, long lengthMin, long lengthMax) {
     /** Policies may escape any character, such as a dollar sign. */
-    private static final ObjectMapper JSON = JsonMapper.builder()
-            .enable(JsonReadFeature.ALLOW_BACKSLASH_ESCAPING_ANY_CHARACTER)
-            .build();
+    private static final ObjectReader JSON = Jackson.mapper().reader().with(JsonReadFeature.ALLOW_BACKSLASH_ESCAPING_ANY_CHARACTER);
 
     /** Fields that no condition has to cover. */
     private static final Set<String> FREE =

@@ -1,7 +1,7 @@
 package io.spirula.rgw.daemon;
 
 import io.spirula.common.env.Reactor;
-import io.spirula.common.format.JsonFormatter;
+import io.spirula.common.json.JsonFormatter;
 import io.spirula.common.message.mgr.MgrOpen;
 import io.spirula.librados.Rados;
 import io.spirula.librados.RadosInternals;

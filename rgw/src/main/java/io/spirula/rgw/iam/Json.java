@@ -2,19 +2,15 @@ package io.spirula.rgw.iam;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.spirula.common.json.Jackson;
 
 /** Converts records to the JSON in which they are stored, and back. */
 final class Json {
-    private static final JsonMapper MAPPER = JsonMapper.builder()
-            .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES) // A newer gateway may have written them.
-            .build();
-
     private Json() {}
 
     static String text(Object record) {
         try {
-            return MAPPER.writeValueAsString(record);
+            return Jackson.mapper().writeValueAsString(record);
         } catch (JsonProcessingException e) {
             throw new IllegalArgumentException(e);
         }
@@ -22,7 +18,9 @@ final class Json {
 
     static <T> T parse(String text, Class<T> type) {
         try {
-            return MAPPER.readValue(text, type);
+            return Jackson.mapper().readerFor(type)
+                    .without(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES) // A newer gateway may have added some.
+                    .readValue(text);
         } catch (JsonProcessingException e) {
             throw new IllegalStateException("a stored " + type.getSimpleName() + " is damaged", e);
         }

@@ -2,7 +2,7 @@ package io.spirula.rgw.notification;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.format.Formatter;
-import io.spirula.common.format.JsonFormatter;
+import io.spirula.common.json.JsonFormatter;
 import io.spirula.rgw.gateway.Bucket;
 import io.spirula.rgw.gateway.Cause;
 import io.spirula.rgw.gateway.ObjectGateway;

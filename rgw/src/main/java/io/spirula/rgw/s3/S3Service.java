@@ -3,7 +3,7 @@ package io.spirula.rgw.s3;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.env.Reactor;
 import io.spirula.common.format.Formatter;
-import io.spirula.common.format.JsonFormatter;
+import io.spirula.common.json.JsonFormatter;
 import io.spirula.common.metrics.PerfCounters;
 import io.spirula.rgw.admin.UserAdmin;
 import io.spirula.rgw.admin.rest.AdminApi;

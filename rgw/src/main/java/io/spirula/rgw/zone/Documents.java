@@ -8,22 +8,23 @@ import com.fasterxml.jackson.databind.DeserializationContext;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonDeserializer;
 import com.fasterxml.jackson.databind.JsonSerializer;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.SerializerProvider;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.module.SimpleModule;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Codec;
 import io.spirula.common.encoding.MalformedInput;
+import io.spirula.common.json.Jackson;
 import java.io.IOException;
 
 /** Converts records to the JSON in which zones store and exchange them, and back. Bytes are written in base64. */
 public final class Documents {
     /** Loads Jackson at its first use, which a gateway without a realm never comes to. */
     private static final class Lazy {
-        static final JsonMapper MAPPER = JsonMapper.builder()
+        static final ObjectMapper MAPPER = Jackson.mapper().copy()
                 .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES) // A newer gateway may have written them.
-                .visibility(PropertyAccessor.IS_GETTER, JsonAutoDetect.Visibility.NONE)
-                .addModule(new SimpleModule()
+                .setVisibility(PropertyAccessor.IS_GETTER, JsonAutoDetect.Visibility.NONE)
+                .registerModule(new SimpleModule()
                         .addSerializer(Bytes.class, new JsonSerializer<>() {
                             @Override
                             public void serialize(Bytes value, JsonGenerator out, SerializerProvider provider)
@@ -36,8 +37,7 @@ public final class Documents {
                             public Bytes deserialize(JsonParser in, DeserializationContext context) throws IOException {
                                 return Bytes.wrap(in.getBinaryValue());
                             }
-                        }))
-                .build();
+                        }));
     }
 
     private Documents() {}

@@ -1,8 +1,8 @@
 package io.spirula.it.cluster;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.spirula.common.auth.Keyring;
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.json.Jackson;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.types.EntityAddr;
 import io.spirula.common.types.EntityName;
@@ -292,7 +292,7 @@ public final class InProcessCluster implements AutoCloseable {
                 .output();
         try {
             List<String> found = new ArrayList<>();
-            new ObjectMapper()
+            Jackson.mapper()
                     .readTree(health.utf8())
                     .path("checks")
                     .fieldNames()

@@ -1,8 +1,8 @@
 package io.spirula.tools.ceph;
 
-import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
+import io.spirula.common.json.Jackson;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -19,7 +19,7 @@ final class CommandDescriptions {
     /** Parses the descriptions. Throws IOException if they are invalid. */
     static List<CommandSignature> parse(byte[] json) throws IOException {
         List<CommandSignature> all = new ArrayList<>();
-        try (JsonParser in = new JsonFactory().createParser(json)) {
+        try (JsonParser in = Jackson.factory().createParser(json)) {
             expect(in.nextToken(), JsonToken.START_OBJECT);
             while (in.nextToken() == JsonToken.FIELD_NAME) {
                 expect(in.nextToken(), JsonToken.START_OBJECT);

@@ -1,7 +1,7 @@
 package io.spirula.tools.ceph;
 
-import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
+import io.spirula.common.json.Jackson;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.io.UncheckedIOException;
@@ -14,7 +14,7 @@ final class CommandJson {
 
     static String write(Map<String, Object> arguments) {
         StringWriter text = new StringWriter();
-        try (JsonGenerator out = new JsonFactory().createGenerator(text)) {
+        try (JsonGenerator out = Jackson.factory().createGenerator(text)) {
             out.writeStartObject();
             for (Map.Entry<String, Object> argument : arguments.entrySet()) {
                 out.writeFieldName(argument.getKey());

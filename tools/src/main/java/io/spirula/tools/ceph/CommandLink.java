@@ -1,11 +1,11 @@
 package io.spirula.tools.ceph;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.spirula.common.command.Outcome;
 import io.spirula.common.command.Refusal;
 import io.spirula.common.config.Config;
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.json.Jackson;
 import io.spirula.common.maps.fs.FsMap;
 import io.spirula.common.maps.fs.MdsInfo;
 import io.spirula.common.types.Errno;
@@ -64,7 +64,7 @@ record CommandLink(Rados rados, Config config) {
         Map<String, Object> question = Map.of("prefix", prefix, "format", "json");
         CommandResult answer =
                 send(CommandTarget.MONITORS, question, Bytes.EMPTY).orThrow();
-        JsonNode json = new ObjectMapper().readTree(answer.output().toReadOnlyArray());
+        JsonNode json = Jackson.mapper().readTree(answer.output().toReadOnlyArray());
         for (JsonNode daemon : service.equals("mon") ? json.path("mons") : json) {
             each.add(new CommandTarget(service, (service.equals("osd") ? daemon : daemon.path("name")).asText()));
         }

@@ -2,6 +2,7 @@ package io.spirula.tools.ceph;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.spirula.common.json.Jackson;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.util.ArrayList;
@@ -18,7 +19,7 @@ record DaemonPerf(AdminClient daemon, PrintStream out) {
     private static final int SHOWN = 8;
     private static final int COUNTER = 8;
     private static final int LONGRUNAVG = 4;
-    private static final ObjectMapper JSON = new ObjectMapper();
+    private static final ObjectMapper JSON = Jackson.mapper();
 
     private record Column(String group, String counter, String heading, int type) {}
 

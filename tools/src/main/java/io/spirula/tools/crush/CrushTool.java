@@ -1,6 +1,6 @@
 package io.spirula.tools.crush;
 
-import io.spirula.common.format.JsonFormatter;
+import io.spirula.common.json.JsonFormatter;
 import io.spirula.common.maps.CrushTable;
 import io.spirula.common.maps.FormatterSink;
 import io.spirula.crush.ChooseArgs;

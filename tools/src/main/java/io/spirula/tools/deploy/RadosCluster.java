@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.node.TextNode;
 import io.spirula.common.config.CephConf;
 import io.spirula.common.config.Config;
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.json.Jackson;
 import io.spirula.common.types.EntityName;
 import io.spirula.librados.CommandResult;
 import io.spirula.librados.Rados;
@@ -22,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The cluster of a ceph.conf. Connects at the first command, and again after an error. */
 final class RadosCluster implements Cluster, AutoCloseable {
-    private static final ObjectMapper JSON = new ObjectMapper();
+    private static final ObjectMapper JSON = Jackson.mapper();
 
     /** The commands that the manager handles, and not the monitors. */
     private static final Set<String> MANAGER =

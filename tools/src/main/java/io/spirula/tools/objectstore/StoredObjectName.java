@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.json.Jackson;
 import io.spirula.common.types.ObjectId;
 import io.spirula.common.types.ShardPgId;
 import io.spirula.osd.store.CollectionId;
@@ -17,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param collection the collection, or null if only the object was given
  */
 record StoredObjectName(@Nullable CollectionId collection, ObjectId object) {
-    private static final ObjectMapper JSON = new ObjectMapper();
+    private static final ObjectMapper JSON = Jackson.mapper();
 
     /**
      * Parses the name of an object. Returns null if it has another form. Throws IllegalArgumentException if the id of

@@ -2,9 +2,9 @@ package io.spirula.tools.rados;
 
 import static io.spirula.tools.rados.Session.fetch;
 
-import io.spirula.common.format.JsonFormatter;
 import io.spirula.common.format.Numbers;
 import io.spirula.common.format.TextTable;
+import io.spirula.common.json.JsonFormatter;
 import io.spirula.common.pg.ObjectStats;
 import io.spirula.common.pg.ObjectStats.Counter;
 import io.spirula.common.pg.stats.PoolStats;

@@ -4,7 +4,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.format.Formatter;
-import io.spirula.common.format.JsonFormatter;
+import io.spirula.common.json.Jackson;
+import io.spirula.common.json.JsonFormatter;
 import io.spirula.common.types.Errno;
 import io.spirula.rgw.zone.Documents;
 import java.io.IOException;
@@ -16,7 +17,7 @@ import java.util.function.Consumer;
 
 /** The JSON that a command such as {@code zonegroup set} reads from the option infile, or from standard input. */
 record EditedDocument(JsonNode root) {
-    private static final ObjectMapper JSON = new ObjectMapper();
+    private static final ObjectMapper JSON = Jackson.mapper();
     private static final int MAX_BYTES = 1 << 20;
 
     static EditedDocument read(Session session) {

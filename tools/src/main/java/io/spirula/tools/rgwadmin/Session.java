@@ -1,7 +1,7 @@
 package io.spirula.tools.rgwadmin;
 
 import io.spirula.common.format.Formatter;
-import io.spirula.common.format.JsonFormatter;
+import io.spirula.common.json.JsonFormatter;
 import io.spirula.rgw.admin.AdminError;
 import io.spirula.rgw.admin.AdminException;
 import io.spirula.rgw.admin.BucketAdmin;

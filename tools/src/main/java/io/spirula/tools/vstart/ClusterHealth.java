@@ -2,6 +2,7 @@ package io.spirula.tools.vstart;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.spirula.common.json.Jackson;
 import io.spirula.librados.Rados;
 import io.spirula.librados.RadosException;
 import java.io.IOException;
@@ -15,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 public final class ClusterHealth {
     private static final Duration PAUSE = Duration.ofMillis(100);
 
-    private static final ObjectMapper JSON = new ObjectMapper();
+    private static final ObjectMapper JSON = Jackson.mapper();
 
     private ClusterHealth() {}
 

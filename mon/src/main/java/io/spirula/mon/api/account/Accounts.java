@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.spirula.common.command.Json;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.env.Clock;
+import io.spirula.common.json.Jackson;
 import io.spirula.mon.config.ConfigKeyService;
 import java.util.Map;
 import java.util.TreeMap;
@@ -28,7 +29,7 @@ public record Accounts(ConfigKeyService store, Clock clock, RandomGenerator rand
     /** The hash of no known password, which is compared when a user does not exist, so that this takes as long. */
     static final String NOBODY = "$2b$10$" + ".".repeat(53);
 
-    private static final ObjectMapper JSON = new ObjectMapper();
+    private static final ObjectMapper JSON = Jackson.mapper();
 
     /** Returns all users by their names. */
     Map<String, Account> all() {

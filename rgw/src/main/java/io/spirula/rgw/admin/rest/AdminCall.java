@@ -2,7 +2,7 @@ package io.spirula.rgw.admin.rest;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.format.Formatter;
-import io.spirula.common.format.JsonFormatter;
+import io.spirula.common.json.JsonFormatter;
 import io.spirula.rgw.admin.AdminError;
 import io.spirula.rgw.admin.BucketAdmin;
 import io.spirula.rgw.admin.Capabilities;

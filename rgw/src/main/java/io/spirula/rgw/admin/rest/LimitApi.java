@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.format.Formatter;
+import io.spirula.common.json.Jackson;
 import io.spirula.rgw.admin.AdminError;
 import io.spirula.rgw.admin.AdminException;
 import io.spirula.rgw.admin.Parameters;
@@ -19,7 +20,7 @@ import java.util.function.UnaryOperator;
 
 /** Quotas and rate limits of users and buckets. */
 record LimitApi(AdminCall call) {
-    private static final ObjectMapper JSON = new ObjectMapper();
+    private static final ObjectMapper JSON = Jackson.mapper();
     private static final int KIB = 1024;
     private static final int MAX_BODY_BYTES = 64 << 10;
 

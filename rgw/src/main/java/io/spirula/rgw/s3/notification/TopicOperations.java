@@ -1,7 +1,7 @@
 package io.spirula.rgw.s3.notification;
 
 import io.spirula.common.format.Formatter;
-import io.spirula.common.format.JsonFormatter;
+import io.spirula.common.json.JsonFormatter;
 import io.spirula.rgw.iam.action.QueryProtocol;
 import io.spirula.rgw.message.Query;
 import io.spirula.rgw.message.Response;

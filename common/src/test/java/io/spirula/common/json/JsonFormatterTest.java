@@ -1,7 +1,8 @@
-package io.spirula.common.format;
+package io.spirula.common.json;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.spirula.common.format.Formatter;
 import org.junit.jupiter.api.Test;
 
 class JsonFormatterTest {
@@ -25,6 +26,12 @@ class JsonFormatterTest {
         assertThat(f)
                 .hasToString("{\"text\":\"a\\\"b\\\\c\\nd\\te\\u0001\",\"number\":-1,\"yes\":true,\"half\":0.5,"
                         + "\"big\":18446744073709551615,\"empty\":[],\"nothing\":{},\"list\":[1,{\"in\":\"x\"}]}");
+    }
+
+    @Test
+    void controlCharactersAreEscapedLikeCephs() {
+        assertThat(JsonFormatter.compact().put("", "\r\b\f\033\177/\u00e9\udc80"))
+                .hasToString("\"\\u000d\\u0008\\u000c\\u001b\\u007f/\u00e9\udc80\"");
     }
 
     @Test

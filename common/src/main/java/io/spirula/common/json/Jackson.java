@@ -1,0 +1,30 @@
+package io.spirula.common.json;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.databind.ObjectMapper;
+
+/** The instances of Jackson that a process shares. Each is created at its first use; any thread may use it. */
+public final class Jackson {
+    private static final class Streaming {
+        static final JsonFactory FACTORY = new JsonFactory();
+    }
+
+    private static final class Mapping {
+        static final ObjectMapper MAPPER = new ObjectMapper();
+    }
+
+    private Jackson() {}
+
+    /** Returns the factory of parsers and generators. Short commands prefer it, because it loads few classes. */
+    public static JsonFactory factory() {
+        return Streaming.FACTORY;
+    }
+
+    /**
+     * Returns the mapper, which has Jackson's defaults. Callers must not configure it: they derive a {@code reader()},
+     * a {@code writer()} or a {@code copy()}. The first call loads several hundred classes.
+     */
+    public static ObjectMapper mapper() {
+        return Mapping.MAPPER;
+    }
+}
