@@ -14,6 +14,9 @@ class BcryptTest {
     @CsvSource({
         "'', $2b$05$abcdefghijklmnopqrstuu0oImNDIy4flhldV9YqunRgBAePKmw7m",
         "'a', $2b$04$./ABCDEFGHIJKLMNOPQRSux8Td9/8uwFXUlkiDYgq9RhZVau8K3I6",
+        "'a', $2a$04$./ABCDEFGHIJKLMNOPQRSux8Td9/8uwFXUlkiDYgq9RhZVau8K3I6",
+        "'a', $2x$04$./ABCDEFGHIJKLMNOPQRSux8Td9/8uwFXUlkiDYgq9RhZVau8K3I6",
+        "'a', $2y$04$./ABCDEFGHIJKLMNOPQRSux8Td9/8uwFXUlkiDYgq9RhZVau8K3I6",
         "'correct horse', $2b$06$zzzzzzzzzzzzzzzzzzzzzeofUp1UYc1GYKAvT62cHGgUcacVt7yKG",
         "'grüße', $2b$12$0123456789abcdefghijke1h0LKrq3oF.lypafSwoYTPHOB1sTQv2",
     })
