@@ -86,7 +86,7 @@ for jar in $jars; do
   case $kind/$cache/$jar in
     short/*/logback-* | client/*/logback-*) continue ;;
     daemon/ceph-mon/* | daemon/radosgw*) ;;
-    */bc*-jdk18on-*) continue ;; # Bouncy Castle's jars are large and signed, and only servers with TLS need them.
+    */bc*-jdk18on-*) continue ;; # Bouncy Castle's jars are large, and only these two daemons need them.
   esac
   path=$path:$home/lib/$jar used=${used:+$used:}$jar
 done

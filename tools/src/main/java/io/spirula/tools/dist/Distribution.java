@@ -4,12 +4,17 @@ import io.spirula.tools.vstart.Folders;
 import java.io.File;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.nio.file.DirectoryStream;
+import java.nio.file.FileSystem;
+import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.jar.JarFile;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
 import java.util.zip.ZipOutputStream;
@@ -97,6 +102,8 @@ public final class Distribution {
                 withoutNatives(jar, linux + "lib" + name.replace(".jar", ".so"));
             } else if (name.startsWith("lz4-java-")) {
                 withoutNatives(jar, null); // The store uses its Java code.
+            } else if (name.matches("bc\\w+-jdk18on-.*")) {
+                withoutSignature(jar);
             } else if (name.contains("native-epoll-") && !name.contains(IS_ARM ? "linux-aarch_64" : "linux-x86_64")) {
                 continue;
             } else {
@@ -135,6 +142,21 @@ public final class Distribution {
         }
         if (!isFound) {
             throw new IOException(jar + " has no " + wanted + " for this platform");
+        }
+    }
+
+    /** Copies a signed jar without its signature. The JVM would verify it at each start, and cache none of its classes. */
+    private void withoutSignature(Path jar) throws IOException {
+        try (FileSystem copy = FileSystems.newFileSystem(Files.copy(jar, lib.resolve(jar.getFileName())))) {
+            try (DirectoryStream<Path> signatures = Files.newDirectoryStream(copy.getPath("META-INF"), "*.{SF,RSA,DSA,EC}")) {
+                for (Path signature : signatures) {
+                    Files.delete(signature);
+                }
+            }
+            Path manifest = copy.getPath(JarFile.MANIFEST_NAME);
+            FileTime time = Files.getLastModifiedTime(manifest);
+            String mainSection = Files.readString(manifest).split("\r?\n\r?\n", 2)[0]; // The others hold digests.
+            Files.setLastModifiedTime(Files.writeString(manifest, mainSection + "\r\n"), time);
         }
     }
 

@@ -79,8 +79,8 @@ final class StartupCaches {
         Path map = Files.writeString(work.resolve("map.txt"), "# begin crush map\n# end crush map\n");
         String conf = cluster + "/ceph.conf";
         return List.of(
-                List.of("crushtool", "-c", map.toString(), "-o", work + "/map.bin"),
-                List.of("osdmaptool", "--createsimple", "3", work + "/osdmap"),
+                List.of("crushtool", "-c", map.toString(), "-o", work + "/map.bin", "--dump"),
+                List.of("osdmaptool", "--createsimple", "3", work + "/osdmap", "--dump", "json"),
                 client("ceph", conf, "osd pool create training 16"),
                 List.of("rados", "-c", conf, "-p", "training", "put", "map", map.toString()),
                 client("rados", conf, "-p training bench 1 write -b 4096 --no-cleanup"),
