@@ -1,8 +1,11 @@
 package io.spirula.common.admin.http;
 
 import io.netty.bootstrap.ServerBootstrap;
+import io.netty.channel.Channel;
 import io.netty.channel.ChannelFactory;
 import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelFutureListener;
+import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
@@ -17,6 +20,9 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.channels.ServerSocketChannel;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
@@ -51,6 +57,9 @@ public final class HttpServer implements AutoCloseable {
     private final EventLoopGroup loop =
             new MultiThreadIoEventLoopGroup(1, new DefaultThreadFactory("http", true), NioIoHandler.newFactory());
 
+    /** The listening channel and the connections. Used on the event loop. */
+    private final Set<Channel> channels = new HashSet<>();
+
     private HttpServer(InetSocketAddress address, @Nullable SSLContext tls, Handler handler) {
         this.address = address;
         this.tls = tls;
@@ -84,6 +93,12 @@ public final class HttpServer implements AutoCloseable {
         ChannelFuture registered = new ServerBootstrap()
                 .group(loop)
                 .channelFactory(bound)
+                .handler(new ChannelInitializer<ServerChannel>() {
+                    @Override
+                    protected void initChannel(ServerChannel channel) {
+                        track(channel);
+                    }
+                })
                 .childOption(ChannelOption.TCP_NODELAY, true)
                 .childOption(ChannelOption.ALLOW_HALF_CLOSURE, true)
                 .childHandler(new ChannelInitializer<SocketChannel>() {
@@ -105,6 +120,7 @@ public final class HttpServer implements AutoCloseable {
             channel.close().addListener(closed -> LOG.debug("{} has too many connections", client));
             return;
         }
+        track(channel);
         channel.closeFuture().addListener(closed -> connections.release(client));
         if (tls != null) {
             SSLEngine engine = tls.createSSLEngine();
@@ -116,6 +132,11 @@ public final class HttpServer implements AutoCloseable {
         HttpServerConnection.addTo(channel.pipeline(), client, requests, handler, handlerThreads);
     }
 
+    private void track(Channel channel) {
+        channels.add(channel);
+        channel.closeFuture().addListener(closed -> channels.remove(channel));
+    }
+
     /** Returns the address on which the server listens. */
     public InetSocketAddress address() {
         return address;
@@ -123,11 +144,23 @@ public final class HttpServer implements AutoCloseable {
 
     /** Stops listening and ends all requests. Does not wait for clients. The port is free when this method returns. */
     @Override
-    public void close() {
-        // The event loop closes its channels when it ends.
+    public synchronized void close() {
+        if (loop.isShuttingDown()) {
+            return;
+        }
+        loop.execute(this::closeChannels); // A loop that is busy when it is shut down ends without closing them.
         if (!loop.shutdownGracefully(0, 0, TimeUnit.SECONDS).awaitUninterruptibly(CLOSE_SECONDS, TimeUnit.SECONDS)) {
             LOG.warn("the HTTP server on {} has not stopped within {} s", address, CLOSE_SECONDS);
         }
         handlerThreads.shutdownNow();
+    }
+
+    private void closeChannels() {
+        for (Channel channel : List.copyOf(channels)) {
+            // Closing below TLS does not wait for a client that does not read.
+            ChannelHandlerContext encryption = channel.pipeline().context(SslHandler.class);
+            (encryption == null ? channel.close() : encryption.close())
+                    .addListener(ChannelFutureListener.FIRE_EXCEPTION_ON_FAILURE);
+        }
     }
 }
