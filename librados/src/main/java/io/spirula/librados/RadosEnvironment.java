@@ -2,6 +2,7 @@ package io.spirula.librados;
 
 import io.spirula.common.encoding.DataBuffers;
 import io.spirula.common.env.Reactor;
+import io.spirula.common.msgr.MessageRegistry;
 import io.spirula.common.msgr.MessengerFactory;
 import io.spirula.common.msgr.netty.NettyMessenger;
 import io.spirula.common.msgr.netty.NettyReactor;
@@ -34,7 +35,10 @@ public final class RadosEnvironment {
     static RadosEnvironment on(NettyReactor reactor, DataBuffers buffers) {
         RandomGenerator random = new SecureRandom();
         return new RadosEnvironment(
-                reactor, random, NettyMessenger.factory(reactor, random).adjusted(o -> o.withLentData(buffers)));
+                reactor,
+                random,
+                NettyMessenger.factory(reactor, random, MessageRegistry.CLIENTS)
+                        .adjusted(o -> o.withLentData(buffers)));
     }
 
     public Reactor reactor() {

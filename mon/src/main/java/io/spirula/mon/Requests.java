@@ -17,7 +17,7 @@ import io.spirula.common.message.quorum.Forward;
 import io.spirula.common.message.quorum.MonFeatures;
 import io.spirula.common.message.quorum.Route;
 import io.spirula.common.msgr.Connection;
-import io.spirula.common.msgr.MessageRegistry;
+import io.spirula.common.msgr.registry.DaemonMessages;
 import io.spirula.mon.session.ForwardedConnection;
 import io.spirula.mon.session.MonOps;
 import io.spirula.mon.session.RequestQueue;
@@ -172,7 +172,7 @@ final class Requests {
         }
         Payload payload = m.message();
         if (payload != null) {
-            r.session.send(MessageRegistry.decode(payload));
+            r.session.send(DaemonMessages.REGISTRY.decode(payload));
         }
     }
 
@@ -187,7 +187,7 @@ final class Requests {
 
         Message message;
         try {
-            message = MessageRegistry.decodeFrom(m.client().type(), m.message());
+            message = DaemonMessages.REGISTRY.decodeFrom(m.client().type(), m.message());
         } catch (MalformedInput e) {
             // The peon is of another release. Its client must not be able to end the session between the monitors.
             from.send(route(m.routeTid(), null));

@@ -12,7 +12,6 @@ import io.spirula.common.config.Config;
 import io.spirula.common.config.InvalidValue;
 import io.spirula.common.config.Option;
 import io.spirula.common.config.OptionCheck;
-import io.spirula.common.config.OptionDescription;
 import io.spirula.common.config.OptionTable;
 import io.spirula.common.config.OptionType;
 import io.spirula.common.metrics.PerfRegistry;
@@ -33,12 +32,12 @@ public record AdminCommands(Config config, PerfRegistry counters) {
         options(table);
         String names = " name=logger,type=CephString,req=false name=counter,type=CephString,req=false";
         table.add("perf dump" + names, "dump perfcounters value", "", "r", this::perfDump);
-        table.add("perf schema", "dump perfcounters schema", "", "r", c -> answer(c, counters.schema()));
+        table.add("perf schema", "dump perfcounters schema", "", "r", c -> answer(c, Json.written(counters::schema)));
         // The former names of these commands, which old tools still use.
         table.add("perfcounters_dump", "", "", "r", this::perfDump);
         table.add("1", "", "", "r", this::perfDump);
-        table.add("perfcounters_schema", "", "", "r", c -> answer(c, counters.schema()));
-        table.add("2", "", "", "r", c -> answer(c, counters.schema()));
+        table.add("perfcounters_schema", "", "", "r", c -> answer(c, Json.written(counters::schema)));
+        table.add("2", "", "", "r", c -> answer(c, Json.written(counters::schema)));
         table.add("dump_mempools", "get mempool stats", "", "r", c -> answer(c, MemoryPools.dump()));
         table.add(
                 "perf reset name=var,type=CephString",
@@ -122,8 +121,8 @@ public record AdminCommands(Config config, PerfRegistry counters) {
             if (only.isEmpty() ? sources.size() > 1 : only.equals(option.name())) {
                 OptionType type = option.type();
                 Json one = Json.object();
-                sources.forEach((source, value) -> one.put(source.toString(), type.json(value)));
-                diff.put(option.name(), one.put("final", type.json(config.value(option))));
+                sources.forEach((source, value) -> one.put(source.toString(), OptionDescription.json(type, value)));
+                diff.put(option.name(), one.put("final", OptionDescription.json(type, config.value(option))));
             }
         }
         return answer(call, Json.object().put("diff", diff));
@@ -238,7 +237,8 @@ public record AdminCommands(Config config, PerfRegistry counters) {
     }
 
     private Outcome perfDump(CommandCall call) {
-        return answer(call, counters.dump(call.string("logger", ""), call.string("counter", "")));
+        return answer(
+                call, Json.written(out -> counters.dump(call.string("logger", ""), call.string("counter", ""), out)));
     }
 
     private Outcome perfReset(CommandCall call) {

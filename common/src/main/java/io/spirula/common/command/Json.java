@@ -139,7 +139,8 @@ public final class Json {
                     case VALUE_STRING -> {
                         int start = (int) in.currentTokenLocation().getCharOffset();
                         in.finishToken();
-                        out.putRaw(member, json.substring(start, (int) in.currentLocation().getCharOffset()));
+                        out.putRaw(member, json.substring(start, (int)
+                                in.currentLocation().getCharOffset()));
                     }
                     default -> out.putRaw(member, in.getText());
                 }

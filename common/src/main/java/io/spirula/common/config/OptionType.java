@@ -1,6 +1,5 @@
 package io.spirula.common.config;
 
-import io.spirula.common.command.Json;
 import io.spirula.common.types.EntityAddr;
 import io.spirula.common.types.Errno;
 import io.spirula.common.types.Uuid;
@@ -53,19 +52,6 @@ public enum OptionType {
             case ADDRVEC -> addresses(text);
             case UUID -> uuid(text);
             case LEVELS -> levels(text);
-        };
-    }
-
-    /** Converts a normalized value to JSON. Numbers become JSON numbers; sizes and time spans become strings. */
-    public Object json(String value) {
-        if (value.isEmpty()) {
-            return value;
-        }
-        return switch (this) {
-            case BOOL -> value.equals("true");
-            case INT, UINT -> Json.raw(value);
-            case FLOAT -> Double.valueOf(value);
-            case STR, SIZE, SECS, MILLISECS, ADDR, ADDRVEC, UUID, LEVELS -> value;
         };
     }
 

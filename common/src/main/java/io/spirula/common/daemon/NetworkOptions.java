@@ -15,6 +15,7 @@ import io.spirula.common.monclient.MonClientListener;
 import io.spirula.common.monclient.MonClientSettings;
 import io.spirula.common.msgr.Connection;
 import io.spirula.common.msgr.Dispatcher;
+import io.spirula.common.msgr.MessageRegistry;
 import io.spirula.common.msgr.Messenger;
 import io.spirula.common.msgr.MessengerOptions;
 import io.spirula.common.msgr.netty.NettyMessenger;
@@ -87,7 +88,8 @@ public final class NetworkOptions {
             AuthSettings settings = AuthSettings.configured(self.type(), local);
             var auth =
                     new ClientAuth(settings, local.name(), keyring, List.of(EntityType.MON), random, reactor.clock());
-            messenger = NettyMessenger.factory(reactor, random).make(self, MessengerOptions.client(), auth, null);
+            messenger = NettyMessenger.factory(reactor, random, MessageRegistry.CLIENTS)
+                    .make(self, MessengerOptions.client(), auth, null);
             client = new MonClient(MonClientSettings.of(local), monitors, reactor, random, messenger, auth, this);
         }
 

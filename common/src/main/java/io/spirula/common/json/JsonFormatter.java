@@ -23,7 +23,9 @@ public final class JsonFormatter implements Formatter {
     private static final JsonFactory GENERATORS = new JsonFactoryBuilder()
             .disable(JsonWriteFeature.WRITE_HEX_UPPER_CASE)
             .rootValueSeparator((String) null)
-            .streamWriteConstraints(StreamWriteConstraints.builder().maxNestingDepth(Integer.MAX_VALUE).build())
+            .streamWriteConstraints(StreamWriteConstraints.builder()
+                    .maxNestingDepth(Integer.MAX_VALUE)
+                    .build())
             .recyclerPool(JsonRecyclerPools.nonRecyclingPool()) // Nobody closes a formatter's generator.
             .build();
     private static final CharacterEscapes CEPH_ESCAPES = new Escapes("\r\b\f\177");

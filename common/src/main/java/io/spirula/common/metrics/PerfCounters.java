@@ -1,6 +1,6 @@
 package io.spirula.common.metrics;
 
-import io.spirula.common.command.Json;
+import io.spirula.common.format.Formatter;
 import io.spirula.common.metrics.PerfReading.Count;
 import io.spirula.common.metrics.PerfReading.Gauge;
 import io.spirula.common.metrics.PerfReading.Mean;
@@ -92,51 +92,51 @@ public final class PerfCounters {
         });
     }
 
-    /** Returns the values of all counters, or of the named one. */
-    Json dump(String only) {
-        Json json = Json.object();
+    /** Writes the values of all counters, or of the named one. */
+    void dump(String only, Formatter out) {
         entries.forEach((counter, e) -> {
             if (only.isEmpty() || only.equals(counter)) {
-                json.put(counter, shown(e.value.get()));
+                dump(counter, e.value.get(), out);
             }
         });
-        return json;
     }
 
-    private static Object shown(PerfReading.Value value) {
-        return switch (value) {
-            case Count c -> c.value();
-            case Gauge g -> g.value();
-            case Mean m -> Json.object().put("avgcount", m.count()).put("sum", m.sum());
+    private static void dump(String counter, PerfReading.Value value, Formatter out) {
+        switch (value) {
+            case Count c -> out.put(counter, c.value());
+            case Gauge g -> out.put(counter, g.value());
+            case Mean m ->
+                out.openObject(counter)
+                        .put("avgcount", m.count())
+                        .put("sum", m.sum())
+                        .close();
             case PerfReading.Times t ->
-                Json.object()
+                out.openObject(counter)
                         .put("avgcount", t.count())
-                        .put("sum", seconds(t.sum()))
-                        .put("avgtime", seconds(t.count() == 0 ? 0 : t.sum() / t.count()));
-        };
+                        .putRaw("sum", seconds(t.sum()))
+                        .putRaw("avgtime", seconds(t.count() == 0 ? 0 : t.sum() / t.count()))
+                        .close();
+        }
     }
 
-    private static Object seconds(long nanos) {
-        return Json.raw(String.format(Locale.ROOT, "%d.%09d", nanos / NANOS, nanos % NANOS));
+    private static String seconds(long nanos) {
+        return String.format(Locale.ROOT, "%d.%09d", nanos / NANOS, nanos % NANOS);
     }
 
-    Json schema() {
-        Json json = Json.object();
+    void schema(Formatter out) {
         entries.forEach((counter, e) -> {
             int type = e.type();
             boolean pair = (type & LONGRUNAVG) != 0;
             String number = (type & TIME) != 0 ? "real" : "integer";
-            json.put(
-                    counter,
-                    Json.object()
-                            .put("type", type)
-                            .put("metric_type", (type & COUNTER) != 0 ? "counter" : "gauge")
-                            .put("value_type", pair ? number + "-integer-pair" : number)
-                            .put("description", e.description.text)
-                            .put("nick", e.description.nick)
-                            .put("priority", e.description.priority)
-                            .put("units", e.description.units));
+            out.openObject(counter)
+                    .put("type", type)
+                    .put("metric_type", (type & COUNTER) != 0 ? "counter" : "gauge")
+                    .put("value_type", pair ? number + "-integer-pair" : number)
+                    .put("description", e.description.text)
+                    .put("nick", e.description.nick)
+                    .put("priority", e.description.priority)
+                    .put("units", e.description.units)
+                    .close();
         });
-        return json;
     }
 }

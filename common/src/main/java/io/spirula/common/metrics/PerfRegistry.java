@@ -1,6 +1,6 @@
 package io.spirula.common.metrics;
 
-import io.spirula.common.command.Json;
+import io.spirula.common.format.Formatter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
@@ -13,15 +13,15 @@ public final class PerfRegistry {
         groups.put(counters.name(), counters);
     }
 
-    /** Returns the values of all groups, of one group, or of one counter in it. An empty name means all. */
-    public Json dump(String group, String counter) {
-        Json json = Json.object();
+    /** Writes an object with the values of all groups, of one group, or of one counter. An empty name means all. */
+    public void dump(String group, String counter, Formatter out) {
+        out.openObject("perfcounter_collection");
         groups.forEach((name, counters) -> {
             if (group.isEmpty() || group.equals(name)) {
-                json.put(name, counters.dump(counter));
+                out.object(name, () -> counters.dump(counter, out));
             }
         });
-        return json;
+        out.close();
     }
 
     /**
@@ -34,10 +34,11 @@ public final class PerfRegistry {
         return all;
     }
 
-    public Json schema() {
-        Json json = Json.object();
-        groups.forEach((name, counters) -> json.put(name, counters.schema()));
-        return json;
+    /** Writes an object with the types and descriptions of all counters. */
+    public void schema(Formatter out) {
+        out.openObject("perfcounter_collection");
+        groups.forEach((name, counters) -> out.object(name, () -> counters.schema(out)));
+        out.close();
     }
 
     /** Resets the counters of all groups, or of the named one. Returns false if there is no such group. */

@@ -68,22 +68,11 @@ public final class AsyncMessenger implements Messenger {
     private @Nullable Dispatcher dispatcher;
 
     /**
-     * Creates a messenger for all supported message types.
+     * Creates a messenger.
      *
      * @param authServer authenticates peers; null for a messenger that never binds
+     * @param decoder decodes a peer's message, usually {@link MessageRegistry#decodeFrom}
      */
-    public AsyncMessenger(
-            Reactor reactor,
-            Transport transport,
-            EntityId self,
-            MessengerOptions options,
-            AuthClient authClient,
-            @Nullable AuthServer authServer,
-            RandomGenerator random) {
-        this(reactor, transport, self, options, authClient, authServer, random, MessageRegistry::decodeFrom);
-    }
-
-    /** Creates a messenger with another decoder of messages, for tests and tools. */
     public AsyncMessenger(
             Reactor reactor,
             Transport transport,

@@ -73,206 +73,118 @@ import io.spirula.common.message.op.OsdBackoff;
 import io.spirula.common.message.op.OsdOp;
 import io.spirula.common.message.op.OsdOpReply;
 import io.spirula.common.message.op.WatchNotify;
-import io.spirula.common.message.osd.OsdAlive;
-import io.spirula.common.message.osd.OsdBeacon;
-import io.spirula.common.message.osd.OsdBoot;
-import io.spirula.common.message.osd.OsdFailure;
-import io.spirula.common.message.osd.OsdFull;
-import io.spirula.common.message.osd.OsdMarkMeDead;
-import io.spirula.common.message.osd.OsdMarkMeDown;
-import io.spirula.common.message.osd.OsdPgCreated;
-import io.spirula.common.message.osd.OsdPgReadyToMerge;
-import io.spirula.common.message.osd.OsdPgTemp;
-import io.spirula.common.message.osd.OsdPing;
-import io.spirula.common.message.osd.OsdSpace;
-import io.spirula.common.message.osd.PgStatsAck;
-import io.spirula.common.message.osd.PgStatsReport;
-import io.spirula.common.message.pg.BackfillReserve;
-import io.spirula.common.message.pg.OsdEcSubOpRead;
-import io.spirula.common.message.pg.OsdEcSubOpReadReply;
-import io.spirula.common.message.pg.OsdForceRecovery;
-import io.spirula.common.message.pg.OsdPgBackfill;
-import io.spirula.common.message.pg.OsdPgBackfillRemove;
-import io.spirula.common.message.pg.OsdPgCreate2;
-import io.spirula.common.message.pg.OsdPgInfo2;
-import io.spirula.common.message.pg.OsdPgLease;
-import io.spirula.common.message.pg.OsdPgLeaseAck;
-import io.spirula.common.message.pg.OsdPgLog;
-import io.spirula.common.message.pg.OsdPgNotify2;
-import io.spirula.common.message.pg.OsdPgPull;
-import io.spirula.common.message.pg.OsdPgPush;
-import io.spirula.common.message.pg.OsdPgPushReply;
-import io.spirula.common.message.pg.OsdPgQuery2;
-import io.spirula.common.message.pg.OsdPgRemove;
-import io.spirula.common.message.pg.OsdPgScan;
-import io.spirula.common.message.pg.OsdPgTrim;
-import io.spirula.common.message.pg.OsdPgUpdateLogMissing;
-import io.spirula.common.message.pg.OsdPgUpdateLogMissingReply;
-import io.spirula.common.message.pg.OsdRepOp;
-import io.spirula.common.message.pg.OsdRepOpReply;
-import io.spirula.common.message.pg.OsdRepScrub;
-import io.spirula.common.message.pg.OsdRepScrubMap;
-import io.spirula.common.message.pg.OsdScrub2;
-import io.spirula.common.message.pg.OsdScrubReserve;
-import io.spirula.common.message.pg.RecoveryReserve;
-import io.spirula.common.message.quorum.Forward;
-import io.spirula.common.message.quorum.MonElection;
-import io.spirula.common.message.quorum.MonGlobalId;
-import io.spirula.common.message.quorum.MonHealthChecks;
-import io.spirula.common.message.quorum.MonJoin;
-import io.spirula.common.message.quorum.MonPaxos;
-import io.spirula.common.message.quorum.MonPing;
-import io.spirula.common.message.quorum.MonProbe;
-import io.spirula.common.message.quorum.MonSync;
-import io.spirula.common.message.quorum.Route;
-import io.spirula.common.message.quorum.TimeCheck2;
 import io.spirula.common.types.EntityType;
+import java.util.Collections;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
- * The registry of all supported message types, with the types of peers that may send each of them. The handshake proves
+ * The message types that a messenger decodes, with the types of peers that may send each of them. The handshake proves
  * a peer's type; a daemon's key that connects as a client counts as a client. Handlers check capabilities.
  */
 public final class MessageRegistry {
-    private record Entry(MessageType<?> type, Set<EntityType> senders) {}
+    /** A message type and the types of peers that may send it. */
+    public record Entry(MessageType<?> type, Set<EntityType> senders) {}
 
-    private static final List<Entry> ENTRIES = List.of(
-            fromAll(Ping.TYPE),
-            from(MonMapMessage.TYPE, MON),
-            fromAll(MonGetMap.TYPE),
-            fromAll(MonGetOsdMap.TYPE),
-            fromAll(Statfs.TYPE),
-            from(StatfsReply.TYPE, MON),
-            fromAll(MonSubscribe.TYPE),
-            from(MonSubscribeAck.TYPE, MON),
-            fromAll(Auth.TYPE),
-            from(AuthReply.TYPE, MON),
-            fromAll(MonGetVersion.TYPE),
-            from(MonGetVersionReply.TYPE, MON),
-            from(MdsMapMessage.TYPE, MON, MDS),
-            from(OsdMapMessage.TYPE, MON, OSD),
-            fromAll(OsdOp.TYPE),
-            from(OsdOpReply.TYPE, OSD),
-            from(WatchNotify.TYPE, OSD),
-            from(FsMapMessage.TYPE, MON),
-            from(FsMapUserMessage.TYPE, MON),
-            from(MdsBeacon.TYPE, MON, MDS),
-            from(MdsLoadTargets.TYPE, MDS),
-            from(RemoveSnaps.TYPE, MON, MDS),
-            from(Forward.TYPE, MON),
-            from(Route.TYPE, MON),
-            from(PoolOpReply.TYPE, MON),
-            fromAll(PoolOp.TYPE),
-            fromAll(MonCommand.TYPE),
-            from(MonCommandAck.TYPE, MON),
-            fromAll(LogMessage.TYPE),
-            from(LogAck.TYPE, MON),
-            from(KvData.TYPE, MON),
-            fromAll(GetPoolStats.TYPE),
-            from(GetPoolStatsReply.TYPE, MON),
-            fromAll(OsdBackoff.TYPE),
-            from(ConfigMessage.TYPE, MON),
-            fromAll(GetConfig.TYPE),
-            from(MonElection.TYPE, MON),
-            from(MonPaxos.TYPE, MON),
-            from(MonProbe.TYPE, MON),
-            from(MonSync.TYPE, MON),
-            from(MonJoin.TYPE, MON),
-            from(MonPing.TYPE, MON),
-            from(MonGlobalId.TYPE, MON),
-            from(MonGetPurgedSnaps.TYPE, OSD),
-            from(MonGetPurgedSnapsReply.TYPE, MON),
-            from(OsdPing.TYPE, OSD),
-            from(OsdBoot.TYPE, OSD),
-            from(OsdFailure.TYPE, OSD),
-            from(OsdAlive.TYPE, OSD),
-            from(OsdMarkMeDown.TYPE, MON, OSD),
-            from(OsdFull.TYPE, OSD),
-            from(OsdSpace.TYPE, OSD),
-            from(OsdPgTemp.TYPE, OSD),
-            from(OsdBeacon.TYPE, OSD),
-            from(OsdPgLog.TYPE, OSD),
-            from(OsdPgRemove.TYPE, OSD),
-            from(OsdPgTrim.TYPE, OSD),
-            from(PgStatsReport.TYPE, OSD),
-            from(PgStatsAck.TYPE, MON, MGR),
-            from(OsdScrubReserve.TYPE, OSD),
-            from(OsdRepScrub.TYPE, OSD),
-            from(OsdPgScan.TYPE, OSD),
-            from(OsdPgBackfill.TYPE, OSD),
-            from(OsdPgBackfillRemove.TYPE, OSD),
-            fromAll(Command.TYPE),
-            from(CommandReply.TYPE, MON, MGR, OSD, MDS),
-            from(BackfillReserve.TYPE, OSD),
-            from(OsdPgPush.TYPE, OSD),
-            from(OsdEcSubOpRead.TYPE, OSD),
-            from(OsdEcSubOpReadReply.TYPE, OSD),
-            from(OsdPgPull.TYPE, OSD),
-            from(OsdPgPushReply.TYPE, OSD),
-            from(OsdRepOp.TYPE, OSD),
-            from(OsdRepOpReply.TYPE, OSD),
-            from(OsdPgUpdateLogMissing.TYPE, OSD),
-            from(OsdPgUpdateLogMissingReply.TYPE, OSD),
-            from(OsdPgCreated.TYPE, OSD),
-            from(OsdRepScrubMap.TYPE, OSD),
-            from(OsdPgCreate2.TYPE, MON),
-            from(OsdScrub2.TYPE, MON, MGR),
-            from(OsdPgReadyToMerge.TYPE, OSD),
-            from(OsdMarkMeDead.TYPE, OSD),
-            from(OsdPgNotify2.TYPE, OSD),
-            from(OsdPgQuery2.TYPE, OSD),
-            from(OsdPgInfo2.TYPE, OSD),
-            from(OsdPgLease.TYPE, OSD),
-            from(OsdPgLeaseAck.TYPE, OSD),
-            from(RecoveryReserve.TYPE, OSD),
-            from(OsdForceRecovery.TYPE, MON, MGR),
-            from(MonHealthChecks.TYPE, MON),
-            from(TimeCheck2.TYPE, MON),
-            fromAll(MgrOpen.TYPE),
-            from(MgrConfigure.TYPE, MGR),
-            fromAll(MgrReport.TYPE),
-            from(MgrBeacon.TYPE, MGR),
-            from(MgrMapMessage.TYPE, MON),
-            from(MgrDigest.TYPE, MON),
-            from(MonMgrReport.TYPE, MGR),
-            from(ServiceMapMessage.TYPE, MON),
-            fromAll(MgrClose.TYPE),
-            fromAll(MgrCommand.TYPE),
-            from(MgrCommandReply.TYPE, MGR),
-            from(ClientSession.TYPE, CLIENT, MDS),
-            from(ClientReconnect.TYPE, CLIENT),
-            from(ClientRequest.TYPE, CLIENT),
-            from(ClientRequestForward.TYPE, MDS),
-            from(RankMessage.TYPE, MDS),
-            from(ClientReply.TYPE, MDS),
-            from(ClientReclaim.TYPE, CLIENT),
-            from(ClientReclaimReply.TYPE, MDS),
-            from(ClientMetrics.TYPE, CLIENT),
-            from(ClientCaps.TYPE, CLIENT, MDS),
-            from(ClientLease.TYPE, CLIENT, MDS),
-            from(ClientSnap.TYPE, MDS),
-            from(ClientCapRelease.TYPE, CLIENT),
-            from(ClientQuota.TYPE, MDS));
+    /** The messages that clients need. Daemons use {@code DaemonMessages.REGISTRY}, which adds their own. */
+    public static final MessageRegistry CLIENTS = new MessageRegistry(List.of(
+            sentByAll(Ping.TYPE),
+            sentBy(MonMapMessage.TYPE, MON),
+            sentByAll(MonGetMap.TYPE),
+            sentByAll(MonGetOsdMap.TYPE),
+            sentByAll(Statfs.TYPE),
+            sentBy(StatfsReply.TYPE, MON),
+            sentByAll(MonSubscribe.TYPE),
+            sentBy(MonSubscribeAck.TYPE, MON),
+            sentByAll(Auth.TYPE),
+            sentBy(AuthReply.TYPE, MON),
+            sentByAll(MonGetVersion.TYPE),
+            sentBy(MonGetVersionReply.TYPE, MON),
+            sentBy(MdsMapMessage.TYPE, MON, MDS),
+            sentBy(OsdMapMessage.TYPE, MON, OSD),
+            sentByAll(OsdOp.TYPE),
+            sentBy(OsdOpReply.TYPE, OSD),
+            sentBy(WatchNotify.TYPE, OSD),
+            sentBy(FsMapMessage.TYPE, MON),
+            sentBy(FsMapUserMessage.TYPE, MON),
+            sentBy(MdsBeacon.TYPE, MON, MDS),
+            sentBy(MdsLoadTargets.TYPE, MDS),
+            sentBy(RemoveSnaps.TYPE, MON, MDS),
+            sentBy(PoolOpReply.TYPE, MON),
+            sentByAll(PoolOp.TYPE),
+            sentByAll(MonCommand.TYPE),
+            sentBy(MonCommandAck.TYPE, MON),
+            sentByAll(LogMessage.TYPE),
+            sentBy(LogAck.TYPE, MON),
+            sentBy(KvData.TYPE, MON),
+            sentByAll(GetPoolStats.TYPE),
+            sentBy(GetPoolStatsReply.TYPE, MON),
+            sentByAll(OsdBackoff.TYPE),
+            sentBy(ConfigMessage.TYPE, MON),
+            sentByAll(GetConfig.TYPE),
+            sentBy(MonGetPurgedSnaps.TYPE, OSD),
+            sentBy(MonGetPurgedSnapsReply.TYPE, MON),
+            sentByAll(Command.TYPE),
+            sentBy(CommandReply.TYPE, MON, MGR, OSD, MDS),
+            sentByAll(MgrOpen.TYPE),
+            sentBy(MgrConfigure.TYPE, MGR),
+            sentByAll(MgrReport.TYPE),
+            sentBy(MgrBeacon.TYPE, MGR),
+            sentBy(MgrMapMessage.TYPE, MON),
+            sentBy(MgrDigest.TYPE, MON),
+            sentBy(MonMgrReport.TYPE, MGR),
+            sentBy(ServiceMapMessage.TYPE, MON),
+            sentByAll(MgrClose.TYPE),
+            sentByAll(MgrCommand.TYPE),
+            sentBy(MgrCommandReply.TYPE, MGR),
+            sentBy(ClientSession.TYPE, CLIENT, MDS),
+            sentBy(ClientReconnect.TYPE, CLIENT),
+            sentBy(ClientRequest.TYPE, CLIENT),
+            sentBy(ClientRequestForward.TYPE, MDS),
+            sentBy(RankMessage.TYPE, MDS),
+            sentBy(ClientReply.TYPE, MDS),
+            sentBy(ClientReclaim.TYPE, CLIENT),
+            sentBy(ClientReclaimReply.TYPE, MDS),
+            sentBy(ClientMetrics.TYPE, CLIENT),
+            sentBy(ClientCaps.TYPE, CLIENT, MDS),
+            sentBy(ClientLease.TYPE, CLIENT, MDS),
+            sentBy(ClientSnap.TYPE, MDS),
+            sentBy(ClientCapRelease.TYPE, CLIENT),
+            sentBy(ClientQuota.TYPE, MDS)));
 
-    private static final Map<Integer, Entry> BY_CODE =
-            ENTRIES.stream().collect(Collectors.toUnmodifiableMap(entry -> entry.type.code(), entry -> entry));
+    private final List<Entry> entries;
+    private final Map<Integer, Entry> byCode;
 
-    private MessageRegistry() {}
-
-    private static Entry from(MessageType<?> type, EntityType sender, EntityType... others) {
-        return new Entry(type, EnumSet.of(sender, others));
+    private MessageRegistry(List<Entry> entries) {
+        this.entries = entries;
+        byCode = entries.stream().collect(Collectors.toUnmodifiableMap(entry -> entry.type.code(), entry -> entry));
     }
 
-    private static Entry fromAll(MessageType<?> type) {
-        return from(type, CLIENT, MON, MGR, OSD, MDS);
+    /** Declares a message type that only the given types of peers may send. */
+    public static Entry sentBy(MessageType<?> type, EntityType sender, EntityType... others) {
+        return new Entry(type, Collections.unmodifiableSet(EnumSet.of(sender, others)));
     }
 
-    public static List<MessageType<?>> all() {
-        return ENTRIES.stream().<MessageType<?>>map(Entry::type).toList();
+    private static Entry sentByAll(MessageType<?> type) {
+        return sentBy(type, CLIENT, MON, MGR, OSD, MDS);
+    }
+
+    /**
+     * Returns a registry that has further message types.
+     *
+     * @throws IllegalStateException if two types have the same code
+     */
+    public MessageRegistry with(Entry... more) {
+        return new MessageRegistry(
+                Stream.concat(entries.stream(), Stream.of(more)).toList());
+    }
+
+    public List<MessageType<?>> all() {
+        return entries.stream().<MessageType<?>>map(Entry::type).toList();
     }
 
     /**
@@ -281,7 +193,7 @@ public final class MessageRegistry {
      * @throws ForbiddenMessage if such a peer may not send the message
      * @throws MalformedInput if {@link #decode(Payload)} would throw
      */
-    public static Message decodeFrom(EntityType sender, Payload payload) {
+    public Message decodeFrom(EntityType sender, Payload payload) {
         Entry entry = entry(payload);
         if (!entry.senders.contains(sender)) {
             throw new ForbiddenMessage(sender, entry.type);
@@ -293,7 +205,7 @@ public final class MessageRegistry {
      * Decodes a message. Throws {@link MalformedInput} if its type is unknown, its compat version is too new, or its
      * contents are invalid.
      */
-    public static Message decode(Payload payload) {
+    public Message decode(Payload payload) {
         return decode(entry(payload).type, payload);
     }
 
@@ -305,8 +217,8 @@ public final class MessageRegistry {
         return type.decoder().apply(new Payload.In(payload));
     }
 
-    private static Entry entry(Payload payload) {
-        Entry entry = BY_CODE.get(payload.type());
+    private Entry entry(Payload payload) {
+        Entry entry = byCode.get(payload.type());
         if (entry == null) {
             throw new MalformedInput("unknown message type " + payload.type());
         }

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.sun.management.ThreadMXBean;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.MalformedInput;
-import io.spirula.common.msgr.MessageRegistry;
+import io.spirula.common.msgr.registry.DaemonMessages;
 import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
 import java.util.List;
@@ -58,14 +58,14 @@ class EveryMessageTest {
         Set<Integer> sampled = new TreeSet<>();
         samples().forEach(r -> sampled.add(r.payload().type()));
         Set<Integer> registered = new TreeSet<>();
-        MessageRegistry.all().forEach(t -> registered.add(t.code()));
+        DaemonMessages.REGISTRY.all().forEach(t -> registered.add(t.code()));
         assertThat(sampled).isEqualTo(registered);
     }
 
     @ParameterizedTest
     @MethodSource("recorded")
     void aRecordedMessageIsWrittenAgainByteForByte(Recording recorded) {
-        Message message = MessageRegistry.decode(recorded.payload());
+        Message message = DaemonMessages.REGISTRY.decode(recorded.payload());
         Payload again = message.type().encode(message);
         assertThat(again.front().hex()).isEqualTo(recorded.payload().front().hex());
         assertThat(again.middle()).isEqualTo(recorded.payload().middle());
@@ -78,14 +78,16 @@ class EveryMessageTest {
     @ParameterizedTest
     @MethodSource("recorded")
     void aRecordedMessageSurvivesEncodingAndDecoding(Recording recorded) {
-        Message message = MessageRegistry.decode(recorded.payload());
-        assertThat(MessageRegistry.decode(message.type().encode(message))).isEqualTo(message);
+        Message message = DaemonMessages.REGISTRY.decode(recorded.payload());
+        assertThat(DaemonMessages.REGISTRY.decode(message.type().encode(message)))
+                .isEqualTo(message);
     }
 
     @ParameterizedTest
     @MethodSource("made")
     void aMadeMessageSurvivesEncodingAndDecoding(Message message) {
-        assertThat(MessageRegistry.decode(message.type().encode(message))).isEqualTo(message);
+        assertThat(DaemonMessages.REGISTRY.decode(message.type().encode(message)))
+                .isEqualTo(message);
     }
 
     @ParameterizedTest
@@ -138,13 +140,13 @@ class EveryMessageTest {
     @ParameterizedTest
     @MethodSource("samples")
     void aMessageFindsTheTypeThatDecodedIt(Recording sample) {
-        assertThat(MessageRegistry.decode(sample.payload()).type().code())
+        assertThat(DaemonMessages.REGISTRY.decode(sample.payload()).type().code())
                 .isEqualTo(sample.payload().type());
     }
 
     @Test
     void anUnknownTypeIsRefused() {
-        assertThatThrownBy(() -> MessageRegistry.decode(
+        assertThatThrownBy(() -> DaemonMessages.REGISTRY.decode(
                         new Payload(0xfff0, 1, 1, 127, 0, 0, Bytes.EMPTY, Bytes.EMPTY, Bytes.EMPTY)))
                 .isInstanceOf(MalformedInput.class);
     }
@@ -155,12 +157,12 @@ class EveryMessageTest {
         Payload p = sample.payload();
         Payload newer =
                 new Payload(p.type(), 200, 200, p.priority(), p.tid(), p.dataOffset(), p.front(), p.middle(), p.data());
-        assertThatThrownBy(() -> MessageRegistry.decode(newer)).isInstanceOf(MalformedInput.class);
+        assertThatThrownBy(() -> DaemonMessages.REGISTRY.decode(newer)).isInstanceOf(MalformedInput.class);
     }
 
     private static void decodeOrRefuse(Payload payload) {
         try {
-            MessageRegistry.decode(payload);
+            DaemonMessages.REGISTRY.decode(payload);
         } catch (MalformedInput expected) {
             assertThat(expected).hasMessageNotContaining("null");
         }

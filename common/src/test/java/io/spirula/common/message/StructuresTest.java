@@ -21,7 +21,7 @@ import io.spirula.common.message.pg.OsdPgNotify2;
 import io.spirula.common.message.pg.OsdPgPush;
 import io.spirula.common.message.pg.OsdPgQuery2;
 import io.spirula.common.message.pg.OsdRepScrubMap;
-import io.spirula.common.msgr.MessageRegistry;
+import io.spirula.common.msgr.registry.DaemonMessages;
 import io.spirula.common.pg.ListSnapsResponse;
 import io.spirula.common.pg.ListWatchersResponse;
 import io.spirula.common.pg.NotifyReplies;
@@ -107,7 +107,7 @@ class StructuresTest {
     private static <M extends Message> List<M> recorded(Class<M> type) {
         List<M> messages = new ArrayList<>();
         for (Recording r : Recording.all()) {
-            Message message = MessageRegistry.decode(r.payload());
+            Message message = DaemonMessages.REGISTRY.decode(r.payload());
             if (type.isInstance(message)) {
                 messages.add(type.cast(message));
             }

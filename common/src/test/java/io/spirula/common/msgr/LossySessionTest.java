@@ -231,7 +231,7 @@ class LossySessionTest {
 
     @Test
     void anUnknownMessageTypeEndsTheSession() {
-        server(MessageRegistry::decodeFrom);
+        server(MessageRegistry.CLIENTS::decodeFrom);
         Connection connection = connect(client(Keyring.of(NAME, key)));
         connection.send(message(10));
         reactor.run(Duration.ofSeconds(1));
@@ -242,7 +242,7 @@ class LossySessionTest {
 
     @Test
     void aMessageThatThePeerMayNotSendIsReportedAndEndsTheSession() {
-        server(MessageRegistry::decodeFrom);
+        server(MessageRegistry.CLIENTS::decodeFrom);
         connect(client(Keyring.of(NAME, key))).send(new RankMessage(Bytes.EMPTY));
         reactor.run(Duration.ofSeconds(1));
         assertThat(serverLog.events).endsWith("denied " + RankMessage.TYPE, "reset");
@@ -404,7 +404,7 @@ class LossySessionTest {
 
     @Test
     void aMessageThatOnlyDaemonsSendEndsAClientsSession() {
-        server(MessageRegistry::decodeFrom);
+        server(MessageRegistry.CLIENTS::decodeFrom);
         Connection connection = connect(client(Keyring.of(NAME, key)));
 
         connection.send(new MonMapMessage(Bytes.EMPTY));

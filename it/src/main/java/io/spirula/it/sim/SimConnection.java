@@ -5,8 +5,8 @@ import io.spirula.common.message.Message;
 import io.spirula.common.message.Payload;
 import io.spirula.common.msgr.Connection;
 import io.spirula.common.msgr.ForbiddenMessage;
-import io.spirula.common.msgr.MessageRegistry;
 import io.spirula.common.msgr.Policy;
+import io.spirula.common.msgr.registry.DaemonMessages;
 import io.spirula.common.types.EntityAddr;
 import io.spirula.common.types.EntityAddrs;
 import io.spirula.common.types.EntityId;
@@ -142,7 +142,7 @@ final class SimConnection implements Connection {
         simulation.trace(payload.front().crc32c(-1));
         simulation.trace(payload.data().crc32c(-1));
         try {
-            messenger.dispatcher().dispatch(this, MessageRegistry.decodeFrom(peerType, payload));
+            messenger.dispatcher().dispatch(this, DaemonMessages.REGISTRY.decodeFrom(peerType, payload));
         } catch (ForbiddenMessage e) {
             if (!messenger.network.toleratesForbiddenMessages()) {
                 throw e;

@@ -11,6 +11,7 @@ import io.spirula.common.encoding.Decoder;
 import io.spirula.common.encoding.Encoder;
 import io.spirula.common.message.Message;
 import io.spirula.common.message.Ping;
+import io.spirula.common.msgr.registry.DaemonMessages;
 import io.spirula.common.types.EntityAddr;
 import io.spirula.common.types.EntityAddrs;
 import io.spirula.common.types.EntityId;
@@ -122,7 +123,8 @@ public final class MessengerTargets {
                         () -> 1,
                         () -> false,
                         random),
-                random);
+                random,
+                DaemonMessages.REGISTRY::decodeFrom);
         List<Message> received = new ArrayList<>();
         messenger.setDispatcher((connection, message) -> received.add(message));
         messenger.bind(OWN);

@@ -9,7 +9,7 @@ import io.spirula.common.encoding.Encoder;
 import io.spirula.common.encoding.MalformedInput;
 import io.spirula.common.message.MessageType;
 import io.spirula.common.message.Payload;
-import io.spirula.common.msgr.MessageRegistry;
+import io.spirula.common.msgr.registry.DaemonMessages;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -24,7 +24,7 @@ import java.util.zip.GZIPInputStream;
 /** Fuzz targets for what daemons decode before they check the sender's capabilities. */
 final class MessageTargets {
     private static final Path RECORDED = Path.of("../common/src/test/resources/message/recorded.bin.gz");
-    private static final List<MessageType<?>> TYPES = MessageRegistry.all();
+    private static final List<MessageType<?>> TYPES = DaemonMessages.REGISTRY.all();
 
     private MessageTargets() {}
 
@@ -38,7 +38,7 @@ final class MessageTargets {
             int version = in.u8();
             Bytes middle = in.bytes();
             Bytes data = in.bytes();
-            MessageRegistry.decode(new Payload(type, version, 0, 0, 0, 0, in.rest(), middle, data));
+            DaemonMessages.REGISTRY.decode(new Payload(type, version, 0, 0, 0, 0, in.rest(), middle, data));
             return true;
         });
         for (int i = 0; i < TYPES.size(); i++) {

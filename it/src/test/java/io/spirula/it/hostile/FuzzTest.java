@@ -15,7 +15,7 @@ import io.spirula.common.config.MonHosts;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.maps.Osd;
 import io.spirula.common.message.Payload;
-import io.spirula.common.msgr.MessageRegistry;
+import io.spirula.common.msgr.registry.DaemonMessages;
 import io.spirula.common.types.EntityAddr;
 import io.spirula.common.types.EntityAddrs;
 import io.spirula.common.types.EntityName;
@@ -262,8 +262,9 @@ class FuzzTest {
     private Payload nonsense() {
         int type = random.nextInt(4) == 0
                 ? random.nextInt(1 << 16)
-                : MessageRegistry.all()
-                        .get(random.nextInt(MessageRegistry.all().size()))
+                : DaemonMessages.REGISTRY
+                        .all()
+                        .get(random.nextInt(DaemonMessages.REGISTRY.all().size()))
                         .code();
         byte[] front = new byte[random.nextInt(400)];
         byte[] data = new byte[random.nextInt(3) == 0 ? random.nextInt(5_000) : 0];

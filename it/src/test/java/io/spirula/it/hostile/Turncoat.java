@@ -19,6 +19,7 @@ import io.spirula.common.msgr.Dispatcher;
 import io.spirula.common.msgr.MessengerOptions;
 import io.spirula.common.msgr.netty.NettyReactor;
 import io.spirula.common.msgr.netty.NettyTransport;
+import io.spirula.common.msgr.registry.DaemonMessages;
 import io.spirula.common.types.EntityAddrs;
 import io.spirula.common.types.EntityId;
 import io.spirula.common.types.EntityName;
@@ -52,7 +53,14 @@ final class Turncoat implements AutoCloseable, Dispatcher {
                 new ClientAuth(settings, name, keyring, ClientAuth.CLIENT_SERVICES, random, NettyReactor.SYSTEM_CLOCK);
         transport = new DamagingTransport(new NettyTransport(reactor, options), random);
         messenger = new AsyncMessenger(
-                reactor, transport, new EntityId(EntityType.CLIENT, -1), options, auth, null, random);
+                reactor,
+                transport,
+                new EntityId(EntityType.CLIENT, -1),
+                options,
+                auth,
+                null,
+                random,
+                DaemonMessages.REGISTRY::decodeFrom);
         messenger.setDispatcher(this);
         monitors = new MonClient(
                 MonClientSettings.DEFAULTS,

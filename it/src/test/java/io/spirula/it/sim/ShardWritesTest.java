@@ -104,7 +104,8 @@ class ShardWritesTest extends ClusterScenario {
     /** Returns a counter of {@code perf dump} for each member. */
     private List<Long> counters(String name) {
         return members.stream()
-                .map(osd -> Json.render(osd.daemon().counters().dump("osd", name), "json")
+                .map(osd -> Json.render(
+                                Json.written(out -> osd.daemon().counters().dump("osd", name, out)), "json")
                         .utf8())
                 .map(json -> Long.parseLong(json.replaceAll("[^0-9]", "")))
                 .toList();

@@ -20,6 +20,7 @@ import io.spirula.common.message.cephfs.MdsOp;
 import io.spirula.common.message.cephfs.Ownership;
 import io.spirula.common.message.cephfs.RequestArgs;
 import io.spirula.common.monclient.InitialMonitors;
+import io.spirula.common.msgr.MessageRegistry;
 import io.spirula.common.msgr.netty.NettyMessenger;
 import io.spirula.common.msgr.netty.NettyReactor;
 import io.spirula.common.types.EntityAddr;
@@ -126,7 +127,7 @@ class ClonesTest {
                 Long.MAX_VALUE,
                 reactor,
                 random,
-                (self, options, login, server) -> new NettyMessenger(reactor, self, options, login, server, random),
+                NettyMessenger.factory(reactor, random, MessageRegistry.CLIENTS),
                 EntityAddr.msgr2("127.0.0.1", 0, 0),
                 InitialMonitors.find(own, new SystemNames(Duration.ofSeconds(30))),
                 AuthSettings.configured(EntityType.MDS, own),

@@ -23,6 +23,7 @@ import io.spirula.common.metrics.text.MetricsText;
 import io.spirula.common.monclient.InitialMonitors;
 import io.spirula.common.msgr.netty.NettyMessenger;
 import io.spirula.common.msgr.netty.NettyReactor;
+import io.spirula.common.msgr.registry.DaemonMessages;
 import io.spirula.common.types.EntityAddr;
 import io.spirula.common.types.EntityId;
 import io.spirula.common.types.EntityType;
@@ -104,7 +105,7 @@ public final class MdsMain {
                     Runtime.getRuntime().maxMemory(),
                     reactor,
                     random,
-                    NettyMessenger.factory(reactor, random)
+                    NettyMessenger.factory(reactor, random, DaemonMessages.REGISTRY)
                             .adjusted(o -> o.withPorts(HostAddresses.ports(config))
                                     .withHeap(Runtime.getRuntime().maxMemory())),
                     address,

@@ -3,12 +3,12 @@ package io.spirula.mds.rank;
 import static java.util.Objects.requireNonNull;
 
 import io.spirula.common.auth.AuthenticatedPeer;
-import io.spirula.common.auth.caps.CapAuth;
 import io.spirula.common.command.CommandCall;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.maps.fs.MdsMap;
 import io.spirula.common.message.Message;
+import io.spirula.common.message.cephfs.CapAuth;
 import io.spirula.common.message.cephfs.ClientReclaim;
 import io.spirula.common.message.cephfs.ClientReclaimReply;
 import io.spirula.common.message.cephfs.ClientReconnect;

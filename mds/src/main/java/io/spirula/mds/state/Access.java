@@ -1,10 +1,10 @@
 package io.spirula.mds.state;
 
-import io.spirula.common.auth.caps.CapAuth;
 import io.spirula.common.auth.caps.MdsCaps;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.EscapedUtf8;
 import io.spirula.common.message.cephfs.Caller;
+import io.spirula.common.message.cephfs.CapAuth;
 import io.spirula.common.message.cephfs.Ownership;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

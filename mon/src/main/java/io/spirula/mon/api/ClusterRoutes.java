@@ -6,10 +6,10 @@ import static io.spirula.mon.api.Parameter.Type.STRING;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.spirula.common.admin.CephRelease;
+import io.spirula.common.admin.OptionDescription;
 import io.spirula.common.command.Json;
 import io.spirula.common.config.InvalidValue;
 import io.spirula.common.config.Option;
-import io.spirula.common.config.OptionDescription;
 import io.spirula.common.config.OptionTable;
 import io.spirula.mon.api.account.Role.Scope;
 import java.util.ArrayList;

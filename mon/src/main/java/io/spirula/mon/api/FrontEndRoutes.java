@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.spirula.common.admin.OptionDescription;
 import io.spirula.common.command.Json;
 import io.spirula.common.config.Option;
 import io.spirula.common.config.OptionTable;
@@ -86,7 +87,8 @@ record FrontEndRoutes(MonitorAccess monitor, PoolRoutes pools) {
         for (Option option : OptionTable.sorted()) {
             if (option.name().startsWith(start)) {
                 values.put(
-                        option.name().substring(start.length()), option.type().json(option.defaultValue()));
+                        option.name().substring(start.length()),
+                        OptionDescription.json(option.type(), option.defaultValue()));
             }
         }
         for (JsonNode set : monitor.ask("config dump")) {

@@ -38,10 +38,13 @@ record ManagementApi(List<Route> routes, Accounts accounts, MonitorAccess monito
     /** A body is parsed before the login, and each of its tokens takes far more memory than its text. */
     private static final int TOKENS_MAX = 20_000;
 
-    private static final ObjectReader JSON = Jackson.mapper().reader().with(JsonFactory.builder()
-            .streamReadConstraints(
-                    StreamReadConstraints.builder().maxTokenCount(TOKENS_MAX).build())
-            .build());
+    private static final ObjectReader JSON = Jackson.mapper()
+            .reader()
+            .with(JsonFactory.builder()
+                    .streamReadConstraints(StreamReadConstraints.builder()
+                            .maxTokenCount(TOKENS_MAX)
+                            .build())
+                    .build());
 
     @Override
     public PageResponse handle(PageRequest request) {

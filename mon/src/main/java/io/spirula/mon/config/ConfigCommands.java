@@ -4,6 +4,7 @@ import static io.spirula.mon.service.Refusals.invalidIf;
 import static io.spirula.mon.service.Refusals.orInvalid;
 import static io.spirula.mon.service.Refusals.orMissing;
 
+import io.spirula.common.admin.OptionDescription;
 import io.spirula.common.command.CommandCall;
 import io.spirula.common.command.Json;
 import io.spirula.common.command.Outcome;
@@ -11,7 +12,6 @@ import io.spirula.common.command.Refusal;
 import io.spirula.common.config.InvalidValue;
 import io.spirula.common.config.Option;
 import io.spirula.common.config.OptionCheck;
-import io.spirula.common.config.OptionDescription;
 import io.spirula.common.config.OptionTable;
 import io.spirula.common.config.OptionType;
 import io.spirula.common.format.TextTable;

@@ -14,6 +14,7 @@ import io.spirula.common.daemon.HostAddresses;
 import io.spirula.common.daemon.HostFacts;
 import io.spirula.common.msgr.netty.NettyMessenger;
 import io.spirula.common.msgr.netty.NettyReactor;
+import io.spirula.common.msgr.registry.DaemonMessages;
 import io.spirula.common.types.EntityType;
 import io.spirula.mon.store.RocksKeyValueStore;
 import io.spirula.mon.store.StoreFailure;
@@ -100,7 +101,7 @@ public final class MonMain {
                 random,
                 store,
                 commits,
-                NettyMessenger.factory(reactor, random)
+                NettyMessenger.factory(reactor, random, DaemonMessages.REGISTRY)
                         .adjusted(o ->
                                 o.withHeap(Runtime.getRuntime().maxMemory()).withPorts(HostAddresses.ports(config))),
                 config,

@@ -110,7 +110,8 @@ public final class CrashCommands {
 
     private static Object json(JsonNode node) {
         try {
-            return Json.raw(MAPPER.writer(SerializationFeature.ORDER_MAP_ENTRIES_BY_KEYS).writeValueAsString(MAPPER.treeToValue(node, Object.class)));
+            return Json.raw(MAPPER.writer(SerializationFeature.ORDER_MAP_ENTRIES_BY_KEYS)
+                    .writeValueAsString(MAPPER.treeToValue(node, Object.class)));
         } catch (JsonProcessingException e) {
             throw new IllegalStateException(e);
         }

@@ -6,7 +6,7 @@ import io.spirula.common.env.Reactor;
 import io.spirula.common.message.Message;
 import io.spirula.common.message.Payload;
 import io.spirula.common.msgr.Connection;
-import io.spirula.common.msgr.MessageRegistry;
+import io.spirula.common.msgr.registry.DaemonMessages;
 import io.spirula.common.types.EntityName;
 import io.spirula.common.types.EntityType;
 import java.time.Duration;
@@ -235,7 +235,7 @@ public final class RequestQueue {
                 release(next);
                 try {
                     if (!next.connection.isClosed()) {
-                        start(bytes(next.payload), () -> MessageRegistry.decode(next.payload), next.handler);
+                        start(bytes(next.payload), () -> DaemonMessages.REGISTRY.decode(next.payload), next.handler);
                     }
                 } catch (MalformedInput e) {
                     LOG.debug("dropped a malformed request of {}: {}", key, e.getMessage());

@@ -37,6 +37,7 @@ import io.spirula.common.msgr.MessengerOptions;
 import io.spirula.common.msgr.PortRange;
 import io.spirula.common.msgr.netty.NettyMessenger;
 import io.spirula.common.msgr.netty.NettyReactor;
+import io.spirula.common.msgr.registry.DaemonMessages;
 import io.spirula.common.store.DurableFolder;
 import io.spirula.common.types.EntityId;
 import io.spirula.common.types.EntityType;
@@ -361,7 +362,7 @@ public final class OsdMain {
                     reactor,
                     random,
                     store,
-                    NettyMessenger.factory(reactor, random)
+                    NettyMessenger.factory(reactor, random, DaemonMessages.REGISTRY)
                             .adjusted(o -> o.withPorts(ports).withLentData(buffers)),
                     clients(placed),
                     monitors,

@@ -5,7 +5,7 @@ import io.spirula.common.format.Times;
 import io.spirula.common.pg.PgShard;
 import io.spirula.common.pg.PgState;
 import io.spirula.common.pg.PgStats;
-import io.spirula.common.pg.stats.PgDump;
+import io.spirula.common.pg.dump.PgDump;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

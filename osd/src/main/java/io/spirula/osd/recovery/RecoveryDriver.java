@@ -19,7 +19,7 @@ import io.spirula.common.pg.PgState;
 import io.spirula.common.pg.PullOp;
 import io.spirula.common.pg.RecoveryInfo;
 import io.spirula.common.pg.SnapSet;
-import io.spirula.common.pg.stats.PgDump;
+import io.spirula.common.pg.dump.PgDump;
 import io.spirula.common.types.EVersion;
 import io.spirula.common.types.IntervalSet;
 import io.spirula.common.types.ObjectId;

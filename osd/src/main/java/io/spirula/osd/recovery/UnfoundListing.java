@@ -8,7 +8,7 @@ import io.spirula.common.command.Refusal;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.json.Jackson;
 import io.spirula.common.pg.PgMissing;
-import io.spirula.common.pg.stats.PgDump;
+import io.spirula.common.pg.dump.PgDump;
 import io.spirula.common.types.Errno;
 import io.spirula.common.types.ObjectId;
 import io.spirula.osd.peering.PgMembers;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.spirula.common.command.Json;
-import io.spirula.common.pg.stats.PgDump;
+import io.spirula.common.pg.dump.PgDump;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;

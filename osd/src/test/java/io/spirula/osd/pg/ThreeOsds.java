@@ -26,8 +26,8 @@ import io.spirula.common.monclient.AuditLog;
 import io.spirula.common.monclient.ClusterLog;
 import io.spirula.common.msgr.Connection;
 import io.spirula.common.msgr.Features;
-import io.spirula.common.msgr.MessageRegistry;
 import io.spirula.common.msgr.RequestCost;
+import io.spirula.common.msgr.registry.DaemonMessages;
 import io.spirula.common.pg.ReqId;
 import io.spirula.common.types.EntityAddr;
 import io.spirula.common.types.EntityAddrs;
@@ -437,7 +437,7 @@ final class ThreeOsds {
             }
             var wire = message.type().encode(message);
             events.add(() -> {
-                if (!hosts.get(osd).groups.dispatch(number, MessageRegistry.decode(wire))) {
+                if (!hosts.get(osd).groups.dispatch(number, DaemonMessages.REGISTRY.decode(wire))) {
                     throw new IllegalStateException("nobody takes " + message.type());
                 }
             });

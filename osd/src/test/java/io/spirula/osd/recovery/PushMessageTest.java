@@ -9,7 +9,7 @@ import io.spirula.common.encoding.MalformedInput;
 import io.spirula.common.encoding.ScatteredBytes;
 import io.spirula.common.message.Payload;
 import io.spirula.common.message.pg.OsdPgPush;
-import io.spirula.common.msgr.MessageRegistry;
+import io.spirula.common.msgr.registry.DaemonMessages;
 import io.spirula.common.pg.ObjectInfo;
 import io.spirula.common.pg.PgShard;
 import io.spirula.common.pg.PushOp;
@@ -56,7 +56,7 @@ class PushMessageTest {
     private static List<Bytes> decode(Payload p, Bytes data) {
         Payload arrived =
                 new Payload(p.type(), p.version(), p.compatVersion(), p.priority(), 0, 0, p.front(), p.middle(), data);
-        return ((OsdPgPush) MessageRegistry.decode(arrived))
+        return ((OsdPgPush) DaemonMessages.REGISTRY.decode(arrived))
                 .pushes().stream().map(PushOp::data).toList();
     }
 

@@ -27,7 +27,8 @@ import java.util.Set;
  */
 record PostPolicy(Instant expiration, List<Condition> conditions, long lengthMin, long lengthMax) {
     /** Policies may escape any character, such as a dollar sign. */
-    private static final ObjectReader JSON = Jackson.mapper().reader().with(JsonReadFeature.ALLOW_BACKSLASH_ESCAPING_ANY_CHARACTER);
+    private static final ObjectReader JSON =
+            Jackson.mapper().reader().with(JsonReadFeature.ALLOW_BACKSLASH_ESCAPING_ANY_CHARACTER);
 
     /** Fields that no condition has to cover. */
     private static final Set<String> FREE =

@@ -18,7 +18,8 @@ final class Json {
 
     static <T> T parse(String text, Class<T> type) {
         try {
-            return Jackson.mapper().readerFor(type)
+            return Jackson.mapper()
+                    .readerFor(type)
                     .without(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES) // A newer gateway may have added some.
                     .readValue(text);
         } catch (JsonProcessingException e) {

@@ -21,7 +21,8 @@ import java.io.IOException;
 public final class Documents {
     /** Loads Jackson at its first use, which a gateway without a realm never comes to. */
     private static final class Lazy {
-        static final ObjectMapper MAPPER = Jackson.mapper().copy()
+        static final ObjectMapper MAPPER = Jackson.mapper()
+                .copy()
                 .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES) // A newer gateway may have written them.
                 .setVisibility(PropertyAccessor.IS_GETTER, JsonAutoDetect.Visibility.NONE)
                 .registerModule(new SimpleModule()

@@ -292,11 +292,7 @@ public final class InProcessCluster implements AutoCloseable {
                 .output();
         try {
             List<String> found = new ArrayList<>();
-            Jackson.mapper()
-                    .readTree(health.utf8())
-                    .path("checks")
-                    .fieldNames()
-                    .forEachRemaining(found::add);
+            Jackson.mapper().readTree(health.utf8()).path("checks").fieldNames().forEachRemaining(found::add);
             found.removeAll(List.of("POOL_APP_NOT_ENABLED", "OSD_NOT_PLACED"));
             return found;
         } catch (IOException e) {

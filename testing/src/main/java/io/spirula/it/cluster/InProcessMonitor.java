@@ -2,6 +2,7 @@ package io.spirula.it.cluster;
 
 import io.spirula.common.msgr.netty.NettyMessenger;
 import io.spirula.common.msgr.netty.NettyReactor;
+import io.spirula.common.msgr.registry.DaemonMessages;
 import io.spirula.common.types.EntityName;
 import io.spirula.common.types.EntityType;
 import io.spirula.mon.daemon.MonDaemon;
@@ -55,7 +56,7 @@ final class InProcessMonitor {
                             current.apply(transaction);
                             reactor.execute(durable);
                         },
-                        NettyMessenger.factory(reactor, random),
+                        NettyMessenger.factory(reactor, random, DaemonMessages.REGISTRY),
                         blueprint.config(new EntityName(EntityType.MON, name)),
                         metadata));
         started.start();

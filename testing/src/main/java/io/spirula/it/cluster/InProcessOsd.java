@@ -7,6 +7,7 @@ import io.spirula.common.monclient.MonClientSettings;
 import io.spirula.common.msgr.MessengerOptions;
 import io.spirula.common.msgr.netty.NettyMessenger;
 import io.spirula.common.msgr.netty.NettyReactor;
+import io.spirula.common.msgr.registry.DaemonMessages;
 import io.spirula.common.types.EntityName;
 import io.spirula.common.types.Uuid;
 import io.spirula.osd.cls.ObjectClasses;
@@ -67,7 +68,7 @@ final class InProcessOsd {
                 reactor,
                 random,
                 opened,
-                NettyMessenger.factory(reactor, random),
+                NettyMessenger.factory(reactor, random, DaemonMessages.REGISTRY),
                 MessengerOptions.osd(),
                 MonInfo.unnamed(blueprint.monitors()),
                 MonClientSettings.of(config),

@@ -31,6 +31,7 @@ import io.spirula.common.monclient.MonClientListener;
 import io.spirula.common.monclient.MonClientSettings;
 import io.spirula.common.msgr.Connection;
 import io.spirula.common.msgr.Dispatcher;
+import io.spirula.common.msgr.MessageRegistry;
 import io.spirula.common.msgr.Messenger;
 import io.spirula.common.msgr.MessengerOptions;
 import io.spirula.common.msgr.Policy;
@@ -87,7 +88,8 @@ public final class MdsClient implements AutoCloseable {
         auth = new ClientAuth(
                 settings, config.name(), keyring, List.of(EntityType.MON, EntityType.MDS), random, reactor.clock());
         MessengerOptions options = MessengerOptions.client().withPolicy(EntityType.MDS, Policy.LOSSLESS_CLIENT);
-        messenger = new NettyMessenger(reactor, new EntityId(EntityType.CLIENT, -1), options, auth, null, random);
+        messenger = new NettyMessenger(
+                reactor, new EntityId(EntityType.CLIENT, -1), options, auth, null, random, MessageRegistry.CLIENTS);
         Events events = new Events();
         messenger.setDispatcher(events);
         monitors = new MonClient(MonClientSettings.of(config), first, reactor, random, messenger, auth, events);

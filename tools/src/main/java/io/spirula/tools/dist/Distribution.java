@@ -145,10 +145,13 @@ public final class Distribution {
         }
     }
 
-    /** Copies a signed jar without its signature. The JVM would verify it at each start, and cache none of its classes. */
+    /**
+     * Copies a signed jar without its signature. The JVM would verify it at each start, and cache none of its classes.
+     */
     private void withoutSignature(Path jar) throws IOException {
         try (FileSystem copy = FileSystems.newFileSystem(Files.copy(jar, lib.resolve(jar.getFileName())))) {
-            try (DirectoryStream<Path> signatures = Files.newDirectoryStream(copy.getPath("META-INF"), "*.{SF,RSA,DSA,EC}")) {
+            try (DirectoryStream<Path> signatures =
+                    Files.newDirectoryStream(copy.getPath("META-INF"), "*.{SF,RSA,DSA,EC}")) {
                 for (Path signature : signatures) {
                     Files.delete(signature);
                 }

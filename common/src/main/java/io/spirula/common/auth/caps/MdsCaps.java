@@ -1,6 +1,7 @@
 package io.spirula.common.auth.caps;
 
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.message.cephfs.CapAuth;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -1,6 +1,5 @@
 package io.spirula.common.message.cephfs;
 
-import io.spirula.common.auth.caps.CapAuth;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Decoder;
 import io.spirula.common.encoding.MalformedInput;

@@ -5,6 +5,7 @@ import io.spirula.common.auth.AuthServer;
 import io.spirula.common.msgr.AsyncMessenger;
 import io.spirula.common.msgr.Connection;
 import io.spirula.common.msgr.Dispatcher;
+import io.spirula.common.msgr.MessageRegistry;
 import io.spirula.common.msgr.Messenger;
 import io.spirula.common.msgr.MessengerFactory;
 import io.spirula.common.msgr.MessengerOptions;
@@ -24,6 +25,7 @@ public final class NettyMessenger implements Messenger {
      * Creates a messenger on a reactor.
      *
      * @param authServer authenticates peers; null for a messenger that never binds
+     * @param messages the messages that peers may send
      */
     public NettyMessenger(
             NettyReactor reactor,
@@ -31,13 +33,22 @@ public final class NettyMessenger implements Messenger {
             MessengerOptions options,
             AuthClient authClient,
             @Nullable AuthServer authServer,
-            RandomGenerator random) {
+            RandomGenerator random,
+            MessageRegistry messages) {
         messenger = new AsyncMessenger(
-                reactor, new NettyTransport(reactor, options), self, options, authClient, authServer, random);
+                reactor,
+                new NettyTransport(reactor, options),
+                self,
+                options,
+                authClient,
+                authServer,
+                random,
+                messages::decodeFrom);
     }
 
-    public static MessengerFactory factory(NettyReactor reactor, RandomGenerator random) {
-        return (self, options, client, server) -> new NettyMessenger(reactor, self, options, client, server, random);
+    public static MessengerFactory factory(NettyReactor reactor, RandomGenerator random, MessageRegistry messages) {
+        return (self, options, client, server) ->
+                new NettyMessenger(reactor, self, options, client, server, random, messages);
     }
 
     @Override

@@ -1,12 +1,13 @@
 /**
- * The messenger on real networks, the only user of Netty's transport. A client with a keyring:
+ * The messenger on real networks. A client with a keyring:
  *
  * <pre>{@code
  * NettyReactor reactor = NettyReactor.start("client");
  * ClientAuth auth = new ClientAuth(AuthSettings.defaults(EntityType.CLIENT), EntityName.client("admin"),
  *         Keyring.load(path), ClientAuth.CLIENT_SERVICES, random, reactor.clock());
  * Messenger messenger = new NettyMessenger(
- *         reactor, new EntityId(EntityType.CLIENT, -1), MessengerOptions.client(), auth, null, random);
+ *         reactor, new EntityId(EntityType.CLIENT, -1), MessengerOptions.client(), auth, null, random,
+ *         MessageRegistry.CLIENTS);
  * reactor.execute(() -> {
  *     messenger.setDispatcher(dispatcher);
  *     messenger.connect(EntityType.MON, addrs).send(message);
@@ -21,7 +22,8 @@
  * AuthServer server = new MonAuthServer(settings, keys, globalIds, () -> false, random);
  * AuthClient client = new MonAuthClient(settings, EntityName.parse("mon.a"), keys, random);
  * Messenger messenger = new NettyMessenger(
- *         reactor, new EntityId(EntityType.MON, rank), MessengerOptions.mon(), client, server, random);
+ *         reactor, new EntityId(EntityType.MON, rank), MessengerOptions.mon(), client, server, random,
+ *         DaemonMessages.REGISTRY);
  * // The leader commits keys.dueRotation() unless it is null. Every monitor calls keys.setRotating(committed).
  * // MAuth over a session: server.renew(connection.authenticated(), payload)
  * }</pre>
@@ -35,7 +37,8 @@
  *         List.of(EntityType.MON, EntityType.OSD, EntityType.MGR), random, reactor.clock());
  * AuthServer server = new ServiceAuthServer(settings, auth.rotatingKeys(), random);
  * Messenger messenger = new NettyMessenger(
- *         reactor, new EntityId(EntityType.OSD, 0), MessengerOptions.osd(), auth, server, random);
+ *         reactor, new EntityId(EntityType.OSD, 0), MessengerOptions.osd(), auth, server, random,
+ *         DaemonMessages.REGISTRY);
  * }</pre>
  *
  * A manager in the monitor's process authenticates its clients with {@code new

@@ -1,2 +1,2 @@
-/** The statistics of placement groups, pools, OSDs and their stores, and their JSON form. */
+/** The statistics of placement groups, pools, OSDs and their stores. */
 package io.spirula.common.pg.stats;

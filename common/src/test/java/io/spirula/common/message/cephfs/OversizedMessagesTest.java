@@ -27,7 +27,7 @@ class OversizedMessagesTest {
         for (Payload payload : List.of(
                 ClientRequest.TYPE.encode(request),
                 ClientSession.TYPE.encode(ClientSession.requestOpen(Map.of("k", text))))) {
-            assertThatThrownBy(() -> MessageRegistry.decode(payload)).isInstanceOf(MalformedInput.class);
+            assertThatThrownBy(() -> MessageRegistry.CLIENTS.decode(payload)).isInstanceOf(MalformedInput.class);
         }
     }
 }

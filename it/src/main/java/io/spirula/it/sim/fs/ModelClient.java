@@ -4,7 +4,6 @@ import static java.util.Objects.requireNonNull;
 
 import io.spirula.common.auth.ClientAuth;
 import io.spirula.common.auth.Keyring;
-import io.spirula.common.auth.caps.CapAuth;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.maps.fs.MdsInfo;
 import io.spirula.common.maps.fs.MdsMap;
@@ -12,6 +11,7 @@ import io.spirula.common.maps.fs.MdsState;
 import io.spirula.common.maps.mon.MonInfo;
 import io.spirula.common.message.Message;
 import io.spirula.common.message.cephfs.Caller;
+import io.spirula.common.message.cephfs.CapAuth;
 import io.spirula.common.message.cephfs.ClientCaps;
 import io.spirula.common.message.cephfs.ClientLease;
 import io.spirula.common.message.cephfs.ClientReply;

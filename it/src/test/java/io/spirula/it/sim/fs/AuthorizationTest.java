@@ -18,7 +18,7 @@ import io.spirula.common.message.cephfs.FilePath;
 import io.spirula.common.message.cephfs.MdsOp;
 import io.spirula.common.message.cephfs.Ownership;
 import io.spirula.common.message.cephfs.RequestArgs;
-import io.spirula.common.msgr.MessageRegistry;
+import io.spirula.common.msgr.registry.DaemonMessages;
 import io.spirula.common.types.EntityName;
 import io.spirula.common.types.Errno;
 import io.spirula.mds.rank.MessageRule;
@@ -278,7 +278,7 @@ class AuthorizationTest {
     @Test
     void everyMessageOfFileSystemClientsHasARule() throws ClassNotFoundException {
         Set<String> ofServers = Set.of("Reply", "RequestForward", "ReclaimReply", "Snap", "Quota");
-        for (MessageType<?> type : MessageRegistry.all()) {
+        for (MessageType<?> type : DaemonMessages.REGISTRY.all()) {
             if (type.toString().startsWith("MClient")) {
                 String name = type.toString().replaceAll("^MClient|\\W.*", "");
                 Class<?> message = Class.forName(ClientRequest.class.getPackageName() + ".Client" + name);

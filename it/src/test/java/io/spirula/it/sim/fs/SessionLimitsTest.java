@@ -5,13 +5,13 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.common.auth.AuthenticatedPeer;
-import io.spirula.common.auth.caps.CapAuth;
 import io.spirula.common.command.Json;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Encoder;
 import io.spirula.common.message.Message;
 import io.spirula.common.message.Payload;
 import io.spirula.common.message.cephfs.Caller;
+import io.spirula.common.message.cephfs.CapAuth;
 import io.spirula.common.message.cephfs.CapBits;
 import io.spirula.common.message.cephfs.ClientReclaim;
 import io.spirula.common.message.cephfs.ClientReconnect;

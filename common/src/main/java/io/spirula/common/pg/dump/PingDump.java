@@ -1,7 +1,8 @@
-package io.spirula.common.pg.stats;
+package io.spirula.common.pg.dump;
 
 import io.spirula.common.command.Json;
 import io.spirula.common.format.Times;
+import io.spirula.common.pg.stats.OsdStat;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.util.List;

@@ -1,4 +1,4 @@
-package io.spirula.common.pg.stats;
+package io.spirula.common.pg.dump;
 
 import io.spirula.common.command.Json;
 import io.spirula.common.format.Times;

@@ -1,4 +1,4 @@
-package io.spirula.common.auth.caps;
+package io.spirula.common.message.cephfs;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Codec;

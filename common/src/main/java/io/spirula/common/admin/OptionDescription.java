@@ -1,6 +1,8 @@
-package io.spirula.common.config;
+package io.spirula.common.admin;
 
 import io.spirula.common.command.Json;
+import io.spirula.common.config.Option;
+import io.spirula.common.config.OptionType;
 import java.util.List;
 
 /** Formats the description of an option, as text or as JSON. Ceph: Option::print and Option::dump. */
@@ -51,18 +53,31 @@ public final class OptionDescription {
                 .put("level", o.level())
                 .put("desc", description(o))
                 .put("long_desc", "")
-                .put("default", o.type().json(o.defaultValue()))
-                .put("daemon_default", o.type().json(o.daemonDefault()))
+                .put("default", json(o.type(), o.defaultValue()))
+                .put("daemon_default", json(o.type(), o.daemonDefault()))
                 .put("tags", List.of())
                 .put("services", o.services())
                 .put("see_also", o.seeAlso());
         if (o.type().label().equals("str")) {
             json.put("enum_values", o.permitted());
         }
-        return json.put("min", o.type().json(o.min()))
-                .put("max", o.type().json(o.max()))
+        return json.put("min", json(o.type(), o.min()))
+                .put("max", json(o.type(), o.max()))
                 .put("can_update_at_runtime", o.canUpdateAtRuntime())
                 .put("flags", o.flags());
+    }
+
+    /** Converts a normalized value to JSON. Numbers become JSON numbers; sizes and time spans become strings. */
+    public static Object json(OptionType type, String value) {
+        if (value.isEmpty()) {
+            return value;
+        }
+        return switch (type) {
+            case BOOL -> value.equals("true");
+            case INT, UINT -> Json.raw(value);
+            case FLOAT -> Double.valueOf(value);
+            case STR, SIZE, SECS, MILLISECS, ADDR, ADDRVEC, UUID, LEVELS -> value;
+        };
     }
 
     private static String description(Option o) {

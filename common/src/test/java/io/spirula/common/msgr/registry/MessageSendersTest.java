@@ -1,10 +1,11 @@
-package io.spirula.common.msgr;
+package io.spirula.common.msgr.registry;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.MalformedInput;
 import io.spirula.common.message.MessageType;
+import io.spirula.common.message.Payload;
 import io.spirula.common.message.mon.OsdMapMessage;
 import io.spirula.common.message.pg.OsdRepOp;
 import io.spirula.common.message.quorum.MonPaxos;
@@ -18,7 +19,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** Walks the registry, and tests which types of peers may send each message. */
 class MessageSendersTest {
     private static List<String> allowed(EntityType sender) {
-        return MessageRegistry.all().stream()
+        return DaemonMessages.REGISTRY.all().stream()
                 .filter(type -> maySend(sender, type))
                 .map(MessageType::cephName)
                 .toList();
@@ -26,8 +27,8 @@ class MessageSendersTest {
 
     private static boolean maySend(EntityType sender, MessageType<?> type) {
         try {
-            MessageRegistry.decodeFrom(
-                    sender, RawMessage.of(type.code(), Bytes.EMPTY, Bytes.EMPTY).payload());
+            DaemonMessages.REGISTRY.decodeFrom(
+                    sender, new Payload(type.code(), 1, 1, 0, 0, 0, Bytes.EMPTY, Bytes.EMPTY, Bytes.EMPTY));
             return true;
         } catch (MalformedInput e) {
             return !String.valueOf(e.getMessage()).contains("may not send");
@@ -36,7 +37,7 @@ class MessageSendersTest {
 
     @Test
     void everyMessageHasASenderThatIsAClientOrADaemon() {
-        assertThat(MessageRegistry.all())
+        assertThat(DaemonMessages.REGISTRY.all())
                 .allMatch(type -> Stream.of(EntityType.values()).anyMatch(sender -> maySend(sender, type)));
         assertThat(allowed(EntityType.NONE)).isEmpty();
         assertThat(allowed(EntityType.AUTH)).isEmpty();

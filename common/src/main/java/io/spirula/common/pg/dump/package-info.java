@@ -1,0 +1,2 @@
+/** The JSON form of PGs' state and statistics, and of the OSDs' ping times. */
+package io.spirula.common.pg.dump;
