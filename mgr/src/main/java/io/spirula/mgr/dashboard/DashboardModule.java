@@ -1,6 +1,6 @@
 package io.spirula.mgr.dashboard;
 
-import io.spirula.common.admin.http.PageServer;
+import io.spirula.common.admin.http.HttpServer;
 import io.spirula.common.admin.http.ServerCertificate;
 import io.spirula.common.config.Config;
 import io.spirula.common.control.CommandCatalog;
@@ -46,7 +46,7 @@ public final class DashboardModule implements ManagerModule {
     private final CertificateCommands certificates;
     private final Hosts hosts;
     private final History history = new History();
-    private @Nullable PageServer server;
+    private @Nullable HttpServer server;
     private @Nullable ServerSettings applied;
     /** The last failure to start, or an empty text. */
     private String reported = "";
@@ -71,8 +71,8 @@ public final class DashboardModule implements ManagerModule {
         store = new ModuleStore(cluster, monitor);
         access = new ManagerAccess(reactor, cluster, monitor);
         accounts = new Accounts(store, reactor.clock(), random);
-        certificates = new CertificateCommands(store, reactor.clock(), random);
         hosts = new Hosts(cluster);
+        certificates = new CertificateCommands(store, hosts::ofManagers, reactor.clock(), random);
     }
 
     @Override
@@ -111,7 +111,7 @@ public final class DashboardModule implements ManagerModule {
         String failure = "";
         try {
             InetSocketAddress address = settings.socketAddress();
-            PageServer started = PageServer.listen(address, context(settings), api(settings));
+            HttpServer started = HttpServer.listen(address, context(settings), api(settings));
             server = started;
             applied = settings;
             uri = uri(settings, started.address());

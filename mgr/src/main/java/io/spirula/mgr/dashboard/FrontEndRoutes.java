@@ -1,5 +1,6 @@
 package io.spirula.mgr.dashboard;
 
+import io.spirula.common.admin.OptionDescription;
 import io.spirula.common.command.Json;
 import io.spirula.common.config.Option;
 import io.spirula.common.config.OptionTable;
@@ -96,7 +97,8 @@ record FrontEndRoutes(ManagerAccess manager) {
         for (Option option : OptionTable.sorted()) {
             if (option.name().startsWith(start)) {
                 values.put(
-                        option.name().substring(start.length()), option.type().json(option.defaultValue()));
+                        option.name().substring(start.length()),
+                        OptionDescription.json(option.type(), option.defaultValue()));
             }
         }
         for (MonitorState.CentralOption set : manager.state().options()) {

@@ -4,11 +4,12 @@ import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.ObjectReader;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.spirula.common.json.Jackson;
+import io.spirula.common.admin.http.HttpServer;
 import io.spirula.common.admin.http.PageRequest;
 import io.spirula.common.admin.http.PageResponse;
-import io.spirula.common.admin.http.PageServer;
 import io.spirula.common.command.Json;
 import io.spirula.common.command.Refusal;
 import io.spirula.mgr.dashboard.account.Account;
@@ -30,17 +31,20 @@ import org.jspecify.annotations.Nullable;
  * Checks the requests of the API (method, token, permission, arguments) and passes them to their routes. Every refusal
  * is a JSON object with the reason. Other paths are files of the dashboard.
  */
-record ManagementApi(List<Route> routes, Accounts accounts, ManagerAccess manager) implements PageServer.Handler {
+record ManagementApi(List<Route> routes, Accounts accounts, ManagerAccess manager) implements HttpServer.Handler {
     private static final Pattern VERSIONED = Pattern.compile("application/vnd\\.ceph\\.api\\.v\\d+\\.\\d+\\+json");
     private static final Pattern COOKIE = Pattern.compile("(?:^|;\\s*)token=([^;]*)");
 
     /** A body is parsed before the login, and each of its tokens takes far more memory than its text. */
     private static final int TOKENS_MAX = 20_000;
 
-    private static final ObjectMapper JSON = new ObjectMapper(JsonFactory.builder()
-            .streamReadConstraints(
-                    StreamReadConstraints.builder().maxTokenCount(TOKENS_MAX).build())
-            .build());
+    private static final ObjectReader JSON = Jackson.mapper()
+            .reader()
+            .with(JsonFactory.builder()
+                    .streamReadConstraints(StreamReadConstraints.builder()
+                            .maxTokenCount(TOKENS_MAX)
+                            .build())
+                    .build());
 
     @Override
     public PageResponse handle(PageRequest request) {
@@ -169,7 +173,7 @@ record ManagementApi(List<Route> routes, Accounts accounts, ManagerAccess manage
 
     static ObjectNode body(PageRequest request, Route route) {
         if (!route.isChange() || request.body().length == 0) {
-            return JSON.createObjectNode();
+            return Jackson.mapper().createObjectNode();
         }
         String type = request.header("Content-Type");
         if (type == null || !type.toLowerCase(Locale.ROOT).contains("json")) {

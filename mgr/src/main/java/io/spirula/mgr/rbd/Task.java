@@ -1,7 +1,7 @@
 package io.spirula.mgr.rbd;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import io.spirula.common.json.Jackson;
 import io.spirula.common.command.Json;
 import io.spirula.common.control.Answers;
 import io.spirula.common.encoding.Bytes;
@@ -34,7 +34,7 @@ public record Task(long sequence, String id, boolean fromTrash, ImageSpec spec, 
     public static @Nullable Task decode(Bytes stored) {
         JsonNode json;
         try {
-            json = new ObjectMapper().readTree(stored.utf8());
+            json = Jackson.mapper().readTree(stored.utf8());
         } catch (IOException e) {
             return null;
         }

@@ -17,6 +17,7 @@ import io.spirula.common.mgrlink.ManagerLink;
 import io.spirula.common.msgr.MessengerFactory;
 import io.spirula.common.msgr.netty.NettyMessenger;
 import io.spirula.common.msgr.netty.NettyReactor;
+import io.spirula.common.msgr.registry.DaemonMessages;
 import io.spirula.common.types.EntityType;
 import io.spirula.mon.store.RocksKeyValueStore;
 import io.spirula.mon.store.StoreFailure;
@@ -143,7 +144,7 @@ public final class MonMain {
     }
 
     private static MessengerFactory messengers(NettyReactor reactor, RandomGenerator random, Config config) {
-        return NettyMessenger.factory(reactor, random)
+        return NettyMessenger.factory(reactor, random, DaemonMessages.REGISTRY)
                 .adjusted(o -> o.withHeap(Runtime.getRuntime().maxMemory()).withPorts(HostAddresses.ports(config)));
     }
 

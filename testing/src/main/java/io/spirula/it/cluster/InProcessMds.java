@@ -1,5 +1,6 @@
 package io.spirula.it.cluster;
 
+import io.spirula.common.msgr.registry.DaemonMessages;
 import io.spirula.common.auth.AuthSettings;
 import io.spirula.common.auth.Keyring;
 import io.spirula.common.config.Config;
@@ -53,7 +54,7 @@ final class InProcessMds {
                 Runtime.getRuntime().maxMemory(),
                 reactor,
                 random,
-                NettyMessenger.factory(reactor, random),
+                NettyMessenger.factory(reactor, random, DaemonMessages.REGISTRY),
                 EntityAddr.msgr2("127.0.0.1", 0, 0),
                 MonInfo.unnamed(blueprint.monitors()),
                 AuthSettings.configured(name.type(), config),

@@ -2,6 +2,7 @@ package io.spirula.it.cluster;
 
 import io.spirula.common.msgr.netty.NettyMessenger;
 import io.spirula.common.msgr.netty.NettyReactor;
+import io.spirula.common.msgr.registry.DaemonMessages;
 import io.spirula.common.types.EntityName;
 import io.spirula.common.types.EntityType;
 import io.spirula.mgr.daemon.MgrDaemon;
@@ -59,13 +60,13 @@ final class InProcessMonitor {
                             current.apply(transaction);
                             reactor.execute(durable);
                         },
-                        NettyMessenger.factory(reactor, random),
+                        NettyMessenger.factory(reactor, random, DaemonMessages.REGISTRY),
                         blueprint.config(new EntityName(EntityType.MON, name)),
                         metadata,
                         MgrDaemon.factory(new MgrDaemon.Env(
                                 managerReactor,
                                 random,
-                                NettyMessenger.factory(managerReactor, random),
+                                NettyMessenger.factory(managerReactor, random, DaemonMessages.REGISTRY),
                                 ModuleClients.REAL))));
         started.start();
         daemon = started;

@@ -3,6 +3,7 @@ package io.spirula.mgr.dashboard.account;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.spirula.common.json.Jackson;
 import io.spirula.common.command.Json;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.env.Clock;
@@ -28,7 +29,7 @@ public record Accounts(ModuleStore store, Clock clock, RandomGenerator random) {
     /** The hash of no known password, which is compared when a user does not exist, so that this takes as long. */
     static final String NOBODY = "$2b$10$" + ".".repeat(53);
 
-    private static final ObjectMapper JSON = new ObjectMapper();
+    private static final ObjectMapper JSON = Jackson.mapper();
 
     /** Returns all users by their names. */
     public Map<String, Account> all() {
