@@ -27,7 +27,8 @@
     <module>bom</module>
     <module>crush</module>
     <module>erasure</module>
-    <module>common</module>
+    <module>common/core</module>
+    <module>common/server</module>
     <module>librados</module>
     <module>mon</module>
     <module>osd</module>

@@ -16,7 +16,7 @@
   </properties>
 
   <dependencies>
-    <dependency><groupId>io.spirula</groupId><artifactId>spirula-common</artifactId></dependency>
+    <dependency><groupId>io.spirula</groupId><artifactId>spirula-common-core</artifactId></dependency>
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><scope>test</scope></dependency>
   </dependencies>
 </project>

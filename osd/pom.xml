@@ -15,7 +15,7 @@
   </properties>
 
   <dependencies>
-    <dependency><groupId>io.spirula</groupId><artifactId>spirula-common</artifactId></dependency>
+    <dependency><groupId>io.spirula</groupId><artifactId>spirula-common-server</artifactId></dependency>
     <dependency><groupId>io.spirula</groupId><artifactId>spirula-erasure</artifactId></dependency>
     <dependency><groupId>org.rocksdb</groupId><artifactId>rocksdbjni</artifactId></dependency>
     <dependency><groupId>com.github.luben</groupId><artifactId>zstd-jni</artifactId></dependency>

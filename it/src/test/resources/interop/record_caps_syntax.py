@@ -1,7 +1,7 @@
 #!/usr/bin/python3
 """Asks a stock cluster's monitors which capability texts they take, and records their answers.
 
-  record_caps_syntax.py CEPH_CONF > common/src/test/resources/auth/caps-syntax.tsv
+  record_caps_syntax.py CEPH_CONF > common/server/src/test/resources/auth/caps-syntax.tsv
 
 One line a text: service, text, answer ("ok" or the error), as JSON strings behind tabs. The texts are written here
 or grown from a seed; nothing is changed on the cluster but one key, client.syntax, which is removed again.

@@ -24,8 +24,9 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @SpirulaCluster(osds = 1)
 class QuietClientTest {
-    private static final List<String> CLIENT = List.of("netty-", "jackson-", "slf4j-api-");
-    private static final List<String> OUR_MODULES = List.of("crush", "common", "librados");
+    private static final List<String> CLIENT =
+            List.of("netty-buffer-", "netty-common-", "netty-resolver-", "netty-transport-", "slf4j-api-");
+    private static final List<String> OUR_MODULES = List.of("crush", "common/core", "librados");
 
     @TempDir
     Path folder;
@@ -105,10 +106,10 @@ class QuietClientTest {
     private static boolean isClients(Path entry, List<String> logging) {
         String name = entry.getFileName().toString();
         if (name.equals("classes")) { // The entry is the folder of a module that this build has compiled.
-            Path module = entry.getName(entry.getNameCount() - 3);
-            return OUR_MODULES.contains(module.toString());
+            return OUR_MODULES.stream().anyMatch(entry.subpath(0, entry.getNameCount() - 2)::endsWith);
         }
         return Stream.concat(CLIENT.stream(), logging.stream()).anyMatch(name::startsWith)
-                || OUR_MODULES.stream().anyMatch(module -> name.startsWith("spirula-" + module + "-"));
+                || OUR_MODULES.stream()
+                        .anyMatch(module -> name.startsWith("spirula-" + module.replace('/', '-') + "-"));
     }
 }

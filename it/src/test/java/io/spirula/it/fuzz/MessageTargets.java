@@ -23,7 +23,7 @@ import java.util.zip.GZIPInputStream;
 
 /** Fuzz targets for what daemons decode before they check the sender's capabilities. */
 final class MessageTargets {
-    private static final Path RECORDED = Path.of("../common/src/test/resources/message/recorded.bin.gz");
+    private static final Path RECORDED = Path.of("../common/server/src/test/resources/message/recorded.bin.gz");
     private static final List<MessageType<?>> TYPES = DaemonMessages.REGISTRY.all();
 
     private MessageTargets() {}

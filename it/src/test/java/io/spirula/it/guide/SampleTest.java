@@ -56,8 +56,18 @@ class SampleTest {
         link(known, repository, "io");
         link(known.resolve("io"), repository.resolve("io"), "spirula");
         install(repository, "spirula", ROOT);
-        for (String module : List.of("bom", "crush", "erasure", "common", "librados", "mon", "osd", "rgw", "testing")) {
-            install(repository, "spirula-" + module, ROOT.resolve(module));
+        for (String module : List.of(
+                "bom",
+                "crush",
+                "erasure",
+                "common/core",
+                "common/server",
+                "librados",
+                "mon",
+                "osd",
+                "rgw",
+                "testing")) {
+            install(repository, "spirula-" + module.replace('/', '-'), ROOT.resolve(module));
         }
         return repository;
     }

@@ -81,7 +81,7 @@ class TreeOfFilesTest {
         List<Path> files = new ArrayList<>();
         Path checkout = Path.of("..").toAbsolutePath().normalize();
         // Other tests create and delete files outside the sources at the same time.
-        for (Path root : List.of(jdk, checkout.resolve("common/src"), checkout.resolve("osd/src"))) {
+        for (Path root : List.of(jdk, checkout.resolve("common/core/src"), checkout.resolve("osd/src"))) {
             try (Stream<Path> all = Files.walk(root)) {
                 all.filter(f -> Files.isRegularFile(f) && Files.isReadable(f))
                         .filter(f -> f.toFile().length() <= MAX_SMALL_BYTES)

@@ -39,8 +39,9 @@ final class SourceFormat {
     /** Returns all Java files of all modules and samples in order. */
     static List<Path> sources(Path checkout) throws IOException {
         try (Stream<Path> modules = Files.list(checkout);
+                Stream<Path> common = Files.list(checkout.resolve("common"));
                 Stream<Path> samples = Files.list(checkout.resolve("samples"))) {
-            return Stream.concat(modules, samples)
+            return Stream.concat(Stream.concat(modules, common), samples)
                     .map(m -> m.resolve("src"))
                     .filter(Files::isDirectory)
                     .flatMap(SourceFormat::javaFiles)

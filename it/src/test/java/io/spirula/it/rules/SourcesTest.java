@@ -58,12 +58,11 @@ class SourcesTest {
     /** Java's module path refuses packages that several jars have. */
     @Test
     void noPackageIsInTwoModules() throws IOException {
-        Map<Path, Set<Path>> modules = new TreeMap<>();
+        Map<String, Set<String>> modules = new TreeMap<>();
         for (Path file : SourceFormat.sources(CHECKOUT)) {
-            Path relative = CHECKOUT.relativize(file.getParent());
-            if (relative.startsWith(relative.getName(0).resolve("src/main/java"))) {
-                modules.computeIfAbsent(relative.subpath(4, relative.getNameCount()), p -> new TreeSet<>())
-                        .add(relative.getName(0));
+            String[] parts = CHECKOUT.relativize(file.getParent()).toString().split("/src/main/java/", -1);
+            if (parts.length == 2 && !parts[0].startsWith("samples/")) {
+                modules.computeIfAbsent(parts[1], p -> new TreeSet<>()).add(parts[0]);
             }
         }
         modules.values().removeIf(places -> places.size() == 1);
