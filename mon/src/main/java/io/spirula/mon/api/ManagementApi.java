@@ -37,12 +37,15 @@ record ManagementApi(List<Route> routes, Accounts accounts, MonitorAccess monito
 
     /** A body is parsed before the login, and each of its tokens takes far more memory than its text. */
     private static final int TOKENS_MAX = 20_000;
+    /** The parser's factory keeps thousands of names. */
+    private static final int NAME_BYTES_MAX = 1024;
 
     private static final ObjectReader JSON = Jackson.mapper()
             .reader()
             .with(JsonFactory.builder()
                     .streamReadConstraints(StreamReadConstraints.builder()
                             .maxTokenCount(TOKENS_MAX)
+                            .maxNameLength(NAME_BYTES_MAX)
                             .build())
                     .build());
 

@@ -2,6 +2,7 @@ package io.spirula.rgw.zone;
 
 import com.fasterxml.jackson.annotation.JsonAutoDetect;
 import com.fasterxml.jackson.annotation.PropertyAccessor;
+import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.databind.DeserializationContext;
@@ -22,7 +23,7 @@ public final class Documents {
     /** Loads Jackson at its first use, which a gateway without a realm never comes to. */
     private static final class Lazy {
         static final ObjectMapper MAPPER = Jackson.mapper()
-                .copy()
+                .copyWith(new JsonFactory())
                 .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES) // A newer gateway may have written them.
                 .setVisibility(PropertyAccessor.IS_GETTER, JsonAutoDetect.Visibility.NONE)
                 .registerModule(new SimpleModule()

@@ -1,19 +1,27 @@
 package io.spirula.common.json;
 
 import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonFactoryBuilder;
 import com.fasterxml.jackson.databind.ObjectMapper;
 
 /** The instances of Jackson that a process shares. Each is created at its first use; any thread may use it. */
 public final class Jackson {
     private static final class Streaming {
-        static final JsonFactory FACTORY = new JsonFactory();
+        static final JsonFactory FACTORY = newFactory();
     }
 
     private static final class Mapping {
-        static final ObjectMapper MAPPER = new ObjectMapper();
+        static final ObjectMapper MAPPER = new ObjectMapper(newFactory());
     }
 
     private Jackson() {}
+
+    /** By default, a factory keeps thousands of the names that it has parsed, and clients choose their length. */
+    private static JsonFactory newFactory() {
+        return new JsonFactoryBuilder()
+                .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
+                .build();
+    }
 
     /** Returns the factory of parsers and generators. Short commands prefer it, because it loads few classes. */
     public static JsonFactory factory() {
@@ -22,7 +30,7 @@ public final class Jackson {
 
     /**
      * Returns the mapper, which has Jackson's defaults. Callers must not configure it: they derive a {@code reader()},
-     * a {@code writer()} or a {@code copy()}. The first call loads several hundred classes.
+     * a {@code writer()} or a copy. The first call loads several hundred classes.
      */
     public static ObjectMapper mapper() {
         return Mapping.MAPPER;
