@@ -15,7 +15,7 @@
   </properties>
 
   <dependencies>
-    <dependency><groupId>io.spirula</groupId><artifactId>spirula-common</artifactId></dependency>
+    <dependency><groupId>io.spirula</groupId><artifactId>spirula-common-server</artifactId></dependency>
     <dependency><groupId>io.spirula</groupId><artifactId>spirula-erasure</artifactId></dependency>
     <dependency><groupId>org.rocksdb</groupId><artifactId>rocksdbjni</artifactId></dependency>
     <dependency><groupId>io.spirula</groupId><artifactId>spirula-common</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>

@@ -57,8 +57,19 @@ class SampleTest {
         link(known.resolve("io"), repository.resolve("io"), "spirula");
         install(repository, "spirula", ROOT);
         for (String module : List.of(
-                "bom", "crush", "erasure", "common", "librados", "mgr", "mon", "osd", "mds", "rgw", "testing")) {
-            install(repository, "spirula-" + module, ROOT.resolve(module));
+                "bom",
+                "crush",
+                "erasure",
+                "common/core",
+                "common/server",
+                "librados",
+                "mgr",
+                "mon",
+                "mds",
+                "osd",
+                "rgw",
+                "testing")) {
+            install(repository, "spirula-" + module.replace('/', '-'), ROOT.resolve(module));
         }
         return repository;
     }
