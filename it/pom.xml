@@ -36,6 +36,7 @@
     <dependency><groupId>software.amazon.awssdk</groupId><artifactId>s3</artifactId><scope>test</scope>
       <exclusions><exclusion><groupId>software.amazon.awssdk</groupId><artifactId>netty-nio-client</artifactId></exclusion></exclusions>
     </dependency>
+    <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-clients</artifactId><scope>test</scope></dependency>
     <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit-junit5</artifactId><scope>test</scope></dependency>
     <dependency><groupId>com.palantir.javaformat</groupId><artifactId>palantir-java-format</artifactId><scope>test</scope></dependency>
   </dependencies>
@@ -104,6 +105,12 @@
     <profile>
       <!-- Adds the tests with @SystemTier: mvn -Psystem verify -->
       <id>system</id>
+      <dependencies>
+        <!-- The broker that KafkaBrokerTest starts. It logs through slf4j. -->
+        <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka_2.13</artifactId><scope>test</scope>
+          <exclusions><exclusion><groupId>org.apache.logging.log4j</groupId><artifactId>*</artifactId></exclusion></exclusions>
+        </dependency>
+      </dependencies>
       <build>
         <plugins>
           <plugin>

@@ -79,14 +79,16 @@ read -r jars < "$home/lib/classpath"
 if [ "$kind" != daemon ]; then # a command has nothing to log, and logback takes longer to start than the command to run
   options="$options -Dslf4j.internal.verbosity=ERROR -Dslf4j.provider=org.slf4j.helpers.NOP_FallbackServiceProvider"
 fi
-path=
+path= used=
 set -f # below, the class path's names are split at their colons
 words=$IFS IFS=:
 for jar in $jars; do
-  case $kind/$jar in
-    short/logback-* | client/logback-*) ;;
-    *) path=$path:$home/lib/$jar ;;
+  case $kind/$cache/$jar in
+    short/*/logback-* | client/*/logback-*) continue ;;
+    daemon/radosgw*) ;;
+    */kafka-clients-* | */netty-tcnative-*) continue ;; # Only gateways need these, and each jar delays a start.
   esac
+  path=$path:$home/lib/$jar used=${used:+$used:}$jar
 done
 if [ "$cache" = ceph-mds ] && [ -d "$home/lib/fs-hooks" ]; then # jars with hooks, see docs/mds.md
   path="$path:$home/lib/fs-hooks/*"
@@ -95,13 +97,13 @@ if [ "$cache" = ceph-osd ] && [ -d "$home/lib/rados-classes" ]; then # jars with
   path="$path:$home/lib/rados-classes/*" # the JVM expands this
 fi
 # The JVM does not always notice that a jar is another one than its start-up cache was made of, and then runs the old classes.
-# So a cache has the checksum of all jars, and of the JDK, in its name.
+# So a cache has the checksum of its jars, and of the JDK, in its name.
 aot= recording=
 case " ${SPIRULA_AOT_CACHES:-$cache} " in # The build names the caches that it wants of a command and of its children.
   *" $cache "*) recording=${SPIRULA_AOT_OUTPUT:-} ;;
 esac
 if [ -n "$recording" ] || [ -d "$home/lib/aot" ]; then
-  sums=$(cd "$home/lib" && cksum $jars "$jdk/release" 2>/dev/null)
+  sums=$(cd "$home/lib" && cksum $used "$jdk/release" 2>/dev/null)
   IFS=$words
   id=0
   while read -r crc _; do

@@ -89,11 +89,16 @@ public final class RgwConf {
     public static final Setting<Long> RGW_MAX_PUT_SIZE = ALL.integer("rgw_max_put_size", SIZE, 5L << 30)
             .services("rgw")
             .about("most bytes that one request uploads or copies; up to 5 GiB");
+    public static final Setting<String> RGW_NOTIFICATION_ALLOWED_KAFKA_BROKERS = ALL.text(
+                    "rgw_notification_allowed_kafka_brokers", "")
+            .services("rgw")
+            .flags("startup")
+            .about("Kafka brokers that topics may name, as HOST:PORT or ssl://HOST:PORT; * for all");
     public static final Setting<String> RGW_NOTIFICATION_ALLOWED_NETWORKS = ALL.text(
                     "rgw_notification_allowed_networks", "")
             .services("rgw")
             .flags("startup")
-            .about("networks to which a gateway sends the events of topics; empty for all but"
+            .about("networks to which a gateway sends events over HTTP; empty for all but"
                     + " loopback and link-local addresses");
     public static final Setting<String> RGW_REMOTE_ADDR_PARAM = ALL.text("rgw_remote_addr_param", "REMOTE_ADDR")
             .services("rgw")

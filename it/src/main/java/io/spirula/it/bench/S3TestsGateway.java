@@ -6,7 +6,7 @@ import io.spirula.librados.RadosEnvironment;
 import io.spirula.rgw.admin.UserAdmin;
 import io.spirula.rgw.crypt.EncryptionSettings;
 import io.spirula.rgw.crypt.LocalKeys;
-import io.spirula.rgw.daemon.EventNetworks;
+import io.spirula.rgw.daemon.AllowedEndpoints;
 import io.spirula.rgw.daemon.Gateway;
 import io.spirula.rgw.daemon.GatewaySettings;
 import io.spirula.rgw.gateway.ObjectGateway;
@@ -59,7 +59,7 @@ public final class S3TestsGateway {
                         true, Duration.ofSeconds(1), "admin", UserAdmin.UserDefaults.NONE, TrustedProxy.NONE, Api.ALL),
                 SyncLimits.DEFAULT,
                 true,
-                EventNetworks.ALL,
+                AllowedEndpoints.ALL,
                 true,
                 true,
                 ObjectGateway.MAX_PUT_BYTES,

@@ -109,11 +109,20 @@ class ArchitectureTest {
     void onlyTheNetworkDriversKnowNetty() {
         check(noClasses()
                 .that()
-                .resideOutsideOfPackages(
-                        "io.spirula.common.msgr.netty..", "io.spirula.rgw.http..", "io.spirula.rgw.kafka..")
+                .resideOutsideOfPackages("io.spirula.common.msgr.netty..", "io.spirula.rgw.http..")
                 .should()
                 .dependOnClassesThat()
                 .resideInAPackage("io.netty.."));
+    }
+
+    @Test
+    void theGatewayLoadsWithoutKafkasLibrary() {
+        check(noClasses()
+                .that()
+                .haveNameNotMatching("io\\.spirula\\.rgw\\.kafka\\.(BlockingProducer|UnverifiedSslEngineFactory)")
+                .should()
+                .dependOnClassesThat()
+                .resideInAPackage("org.apache.kafka.."));
     }
 
     @Test

@@ -1,8 +1,8 @@
 package io.spirula.rgw.daemon;
 
 import io.spirula.common.encoding.Bytes;
-import io.spirula.rgw.http.HttpClient;
-import io.spirula.rgw.kafka.KafkaProducer;
+import io.spirula.rgw.http.WebhookClient;
+import io.spirula.rgw.kafka.KafkaSender;
 import io.spirula.rgw.notification.EventQueue;
 import io.spirula.rgw.notification.KafkaEndpoint;
 import io.spirula.rgw.notification.Topic;
@@ -11,12 +11,17 @@ import java.net.URI;
 import java.util.concurrent.CompletableFuture;
 
 /** Sends events to the HTTP and Kafka endpoints of topics. Errors are logged, so they omit the URL with its secrets. */
-record EventSender(HttpClient client, KafkaProducer kafka) implements EventQueue.Sender {
+record EventSender(WebhookClient webhooks, KafkaSender kafka, AllowedEndpoints allowed) implements EventQueue.Sender {
     @Override
-    public CompletableFuture<Void> send(Topic topic, Bytes document) {
+    public CompletableFuture<Void> send(Topic topic, Bytes key, Bytes document) {
         KafkaEndpoint cluster = KafkaEndpoint.of(topic.attributes());
         if (cluster != null) {
-            return kafka.send(cluster, topic.name(), document);
+            try {
+                allowed.checkBrokers(cluster);
+            } catch (IOException e) {
+                return CompletableFuture.failedFuture(e);
+            }
+            return kafka.send(cluster, topic, key, document);
         }
         URI endpoint;
         try {
@@ -28,7 +33,7 @@ record EventSender(HttpClient client, KafkaProducer kafka) implements EventQueue
             return CompletableFuture.failedFuture(new IOException("the endpoint has no host"));
         }
         boolean verify = !topic.attribute("verify-ssl").equalsIgnoreCase("false");
-        return client.post(endpoint, "application/json", document, verify)
+        return webhooks.post(endpoint, document, verify)
                 .thenCompose(status -> status / 100 == 2
                         ? CompletableFuture.completedFuture(null)
                         : CompletableFuture.failedFuture(

@@ -6,12 +6,11 @@ import io.spirula.common.msgr.netty.NettyReactor;
 import io.spirula.rgw.auth.Authenticator;
 import io.spirula.rgw.gateway.ObjectGateway;
 import io.spirula.rgw.http.Certificate;
-import io.spirula.rgw.http.Connector;
-import io.spirula.rgw.http.HttpClient;
 import io.spirula.rgw.http.HttpFrontend;
-import io.spirula.rgw.http.SyncClient;
+import io.spirula.rgw.http.WebhookClient;
+import io.spirula.rgw.http.ZoneClient;
 import io.spirula.rgw.iam.Keys;
-import io.spirula.rgw.kafka.KafkaProducer;
+import io.spirula.rgw.kafka.KafkaSender;
 import io.spirula.rgw.lifecycle.LifecycleWorker;
 import io.spirula.rgw.message.Request;
 import io.spirula.rgw.message.Response;
@@ -57,14 +56,14 @@ public final class Gateway implements AutoCloseable {
     private final S3Service service;
     private final HealthEndpoint health;
     private final Site site;
-    private final SyncClient otherZones;
-    private final KafkaProducer kafka;
+    private final ZoneClient otherZones;
+    private final KafkaSender kafka;
     private final WorkerThreads workers;
     private final List<HttpFrontend> frontends = new ArrayList<>();
     private final Map<String, Reactor.Timer> timers = new ConcurrentHashMap<>();
     private volatile boolean closed;
 
-    private Gateway(NettyReactor reactor, Site site, SyncClient otherZones, GatewaySettings settings) {
+    private Gateway(NettyReactor reactor, Site site, ZoneClient otherZones, GatewaySettings settings) {
         this.reactor = reactor;
         this.site = site;
         this.otherZones = otherZones;
@@ -88,9 +87,10 @@ public final class Gateway implements AutoCloseable {
         LogObjects logs = new LogObjects(gateway, new Access());
         repeat("write access logs", LOG_PERIOD, () -> logs.rollAll(reactor));
         LifecycleWorker lifecycle = new LifecycleWorker(gateway, settings.lifecycleDay());
-        Connector connector = new Connector(reactor, EVENT_TIMEOUT, settings.eventNetworks()::check);
-        kafka = new KafkaProducer(connector);
-        EventQueue events = new EventQueue(gateway, new EventSender(new HttpClient(connector), kafka));
+        AllowedEndpoints allowed = settings.allowedEndpoints();
+        WebhookClient webhooks = new WebhookClient(reactor, EVENT_TIMEOUT, allowed::check);
+        kafka = new KafkaSender(reactor, EVENT_TIMEOUT);
+        EventQueue events = new EventQueue(gateway, new EventSender(webhooks, kafka, allowed));
         gateway.observe(events);
         repeat("send events", EVENT_RETRY, events::retry);
         if (settings.appliesLifecycle()) {
@@ -115,7 +115,7 @@ public final class Gateway implements AutoCloseable {
 
     /** Opens a gateway that does not listen yet. */
     public static CompletableFuture<Gateway> open(NettyReactor reactor, GatewayStore store, GatewaySettings settings) {
-        SyncClient otherZones = new SyncClient(reactor, settings.verifyZones());
+        ZoneClient otherZones = new ZoneClient(reactor, settings.verifyZones());
         return ObjectGateway.open(
                         store, reactor.clock(), new SecureRandom(), settings.garbageDelay(), settings.encryption())
                 .thenCompose(gateway -> Site.open(gateway, reactor, otherZones, settings.sync()))

@@ -14,6 +14,7 @@ import static io.spirula.common.config.RgwConf.RGW_GC_PROCESSOR_PERIOD;
 import static io.spirula.common.config.RgwConf.RGW_HEALTHCHECK_DISABLING_PATH;
 import static io.spirula.common.config.RgwConf.RGW_LC_DEBUG_INTERVAL;
 import static io.spirula.common.config.RgwConf.RGW_MAX_PUT_SIZE;
+import static io.spirula.common.config.RgwConf.RGW_NOTIFICATION_ALLOWED_KAFKA_BROKERS;
 import static io.spirula.common.config.RgwConf.RGW_NOTIFICATION_ALLOWED_NETWORKS;
 import static io.spirula.common.config.RgwConf.RGW_REMOTE_ADDR_PARAM;
 import static io.spirula.common.config.RgwConf.RGW_SYNC_MAX_BYTES_PER_SEC;
@@ -50,7 +51,7 @@ import org.jspecify.annotations.Nullable;
  * @param service the options of the service
  * @param sync the limits of the replication to other zones
  * @param verifyZones whether the certificates of other zones must be valid (rgw_verify_ssl)
- * @param eventNetworks the addresses that events may be sent to (rgw_notification_allowed_networks)
+ * @param allowedEndpoints the networks and the Kafka brokers that events may be sent to
  * @param collectsGarbage whether this gateway removes the data of deleted objects (rgw_enable_gc_threads)
  * @param appliesLifecycle whether this gateway applies lifecycle rules (rgw_enable_lc_threads)
  * @param maxPutBytes the most data that one request may upload or copy (rgw_max_put_size)
@@ -66,7 +67,7 @@ public record GatewaySettings(
         ServiceOptions service,
         SyncLimits sync,
         boolean verifyZones,
-        EventNetworks eventNetworks,
+        AllowedEndpoints allowedEndpoints,
         boolean collectsGarbage,
         boolean appliesLifecycle,
         long maxPutBytes,
@@ -82,7 +83,7 @@ public record GatewaySettings(
             ServiceOptions.DEFAULT,
             SyncLimits.DEFAULT,
             true,
-            EventNetworks.ALL,
+            AllowedEndpoints.ALL,
             true,
             true,
             ObjectGateway.MAX_PUT_BYTES,
@@ -116,7 +117,9 @@ public record GatewaySettings(
                 new SyncLimits(
                         Math.clamp(config.get(RGW_SYNC_MAX_REQUESTS), 1, 256), config.get(RGW_SYNC_MAX_BYTES_PER_SEC)),
                 config.get(RGW_VERIFY_SSL),
-                EventNetworks.parse(config.get(RGW_NOTIFICATION_ALLOWED_NETWORKS)),
+                AllowedEndpoints.parse(
+                        config.get(RGW_NOTIFICATION_ALLOWED_NETWORKS),
+                        config.get(RGW_NOTIFICATION_ALLOWED_KAFKA_BROKERS)),
                 config.get(RGW_ENABLE_GC_THREADS),
                 config.get(RGW_ENABLE_LC_THREADS),
                 maxPutBytes(config),

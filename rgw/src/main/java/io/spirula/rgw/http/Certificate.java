@@ -1,13 +1,18 @@
 package io.spirula.rgw.http;
 
+import io.netty.handler.ssl.OpenSsl;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
+import io.netty.handler.ssl.SslProvider;
 import io.spirula.common.admin.http.ServerCertificate;
 import java.io.File;
 import java.io.FileInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
+import java.util.stream.Stream;
+import javax.net.ssl.KeyManagerFactory;
+import javax.net.ssl.X509KeyManager;
 
 /** A server's certificate chain with its private key. */
 public final class Certificate {
@@ -21,8 +26,10 @@ public final class Certificate {
     public static Certificate read(File chain, File key) throws IOException {
         ServerCertificate pem = new ServerCertificate(text(chain), text(key));
         try {
-            return new Certificate(
-                    SslContextBuilder.forServer(pem.keyManagers()).build());
+            KeyManagerFactory keys = pem.keyManagers();
+            return new Certificate(SslContextBuilder.forServer(keys)
+                    .sslProvider(provider(keys))
+                    .build());
         } catch (IOException e) {
             throw new IOException(
                     "cannot use the certificate " + chain
@@ -30,6 +37,16 @@ public final class Certificate {
                             + e.getMessage(),
                     e);
         }
+    }
+
+    /**
+     * Chooses BoringSSL from netty-tcnative, which is several times faster than the JDK's TLS. The JDK serves if that
+     * library is missing, and for keys that Netty cannot pass to it, such as Ed25519.
+     */
+    private static SslProvider provider(KeyManagerFactory keys) {
+        X509KeyManager manager = (X509KeyManager) keys.getKeyManagers()[0];
+        boolean isSupported = Stream.of("RSA", "EC").anyMatch(type -> manager.getServerAliases(type, null) != null);
+        return isSupported && OpenSsl.isAvailable() ? SslProvider.OPENSSL : SslProvider.JDK;
     }
 
     private static String text(File file) throws IOException {

@@ -1,6 +1,6 @@
 /**
- * A producer for Apache Kafka, with the four requests that notifications need. It runs on the gateway's reactor. Events
- * are stored until a broker has them, so it keeps no queue of its own. Only the daemon may import it.
+ * Sends events to Apache Kafka with its library kafka-clients, which no other package may import. The library is
+ * optional: {@code KafkaSender} loads without it. Only the daemon may import this package.
  */
 @org.jspecify.annotations.NullMarked
 package io.spirula.rgw.kafka;

@@ -28,6 +28,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -78,7 +79,8 @@ public final class EventQueue implements ChangeObserver {
 
     /** Sends a document to the endpoint of a topic. Fails unless the endpoint accepts it. */
     public interface Sender {
-        CompletableFuture<Void> send(Topic topic, Bytes document);
+        /** @param key the key of the object. New events of a topic are passed in the order of their changes. */
+        CompletableFuture<Void> send(Topic topic, Bytes key, Bytes document);
     }
 
     private record Held(ChangeLog log, Bytes key, String name, StoredEvent event) {
@@ -90,6 +92,9 @@ public final class EventQueue implements ChangeObserver {
     /** The events in memory of one topic. */
     private static final class Lane {
         final Queue<Held> waiting = new ArrayDeque<>();
+        /** Completes when the latest event that has left the queue has been passed to the sender. */
+        CompletableFuture<?> lastStart = CompletableFuture.completedFuture(null);
+
         long bytes;
         int active;
     }
@@ -192,7 +197,13 @@ public final class EventQueue implements ChangeObserver {
         if (next == null) {
             return CompletableFuture.completedFuture(false);
         }
-        return Failures.attempt(() -> send(next, Instant.MAX, new HashMap<>())).handle((x, error) -> {
+        // Reads of the topic could overtake each other, and with them the events.
+        CompletableFuture<CompletableFuture<Void>> start = lane.lastStart
+                .handle((_, _) -> next) // The earlier event reports its own failure.
+                .thenCompose(this::findTopic)
+                .thenApply(topic -> send(next, topic, Instant.MAX, new HashMap<>()));
+        lane.lastStart = start;
+        return start.thenCompose(sent -> sent).handle((x, error) -> {
             held.remove(next.name);
             heldBytes -= next.bytes();
             load.bytes -= next.bytes();
@@ -216,35 +227,43 @@ public final class EventQueue implements ChangeObserver {
         if (known != null && mustWait(arn, latest) && !isExpired(event.event, known)) {
             return CompletableFuture.completedFuture(null);
         }
-        return topics.find(java.util.Objects.requireNonNull(Arn.parse(arn))).thenCompose(topic -> {
-            if (topic == null
-                    || !topic.owner().equals(event.event.owner())
-                    || topic.attribute(Topic.ENDPOINT).isEmpty()
-                    || isExpired(event.event, timeToLive(topic))) {
-                return remove(event);
-            }
-            if (mustWait(arn, latest)) {
-                lives.put(arn, timeToLive(topic));
-                return CompletableFuture.completedFuture(null);
-            }
-            Bytes document = EventDocument.withOpaqueData(event.event.document(), topic.attribute(Topic.OPAQUE_DATA));
-            return sender.send(topic, document)
-                    .handle((x, error) -> {
-                        if (error == null) {
-                            paused.remove(arn);
-                            return remove(event);
-                        }
-                        refused.addLast(event.name);
-                        if (refused.size() > PAGE) {
-                            refused.removeFirst();
-                        }
-                        if (paused.put(arn, gateway.clock().now().plus(PAUSE)) == null) {
-                            LOG.warn("{} does not accept events: {}", arn, Failures.text(error));
-                        }
-                        return CompletableFuture.<Void>completedFuture(null);
-                    })
-                    .thenCompose(done -> done);
-        });
+        return findTopic(event).thenCompose(topic -> send(event, topic, latest, lives));
+    }
+
+    private CompletableFuture<@Nullable Topic> findTopic(Held event) {
+        return topics.find(java.util.Objects.requireNonNull(Arn.parse(event.event.topic())));
+    }
+
+    private CompletableFuture<Void> send(
+            Held event, @Nullable Topic topic, Instant latest, Map<String, Duration> lives) {
+        String arn = event.event.topic();
+        if (topic == null
+                || !topic.owner().equals(event.event.owner())
+                || topic.attribute(Topic.ENDPOINT).isEmpty()
+                || isExpired(event.event, timeToLive(topic))) {
+            return remove(event);
+        }
+        if (mustWait(arn, latest)) {
+            lives.put(arn, timeToLive(topic));
+            return CompletableFuture.completedFuture(null);
+        }
+        Bytes document = EventDocument.withOpaqueData(event.event.document(), topic.attribute(Topic.OPAQUE_DATA));
+        return sender.send(topic, event.key, document)
+                .handle((x, error) -> {
+                    if (error == null) {
+                        paused.remove(arn);
+                        return remove(event);
+                    }
+                    refused.addLast(event.name);
+                    if (refused.size() > PAGE) {
+                        refused.removeFirst();
+                    }
+                    if (paused.put(arn, gateway.clock().now().plus(PAUSE)) == null) {
+                        LOG.warn("{} does not accept events: {}", arn, Failures.text(error));
+                    }
+                    return CompletableFuture.<Void>completedFuture(null);
+                })
+                .thenCompose(done -> done);
     }
 
     private boolean mustWait(String arn, Instant latest) {

@@ -3,24 +3,40 @@ package io.spirula.rgw.notification;
 import static java.util.Objects.requireNonNullElse;
 
 import io.spirula.rgw.message.S3Error;
+import io.spirula.rgw.message.S3Exception;
 import java.net.URI;
 import java.net.URISyntaxException;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The Kafka cluster that a topic's events go to. The attributes are those of Ceph's doc/radosgw/notifications.rst.
  *
- * @param host the broker that names the others
- * @param verify whether the certificates of brokers must be valid
- * @param user the user for SASL's mechanism PLAIN; empty if the brokers need none
+ * @param brokers the bootstrap brokers: that of the URL, and then those of {@code kafka-brokers}
+ * @param verify whether the certificates of brokers must be valid ({@code verify-ssl})
+ * @param awaitsAck whether an event counts as delivered only when a broker has acknowledged it
+ * @param mechanism the SASL mechanism: PLAIN, SCRAM-SHA-256 or SCRAM-SHA-512
+ * @param user the user for SASL; empty if the brokers need none
  */
-public record KafkaEndpoint(String host, int port, boolean tls, boolean verify, String user, String password) {
-    private static final int PORT = 9092;
-    private static final int MAX_PORT = 65_535;
+public record KafkaEndpoint(
+        List<KafkaBroker> brokers, boolean verify, boolean awaitsAck, String mechanism, String user, String password) {
+    /** The SASL mechanism that sends the password itself. */
+    public static final String PLAIN = "PLAIN";
+
+    private static final List<String> MECHANISMS = List.of(PLAIN, "SCRAM-SHA-256", "SCRAM-SHA-512");
+
+    /** With these attributes, any user could have the gateway read the files of its host. */
+    private static final List<String> FILE_ATTRIBUTES =
+            List.of("ca-location", "ssl-certificate-location", "ssl-key-location");
 
     /**
-     * Returns the endpoint in a topic's attributes, or null if it is another kind. Throws S3Exception if it is invalid.
+     * Returns the endpoint in a topic's attributes, or null if it is another kind.
+     *
+     * @throws S3Exception if an attribute is invalid or not supported
      */
     public static @Nullable KafkaEndpoint of(Map<String, String> attributes) {
         String url = attributes.getOrDefault(Topic.ENDPOINT, "");
@@ -28,48 +44,75 @@ public record KafkaEndpoint(String host, int port, boolean tls, boolean verify, 
             return null;
         }
         URI uri = parse(url);
+        boolean tls = !isDefault(attributes, "use-ssl", "false", "true");
         String[] credentials = requireNonNullElse(uri.getUserInfo(), "").split(":", 2);
         KafkaEndpoint endpoint = new KafkaEndpoint(
-                uri.getHost(),
-                uri.getPort() < 0 ? PORT : uri.getPort(),
-                "true".equalsIgnoreCase(attributes.get("use-ssl")),
-                !"false".equalsIgnoreCase(attributes.get("verify-ssl")),
+                brokers(uri, attributes.getOrDefault("kafka-brokers", ""), tls),
+                isDefault(attributes, "verify-ssl", "true", "false"),
+                isDefault(attributes, "kafka-ack-level", "broker", "none"),
+                attributes.getOrDefault("mechanism", PLAIN),
                 attributes.getOrDefault("user-name", credentials[0]),
                 attributes.getOrDefault("password", credentials.length < 2 ? "" : credentials[1]));
-        if (attributes.containsKey("ca-location")
-                || !attributes.getOrDefault("mechanism", "PLAIN").equals("PLAIN")) {
-            throw S3Error.NOT_IMPLEMENTED.exception("Kafka endpoints have no ca-location, and no mechanism but PLAIN.");
+        for (String name : FILE_ATTRIBUTES) {
+            if (attributes.containsKey(name)) {
+                throw S3Error.NOT_IMPLEMENTED.exception(
+                        "Topics cannot name files of the gateway, as " + name + " does.");
+            }
         }
-        if (endpoint.hasCredentials() && !endpoint.tls) {
-            throw S3Error.INVALID_ARGUMENT.exception("A password for Kafka needs use-ssl=true.");
+        if (!MECHANISMS.contains(endpoint.mechanism)) {
+            throw S3Error.NOT_IMPLEMENTED.exception("The mechanism must be one of " + MECHANISMS + ".");
         }
+        S3Error.INVALID_ARGUMENT.throwIf(endpoint.hasCredentials() && !tls, "A password for Kafka needs use-ssl=true.");
+        S3Error.INVALID_ARGUMENT.throwIf(
+                !endpoint.hasCredentials() && !endpoint.mechanism.equals(PLAIN), "SCRAM needs a user and a password.");
         return endpoint;
+    }
+
+    /** Reads an attribute that has two possible values. */
+    private static boolean isDefault(Map<String, String> attributes, String name, String byDefault, String other) {
+        String value = attributes.getOrDefault(name, byDefault).toLowerCase(Locale.ROOT);
+        if (!value.equals(byDefault) && !value.equals(other)) {
+            throw S3Error.INVALID_ARGUMENT.exception(name + " must be " + byDefault + " or " + other + ".");
+        }
+        return value.equals(byDefault);
     }
 
     private static URI parse(String url) {
         try {
-            URI uri = new URI(url);
-            if (uri.getHost() != null && uri.getPort() <= MAX_PORT) {
-                return uri;
-            }
+            return new URI(url);
         } catch (URISyntaxException e) {
-            // falls through to the same error
+            throw malformedUrl();
         }
-        throw S3Error.INVALID_ARGUMENT.exception("The endpoint must be kafka://[USER:PASSWORD@]HOST[:PORT].");
+    }
+
+    private static S3Exception malformedUrl() {
+        return S3Error.INVALID_ARGUMENT.exception("The endpoint must be kafka://[USER:PASSWORD@]HOST[:PORT].");
+    }
+
+    private static List<KafkaBroker> brokers(URI uri, String further, boolean tls) {
+        KafkaBroker first = KafkaBroker.of(uri, tls);
+        if (first == null) {
+            throw malformedUrl();
+        }
+        Set<KafkaBroker> all = new LinkedHashSet<>(List.of(first));
+        for (String address : further.isBlank() ? new String[0] : further.split(",")) {
+            all.add(S3Error.INVALID_ARGUMENT.throwIfNull(
+                    KafkaBroker.parse(address.strip(), tls), "kafka-brokers must be a list of HOST:PORT."));
+        }
+        return List.copyOf(all);
+    }
+
+    public boolean tls() {
+        return brokers.getFirst().tls();
     }
 
     public boolean hasCredentials() {
         return !user.isEmpty() || !password.isEmpty();
     }
 
-    /** Returns another broker of the same cluster. */
-    public KafkaEndpoint at(String otherHost, int otherPort) {
-        return new KafkaEndpoint(otherHost, otherPort, tls, verify, user, password);
-    }
-
     /** Returns the address without the password. */
     @Override
     public String toString() {
-        return "kafka://" + host + ":" + port;
+        return "kafka://" + brokers.getFirst().address();
     }
 }

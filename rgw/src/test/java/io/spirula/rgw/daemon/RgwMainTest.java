@@ -5,7 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.msgr.netty.NettyReactor;
-import io.spirula.rgw.http.SyncClient;
+import io.spirula.rgw.http.TestCertificate;
+import io.spirula.rgw.http.ZoneClient;
 import io.spirula.rgw.s3.object.HttpTime;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -21,9 +22,7 @@ import java.net.http.HttpResponse;
 import java.nio.channels.Channels;
 import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.KeyStore;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -35,8 +34,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
-import javax.net.ssl.SSLContext;
-import javax.net.ssl.TrustManagerFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -46,7 +43,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Tests {@code radosgw --standalone} as a process. */
 class RgwMainTest {
     private static final Duration PATIENCE = Duration.ofMinutes(2);
-    private static final char[] PASSWORD = "secret".toCharArray();
 
     @TempDir
     Path folder;
@@ -73,41 +69,10 @@ class RgwMainTest {
 
     /** Writes a new certificate with its key, and returns a client that trusts only this one. */
     private HttpClient certify() throws Exception {
-        Path file = folder.resolve("keys.p12");
-        Process keytool = run(
-                "keytool",
-                "-genkeypair",
-                "-alias",
-                "s3",
-                "-keyalg",
-                "EC",
-                "-dname",
-                "CN=s3",
-                "-ext",
-                "san=ip:127.0.0.1",
-                "-storepass",
-                new String(PASSWORD),
-                "-keystore",
-                file.toString());
-        assertThat(keytool.waitFor(PATIENCE)).isTrue();
-        KeyStore keys = KeyStore.getInstance(file.toFile(), PASSWORD);
-        Files.writeString(
-                folder.resolve("s3.pem"),
-                pem("CERTIFICATE", keys.getCertificate("s3").getEncoded())
-                        + pem("PRIVATE KEY", keys.getKey("s3", PASSWORD).getEncoded()));
-        TrustManagerFactory trust = TrustManagerFactory.getInstance("PKIX");
-        trust.init(keys);
-        SSLContext tls = SSLContext.getInstance("TLS");
-        tls.init(null, trust.getTrustManagers(), null);
         return HttpClient.newBuilder()
                 .version(HttpClient.Version.HTTP_1_1)
-                .sslContext(tls)
+                .sslContext(TestCertificate.create(folder, "EC").forClient())
                 .build();
-    }
-
-    private static String pem(String kind, byte[] bytes) {
-        return "-----BEGIN " + kind + "-----\n" + Base64.getMimeEncoder().encodeToString(bytes) + "\n-----END " + kind
-                + "-----\n";
     }
 
     private Process radosgw(String... arguments) throws IOException {
@@ -185,15 +150,15 @@ class RgwMainTest {
 
     private static void anotherZoneLearnsWhatIsWrongWithAnEndpoint(Started gateway) throws Exception {
         try (NettyReactor reactor = NettyReactor.start("zone");
-                SyncClient strict = new SyncClient(reactor, true);
-                SyncClient trusting = new SyncClient(reactor, false);
+                ZoneClient strict = new ZoneClient(reactor, true);
+                ZoneClient trusting = new ZoneClient(reactor, false);
                 ServerSocket monitor = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             assertThatThrownBy(strict.post(gateway.https, "", Bytes.EMPTY, PATIENCE)::join)
                     .hasMessageContainingAll("its certificate is not accepted", "rgw_verify_ssl");
             assertThatThrownBy(strict.post("http://127.0.0.1:1", "", Bytes.EMPTY, PATIENCE)::join)
                     .cause()
                     .isInstanceOf(ConnectException.class)
-                    .hasMessage("Connection refused");
+                    .hasMessageStartingWith("Connection refused");
             assertThat(trusting.post(gateway.https, "", Bytes.EMPTY, PATIENCE)
                             .join()
                             .status())

@@ -37,7 +37,7 @@ class NotificationTest {
 
     /** Starts to send events like a gateway that has nothing in memory. */
     private EventQueue newGateway() {
-        EventQueue events = new EventQueue(s3.gateway, (topic, document) -> receive(document));
+        EventQueue events = new EventQueue(s3.gateway, (topic, key, document) -> receive(document));
         s3.gateway.observe(events);
         return events;
     }
@@ -256,11 +256,25 @@ class NotificationTest {
     }
 
     @Test
+    void aSlowReadOfTheTopicLetsNoLaterEventOvertake() {
+        configure("alice", "");
+        s3.now = s3.now.plus(Duration.ofMinutes(2)); // The cache forgets the topic.
+        s3.slow.holdsReads = row -> row.utf8().equals("setting.topic");
+        s3.send("PUT", "/bkt/a");
+        s3.slow.holdsReads = row -> false;
+        s3.send("DELETE", "/bkt/a");
+        assertThat(s3.slow.waiting()).isEqualTo(1);
+        s3.slow.release();
+
+        assertThat(events()).containsExactly("ObjectCreated:Put a", "ObjectRemoved:Delete a");
+    }
+
+    @Test
     void theStackDoesNotGrowWithTheEventsThatWait() {
         configure("alice", "");
         CompletableFuture<Void> first = new CompletableFuture<>();
         List<Long> depths = new ArrayList<>();
-        s3.gateway.observe(new EventQueue(s3.gateway, (topic, document) -> {
+        s3.gateway.observe(new EventQueue(s3.gateway, (topic, key, document) -> {
             depths.add(StackWalker.getInstance().walk(Stream::count));
             return first;
         }));
@@ -330,7 +344,7 @@ class NotificationTest {
         List<Bytes> held = new ArrayList<>();
         s3.gateway.observe(new EventQueue(
                 s3.gateway,
-                (topic, document) ->
+                (topic, key, document) ->
                         topic.name().equals("slow") ? answer.thenRun(() -> held.add(document)) : receive(document)));
         putAll("slow", 300);
         s3.sendAs("alice", "PUT", "/bkt/a", "data");
@@ -344,7 +358,7 @@ class NotificationTest {
         configure("alice", "");
         EventQueue picky = new EventQueue(
                 s3.gateway,
-                (topic, document) -> document.utf8().contains("\"bad\"")
+                (topic, key, document) -> document.utf8().contains("\"bad\"")
                         ? CompletableFuture.failedFuture(new IllegalStateException("status 400"))
                         : receive(document));
         s3.gateway.observe(picky);
@@ -362,7 +376,7 @@ class NotificationTest {
         putAll("bkt", 100);
         s3.now = s3.now.plus(Duration.ofMinutes(2));
         available = true;
-        new EventQueue(s3.gateway, (topic, document) -> {
+        new EventQueue(s3.gateway, (topic, key, document) -> {
                     s3.now = s3.now.plusSeconds(9);
                     return receive(document);
                 })
@@ -396,7 +410,7 @@ class NotificationTest {
         configureTopics("bob", "slow", 16);
         s3.gateway.observe(new EventQueue(
                 s3.gateway,
-                (topic, document) -> topic.owner().equals("bob") ? new CompletableFuture<>() : receive(document)));
+                (topic, key, document) -> topic.owner().equals("bob") ? new CompletableFuture<>() : receive(document)));
         putAll("slow", 32);
         s3.send("PUT", "/bkt/a");
 
@@ -436,7 +450,7 @@ class NotificationTest {
         }
         available = true;
         s3.now = s3.now.plusSeconds(120);
-        EventQueue slow = new EventQueue(s3.gateway, (topic, document) -> {
+        EventQueue slow = new EventQueue(s3.gateway, (topic, key, document) -> {
             s3.now = s3.now.plusSeconds(61);
             return receive(document);
         });

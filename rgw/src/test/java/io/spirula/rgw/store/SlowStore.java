@@ -24,6 +24,9 @@ public final class SlowStore implements GatewayStore {
     /** True while changes of rows wait. */
     public boolean holdsChanges;
 
+    /** The rows whose reads wait. */
+    public Predicate<Bytes> holdsReads = row -> false;
+
     /** True while pages that have been read wait. */
     public boolean holdsPages;
     /** True while scans fail. */
@@ -65,6 +68,7 @@ public final class SlowStore implements GatewayStore {
         holdsChanges = false;
         holdsCounters = false;
         holdsPages = false;
+        holdsReads = row -> false;
         while (!waiting.isEmpty()) {
             releaseOne();
         }
@@ -99,7 +103,7 @@ public final class SlowStore implements GatewayStore {
         return new Table() {
             @Override
             public CompletableFuture<Map<Cell, Bytes>> read(Bytes row, Collection<Cell> cells) {
-                return table.read(row, cells);
+                return call(holdsReads.test(row), () -> table.read(row, cells));
             }
 
             @Override

@@ -45,6 +45,7 @@ public final class Distribution {
             new Command("vstart", "io.spirula.tools.vstart.Vstart", "short"));
 
     private static final boolean IS_ARM = System.getProperty("os.arch").equals("aarch64");
+    private static final String NETTY_ARCHITECTURE = IS_ARM ? "aarch_64" : "x86_64";
 
     private final Path home;
     private final Path lib;
@@ -97,8 +98,10 @@ public final class Distribution {
                 withoutNatives(jar, linux + "lib" + name.replace(".jar", ".so"));
             } else if (name.startsWith("lz4-java-")) {
                 withoutNatives(jar, null); // The store uses its Java code.
-            } else if (name.contains("native-epoll-") && !name.contains(IS_ARM ? "linux-aarch_64" : "linux-x86_64")) {
+            } else if (name.startsWith("netty-") && name.contains("-linux-") && !name.contains(NETTY_ARCHITECTURE)) {
                 continue;
+            } else if (name.startsWith("netty-tcnative-boringssl-")) {
+                withoutNatives(jar, "META-INF/native/libnetty_tcnative_linux_" + NETTY_ARCHITECTURE + ".so");
             } else {
                 Files.copy(jar, lib.resolve(name), StandardCopyOption.COPY_ATTRIBUTES);
             }

@@ -46,6 +46,8 @@ public final class DaemonLogging extends ContextAwareBase implements Configurato
         Logger root = (Logger) LoggerFactory.getLogger(Logger.ROOT_LOGGER_NAME);
         targets.open(root);
         root.setLevel(mkfs ? Level.ERROR : Level.INFO);
+        // Kafka's client logs its whole configuration and each attempt to connect. The gateway reports the outcome.
+        root.getLoggerContext().getLogger("org.apache.kafka").setLevel(Level.ERROR);
         Logger log = root.getLoggerContext().getLogger(Config.class);
         config.complaints().forEach(log::warn);
         return new LogbackLog(root.getLoggerContext(), targets);

@@ -17,7 +17,7 @@ import io.spirula.rgw.admin.AdminException;
 import io.spirula.rgw.admin.UserAdmin;
 import io.spirula.rgw.crypt.EncryptionSettings;
 import io.spirula.rgw.gateway.ObjectGateway;
-import io.spirula.rgw.http.SyncClient;
+import io.spirula.rgw.http.ZoneClient;
 import io.spirula.rgw.message.S3Exception;
 import io.spirula.rgw.store.GatewayStore;
 import io.spirula.rgw.store.StoreException;
@@ -224,7 +224,7 @@ public final class RadosgwAdmin {
     }
 
     private static Site open(GatewayStore store, NettyReactor reactor, Config config) {
-        SyncClient otherZones = new SyncClient(reactor, config.get(RGW_VERIFY_SSL));
+        ZoneClient otherZones = new ZoneClient(reactor, config.get(RGW_VERIFY_SSL));
         return Session.await(ObjectGateway.open(
                         store, reactor.clock(), new SecureRandom(), GARBAGE_DELAY, EncryptionSettings.DEFAULT)
                 .thenCompose(gateway -> Site.open(gateway, reactor, otherZones, SyncLimits.DEFAULT)));

@@ -30,6 +30,7 @@ class LaunchScriptTest {
     Path folder;
 
     private Path home;
+    private String command = "main";
     private Map<String, String> environment = Map.of();
 
     @BeforeEach
@@ -60,7 +61,7 @@ class LaunchScriptTest {
         ProcessBuilder builder = new ProcessBuilder(
                         "sh",
                         "-c",
-                        "home=$0; set -- Main main \"$@\"; . \"$home/lib/launch.sh\"",
+                        "home=$0; set -- Main " + command + " \"$@\"; . \"$home/lib/launch.sh\"",
                         home.toString(),
                         kind,
                         "a b")
@@ -92,6 +93,17 @@ class LaunchScriptTest {
 
     private boolean usesACache() throws IOException, InterruptedException {
         return launch("short", false).stream().anyMatch(word -> word.startsWith("-XX:AOTCache="));
+    }
+
+    @Test
+    void onlyGatewaysGetTheJarsOfKafkaAndBoringSsl() throws Exception {
+        Files.writeString(home.resolve("lib/classpath"), "kafka-clients-1.jar:one.jar:netty-tcnative-classes-1.jar\n");
+        String one = home.resolve("lib/one.jar").toString();
+        assertThat(launch("daemon", false)).containsSequence("-cp", one);
+        command = "radosgw-admin";
+        assertThat(launch("short", false)).containsSequence("-cp", one);
+        command = "radosgw";
+        assertThat(launch("daemon", false)).anyMatch(word -> word.matches(".*kafka-clients.*one.jar.*tcnative.*"));
     }
 
     @Test

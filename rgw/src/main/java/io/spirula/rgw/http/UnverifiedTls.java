@@ -1,0 +1,23 @@
+package io.spirula.rgw.http;
+
+import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
+import java.security.GeneralSecurityException;
+import javax.net.ssl.SSLContext;
+
+/** TLS for clients that are configured to accept any certificate, as by {@code rgw_verify_ssl = false}. */
+public final class UnverifiedTls {
+    /** Checks neither the issuer of a server's certificate nor its host names. */
+    public static final SSLContext CONTEXT = create();
+
+    private UnverifiedTls() {}
+
+    private static SSLContext create() {
+        try {
+            SSLContext context = SSLContext.getInstance("TLS");
+            context.init(null, InsecureTrustManagerFactory.INSTANCE.getTrustManagers(), null);
+            return context;
+        } catch (GeneralSecurityException e) {
+            throw new IllegalStateException("every JDK has TLS", e);
+        }
+    }
+}

@@ -1,0 +1,188 @@
+package io.spirula.rgw.kafka;
+
+import io.spirula.common.encoding.Bytes;
+import io.spirula.common.env.Reactor;
+import io.spirula.rgw.notification.KafkaEndpoint;
+import io.spirula.rgw.notification.Topic;
+import io.spirula.rgw.stream.Failures;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Executors;
+import java.util.function.Predicate;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Sends events to Kafka clusters, with a producer for each endpoint that is in use. Only the reactor may call this
+ * class. All calls that can block run on other threads, at most one for each topic.
+ */
+public final class KafkaSender {
+    private static final Logger LOG = LoggerFactory.getLogger(KafkaSender.class);
+
+    /** Each producer has a thread, connections and buffers. */
+    static final int MAX_PRODUCERS = 64;
+
+    /** The number of producers that the topics of one user may have opened. */
+    static final int MAX_PRODUCERS_PER_OWNER = MAX_PRODUCERS / 4;
+
+    /** The time after which a producer without events is closed. */
+    private static final Duration IDLE = Duration.ofMinutes(1);
+
+    private final Reactor reactor;
+    private final Duration timeout;
+
+    /** The threads end when they are idle. */
+    private final Executor threads = Executors.newCachedThreadPool(
+            Thread.ofPlatform().name("rgw-kafka").daemon().factory());
+
+    /** The least recently used producer comes first. */
+    private final Map<KafkaEndpoint, OpenProducer> producers = new LinkedHashMap<>(16, 0.75f, true);
+
+    private boolean closed;
+
+    /** @param timeout the time for finding a topic's partitions, and then the time for delivering an event */
+    public KafkaSender(Reactor reactor, Duration timeout) {
+        this.reactor = reactor;
+        this.timeout = timeout;
+    }
+
+    /**
+     * Appends an event to the Kafka topic that has the topic's name. Events with the same key go to the same partition,
+     * in the order of the calls. The future completes on the reactor, within twice the timeout. If it fails, the event
+     * may have been appended.
+     */
+    public CompletableFuture<Void> send(KafkaEndpoint endpoint, Topic topic, Bytes key, Bytes event) {
+        if (closed) {
+            return CompletableFuture.failedFuture(new IOException("the gateway is closed"));
+        }
+        OpenProducer producer = producers.get(endpoint);
+        if (producer == null) {
+            if (!makeRoom(other -> other.owner.equals(topic.owner()), MAX_PRODUCERS_PER_OWNER)
+                    || !makeRoom(_ -> true, MAX_PRODUCERS)) {
+                return CompletableFuture.failedFuture(new IOException("too many Kafka endpoints are in use"));
+            }
+            producer = new OpenProducer(endpoint, topic.owner());
+            producers.put(endpoint, producer);
+        }
+        return producer.send(topic.name(), key, event);
+    }
+
+    /** Closes an idle producer if those that count have reached their limit. Returns false if all of them are busy. */
+    private boolean makeRoom(Predicate<OpenProducer> counts, int limit) {
+        List<OpenProducer> counted = producers.values().stream().filter(counts).toList();
+        if (counted.size() < limit) {
+            return true;
+        }
+        for (OpenProducer producer : counted) {
+            if (producer.inFlight == 0) {
+                producer.close();
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Closes all producers. Events in flight fail. */
+    public void close() {
+        closed = true;
+        List.copyOf(producers.values()).forEach(OpenProducer::close);
+    }
+
+    /** Returns a failure as one line with the endpoint and the innermost reason. */
+    private static IOException explained(KafkaEndpoint endpoint, Throwable error) {
+        Throwable root = Failures.cause(error);
+        if (root instanceof NoClassDefFoundError
+                && String.valueOf(root.getMessage()).startsWith("org/apache/kafka/")) {
+            return new IOException("Kafka endpoints need org.apache.kafka:kafka-clients on the class path", root);
+        }
+        while (root.getCause() != null) {
+            root = root.getCause();
+        }
+        String reason = root.getMessage() == null ? root.toString() : root.getMessage();
+        return new IOException(endpoint + ": " + reason.replaceAll("\\p{Cntrl}", " "), Failures.cause(error));
+    }
+
+    /** A producer with the events that it has in flight. */
+    private final class OpenProducer {
+        private final KafkaEndpoint endpoint;
+        private final String owner;
+        private final CompletableFuture<BlockingProducer> producer;
+
+        /**
+         * For each topic, the latest call of the producer, until it has returned. The next call waits for it, which
+         * keeps the order. A topic whose partitions are not known holds up no other topic.
+         */
+        private final Map<String, CompletableFuture<?>> lastCalls = new HashMap<>();
+
+        private int inFlight;
+        private Reactor.Timer idleTimer = () -> {};
+
+        OpenProducer(KafkaEndpoint endpoint, String owner) {
+            this.endpoint = endpoint;
+            this.owner = owner;
+            producer = CompletableFuture.supplyAsync(() -> new BlockingProducer(endpoint, timeout), threads);
+        }
+
+        CompletableFuture<Void> send(String topic, Bytes key, Bytes event) {
+            inFlight++;
+            idleTimer.cancel();
+            CompletableFuture<Void> delivered = new CompletableFuture<>();
+            // Kafka's own deadlines leave out the lookup of host names and the wait for earlier calls.
+            Reactor.Timer deadline = reactor.schedule(
+                    timeout.multipliedBy(2),
+                    () -> delivered.completeExceptionally(new IOException("no answer in time")));
+            CompletableFuture<?> call = lastCalls
+                    .getOrDefault(topic, CompletableFuture.completedFuture(null))
+                    .thenCompose(_ -> producer)
+                    .thenAcceptAsync(
+                            ready -> {
+                                if (!delivered.isDone()) {
+                                    ready.send(topic, key, event, delivered);
+                                }
+                            },
+                            threads)
+                    .handle((_, error) -> error != null && delivered.completeExceptionally(error));
+            lastCalls.put(topic, call);
+            return delivered.handleAsync(
+                    (_, error) -> {
+                        deadline.cancel();
+                        ended(error == null);
+                        if (error != null) {
+                            throw new CompletionException(explained(endpoint, error));
+                        }
+                        return null;
+                    },
+                    reactor);
+        }
+
+        private void ended(boolean isDelivered) {
+            lastCalls.values().removeIf(CompletableFuture::isDone);
+            if (--inFlight > 0 || closed) {
+                return;
+            }
+            if (isDelivered) {
+                idleTimer = reactor.schedule(IDLE, this::close);
+            } else {
+                close(); // Otherwise it would go on reconnecting, or would never resolve the brokers' names again.
+            }
+        }
+
+        void close() {
+            idleTimer.cancel();
+            producers.remove(endpoint, this);
+            var _ = producer.thenAcceptAsync(BlockingProducer::close, threads).exceptionally(error -> {
+                if (!producer.isCompletedExceptionally()) {
+                    LOG.warn("cannot close the producer for {}: {}", endpoint, Failures.text(error));
+                }
+                return null;
+            });
+        }
+    }
+}
