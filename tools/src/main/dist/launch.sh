@@ -85,6 +85,8 @@ words=$IFS IFS=:
 for jar in $jars; do
   case $kind/$cache/$jar in
     short/*/logback-* | client/*/logback-*) continue ;;
+  esac
+  case $kind/$cache/$jar in
     daemon/radosgw*) ;;
     */kafka-clients-* | */netty-tcnative-*) continue ;; # Only gateways need these, and each jar delays a start.
   esac

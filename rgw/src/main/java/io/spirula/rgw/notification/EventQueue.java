@@ -92,9 +92,6 @@ public final class EventQueue implements ChangeObserver {
     /** The events in memory of one topic. */
     private static final class Lane {
         final Queue<Held> waiting = new ArrayDeque<>();
-        /** Completes when the latest event that has left the queue has been passed to the sender. */
-        CompletableFuture<?> lastStart = CompletableFuture.completedFuture(null);
-
         long bytes;
         int active;
     }
@@ -116,6 +113,9 @@ public final class EventQueue implements ChangeObserver {
     private final Map<String, Instant> paused = new RecentlyUsed<>(MAX_PAUSED);
     /** The names of the last events that endpoints have not accepted, in this order. */
     private final LinkedHashSet<String> refused = new LinkedHashSet<>();
+
+    /** For each topic that is being read, completes when its latest event has been started. */
+    private final Map<String, CompletableFuture<?>> lastStarts = new HashMap<>();
 
     private long heldBytes;
     private int active;
@@ -197,13 +197,7 @@ public final class EventQueue implements ChangeObserver {
         if (next == null) {
             return CompletableFuture.completedFuture(false);
         }
-        // Reads of the topic could overtake each other, and with them the events.
-        CompletableFuture<CompletableFuture<Void>> start = lane.lastStart
-                .handle((_, _) -> next) // The earlier event reports its own failure.
-                .thenCompose(this::findTopic)
-                .thenApply(topic -> send(next, topic, Instant.MAX, new HashMap<>()));
-        lane.lastStart = start;
-        return start.thenCompose(sent -> sent).handle((x, error) -> {
+        return Failures.attempt(() -> send(next, Instant.MAX, new HashMap<>())).handle((x, error) -> {
             held.remove(next.name);
             heldBytes -= next.bytes();
             load.bytes -= next.bytes();
@@ -227,48 +221,52 @@ public final class EventQueue implements ChangeObserver {
         if (known != null && mustWait(arn, latest) && !isExpired(event.event, known)) {
             return CompletableFuture.completedFuture(null);
         }
-        return findTopic(event).thenCompose(topic -> send(event, topic, latest, lives));
-    }
-
-    private CompletableFuture<@Nullable Topic> findTopic(Held event) {
-        return topics.find(java.util.Objects.requireNonNull(Arn.parse(event.event.topic())));
-    }
-
-    private CompletableFuture<Void> send(
-            Held event, @Nullable Topic topic, Instant latest, Map<String, Duration> lives) {
-        String arn = event.event.topic();
-        if (topic == null
-                || !topic.owner().equals(event.event.owner())
-                || topic.attribute(Topic.ENDPOINT).isEmpty()
-                || isExpired(event.event, timeToLive(topic))) {
-            return remove(event);
-        }
-        if (mustWait(arn, latest)) {
-            lives.put(arn, timeToLive(topic));
-            return CompletableFuture.completedFuture(null);
-        }
-        Bytes document = EventDocument.withOpaqueData(event.event.document(), topic.attribute(Topic.OPAQUE_DATA));
-        return sender.send(topic, event.key, document)
-                .handle((x, error) -> {
-                    if (error == null) {
-                        paused.remove(arn);
-                        return remove(event);
-                    }
-                    refused.addLast(event.name);
-                    if (refused.size() > PAGE) {
-                        refused.removeFirst();
-                    }
-                    if (paused.put(arn, gateway.clock().now().plus(PAUSE)) == null) {
-                        LOG.warn("{} does not accept events: {}", arn, Failures.text(error));
-                    }
-                    return CompletableFuture.<Void>completedFuture(null);
-                })
-                .thenCompose(done -> done);
+        return withTopic(arn, topic -> {
+            if (topic == null
+                    || !topic.owner().equals(event.event.owner())
+                    || topic.attribute(Topic.ENDPOINT).isEmpty()
+                    || isExpired(event.event, timeToLive(topic))) {
+                return remove(event);
+            }
+            if (mustWait(arn, latest)) {
+                lives.put(arn, timeToLive(topic));
+                return CompletableFuture.completedFuture(null);
+            }
+            Bytes document = EventDocument.withOpaqueData(event.event.document(), topic.attribute(Topic.OPAQUE_DATA));
+            return sender.send(topic, event.key, document)
+                    .handle((x, error) -> {
+                        if (error == null) {
+                            paused.remove(arn);
+                            return remove(event);
+                        }
+                        refused.addLast(event.name);
+                        if (refused.size() > PAGE) {
+                            refused.removeFirst();
+                        }
+                        if (paused.put(arn, gateway.clock().now().plus(PAUSE)) == null) {
+                            LOG.warn("{} does not accept events: {}", arn, Failures.text(error));
+                        }
+                        return CompletableFuture.<Void>completedFuture(null);
+                    })
+                    .thenCompose(done -> done);
+        });
     }
 
     private boolean mustWait(String arn, Instant latest) {
         Instant now = gateway.clock().now();
         return now.isAfter(latest) || paused.getOrDefault(arn, now).isAfter(now);
+    }
+
+    /** Reads a topic for a step. The steps of one topic start in order, even if the reads overtake each other. */
+    private CompletableFuture<Void> withTopic(String arn, Function<@Nullable Topic, CompletableFuture<Void>> step) {
+        CompletableFuture<@Nullable Topic> topic = topics.find(java.util.Objects.requireNonNull(Arn.parse(arn)));
+        CompletableFuture<CompletableFuture<Void>> started = lastStarts
+                .getOrDefault(arn, topic)
+                .handle((_, _) -> topic) // The earlier step reports its own failure.
+                .thenCompose(read -> read)
+                .thenApply(step);
+        lastStarts.put(arn, started);
+        return started.whenComplete((_, _) -> lastStarts.remove(arn, started)).thenCompose(ended -> ended);
     }
 
     private static Duration timeToLive(Topic topic) {
