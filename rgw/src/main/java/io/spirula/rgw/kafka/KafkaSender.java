@@ -177,7 +177,8 @@ public final class KafkaSender {
         void close() {
             idleTimer.cancel();
             producers.remove(endpoint, this);
-            var _ = producer.thenAcceptAsync(BlockingProducer::close, threads).exceptionally(error -> {
+            // A method reference would load Kafka's classes here, even if the library is missing.
+            var _ = producer.thenAcceptAsync(ready -> ready.close(), threads).exceptionally(error -> {
                 if (!producer.isCompletedExceptionally()) {
                     LOG.warn("cannot close the producer for {}: {}", endpoint, Failures.text(error));
                 }
