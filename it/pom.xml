@@ -106,10 +106,8 @@
       <!-- Adds the tests with @SystemTier: mvn -Psystem verify -->
       <id>system</id>
       <dependencies>
-        <!-- The broker that KafkaBrokerTest starts. It logs through slf4j. -->
-        <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka_2.13</artifactId><scope>test</scope>
-          <exclusions><exclusion><groupId>org.apache.logging.log4j</groupId><artifactId>*</artifactId></exclusion></exclusions>
-        </dependency>
+        <!-- The broker that KafkaBrokerTest starts. -->
+        <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka_2.13</artifactId><scope>test</scope></dependency>
       </dependencies>
       <build>
         <plugins>
