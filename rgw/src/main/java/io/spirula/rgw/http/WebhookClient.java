@@ -80,11 +80,11 @@ public final class WebhookClient {
                 SSLEngine tls = secure ? engine(uri.getHost(), port, verify) : null;
                 Exchange exchange = new Exchange(request(uri, document), status);
                 reactor.execute(() -> connect(address, tls, exchange));
-            } catch (IOException | GeneralSecurityException | IllegalArgumentException e) {
-                reactor.execute(() -> status.completeExceptionally(e));
+            } catch (IOException | GeneralSecurityException | RuntimeException e) {
+                status.completeExceptionally(e);
             }
         });
-        return status.whenComplete((_, _) -> deadline.cancel());
+        return status.whenCompleteAsync((_, _) -> deadline.cancel(), reactor);
     }
 
     private InetAddress resolve(String host) throws IOException {
