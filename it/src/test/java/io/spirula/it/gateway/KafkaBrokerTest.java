@@ -63,7 +63,7 @@ class KafkaBrokerTest {
 
     @AfterAll
     void stop() {
-        CompletableFuture.runAsync(sender::close, reactor).join();
+        reactor.execute(sender::close);
         reactor.close();
         kafka.close();
     }
@@ -182,6 +182,16 @@ class KafkaBrokerTest {
     @Test
     void aFurtherBrokerServesIfThatOfTheUrlIsDown() {
         assertDelivers(topic("further", "127.0.0.1:1", "kafka-brokers", "127.0.0.1:" + kafka.plainPort));
+    }
+
+    @Test
+    void idleProducersMakeRoomForFurtherEndpoints() {
+        for (int port = 1; port <= 20; port++) { // One user can have 16 producers.
+            send(topic("many", "127.0.0.1:" + kafka.plainPort, "kafka-brokers", "127.0.0.1:" + port), "key", "event")
+                    .join();
+        }
+
+        assertThat(consume("many", 20)).hasSize(20);
     }
 
     @Test
