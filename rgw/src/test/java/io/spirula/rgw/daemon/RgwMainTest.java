@@ -1,19 +1,11 @@
 package io.spirula.rgw.daemon;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.spirula.common.encoding.Bytes;
-import io.spirula.common.msgr.netty.NettyReactor;
 import io.spirula.rgw.http.TestCertificate;
-import io.spirula.rgw.http.ZoneClient;
 import io.spirula.rgw.s3.object.HttpTime;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.net.ConnectException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
-import java.net.Socket;
 import java.net.URI;
 import java.net.UnixDomainSocketAddress;
 import java.net.http.HttpClient;
@@ -148,32 +140,6 @@ class RgwMainTest {
         }
     }
 
-    private static void anotherZoneLearnsWhatIsWrongWithAnEndpoint(Started gateway) throws Exception {
-        try (NettyReactor reactor = NettyReactor.start("zone");
-                ZoneClient strict = new ZoneClient(reactor, true);
-                ZoneClient trusting = new ZoneClient(reactor, false);
-                ServerSocket monitor = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            assertThatThrownBy(strict.post(gateway.https, "", Bytes.EMPTY, PATIENCE)::join)
-                    .hasMessageContainingAll("its certificate is not accepted", "rgw_verify_ssl");
-            assertThatThrownBy(strict.post("http://127.0.0.1:1", "", Bytes.EMPTY, PATIENCE)::join)
-                    .cause()
-                    .isInstanceOf(ConnectException.class)
-                    .hasMessageStartingWith("Connection refused");
-            assertThat(trusting.post(gateway.https, "", Bytes.EMPTY, PATIENCE)
-                            .join()
-                            .status())
-                    .isBetween(400, 499);
-            for (String scheme : List.of("http", "https")) {
-                var reply = strict.post(scheme + "://127.0.0.1:" + monitor.getLocalPort(), "", Bytes.EMPTY, PATIENCE);
-                try (Socket accepted = monitor.accept()) {
-                    accepted.getOutputStream().write("ceph v2\n".getBytes(StandardCharsets.UTF_8));
-                    assertThatThrownBy(reply::join)
-                            .hasMessageContaining(scheme.equals("http") ? "is not HTTP" : "does not speak TLS");
-                }
-            }
-        }
-    }
-
     @Test
     void aFolderIsServedWithAndWithoutTlsAndKeepsItsObjectsAndKeys() throws Exception {
         byte[] none = {};
@@ -182,7 +148,6 @@ class RgwMainTest {
         try (HttpClient client = certify()) {
             Started first = start(true);
             assertThat(first.https).startsWith("https://");
-            anotherZoneLearnsWhatIsWrongWithAnEndpoint(first);
             send(client, request(first, "PUT", first.http + "/admin/user?uid=anna&display-name=Anna", none));
             send(client, request(first, "PUT", first.http + "/bucket", none));
             send(

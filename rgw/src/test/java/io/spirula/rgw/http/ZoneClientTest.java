@@ -6,7 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.msgr.netty.NettyReactor;
+import io.spirula.rgw.message.Request;
 import io.spirula.rgw.message.Response;
+import io.spirula.rgw.stream.Loop;
 import io.spirula.rgw.sync.Transport;
 import io.spirula.rgw.sync.Transport.Reply;
 import java.io.IOException;
@@ -17,11 +19,15 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class ZoneClientTest {
@@ -138,6 +144,51 @@ class ZoneClientTest {
             answer(socket, "HTTP/1.1 200 OK\r\ncontent-length: " + (Transport.MAX_BYTES + 1) + "\r\n\r\n");
             socket.getOutputStream().write(new byte[Transport.MAX_BYTES + 1]);
             assertThatThrownBy(reply::join).hasMessageContaining("exceeds");
+        }
+    }
+
+    @Test
+    void aLargeBodyTravelsBothWaysWithTlsButOnlyAClientThatDoesNotVerifyAcceptsTheCertificate(@TempDir Path directory)
+            throws Exception {
+        byte[] data = new byte[3_000_001];
+        new Random(1).nextBytes(data);
+        try (ZoneClient strict = new ZoneClient(reactor, true);
+                HttpFrontend gateway = HttpFrontend.listen(
+                        reactor,
+                        new InetSocketAddress(LOOPBACK, 0),
+                        TestCertificate.create(directory, "EC").forServer(),
+                        HttpFrontend.Limits.DEFAULT,
+                        ZoneClientTest::echo)) {
+            String endpoint = "https://127.0.0.1:" + gateway.port();
+
+            assertThat(client.post(endpoint, "key", Bytes.wrap(data), PATIENCE).join())
+                    .isEqualTo(new Reply(200, Bytes.wrap(data)));
+            assertThatThrownBy(strict.post(endpoint, "key", Bytes.EMPTY, PATIENCE)::join)
+                    .hasMessageContainingAll("its certificate is not accepted", "rgw_verify_ssl");
+        }
+    }
+
+    private static CompletableFuture<Response> echo(Request request) {
+        List<Bytes> pieces = new ArrayList<>();
+        return Loop.whileTrue(() -> request.body().next().thenApply(piece -> !piece.isEmpty() && pieces.add(piece)))
+                .thenApply(_ -> Response.of(200, "application/octet-stream", Bytes.concat(pieces)));
+    }
+
+    @Test
+    void aClosedPortIsAFailureToConnect() {
+        assertThatThrownBy(client.post("http://127.0.0.1:1", "key", Bytes.EMPTY, PATIENCE)::join)
+                .cause()
+                .isInstanceOf(ConnectException.class)
+                .hasMessageStartingWith("Connection refused");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"http, is not HTTP", "https, does not speak TLS"})
+    void thePortOfAMonitorIsExplained(String scheme, String explanation) throws IOException {
+        var reply = client.post(scheme + "://127.0.0.1:" + server.getLocalPort(), "key", Bytes.EMPTY, PATIENCE);
+        try (Socket socket = accept()) {
+            socket.getOutputStream().write("ceph v2\n".getBytes(ISO_8859_1));
+            assertThatThrownBy(reply::join).hasMessageContaining(explanation);
         }
     }
 
