@@ -88,6 +88,10 @@ for jar in $jars; do
     daemon/ceph-mon/* | daemon/radosgw*) ;;
     */bc*-jdk18on-*) continue ;; # Bouncy Castle's jars are large, and only these two daemons need them.
   esac
+  case $kind/$cache/$jar in
+    daemon/radosgw*) ;;
+    */kafka-clients-* | */netty-tcnative-*) continue ;; # Only gateways need these, and each jar delays a start.
+  esac
   path=$path:$home/lib/$jar used=${used:+$used:}$jar
 done
 if [ "$cache" = ceph-mds ] && [ -d "$home/lib/fs-hooks" ]; then # jars with hooks, see docs/mds.md

@@ -119,8 +119,7 @@ class ArchitectureTest {
                 .resideOutsideOfPackages(
                         "io.spirula.common.admin.http..",
                         "io.spirula.common.msgr.netty..",
-                        "io.spirula.rgw.http..",
-                        "io.spirula.rgw.kafka..")
+                        "io.spirula.rgw.http..")
                 .should()
                 .dependOnClassesThat()
                 .resideInAPackage("io.netty.."));
@@ -136,6 +135,16 @@ class ArchitectureTest {
                 .orShould()
                 .dependOnClassesThat()
                 .belongToAnyOf(JsonMapper.class));
+    }
+
+    @Test
+    void theGatewayLoadsWithoutKafkasLibrary() {
+        check(noClasses()
+                .that()
+                .haveNameNotMatching("io\\.spirula\\.rgw\\.kafka\\.(BlockingProducer|UnverifiedSslEngineFactory)")
+                .should()
+                .dependOnClassesThat()
+                .resideInAPackage("org.apache.kafka.."));
     }
 
     @Test

@@ -28,6 +28,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -78,7 +79,8 @@ public final class EventQueue implements ChangeObserver {
 
     /** Sends a document to the endpoint of a topic. Fails unless the endpoint accepts it. */
     public interface Sender {
-        CompletableFuture<Void> send(Topic topic, Bytes document);
+        /** @param key the key of the object. New events of a topic are passed in the order of their changes. */
+        CompletableFuture<Void> send(Topic topic, Bytes key, Bytes document);
     }
 
     private record Held(ChangeLog log, Bytes key, String name, StoredEvent event) {
@@ -111,6 +113,9 @@ public final class EventQueue implements ChangeObserver {
     private final Map<String, Instant> paused = new RecentlyUsed<>(MAX_PAUSED);
     /** The names of the last events that endpoints have not accepted, in this order. */
     private final LinkedHashSet<String> refused = new LinkedHashSet<>();
+
+    /** For each topic that is being read, completes when its latest event has been started. */
+    private final Map<String, CompletableFuture<?>> lastStarts = new HashMap<>();
 
     private long heldBytes;
     private int active;
@@ -216,7 +221,7 @@ public final class EventQueue implements ChangeObserver {
         if (known != null && mustWait(arn, latest) && !isExpired(event.event, known)) {
             return CompletableFuture.completedFuture(null);
         }
-        return topics.find(java.util.Objects.requireNonNull(Arn.parse(arn))).thenCompose(topic -> {
+        return withTopic(arn, topic -> {
             if (topic == null
                     || !topic.owner().equals(event.event.owner())
                     || topic.attribute(Topic.ENDPOINT).isEmpty()
@@ -228,7 +233,7 @@ public final class EventQueue implements ChangeObserver {
                 return CompletableFuture.completedFuture(null);
             }
             Bytes document = EventDocument.withOpaqueData(event.event.document(), topic.attribute(Topic.OPAQUE_DATA));
-            return sender.send(topic, document)
+            return sender.send(topic, event.key, document)
                     .handle((x, error) -> {
                         if (error == null) {
                             paused.remove(arn);
@@ -250,6 +255,18 @@ public final class EventQueue implements ChangeObserver {
     private boolean mustWait(String arn, Instant latest) {
         Instant now = gateway.clock().now();
         return now.isAfter(latest) || paused.getOrDefault(arn, now).isAfter(now);
+    }
+
+    /** Reads a topic for a step. The steps of one topic start in order, even if the reads overtake each other. */
+    private CompletableFuture<Void> withTopic(String arn, Function<@Nullable Topic, CompletableFuture<Void>> step) {
+        CompletableFuture<@Nullable Topic> topic = topics.find(java.util.Objects.requireNonNull(Arn.parse(arn)));
+        CompletableFuture<CompletableFuture<Void>> started = lastStarts
+                .getOrDefault(arn, topic)
+                .handle((_, _) -> topic) // The earlier step reports its own failure.
+                .thenCompose(read -> read)
+                .thenApply(step);
+        lastStarts.put(arn, started);
+        return started.whenComplete((_, _) -> lastStarts.remove(arn, started)).thenCompose(ended -> ended);
     }
 
     private static Duration timeToLive(Topic topic) {

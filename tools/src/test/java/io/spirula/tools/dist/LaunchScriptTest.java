@@ -30,6 +30,7 @@ class LaunchScriptTest {
     Path folder;
 
     private Path home;
+    private String command = "main";
     private Map<String, String> environment = Map.of();
 
     @BeforeEach
@@ -57,7 +58,7 @@ class LaunchScriptTest {
     }
 
     private List<String> launch(String kind, boolean train) throws IOException, InterruptedException {
-        return launch("main", kind, train);
+        return launch(command, kind, train);
     }
 
     private List<String> launch(String command, String kind, boolean train) throws IOException, InterruptedException {
@@ -97,6 +98,17 @@ class LaunchScriptTest {
 
     private boolean usesACache() throws IOException, InterruptedException {
         return launch("short", false).stream().anyMatch(word -> word.startsWith("-XX:AOTCache="));
+    }
+
+    @Test
+    void onlyGatewaysGetTheJarsOfKafkaAndBoringSsl() throws Exception {
+        Files.writeString(home.resolve("lib/classpath"), "kafka-clients-1.jar:one.jar:netty-tcnative-classes-1.jar\n");
+        String one = home.resolve("lib/one.jar").toString();
+        assertThat(launch("daemon", false)).containsSequence("-cp", one);
+        command = "radosgw-admin";
+        assertThat(launch("short", false)).containsSequence("-cp", one);
+        command = "radosgw";
+        assertThat(launch("daemon", false)).anyMatch(word -> word.matches(".*kafka-clients.*one.jar.*tcnative.*"));
     }
 
     @Test
