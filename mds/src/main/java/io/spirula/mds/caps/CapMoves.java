@@ -16,9 +16,9 @@ public record CapMoves(Metadata fs, Coherence coherence) {
     public static boolean awaitIdle(Deque<Inode> frozen, Runnable retry) {
         for (; !frozen.isEmpty(); frozen.removeLast()) {
             Inode inode = frozen.getLast();
-            if (inode.working || inode.caps.stream().anyMatch(cap -> (cap.held() & ~CapBits.PIN) != 0)) {
-                if (!inode.waiters.contains(retry)) {
-                    inode.waiters.add(retry);
+            if (inode.hasDataOperation() || inode.caps().stream().anyMatch(cap -> (cap.held() & ~CapBits.PIN) != 0)) {
+                if (!inode.hasWaiter(retry)) {
+                    inode.addWaiter(retry);
                 }
                 return false;
             }
@@ -32,7 +32,7 @@ public record CapMoves(Metadata fs, Coherence coherence) {
      */
     public void adopt(Cap cap, int formerRank, long formerId) {
         cap.issueInReply(CapBits.PIN | CapBits.LINK_SHARED);
-        cap.authoritative = true;
+        cap.makeAuthoritative();
         cap.session.dependOn(fs.snapshots().changedIn());
         Bytes realms = coherence.realms().encodedTrace(cap.session, cap.inode);
         var move = new ClientCaps.Move(formerRank, formerId, (int) fs.subtrees().clock(), realms);

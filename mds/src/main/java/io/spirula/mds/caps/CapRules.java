@@ -48,7 +48,7 @@ public final class CapRules {
             return 0;
         }
 
-        int lazy = cap.wanted & FILE_LAZY;
+        int lazy = cap.wanted() & FILE_LAZY;
         if (((own | others) & FILE_WRITE) == 0) {
             return READER | lazy;
         }
@@ -59,12 +59,14 @@ public final class CapRules {
 
     /** Returns whether several clients use a file, and at least one of them writes it. */
     static boolean isSharedWithWriter(Inode file) {
-        return file.caps.stream().filter(cap -> use(cap) != 0).count() > 1
-                && file.caps.stream().anyMatch(cap -> (use(cap) & FILE_WRITE) != 0);
+        return file.caps().stream().filter(cap -> use(cap) != 0).count() > 1
+                && file.caps().stream().anyMatch(cap -> (use(cap) & FILE_WRITE) != 0);
     }
 
     /** Returns whether a client reads, writes or both. */
     static int use(Cap cap) {
-        return cap.inode.now.isFile() ? cap.wanted & (cap.writable ? FILE_READ | FILE_WRITE : FILE_READ) : 0;
+        return cap.inode.attributes().isFile()
+                ? cap.wanted() & (cap.isWritable() ? FILE_READ | FILE_WRITE : FILE_READ)
+                : 0;
     }
 }

@@ -39,7 +39,7 @@ public record CapUpdates(Metadata fs, Capabilities caps, BiConsumer<Session, Ino
             return;
         }
         caps.raiseEpochBarrier(message.epochBarrier());
-        Cap cap = session.caps.get(told.ino());
+        Cap cap = session.capOn(told.ino());
         if (told.dirty() != 0) {
             flush(session, cap, message, permitted);
         }
@@ -55,7 +55,7 @@ public record CapUpdates(Metadata fs, Capabilities caps, BiConsumer<Session, Ino
     public void handle(Session session, List<ClientRequest.Release> releases) {
         Set<Inode> changed = new LinkedHashSet<>();
         for (ClientRequest.Release release : releases) {
-            Cap cap = session.caps.get(release.ino());
+            Cap cap = session.capOn(release.ino());
             if (cap != null && cap.id == release.capId()) {
                 confirm(cap, release.seq(), release.issueSeq(), release.caps(), release.wanted());
                 changed.add(cap.inode);
@@ -68,7 +68,7 @@ public record CapUpdates(Metadata fs, Capabilities caps, BiConsumer<Session, Ino
         caps.raiseEpochBarrier(message.epochBarrier());
         Set<Cap> outdated = new HashSet<>();
         for (ClientCapRelease.Item item : message.items()) {
-            Cap cap = session.caps.get(item.ino());
+            Cap cap = session.capOn(item.ino());
             if (cap == null || cap.id != item.capId()) {
                 continue;
             }
@@ -85,22 +85,22 @@ public record CapUpdates(Metadata fs, Capabilities caps, BiConsumer<Session, Ino
     private static void confirm(Cap cap, int seq, int replySeq, int bits, int wanted) {
         cap.confirm(seq, bits | PIN);
         // A client that has not seen the last reply does not count the file that it opened.
-        cap.wanted = replySeq == cap.replySeq() ? wanted : cap.wanted | wanted;
+        cap.setWanted(replySeq == cap.replySeq() ? wanted : cap.wanted() | wanted);
     }
 
     private void flush(Session session, @Nullable Cap cap, ClientCaps message, int permitted) {
-        session.completedFlushes.headSet(message.oldestFlushTid()).clear();
+        session.trimCompletedFlushes(message.oldestFlushTid());
         if (cap != null) {
-            cap.lastFlush = message.tid();
+            cap.setLastFlushTid(message.tid());
         }
-        if (cap != null && permitted != 0 && session.completedFlushes.add(message.tid())) {
+        if (cap != null && permitted != 0 && !session.hasCompletedFlush(message.tid())) {
             boolean mayChown = (permitted & AUTH_EXCL) != 0;
 
             Runnable change =
                     () -> fs.namespace().update(cap.inode, session, now -> take(cap.inode, message, mayChown));
             caps.pauses().watch(cap.inode, change);
 
-            session.changed();
+            session.completeFlush(message.tid());
             if ((message.cap().dirty() & FILE_WRITE) != 0) {
                 written.accept(session, cap.inode);
             }
@@ -114,10 +114,10 @@ public record CapUpdates(Metadata fs, Capabilities caps, BiConsumer<Session, Ino
     }
 
     private void take(Inode inode, ClientCaps message, boolean mayChown) {
-        Attributes now = inode.now;
+        Attributes now = inode.attributes();
         ClientCaps.Attributes told = message.inode();
         int dirty = message.cap().dirty();
-        FileTimes old = now.times;
+        FileTimes old = now.times();
         FileTimes times = told.times();
         Instant mtime = old.mtime();
         Instant atime = old.atime();
@@ -131,30 +131,31 @@ public record CapUpdates(Metadata fs, Capabilities caps, BiConsumer<Session, Ino
             mtime = times.mtime().isAfter(old.ctime()) ? times.mtime() : later(mtime, times.mtime());
             atime = later(atime, times.atime());
         }
-        now.times = new FileTimes(
+        now.setTimes(new FileTimes(
                 later(old.ctime(), fs.plausible(times.ctime())),
                 mtime,
                 atime,
                 mayChown ? times.btime() : old.btime(),
-                warpSeq);
-        now.changeAttr = Math.max(now.changeAttr, told.changeAttr());
+                warpSeq));
+        now.raiseChangeAttr(told.changeAttr());
         if (mayChown) {
-            now.owner = new Ownership(
-                    now.owner.type() | told.owner().mode() & 0xfff,
+            now.setOwner(new Ownership(
+                    now.owner().type() | told.owner().mode() & 0xfff,
                     told.owner().uid(),
-                    told.owner().gid());
+                    told.owner().gid()));
         }
         // The kernel's client leaves the number of the truncation at 0. Source: encode_cap_msg in fs/ceph/caps.c.
-        boolean isCurrent = told.size().truncateSeq() == 0 || told.size().truncateSeq() == now.size.truncateSeq();
+        boolean isCurrent = told.size().truncateSeq() == 0
+                || told.size().truncateSeq() == now.size().truncateSeq();
         if (now.isFile() && (dirty & ANY_FILE_WRITE) != 0 && isCurrent) {
             long size = Math.min(told.size().bytes(), fs.map().maxFileSize());
-            now.size = now.size.withBytes(Math.max(now.size.bytes(), size));
+            now.setSize(now.size().withBytes(Math.max(now.size().bytes(), size)));
             InlineData inline = told.inline();
             // Only a client that ignores the revocation of Fb gets this far beyond the limit.
             boolean fits = inline.data().size() <= MAX_INLINE_BYTES
-                    && (!inline.isInline() || inode.historyBytes <= Inode.MAX_HISTORY_BYTES * 5 / 4);
-            if (Long.compareUnsigned(inline.version(), now.inline.version()) > 0 && fits) {
-                now.inline = inline.isInline() ? inline : InlineData.NONE;
+                    && (!inline.isInline() || inode.historyBytes() <= Inode.MAX_HISTORY_BYTES * 5 / 4);
+            if (Long.compareUnsigned(inline.version(), now.inline().version()) > 0 && fits) {
+                now.setInline(inline.isInline() ? inline : InlineData.NONE);
             }
         }
     }

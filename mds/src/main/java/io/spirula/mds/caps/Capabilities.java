@@ -9,7 +9,6 @@ import io.spirula.common.message.cephfs.ClientCaps;
 import io.spirula.mds.data.Chores;
 import io.spirula.mds.state.Attributes;
 import io.spirula.mds.state.Cap;
-import io.spirula.mds.state.Charge;
 import io.spirula.mds.state.Inode;
 import io.spirula.mds.state.Metadata;
 import io.spirula.mds.state.Session;
@@ -104,7 +103,7 @@ public final class Capabilities {
 
     /** Returns a client's capability on an inode, which is new and without bits if it had none. */
     public Cap capOf(Session session, Inode inode) {
-        Cap cap = session.caps.get(inode.ino);
+        Cap cap = session.capOn(inode.ino);
         return cap != null ? cap : add(session, inode, ++lastId, 0);
     }
 
@@ -112,14 +111,9 @@ public final class Capabilities {
     public Cap add(Session session, Inode inode, long id, int bits) {
         // A range shows that the client has opened the file for writing, whatever its path and mode are by now.
         boolean writable = session.access().mayWrite(inode) || inode.maxSizeOf(session.id) != 0;
-        int impossible = (writable ? 0 : ANY_WRITE) | (inode.now.isFile() ? 0 : FILE_WRITE | FILE_BUFFER);
-        Cap cap = new Cap(session, inode, id, bits & ~impossible);
-        cap.writable = writable;
-        session.caps.put(inode.ino, cap);
-        inode.caps.add(cap);
+        int impossible = (writable ? 0 : ANY_WRITE) | (inode.attributes().isFile() ? 0 : FILE_WRITE | FILE_BUFFER);
         count++;
-        Charge.add(cap);
-        return cap;
+        return session.addCap(inode, id, bits & ~impossible, writable);
     }
 
     /** Removes capabilities. A file's size is recovered if the client could still write. */
@@ -130,11 +124,9 @@ public final class Capabilities {
 
     /** Removes a capability without any effect on its inode, which leaves this rank. */
     public void forget(Cap cap) {
-        cap.session.caps.remove(cap.inode.ino);
-        cap.inode.caps.remove(cap);
+        cap.session.removeCap(cap);
         revoking.remove(cap);
         count--;
-        Charge.remove(cap);
     }
 
     /** Removes a capability that the client has given back after it had flushed everything. */
@@ -146,7 +138,7 @@ public final class Capabilities {
 
     /** Returns whether no client holds bits that a hold forbids. */
     public static boolean isClear(Inode inode, Inode.Hold hold) {
-        for (Cap cap : inode.caps) {
+        for (Cap cap : inode.caps()) {
             if ((cap.held() & hold.forbids(cap)) != 0) {
                 return false;
             }
@@ -170,7 +162,7 @@ public final class Capabilities {
 
     /** Returns whether a further link of a file is in a directory that passes a test, or that is not cached. */
     public boolean mayBeLinkedIn(Inode file, Predicate<Inode> test) {
-        return file.links.stream().skip(1).anyMatch(link -> {
+        return file.links().stream().skip(1).anyMatch(link -> {
             Inode directory = fs.cache().cached(link.directory());
             return directory == null || test.test(directory);
         });
@@ -190,19 +182,19 @@ public final class Capabilities {
         int bits = cap.issued() | PIN;
         if (!cap.isRevoking()) {
             // A reply has no epoch barrier. The bits for the OSDs then follow in a message of their own.
-            int fenced = cap.session.epochBarrier < epochBarrier ? FILE_READ | FILE_WRITE | FILE_BUFFER : 0;
+            int fenced = cap.session.epochBarrier() < epochBarrier ? FILE_READ | FILE_WRITE | FILE_BUFFER : 0;
             var holders = new Holders(cap.inode);
             bits |= (offered | holders.due(cap)) & ~forbidden(cap, holders) & ~unavailable(cap, holders) & ~fenced;
         }
         if ((bits & FILE_WRITE) != 0) {
-            ranges.extend(cap, cap.wantedMaxSize);
+            ranges.extend(cap, cap.wantedMaxSize());
         }
         cap.issueInReply(bits);
     }
 
     /** Handles a client's wish to write up to an offset, or the growth of the file that it has reported. */
     void extend(Cap cap, long wantedMaxSize) {
-        cap.wantedMaxSize = wantedMaxSize;
+        cap.setWantedMaxSize(wantedMaxSize);
         if (active && (cap.issued() & FILE_WRITE) != 0 && ranges.extend(cap, wantedMaxSize)) {
             tell(cap, cap.issued());
         }
@@ -210,11 +202,11 @@ public final class Capabilities {
 
     /** Revokes and grants what an inode's state calls for, and wakes the requests that wait for it. */
     public void settle(Inode inode) {
-        if (!active || inode.isCopy) {
+        if (!active || inode.isCopy()) {
             return;
         }
         var holders = new Holders(inode);
-        for (Cap cap : inode.caps) {
+        for (Cap cap : inode.caps()) {
             int lost = cap.issued() & forbidden(cap, holders);
             if (lost != 0) {
                 revoke(cap, lost);
@@ -227,29 +219,28 @@ public final class Capabilities {
             moveInlineData(inode);
         }
         holders = new Holders(inode); // The grants do not outdate this one, because dues never conflict.
-        for (Cap cap : inode.caps) {
+        for (Cap cap : inode.caps()) {
             grantDue(cap, holders);
         }
         chores.examine(inode);
-        inode.waiters.forEach(fs.reactor()::execute);
-        inode.waiters.clear();
+        inode.wakeWaiters(fs.reactor());
     }
 
     /** Makes the chores write a file's inline data to the pool, if no client can read or change it any more. */
     private void moveInlineData(Inode file) {
         if (!file.mustWaitForData()
                 && fs.subtrees().serves(file)
-                && file.caps.stream().allMatch(cap -> (cap.held() & DATA_ACCESS) == 0)) {
-            fs.namespace().update(file, null, now -> now.inline = now.inline.leaving());
-            file.hasObjects = true;
+                && file.caps().stream().allMatch(cap -> (cap.held() & DATA_ACCESS) == 0)) {
+            fs.namespace().update(file, null, now -> now.setInline(now.inline().leaving()));
+            file.markHasObjects();
         }
     }
 
     private void revoke(Cap cap, int bits) {
         if (revoking.add(cap)) {
-            cap.revokedAtNanos = fs.nanoTime();
+            cap.setRevokedAtNanos(fs.nanoTime());
         }
-        cap.inode.contendedUntilNanos = fs.nanoTime() + CONTENTION_NANOS;
+        cap.inode.markContendedUntil(fs.nanoTime() + CONTENTION_NANOS);
         tell(cap, cap.issued() & ~bits);
         dropIfExpired(cap);
     }
@@ -261,7 +252,7 @@ public final class Capabilities {
      * the journal knows of it. Returns whether the bits have expired.
      */
     public boolean dropIfExpired(Cap cap) {
-        long silence = fs.nanoTime() - cap.session.renewedAtNanos;
+        long silence = fs.nanoTime() - cap.session.renewedAtNanos();
         boolean expired = (cap.held() & ~cap.issued() & ANY_WRITE) == 0
                 && silence > cap.session.timeout(fs.map()).toNanos()
                 && !fs.subtrees().isMoving(cap.inode); // A migration has to learn which files the client has open.
@@ -285,7 +276,7 @@ public final class Capabilities {
                 settleAfterJournal(cap.inode.ino);
                 return;
             }
-            ranges.extend(cap, cap.wantedMaxSize);
+            ranges.extend(cap, cap.wantedMaxSize());
         }
         if (added != 0) {
             tell(cap, cap.issued() | added);
@@ -307,7 +298,7 @@ public final class Capabilities {
 
     /** Tells the holders of an inode its new number of links. They drop a deleted inode from their caches then. */
     public void announceLinks(Inode inode, Session requester) {
-        for (Cap cap : inode.caps) {
+        for (Cap cap : inode.caps()) {
             boolean concerned = cap.session == requester ? (cap.issued() & LINK_SHARED) != 0 : inode.isDeleted();
             if (active && concerned && (cap.held() & ~cap.issued() & LINK_SHARED) == 0) {
                 tell(cap, cap.issued() | LINK_SHARED);
@@ -317,7 +308,7 @@ public final class Capabilities {
 
     /** Sends a client the attributes of an inode that it has changed, and that the reply does not describe. */
     public void refresh(Session session, Inode inode) {
-        Cap cap = session.caps.get(inode.ino);
+        Cap cap = session.capOn(inode.ino);
         if (active && cap != null && (cap.issued() & FILE_SHARED) != 0) {
             tell(cap, cap.issued());
         }
@@ -325,11 +316,11 @@ public final class Capabilities {
 
     /** Corrects what a client caches of an inode that it has changed, if the reply does not describe the change. */
     public void correct(Session session, long ino) {
-        Cap cap = session.caps.get(ino);
+        Cap cap = session.capOn(ino);
         if (!active || cap == null) {
             return;
         }
-        if (cap.inode.now.isDirectory() && (cap.issued() & FILE_SHARED) != 0) {
+        if (cap.inode.attributes().isDirectory() && (cap.issued() & FILE_SHARED) != 0) {
             revoke(cap, FILE_SHARED | FILE_EXCL);
         } else {
             tell(cap, cap.issued());
@@ -341,15 +332,15 @@ public final class Capabilities {
      * whose session has expired before loses all bits, because it may have missed their revocation.
      */
     public void resume(Inode inode) {
-        for (Cap cap : inode.caps) {
+        for (Cap cap : inode.caps()) {
             if (cap.session.hasExpired() && cap.issued() != PIN) {
                 revoke(cap, ~PIN);
-            } else if ((cap.issued() & FILE_WRITE) != 0 && cap.writable) {
-                ranges.extend(cap, cap.wantedMaxSize); // A client asks only once, perhaps during the recovery.
+            } else if ((cap.issued() & FILE_WRITE) != 0 && cap.isWritable()) {
+                ranges.extend(cap, cap.wantedMaxSize()); // A client asks only once, perhaps during the recovery.
                 tell(cap, cap.issued());
             }
         }
-        if (!inode.purged) {
+        if (!inode.isPurged()) {
             settle(inode);
         }
     }
@@ -359,7 +350,7 @@ public final class Capabilities {
      * them, and this rank's successor could not revoke them again. So the client gets one bit back, and has to answer.
      */
     public void revokeForExport(Inode inode) {
-        for (Cap cap : inode.caps) {
+        for (Cap cap : inode.caps()) {
             if (cap.session.hasExpired() && cap.held() == PIN) {
                 tell(cap, PIN | LINK_SHARED);
             }
@@ -369,7 +360,7 @@ public final class Capabilities {
 
     /** Makes all clients forget the entries of a directory that a scrub has changed. */
     public void invalidate(Inode directory) {
-        directory.caps.stream()
+        directory.caps().stream()
                 .filter(cap -> (cap.issued() & FILE_SHARED) != 0)
                 .forEach(cap -> revoke(cap, FILE_SHARED | FILE_EXCL));
     }
@@ -380,8 +371,10 @@ public final class Capabilities {
             return ~PIN;
         }
         // A client that may not buffer moves inline data to the pool, so that the record stops growing.
-        int bits =
-                cap.inode.historyBytes > Inode.MAX_HISTORY_BYTES && cap.inode.now.inline.isInline() ? FILE_BUFFER : 0;
+        int bits = cap.inode.historyBytes() > Inode.MAX_HISTORY_BYTES
+                        && cap.inode.attributes().inline().isInline()
+                ? FILE_BUFFER
+                : 0;
         bits |= holders.sharesInlineData ? DATA_ACCESS : 0;
         bits |= CapRules.conflicts(holders.dueToOthers(cap));
         bits |= pauses.of(cap.inode).isEmpty() ? 0 : ANY_WRITE;
@@ -391,10 +384,10 @@ public final class Capabilities {
     /** Returns the bits that a client cannot get yet. */
     private int unavailable(Cap cap, Holders holders) {
         Inode inode = cap.inode;
-        int bits = cap.writable ? 0 : ANY_WRITE;
+        int bits = cap.isWritable() ? 0 : ANY_WRITE;
         bits |= CapRules.conflicts(holders.heldByOthers(cap));
         if (!frozen.isEmpty()
-                && (inode.links.size() > 1
+                && (inode.links().size() > 1
                                 && Inode.nearest(inode, Inode::isSubvolume) == null
                                 && freezesOutsideSubvolumes > 0
                                 && mayBeLinkedIn(inode, this::isFrozen)
@@ -412,23 +405,23 @@ public final class Capabilities {
 
     void send(Cap cap, int op, ClientCaps.Move move) {
         Inode inode = cap.inode;
-        Attributes a = inode.now;
+        Attributes a = inode.attributes();
         var state = new ClientCaps.State(
-                inode.ino, Realms.of(inode), cap.id, cap.seq(), cap.replySeq(), cap.issued(), cap.wanted, 0);
+                inode.ino, Realms.of(inode), cap.id, cap.seq(), cap.replySeq(), cap.issued(), cap.wanted(), 0);
         var attributes = new ClientCaps.Attributes(
-                a.owner,
-                a.links,
-                a.xattrVersion,
-                a.xattrs,
-                a.size,
-                a.times,
-                a.layout,
+                a.owner(),
+                a.linkCount(),
+                a.xattrVersion(),
+                a.xattrs(),
+                a.size(),
+                a.times(),
+                a.layout(),
                 cap.session.inlineDataOf(inode, a),
-                a.changeAttr,
-                a.files,
-                a.subdirectories);
+                a.changeAttr(),
+                a.files(),
+                a.subdirectories());
         cap.session.observe(inode);
-        cap.session.epochBarrier = epochBarrier;
+        cap.session.setEpochBarrier(epochBarrier);
         cap.session.send(new ClientCaps(
                 0, op, state, 0, attributes, inode.maxSizeOf(cap.session.id), epochBarrier, 0, Caller.ROOT, 0, move));
     }

@@ -74,7 +74,7 @@ public final class FileLocks {
 
     /** Returns whether the key of a client may have another lock. */
     public boolean hasRoom(long client) {
-        return usage(client).account.locks < perKey;
+        return usage(client).account.lockCount() < perKey;
     }
 
     private Usage usage(long client) {
@@ -84,7 +84,7 @@ public final class FileLocks {
     private void count(long client, int added) {
         Usage usage = usage(client);
         usage.locks += added;
-        usage.account.locks += added;
+        usage.account.addLocks(added);
     }
 
     /** Returns a lock that is in the way, or null. */
@@ -155,7 +155,7 @@ public final class FileLocks {
         for (long client : clients) {
             Usage usage = usageByClient.remove(client);
             if (usage != null && usage.locks != 0) {
-                usage.account.locks -= usage.locks;
+                usage.account.addLocks(-usage.locks);
                 hadLocks = true;
             }
         }

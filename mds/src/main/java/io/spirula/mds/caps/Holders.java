@@ -45,20 +45,20 @@ final class Holders {
     private final int heldBackFromAll;
 
     Holders(Inode inode) {
-        Union all = Union.of(inode.caps, CapRules::use);
+        Union all = Union.of(inode.caps(), CapRules::use);
         uses = all;
-        dues = all.once == 0 ? all : Union.of(inode.caps, cap -> CapRules.due(cap, all.without(CapRules.use(cap))));
-        held = Union.of(inode.caps, Cap::held);
+        dues = all.once == 0 ? all : Union.of(inode.caps(), cap -> CapRules.due(cap, all.without(CapRules.use(cap))));
+        held = Union.of(inode.caps(), Cap::held);
         // libcephfs reads its copy of inline data even without Fc, and would miss the writes of other clients.
-        sharesInlineData = inode.now.inline.isInline() && CapRules.isSharedWithWriter(inode);
+        sharesInlineData = inode.attributes().inline().isInline() && CapRules.isSharedWithWriter(inode);
         mustWaitForData = inode.mustWaitForData();
-        withRanges = inode.ranges.isEmpty() ? Set.of() : new HashSet<>();
-        for (Inode.Range range : inode.ranges) {
+        withRanges = inode.ranges().isEmpty() ? Set.of() : new HashSet<>();
+        for (Inode.Range range : inode.ranges()) {
             withRanges.add(range.client());
         }
-        holdsBySession = inode.holds.isEmpty() ? Map.of() : new HashMap<>();
+        holdsBySession = inode.holds().isEmpty() ? Map.of() : new HashMap<>();
         int fromAll = 0;
-        for (Inode.Hold hold : inode.holds) {
+        for (Inode.Hold hold : inode.holds()) {
             holdsBySession.merge(hold.session(), hold.fromOthers(), (a, b) -> a | b);
             fromAll |= hold.fromAll();
         }

@@ -32,8 +32,8 @@ public final class Leases {
         void dropClosed() {
             for (Iterator<Session> all = seqs.keySet().iterator(); all.hasNext(); ) {
                 Session session = all.next();
-                if (session.state == Session.State.CLOSED) {
-                    session.account.leases--;
+                if (session.state() == Session.State.CLOSED) {
+                    session.account.addLeases(-1);
                     all.remove();
                 }
             }
@@ -55,13 +55,13 @@ public final class Leases {
     public LeaseStat issue(Session session, Inode.Link name) {
         if (names.size() >= MAX_NAMES
                 || revoking.contains(name)
-                || session.account.leases >= fs.settings().limits().leasesPerKey()) {
+                || session.account.leaseCount() >= fs.settings().limits().leasesPerKey()) {
             return LeaseStat.NONE;
         }
         Leased leased = Objects.requireNonNullElseGet(names.get(name), Leased::new);
         leased.expiresAtNanos = fs.nanoTime() + DURATION_MS * 1_000_000L;
         if (leased.seqs.put(session, ++lastSeq) == null) {
-            session.account.leases++;
+            session.account.addLeases(1);
             leased.dropClosed();
         }
         names.putLast(name, leased);
@@ -72,7 +72,7 @@ public final class Leases {
     public void revoke(Session changer, Inode.Link name, Runnable retry) {
         Leased leased = names.get(name);
         if (leased == null
-                || leased.seqs.keySet().stream().allMatch(s -> s == changer || s.state == Session.State.CLOSED)) {
+                || leased.seqs.keySet().stream().allMatch(s -> s == changer || s.state() == Session.State.CLOSED)) {
             return;
         }
         startRevoking(name, leased);
@@ -114,7 +114,7 @@ public final class Leases {
         var name = new Inode.Link(message.directory(), message.name());
         Leased leased = names.get(name);
         if (leased != null && message.action() != ClientLease.RENEW && leased.seqs.remove(session, message.seq())) {
-            session.account.leases--;
+            session.account.addLeases(-1);
             endIfUnused(name, leased);
         }
     }
@@ -128,7 +128,7 @@ public final class Leases {
     }
 
     private void endIfUnused(Inode.Link name, Leased leased) {
-        if (leased.seqs.keySet().stream().allMatch(session -> session.state == Session.State.CLOSED)) {
+        if (leased.seqs.keySet().stream().allMatch(session -> session.state() == Session.State.CLOSED)) {
             end(name);
         }
     }
@@ -136,7 +136,7 @@ public final class Leases {
     private void end(Inode.Link name) {
         revoking.remove(name);
         Leased leased = requireNonNull(names.remove(name));
-        leased.seqs.keySet().forEach(session -> session.account.leases--);
+        leased.seqs.keySet().forEach(session -> session.account.addLeases(-1));
         leased.waiters.forEach(fs.reactor()::execute);
     }
 }

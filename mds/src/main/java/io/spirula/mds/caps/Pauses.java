@@ -2,6 +2,7 @@ package io.spirula.mds.caps;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Encoder;
+import io.spirula.common.env.Reactor;
 import io.spirula.mds.state.Inode;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -22,24 +23,34 @@ import org.jspecify.annotations.Nullable;
 public final class Pauses {
     /** The pause of one directory. */
     public static final class Pause {
-        /** The requests that wait for the end. */
-        public final List<Runnable> waiters = new ArrayList<>();
-
-        /** Whether all clients have flushed, so that any further change is a violation. */
-        public boolean isComplete;
-
+        private final List<Runnable> waiters = new ArrayList<>();
         private final Inode root;
         private final Inode scope;
         private final List<Inode> path = new ArrayList<>();
         private final Runnable violated;
+        private boolean isComplete;
 
         private Pause(Inode root, Runnable violated) {
             this.root = root;
             this.violated = violated;
             scope = scopeOf(root);
-            for (Inode at = root; at != null; at = at.parent) {
+            for (Inode at = root; at != null; at = at.parent()) {
                 path.add(at);
             }
+        }
+
+        /** Adds a request that waits for the end. */
+        public void addWaiter(Runnable request) {
+            waiters.add(request);
+        }
+
+        public void wakeWaiters(Reactor reactor) {
+            waiters.forEach(reactor::execute);
+        }
+
+        /** Records that all clients have flushed, so that any further change is a violation. */
+        public void markComplete() {
+            isComplete = true;
         }
     }
 
@@ -50,8 +61,8 @@ public final class Pauses {
     /** Returns the directory that contains all names of the files below a directory. */
     public static Inode scopeOf(Inode directory) {
         Inode at = directory;
-        while (at.parent != null && !at.isSubvolume()) {
-            at = at.parent;
+        while (at.parent() != null && !at.isSubvolume()) {
+            at = at.parent();
         }
         return at;
     }
@@ -63,7 +74,7 @@ public final class Pauses {
      */
     public Pause begin(Inode root, Runnable violated) {
         var pause = new Pause(root, violated);
-        root.pins++;
+        root.pin();
         add(byRoot, root, pause);
         add(byScope, pause.scope, pause);
         pause.path.forEach(directory -> add(byAncestor, directory, pause));
@@ -72,7 +83,7 @@ public final class Pauses {
 
     /** Ends a pause. The caller settles the inodes and runs the waiters. */
     public void end(Pause pause) {
-        pause.root.pins--;
+        pause.root.unpin();
         remove(byRoot, pause.root, pause);
         remove(byScope, pause.scope, pause);
         pause.path.forEach(directory -> remove(byAncestor, directory, pause));
@@ -95,9 +106,9 @@ public final class Pauses {
         if (inode == null || isEmpty()) {
             return List.of();
         }
-        Map<Inode, Set<Pause>> index = inode.links.size() > 1 ? byScope : byRoot;
+        Map<Inode, Set<Pause>> index = inode.links().size() > 1 ? byScope : byRoot;
         List<Pause> found = new ArrayList<>(0);
-        for (Inode at = inode; at != null; at = at.parent) {
+        for (Inode at = inode; at != null; at = at.parent()) {
             found.addAll(index.getOrDefault(at, Set.of()));
         }
         return found;
@@ -128,7 +139,7 @@ public final class Pauses {
 
     private static Bytes attributesOf(Inode inode) {
         Encoder out = new Encoder();
-        inode.now.encode(out, true);
+        inode.attributes().encode(out, true);
         return out.toBytes();
     }
 }

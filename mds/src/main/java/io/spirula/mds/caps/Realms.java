@@ -36,7 +36,7 @@ public final class Realms {
 
     /** Returns the nearest directory with a quota, from an inode upwards, or else the root; null if it is deleted. */
     private static @Nullable Inode nearest(@Nullable Inode inode) {
-        return Inode.nearest(inode, at -> at.isRoot() || at.now.quota.isSet());
+        return Inode.nearest(inode, at -> at.isRoot() || at.attributes().quota().isSet());
     }
 
     /** Returns the number of an inode's realm. */
@@ -47,7 +47,7 @@ public final class Realms {
 
     /** Returns the realms above an inode, or the root's for null, in the encoding that a client expects. */
     public Bytes encodedTrace(Session session, @Nullable Inode inode) {
-        boolean isDated = (session.features & ClientSession.NEW_SNAPREALM_INFO) != 0;
+        boolean isDated = (session.features() & ClientSession.NEW_SNAPREALM_INFO) != 0;
         long seq = fs.snapshots().seq();
         Instant modified = fs.snapshots().modified();
         if (of(inode) != FilePath.ROOT_INO) {
@@ -63,8 +63,8 @@ public final class Realms {
     private List<SnapRealm> trace(@Nullable Inode inode) {
         SnapContext context = fs.snapshots().context();
         List<SnapRealm> realms = new ArrayList<>();
-        for (Inode at = nearest(inode); at != null && !at.isRoot(); at = nearest(at.parent)) {
-            realms.add(new SnapRealm(at.ino, 1, of(at.parent), 1, 1, List.of(), List.of()));
+        for (Inode at = nearest(inode); at != null && !at.isRoot(); at = nearest(at.parent())) {
+            realms.add(new SnapRealm(at.ino, 1, of(at.parent()), 1, 1, List.of(), List.of()));
         }
         realms.add(new SnapRealm(FilePath.ROOT_INO, 1, 0, 1, context.sequence(), context.snaps(), List.of()));
         return realms;
@@ -82,17 +82,17 @@ public final class Realms {
     public void regroup(Inode directory) {
         long realm = of(directory);
         var below = new Ancestry(at -> at == directory);
-        var quotas = new Ancestry(at -> at.isRoot() || at.now.quota.isSet());
+        var quotas = new Ancestry(at -> at.isRoot() || at.attributes().quota().isSet());
         for (Session session : sessions) {
             List<Long> inodes = new ArrayList<>();
             List<Long> children = new ArrayList<>();
-            session.caps.values().stream()
+            session.caps().values().stream()
                     .map(cap -> cap.inode)
                     .filter(inode -> below.nearest(inode) != null)
                     .forEach(inode -> {
                         if (of(quotas.nearest(inode)) == realm) {
                             inodes.add(inode.ino);
-                        } else if (inode.now.quota.isSet() && of(quotas.nearest(inode.parent)) == realm) {
+                        } else if (inode.attributes().quota().isSet() && of(quotas.nearest(inode.parent())) == realm) {
                             children.add(inode.ino);
                         }
                     });
@@ -106,8 +106,11 @@ public final class Realms {
     }
 
     public void announceQuota(Inode directory) {
-        var message = new ClientQuota(directory.ino, directory.now.tree, directory.now.quota);
-        directory.caps.forEach(cap -> cap.session.send(message));
+        var message = new ClientQuota(
+                directory.ino,
+                directory.attributes().tree(),
+                directory.attributes().quota());
+        directory.caps().forEach(cap -> cap.session.send(message));
     }
 
     /** Tells clients the usage of the quotas that has changed. */

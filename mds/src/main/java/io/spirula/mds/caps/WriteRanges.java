@@ -23,20 +23,21 @@ public record WriteRanges(Metadata fs) {
     /** Raises a client's limit well above the file's size and {@code wanted}. Returns whether it has changed. */
     boolean extend(Cap cap, long wanted) {
         Inode inode = cap.inode;
-        if (!cap.writable || !inode.now.isFile()) {
+        if (!cap.isWritable() || !inode.attributes().isFile()) {
             return false;
         }
-        long size =
-                Math.max(inode.now.size.bytes(), Math.clamp(wanted, 0, fs.map().maxFileSize()));
-        long period = inode.now.layout.periodBytes();
+        long size = Math.max(
+                inode.attributes().size().bytes(),
+                Math.clamp(wanted, 0, fs.map().maxFileSize()));
+        long period = inode.attributes().layout().periodBytes();
         long limit = Math.ceilDiv(size + 1 + Math.min(size + 1, MAX_STEP_BYTES), period) * period;
         if (limit <= inode.maxSizeOf(cap.session.id)) {
             return false;
         }
         fs.namespace().change(inode, null);
-        inode.user = cap.session.account;
-        inode.ranges = Stream.concat(others(cap), Stream.of(new Inode.Range(cap.session.id, limit)))
-                .toList();
+        inode.setLastWriter(cap.session.account);
+        inode.setRanges(Stream.concat(others(cap), Stream.of(new Inode.Range(cap.session.id, limit)))
+                .toList());
         return true;
     }
 
@@ -51,11 +52,11 @@ public record WriteRanges(Metadata fs) {
             if (!mustWait(cap.inode)) {
                 fs.namespace().save(cap.inode);
             }
-            cap.inode.ranges = others(cap).toList();
+            cap.inode.removeRange(cap.session.id);
         }
     }
 
     private static Stream<Inode.Range> others(Cap cap) {
-        return cap.inode.ranges.stream().filter(range -> range.client() != cap.session.id);
+        return cap.inode.ranges().stream().filter(range -> range.client() != cap.session.id);
     }
 }

@@ -22,10 +22,11 @@ record Backtrace(long ino, List<Inode.Link> links, long version, long pool) {
 
     static Backtrace of(Inode inode, long version) {
         List<Inode.Link> links = new ArrayList<>();
-        for (Inode at = inode; at != null && !at.links.isEmpty() && links.size() < MAX_LINKS; at = at.parent) {
-            links.add(at.links.getFirst());
+        for (Inode at = inode; at != null && !at.links().isEmpty() && links.size() < MAX_LINKS; at = at.parent()) {
+            links.add(at.links().getFirst());
         }
-        return new Backtrace(inode.ino, links, version, inode.now.layout.pool());
+        return new Backtrace(
+                inode.ino, links, version, inode.attributes().layout().pool());
     }
 
     private void encode(Encoder out) {

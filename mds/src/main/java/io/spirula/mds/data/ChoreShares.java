@@ -38,8 +38,8 @@ final class ChoreShares {
     private int parkedCount;
 
     void charge(Inode inode) {
-        if (inode.user != null && payers.putIfAbsent(inode.ino, inode.user) == null) {
-            inode.user.charge(CHORE_BYTES);
+        if (inode.lastWriter() != null && payers.putIfAbsent(inode.ino, inode.lastWriter()) == null) {
+            inode.lastWriter().charge(CHORE_BYTES);
         }
     }
 
@@ -72,12 +72,14 @@ final class ChoreShares {
     }
 
     private static long objectsToVisit(Inode inode) {
-        if (!inode.now.isFile() || !inode.isUnreachable() && !inode.mustWaitForData()) {
+        if (!inode.attributes().isFile() || !inode.isUnreachable() && !inode.mustWaitForData()) {
             return 0;
         }
-        FileLayout layout = inode.now.layout;
+        FileLayout layout = inode.attributes().layout();
         return layout.objectCount(inode.extentBytes())
-                - (inode.isUnreachable() ? 0 : layout.firstObjectAt(inode.now.size.bytes()));
+                - (inode.isUnreachable()
+                        ? 0
+                        : layout.firstObjectAt(inode.attributes().size().bytes()));
     }
 
     /** Frees the place of an inode. Returns the inode that gets it, or 0. */

@@ -77,7 +77,7 @@ public final class Chores {
         }
         if (inode.isUnreachable()) {
             backtraceDueNanos.remove(inode.ino);
-            if (!inode.hasObjects && inode.ranges.isEmpty()) {
+            if (!inode.hasObjects() && inode.ranges().isEmpty()) {
                 shares.refund(inode.ino);
                 fs.namespace().purge(inode);
                 return;
@@ -85,10 +85,10 @@ public final class Chores {
             deleted.add(inode.ino);
         } else if (inode.mustWaitForData()) {
             urgent.add(inode.ino);
-        } else if (inode.needsBacktrace && isAwaited(inode.ino)) {
+        } else if (inode.needsBacktrace() && isAwaited(inode.ino)) {
             deleted.add(inode.ino);
         } else {
-            if (inode.needsBacktrace) {
+            if (inode.needsBacktrace()) {
                 shares.charge(inode);
                 backtraceDueNanos.putIfAbsent(inode.ino, fs.nanoTime() + BACKTRACE_DELAY_NANOS);
             }
@@ -99,8 +99,8 @@ public final class Chores {
     }
 
     private boolean mayWorkOn(Inode inode) {
-        return !inode.working
-                && !inode.purged
+        return !inode.hasDataOperation()
+                && !inode.isPurged()
                 && !postponed.contains(inode.ino)
                 && fs.subtrees().serves(inode);
     }
@@ -164,9 +164,9 @@ public final class Chores {
             goOnAfter(ino);
             return;
         }
-        inode.working = true;
+        inode.beginDataOperation();
         long batch = neededBatch(inode);
-        if (inode.truncateFrom > 0 || inode.now.inline.isLeaving()) {
+        if (inode.truncateFrom() > 0 || inode.attributes().inline().isLeaving()) {
             fs.journal().hurry(batch);
         }
         fs.journal().whenDurable(batch, () -> workOrYield(inode));
@@ -174,7 +174,7 @@ public final class Chores {
 
     /** Includes the snapshots, because the OSDs must not learn an id that may be allocated again. */
     private long neededBatch(Inode inode) {
-        return Math.max(inode.changedIn, fs.snapshots().changedIn());
+        return Math.max(inode.changedIn(), fs.snapshots().changedIn());
     }
 
     /** An inode that has changed or grown during its wait for the journal gives its place up, and queues again. */
@@ -213,7 +213,7 @@ public final class Chores {
     }
 
     private void end(Inode inode) {
-        inode.working = false;
+        inode.endDataOperation();
         long ino = inode.ino;
         if (postponed.contains(ino)) {
             fs.reactor().schedule(RETRY, () -> {
@@ -228,8 +228,8 @@ public final class Chores {
     private void postpone(Inode inode, int errno) {
         if (postponed.isEmpty()) {
             fs.log()
-                    .warn("cannot access the objects of inode " + inode + " in pool " + inode.now.layout.pool()
-                            + ", and will try again: " + Errno.textOf(errno));
+                    .warn("cannot access the objects of inode " + inode + " in pool "
+                            + inode.attributes().layout().pool() + ", and will try again: " + Errno.textOf(errno));
         }
         postponed.add(inode.ino);
     }
@@ -248,26 +248,27 @@ public final class Chores {
         Namespace namespace = fs.namespace();
         if (inode.isUnreachable()) {
             Runnable purge = ifSucceeded(inode, done, () -> namespace.purge(inode));
-            if (inode.now.isFile()) {
+            if (inode.attributes().isFile()) {
                 objects.remove(inode, purge);
             } else {
                 purge.run();
             }
-        } else if (inode.truncateFrom > 0) {
+        } else if (inode.truncateFrom() > 0) {
             objects.truncate(inode, ifSucceeded(inode, done, () -> {
                 namespace.change(inode, null);
-                inode.truncateFrom = 0;
+                inode.setTruncateFrom(0);
             }));
         } else if (inode.needsRecovery()) {
             List<Inode.Range> abandoned =
-                    inode.ranges.stream().filter(inode::isAbandoned).toList();
+                    inode.ranges().stream().filter(inode::isAbandoned).toList();
             var probe = new FileObjects.Probe();
             objects.probe(inode, probe, ifSucceeded(inode, done, () -> recover(inode, probe, abandoned)));
-        } else if (inode.now.inline.isLeaving()) {
+        } else if (inode.attributes().inline().isLeaving()) {
             objects.writeInlineData(
                     inode,
-                    ifSucceeded(inode, done, () -> namespace.update(inode, null, now -> now.inline = InlineData.NONE)));
-        } else if (inode.needsBacktrace) {
+                    ifSucceeded(
+                            inode, done, () -> namespace.update(inode, null, now -> now.setInline(InlineData.NONE))));
+        } else if (inode.needsBacktrace()) {
             writeBacktrace(inode, done);
         } else {
             done.run();
@@ -276,28 +277,29 @@ public final class Chores {
 
     private void recover(Inode inode, FileObjects.Probe probe, List<Inode.Range> abandoned) {
         fs.namespace().update(inode, null, now -> {
-            if (probe.bytes > now.size.bytes()) {
-                now.size = now.size.withBytes(probe.bytes);
-                now.modified(Collections.max(List.of(fs.plausible(probe.mtime), now.times.mtime())));
+            if (probe.bytes > now.size().bytes()) {
+                now.setSize(now.size().withBytes(probe.bytes));
+                now.modified(Collections.max(
+                        List.of(fs.plausible(probe.mtime), now.times().mtime())));
             }
             if (probe.bytes > 0) {
-                now.inline = InlineData.NONE; // The client has moved the data to the pool.
+                now.setInline(InlineData.NONE); // The client has moved the data to the pool.
             }
         });
-        inode.hasObjects = true;
-        inode.ranges = inode.ranges.stream()
+        inode.markHasObjects();
+        inode.setRanges(inode.ranges().stream()
                 .filter(range -> !abandoned.contains(range))
-                .toList();
+                .toList());
     }
 
     private void writeBacktrace(Inode inode, Runnable done) {
-        List<Inode.Link> written = inode.links;
+        List<Inode.Link> written = inode.links();
         // Only the time orders the backtraces that different ranks write in one epoch.
         long version = (long) fs.map().epoch() << 32 | fs.now().getEpochSecond();
         objects.writeBacktrace(inode, version, ifSucceeded(inode, done, () -> {
             fs.namespace().save(inode);
-            inode.hasObjects = true;
-            inode.needsBacktrace &= !inode.links.equals(written);
+            inode.markHasObjects();
+            inode.setNeedsBacktrace(inode.needsBacktrace() && !inode.links().equals(written));
         }));
     }
 
@@ -305,17 +307,17 @@ public final class Chores {
      * Finds out whether a file's backtrace is current or about to be written. {@code repairs} schedules that if not.
      */
     public void checkBacktrace(Inode inode, boolean repairs, Consumer<Boolean> then) {
-        if (inode.needsBacktrace) {
+        if (inode.needsBacktrace()) {
             then.accept(true);
             return;
         }
-        inode.pins++;
+        inode.pin();
         objects.checkBacktrace(inode, isCurrent -> {
-            inode.pins--;
-            boolean isGood = isCurrent || inode.needsBacktrace || inode.isDeleted();
+            inode.unpin();
+            boolean isGood = isCurrent || inode.needsBacktrace() || inode.isDeleted();
             if (!isGood && repairs) {
                 fs.namespace().save(inode);
-                inode.needsBacktrace = true;
+                inode.setNeedsBacktrace(true);
                 examine(inode);
             }
             then.accept(isGood);
@@ -324,10 +326,10 @@ public final class Chores {
 
     /** Removes the object with the backtrace of an empty file that is about to get another pool or namespace. */
     public void leavePool(Inode inode) {
-        if (inode.hasObjects) {
-            inode.working = true; // The file must not return to this pool and get data before the removal.
+        if (inode.hasObjects()) {
+            inode.beginDataOperation(); // The file must not return to this pool and get data before the removal.
             objects.remove(inode, 1, () -> end(inode));
         }
-        inode.needsBacktrace = true;
+        inode.setNeedsBacktrace(true);
     }
 }

@@ -34,15 +34,27 @@ public final class DataScan {
 
     /** The facts about a file that its objects show. */
     public static final class File {
-        public FileLayout layout;
-        public long bytes;
-        public Instant mtime = Instant.EPOCH;
+        private FileLayout layout;
+        private long bytes;
+        private Instant mtime = Instant.EPOCH;
 
         /** The number of the last object that exists, or -1. */
         private long lastObject = -1;
 
         private File(FileLayout layout) {
             this.layout = layout;
+        }
+
+        public FileLayout layout() {
+            return layout;
+        }
+
+        public long bytes() {
+            return bytes;
+        }
+
+        public Instant mtime() {
+            return mtime;
         }
     }
 

@@ -35,7 +35,7 @@ record FileObjects(ObjectPools pools, Snapshots snapshots, ObjIntConsumer<Inode>
     }
 
     void remove(Inode inode, Runnable then) {
-        remove(inode, Math.max(1, inode.now.layout.objectCount(inode.extentBytes())), then);
+        remove(inode, Math.max(1, inode.attributes().layout().objectCount(inode.extentBytes())), then);
     }
 
     /** Removes the first objects of a file. */
@@ -48,18 +48,18 @@ record FileObjects(ObjectPools pools, Snapshots snapshots, ObjIntConsumer<Inode>
 
     /** Removes the data behind the last truncation. The first object stays, because it has the backtrace. */
     void truncate(Inode inode, Runnable then) {
-        FileLayout layout = inode.now.layout;
-        FileSize size = inode.now.size;
+        FileLayout layout = inode.attributes().layout();
+        FileSize size = inode.attributes().size();
         BiConsumer<Long, Runnable> trim = (object, done) -> {
             long keep = layout.objectBytes(object, size.truncateSize());
             ObjectOp op = keep == 0 && object > 0 ? ObjectOps.DELETE : ObjectOps.truncate(keep, size.truncateSeq());
             write(inode, object, List.of(op), done);
         };
-        each(layout.firstObjectAt(size.truncateSize()), layout.objectCount(inode.truncateFrom), trim, then);
+        each(layout.firstObjectAt(size.truncateSize()), layout.objectCount(inode.truncateFrom()), trim, then);
     }
 
     void probe(Inode inode, Probe probe, Runnable then) {
-        FileLayout layout = inode.now.layout;
+        FileLayout layout = inode.attributes().layout();
         BiConsumer<Long, Runnable> stat = (object, done) -> pools.read(place(inode, object), ObjectOps.STAT, answer -> {
             if (answer.result() >= 0) {
                 Decoder in = new Decoder(answer.output());
@@ -69,16 +69,17 @@ record FileObjects(ObjectPools pools, Snapshots snapshots, ObjIntConsumer<Inode>
             }
             finish(inode, answer, done);
         });
-        long first = layout.firstObjectAt(inode.now.size.bytes());
+        long first = layout.firstObjectAt(inode.attributes().size().bytes());
         each(first, layout.objectCount(inode.extentBytes()), stat, then);
     }
 
     /** Writes the inline data to the first object, with the last truncation, which clients would otherwise repeat. */
     void writeInlineData(Inode inode, Runnable then) {
-        Bytes data = inode.now.inline.data();
-        FileSize size = inode.now.size;
-        long kept =
-                size.truncateSize() < 0 ? size.truncateSize() : inode.now.layout.objectBytes(0, size.truncateSize());
+        Bytes data = inode.attributes().inline().data();
+        FileSize size = inode.attributes().size();
+        long kept = size.truncateSize() < 0
+                ? size.truncateSize()
+                : inode.attributes().layout().objectBytes(0, size.truncateSize());
         if (data.isEmpty()) {
             then.run();
         } else {
@@ -90,7 +91,9 @@ record FileObjects(ObjectPools pools, Snapshots snapshots, ObjIntConsumer<Inode>
     void writeBacktrace(Inode inode, long version, Runnable then) {
         ObjectOp path = ObjectOps.setXattr(
                 Backtrace.ATTRIBUTE, Backtrace.of(inode, version).encode());
-        ObjectOp layout = ObjectOps.setXattr(Backtrace.LAYOUT_ATTRIBUTE, FileLayout.CODEC.toBytes(inode.now.layout));
+        ObjectOp layout = ObjectOps.setXattr(
+                Backtrace.LAYOUT_ATTRIBUTE,
+                FileLayout.CODEC.toBytes(inode.attributes().layout()));
         write(inode, 0, List.of(path, layout), then);
     }
 
@@ -119,7 +122,7 @@ record FileObjects(ObjectPools pools, Snapshots snapshots, ObjIntConsumer<Inode>
     }
 
     private static ObjectPools.Place place(Inode inode, long object) {
-        return place(inode.ino, inode.now.layout, object);
+        return place(inode.ino, inode.attributes().layout(), object);
     }
 
     static ObjectPools.Place place(long ino, FileLayout layout, long object) {

@@ -32,15 +32,16 @@ public final class OutdatedFiles {
     /** The end, the last write and the last truncation of a file, as some of its objects show them. */
     private record Evidence(Inode inode, long endBytes, Instant mtime, long truncateSeq) {
         boolean showsTruncation() {
-            return truncateSeq > Integer.toUnsignedLong(inode.now.size.truncateSeq());
+            return truncateSeq
+                    > Integer.toUnsignedLong(inode.attributes().size().truncateSeq());
         }
 
         boolean isNewer() {
-            Attributes known = inode.now;
+            Attributes known = inode.attributes();
             return showsTruncation()
-                    || (known.inline.isInline()
-                            ? endBytes > 0 && !mtime.isBefore(known.times.ctime())
-                            : endBytes > known.size.bytes());
+                    || (known.inline().isInline()
+                            ? endBytes > 0 && !mtime.isBefore(known.times().ctime())
+                            : endBytes > known.size().bytes());
         }
 
         Evidence plus(Evidence other) {
@@ -93,7 +94,7 @@ public final class OutdatedFiles {
     private static @Nullable Inode decodeFile(long ino, Bytes record) {
         try {
             Inode inode = Inode.decode(ino, record);
-            return inode.now.isFile() && !inode.isDeleted() ? inode : null;
+            return inode.attributes().isFile() && !inode.isDeleted() ? inode : null;
         } catch (MalformedInput e) {
             return null; // A repair restores the inode.
         }
@@ -101,7 +102,8 @@ public final class OutdatedFiles {
 
     /** Reads an object, if it lies in the pool and the namespace of its file. */
     private void examine(@Nullable Inode file, Place object, long number, Runnable done, Consumer<Evidence> found) {
-        if (file == null || !object.equals(FileObjects.place(file.ino, file.now.layout, number))) {
+        if (file == null
+                || !object.equals(FileObjects.place(file.ino, file.attributes().layout(), number))) {
             fs.reactor().execute(done);
             return;
         }
@@ -115,12 +117,15 @@ public final class OutdatedFiles {
     }
 
     private Evidence evidence(Inode file, long number, CopyChunk object) {
-        FileSize size = file.now.size;
+        FileSize size = file.attributes().size();
         boolean awaitsTruncation =
                 size.truncateSize() >= 0 && object.truncateSequence() < Integer.toUnsignedLong(size.truncateSeq());
-        long most = file.now.layout.objectBytes(
-                number, awaitsTruncation ? size.truncateSize() : fs.map().maxFileSize());
-        long end = file.now.layout.fileEnd(number, Math.min(object.size(), most));
+        long most = file.attributes()
+                .layout()
+                .objectBytes(
+                        number,
+                        awaitsTruncation ? size.truncateSize() : fs.map().maxFileSize());
+        long end = file.attributes().layout().fileEnd(number, Math.min(object.size(), most));
         return new Evidence(file, end, object.mtime(), object.truncateSequence());
     }
 
@@ -137,13 +142,14 @@ public final class OutdatedFiles {
     private void update(Evidence found, @Nullable Inode cached) {
         Inode file = Objects.requireNonNullElse(cached, found.inode);
         fs.namespace().update(file, null, now -> {
-            now.size = found.showsTruncation()
-                    ? new FileSize(found.endBytes, found.endBytes, (int) found.truncateSeq)
-                    : now.size.withBytes(Math.max(now.size.bytes(), found.endBytes));
-            now.inline = InlineData.NONE;
+            now.setSize(
+                    found.showsTruncation()
+                            ? new FileSize(found.endBytes, found.endBytes, (int) found.truncateSeq)
+                            : now.size().withBytes(Math.max(now.size().bytes(), found.endBytes)));
+            now.setInline(InlineData.NONE);
             now.modified(found.mtime);
         });
-        file.hasObjects = true;
-        file.truncateFrom = 0; // That truncation has ended, and its repetition would delete newer objects.
+        file.markHasObjects();
+        file.setTruncateFrom(0); // That truncation has ended, and its repetition would delete newer objects.
     }
 }

@@ -45,7 +45,7 @@ public final class SnapshotPurge {
                 fs.journal().whenAdvanced(() -> fs.reactor().execute(() -> release(key, done)));
                 return;
             }
-            if (inode != null && inode.purged) {
+            if (inode != null && inode.isPurged()) {
                 fs.namespace().purge(inode);
             }
             fs.reactor().execute(done);

@@ -64,11 +64,11 @@ final class Export implements Runnable {
     void start() {
         fs.subtrees().put(subtrees, Subtree.Phase.LEAVING);
         for (Inode inode : rank.migrator.inodesOf(subtrees)) {
-            if (inode.now.isDirectory()) {
+            if (inode.attributes().isDirectory()) {
                 directories.add(inode.ino);
             }
             busy.add(inode);
-            caps.addAll(inode.caps);
+            caps.addAll(inode.caps());
             rank.coherence.caps().revokeForExport(inode);
         }
         rank.coherence.leases().revokeAll(directories, this);
@@ -81,7 +81,7 @@ final class Export implements Runnable {
         if (decided) {
             return;
         }
-        if (!peer.isReady() || !isReturn && subtrees.stream().anyMatch(subtree -> subtree.recalled)) {
+        if (!peer.isReady() || !isReturn && subtrees.stream().anyMatch(subtree -> subtree.isRecalled())) {
             abort();
         } else if (!isReturn && fs.nanoTime() - startNanos > PATIENCE_NANOS) {
             abort();
@@ -90,7 +90,7 @@ final class Export implements Runnable {
             rank.migrator.postponeReturn(busy.getLast());
             abort();
         } else if (CapMoves.awaitIdle(busy, this) && rank.coherence.leases().revokeAll(directories, this)) {
-            caps.removeIf(cap -> cap.session.caps.get(cap.inode.ino) != cap);
+            caps.removeIf(cap -> cap.session.capOn(cap.inode.ino) != cap);
             if (!isReturn && caps.stream().anyMatch(cap -> mayBeOpen(cap) && Hooks.keepsEvents(cap.inode))) {
                 abort();
             } else if (haveSessions()) {
@@ -103,7 +103,7 @@ final class Export implements Runnable {
         return fs.nanoTime() - startNanos
                         > fs.settings().revokeTimeout().plus(RETURN_SLACK).toNanos()
                 && !busy.isEmpty()
-                && busy.getLast().caps.stream().anyMatch(Cap::isRevoking);
+                && busy.getLast().caps().stream().anyMatch(Cap::isRevoking);
     }
 
     /**
@@ -114,13 +114,13 @@ final class Export implements Runnable {
     private static boolean moves(Cap cap) {
         return cap.session.isOpen()
                 && (mayBeOpen(cap)
-                        || cap.inode.now.quota.isSet()
-                        || cap.session.completedFlushes.contains(cap.lastFlush));
+                        || cap.inode.attributes().quota().isSet()
+                        || cap.session.hasCompletedFlush(cap.lastFlushTid()));
     }
 
     /** The kernel's client wants nothing for an open file that is idle, and opens a cached one without a request. */
     private static boolean mayBeOpen(Cap cap) {
-        return cap.wanted != 0 || cap.session.isKernel();
+        return cap.wanted() != 0 || cap.session.isKernel();
     }
 
     /** Returns whether the clients whose capabilities move have durable sessions at the other rank, or sees to that. */
@@ -129,7 +129,7 @@ final class Export implements Runnable {
         caps.stream()
                 .filter(cap -> moves(cap) && !peer.hasSession(cap.session))
                 .forEach(cap -> strangers.put(cap.session, cap));
-        caps.stream().filter(cap -> cap.wanted == 0).forEach(cap -> strangers.replace(cap.session, cap));
+        caps.stream().filter(cap -> cap.wanted() == 0).forEach(cap -> strangers.replace(cap.session, cap));
         if (strangers.isEmpty() || fs.nanoTime() < nextIntroductionNanos) {
             return strangers.isEmpty();
         }
@@ -147,7 +147,7 @@ final class Export implements Runnable {
     }
 
     private void introduce(Cap cap) {
-        if (!decided && peer.isHeard() && cap.session.caps.get(cap.inode.ino) == cap) {
+        if (!decided && peer.isHeard() && cap.session.capOn(cap.inode.ino) == cap) {
             rank.capMoves.introduce(cap, peer.rank);
             busy.add(cap.inode); // The kernel warns if the other rank's import overtakes this rank's.
         }
@@ -163,9 +163,9 @@ final class Export implements Runnable {
         decided = true;
         List<Handover.Claim> claims = caps.stream()
                 .filter(Export::moves)
-                .sorted(Comparator.comparing(cap -> cap.wanted == 0))
+                .sorted(Comparator.comparing(cap -> cap.wanted() == 0))
                 .limit(MAX_MOVED)
-                .map(cap -> new Handover.Claim(cap.session.id, cap.inode.ino, cap.id, cap.wanted, cap.writable))
+                .map(cap -> new Handover.Claim(cap.session.id, cap.inode.ino, cap.id, cap.wanted(), cap.isWritable()))
                 .toList();
         caps.forEach(rank.coherence.caps()::forget);
         List<Inode> inodes = rank.migrator.inodesOf(subtrees);
@@ -179,10 +179,11 @@ final class Export implements Runnable {
             fs.cache().migrated(inodes);
             fs.cache()
                     .migrated(fs.cache()
-                            .select(copy -> copy.isCopy && !fs.subtrees().keepsCopyOf(copy.ino)));
+                            .select(copy -> copy.isCopy() && !fs.subtrees().keepsCopyOf(copy.ino)));
             List.copyOf(fs.damage().all().keySet()).forEach(fs.damage()::clear);
         } else {
-            subtrees.forEach(s -> s.counted = requireNonNull(fs.cache().cached(s.root)).now.tree);
+            subtrees.forEach(s -> s.setCounted(
+                    requireNonNull(fs.cache().cached(s.root)).attributes().tree()));
             fs.subtrees().put(subtrees, Subtree.Phase.AWAY);
             fs.cache().migrated(inodes);
         }

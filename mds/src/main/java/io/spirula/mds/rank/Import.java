@@ -91,10 +91,10 @@ final class Import implements Runnable {
 
     private void take(Subtree subtree, @Nullable Inode root) {
         if (root == null) {
-            subtree.recalled = true; // Rank 0 deals with the damage.
-        } else if (isReturn && root.parent != null) {
+            subtree.markRecalled(); // Rank 0 deals with the damage.
+        } else if (isReturn && root.parent() != null) {
             Namespace.weighBranch(root);
-            rank.migrator.count(subtree, root.parent, root.now.tree);
+            rank.migrator.count(subtree, root.parent(), root.attributes().tree());
         }
     }
 
@@ -105,8 +105,10 @@ final class Import implements Runnable {
                 && !session.account.isOverdrawn()
                 && fs.subtrees().isMoving(inode)) {
             Cap cap = rank.coherence.caps().capOf(session, inode);
-            cap.wanted = claim.wanted();
-            cap.writable |= claim.writable();
+            cap.setWanted(claim.wanted());
+            if (claim.writable()) {
+                cap.permitWrites();
+            }
             rank.capMoves.adopt(cap, peer.rank, claim.capId());
             busy.add(inode);
         }

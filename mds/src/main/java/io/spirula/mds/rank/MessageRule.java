@@ -61,7 +61,7 @@ public enum MessageRule {
      * @param knowsHeldBits false during a recovery, when a flush may be older than the client's report
      */
     static int flushable(Session session, ClientCaps flush, boolean knowsHeldBits) {
-        Cap cap = session.caps.get(flush.cap().ino());
+        Cap cap = session.capOn(flush.cap().ino());
         int dirty = flush.cap().dirty();
         if (cap == null || dirty == 0) {
             return 0;
@@ -71,7 +71,7 @@ public enum MessageRule {
                 && access.ignoresUsers()
                 && access.mayWrite(cap.inode)
                 && (!knowsHeldBits || (cap.held() & CapBits.AUTH_EXCL) != 0 || !Hooks.watch(cap.inode));
-        int permitted = !cap.writable ? 0 : mayChown ? dirty : dirty & ~CapBits.AUTH_EXCL;
+        int permitted = !cap.isWritable() ? 0 : mayChown ? dirty : dirty & ~CapBits.AUTH_EXCL;
         if (permitted != dirty) {
             session.denied(() -> "flush of " + CapBits.text(dirty & ~permitted) + " on inode " + cap.inode);
         }
@@ -83,8 +83,8 @@ public enum MessageRule {
         Access access = session.access();
         return inode.maxSizeOf(session.id) != 0
                 || access.mayRead(inode)
-                        && (access.maySearch(inode.parent)
-                                || inode.links.stream()
+                        && (access.maySearch(inode.parent())
+                                || inode.links().stream()
                                         .skip(1)
                                         .map(link -> cache.cached(link.directory()))
                                         .anyMatch(directory -> directory != null

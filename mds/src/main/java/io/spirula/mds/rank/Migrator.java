@@ -153,9 +153,9 @@ final class Migrator {
 
     private void returnRecalled() {
         if (subtrees.self != 0 && peer(0).mayExport()) {
-            heldUp.values().removeIf(inode -> inode.caps.stream().noneMatch(Cap::isRevoking));
+            heldUp.values().removeIf(inode -> inode.caps().stream().noneMatch(Cap::isRevoking));
             List<Subtree> recalled = subtrees.all().stream()
-                    .filter(subtree -> (subtree.recalled || stopping) && subtree.phase() == Subtree.Phase.HERE)
+                    .filter(subtree -> (subtree.isRecalled() || stopping) && subtree.phase() == Subtree.Phase.HERE)
                     .filter(subtree -> !heldUp.containsKey(subtree))
                     .toList();
             if (!recalled.isEmpty()) {
@@ -183,7 +183,7 @@ final class Migrator {
         while (count < recalled.size() && directories.size() < RETURNED_DIRECTORIES) {
             Subtree subtree = recalled.get(count++);
             directories.add(subtree.root);
-            subtree.path.forEach(link -> directories.add(link.directory()));
+            subtree.path().forEach(link -> directories.add(link.directory()));
         }
         return recalled.subList(0, count);
     }
@@ -195,7 +195,7 @@ final class Migrator {
         SortedMap<Integer, List<Subtree>> chosen = new TreeMap<>();
         long freeLevels = fs.settings().limits().subtreeLevels()
                 - subtrees.all().stream()
-                        .mapToLong(subtree -> subtree.path.size())
+                        .mapToLong(subtree -> subtree.path().size())
                         .sum();
         for (long ino : List.copyOf(rank.server.usedPins())) {
             Pin pin = pinOf(ino, ranks);
@@ -244,8 +244,8 @@ final class Migrator {
 
     private static List<Inode.Link> pathOf(Inode directory) {
         List<Inode.Link> path = new ArrayList<>();
-        for (Inode at = directory; at.parent != null; at = at.parent) {
-            path.add(at.links.getFirst());
+        for (Inode at = directory; at.parent() != null; at = at.parent()) {
+            path.add(at.links().getFirst());
         }
         return path;
     }
@@ -289,7 +289,7 @@ final class Migrator {
         Inode cached = fs.cache().cached(subtree.root);
         if (ticks == 0
                 || (ticks + subtree.id) % REPORT_PERIOD == 0
-                || cached != null && cached.savedIn >= reportedBatch) {
+                || cached != null && cached.savedIn() >= reportedBatch) {
             fs.cache().find(subtree.root, root -> {
                 if (root != null) {
                     peer(0).directories.put(subtree.id, encode(root));
@@ -299,9 +299,9 @@ final class Migrator {
     }
 
     private void reportQuotas(Subtree subtree) {
-        for (Inode.Link link : subtree.path) {
+        for (Inode.Link link : subtree.path()) {
             Inode above = fs.cache().cached(link.directory());
-            if (above != null && above.now.quota.isSet()) {
+            if (above != null && above.attributes().quota().isSet()) {
                 peer(subtree.rank).directories.put(above.ino, encode(above));
             }
         }
@@ -310,7 +310,7 @@ final class Migrator {
     /** Leaves out the extended attributes, because one status may describe all subtrees. */
     private static Bytes encode(Inode directory) {
         Encoder out = new Encoder();
-        directory.now.encode(out, false);
+        directory.attributes().encode(out, false);
         return out.toBytes();
     }
 
@@ -320,17 +320,15 @@ final class Migrator {
         Inode copy = subtrees.self != 0
                 ? fs.cache().cached(id)
                 : subtree == null ? null : fs.cache().cached(subtree.root);
-        if (copy != null && copy.isCopy && subtree == null) {
-            copy.now.tree = attributes.tree;
-        } else if (copy != null && copy.isCopy) {
-            attributes.xattrs = copy.now.xattrs;
-            attributes.xattrVersion = copy.now.xattrVersion;
-            copy.now = attributes;
+        if (copy != null && copy.isCopy() && subtree == null) {
+            copy.refreshCopy(attributes.tree());
+        } else if (copy != null && copy.isCopy()) {
+            copy.refreshCopy(attributes);
         }
-        if (subtree != null && !attributes.tree.equals(subtree.counted)) {
-            fs.cache().find(subtree.path.getFirst().directory(), parent -> {
+        if (subtree != null && !attributes.tree().equals(subtree.counted())) {
+            fs.cache().find(subtree.path().getFirst().directory(), parent -> {
                 if (parent != null && subtree.phase() == Subtree.Phase.AWAY) {
-                    count(subtree, parent, attributes.tree);
+                    count(subtree, parent, attributes.tree());
                 }
             });
         }
@@ -338,8 +336,8 @@ final class Migrator {
 
     /** Corrects the statistics of the directories above a subtree. */
     void count(Subtree subtree, Inode parent, TreeStats tree) {
-        fs.namespace().count(parent, tree.minus(subtree.counted));
-        subtree.counted = tree;
+        fs.namespace().count(parent, tree.minus(subtree.counted()));
+        subtree.setCounted(tree);
         subtrees.store(subtree);
     }
 }

@@ -166,7 +166,7 @@ final class Peer {
                 .map(session -> session.id)
                 .toList();
         List<Long> recalled =
-                lent.stream().filter(s -> s.recalled).map(s -> s.id).toList();
+                lent.stream().filter(s -> s.isRecalled()).map(s -> s.id).toList();
         boolean hasAllBack = state() == MdsState.STOPPING && lent.isEmpty() && isIdle();
         var status = new PeerStatus(open, taken, handover, recalled, hasAllBack, directories);
         Bytes encoded = PeerStatus.CODEC.toBytes(status);

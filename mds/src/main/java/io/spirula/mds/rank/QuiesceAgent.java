@@ -91,7 +91,7 @@ final class QuiesceAgent {
                 roots.remove(root.path);
                 if (root.pause != null) {
                     caps.pauses().end(root.pause);
-                    root.pause.waiters.forEach(fs.reactor()::execute);
+                    root.pause.wakeWaiters(fs.reactor());
                     hasEnded = true;
                 }
             }
@@ -107,13 +107,14 @@ final class QuiesceAgent {
     }
 
     private static boolean hasWaitingWriter(Inode inode) {
-        return !inode.caps.isEmpty()
-                && inode.caps.stream().anyMatch(cap -> (cap.wanted & ~cap.issued() & CapBits.FILE_WRITE) != 0);
+        return !inode.caps().isEmpty()
+                && inode.caps().stream().anyMatch(cap -> (cap.wanted() & ~cap.issued() & CapBits.FILE_WRITE) != 0);
     }
 
     private static boolean isBusy(Inode inode) {
         return inode.mustWaitForData()
-                || !inode.caps.isEmpty() && inode.caps.stream().anyMatch(cap -> (cap.held() & CapBits.ANY_WRITE) != 0);
+                || !inode.caps().isEmpty()
+                        && inode.caps().stream().anyMatch(cap -> (cap.held() & CapBits.ANY_WRITE) != 0);
     }
 
     private void stepLater() {
@@ -159,7 +160,7 @@ final class QuiesceAgent {
                     return null;
                 }
                 at = fs.cache().get(ino, root);
-                FsError.unless(at.now.isDirectory(), Errno.ENOTDIR);
+                FsError.unless(at.attributes().isDirectory(), Errno.ENOTDIR);
             }
             long scope = Pauses.scopeOf(at).ino;
             return recall(subtree -> subtree.isIn(scope)) ? null : at;
@@ -206,12 +207,12 @@ final class QuiesceAgent {
                 Inode inode = fs.cache().get(root.busy.getFirst(), root);
                 if (isBusy(inode)) {
                     root.isWaiting = true;
-                    inode.waiters.add(root);
+                    inode.addWaiter(root);
                     caps.chores().examine(inode);
                     return;
                 }
             }
-            pause.isComplete = true;
+            pause.markComplete();
             root.state = QuiesceState.QUIESCED;
         } catch (Wait e) {
             root.isWaiting = true;

@@ -243,7 +243,7 @@ public final class Rank {
         }
         Duration timeout = fs.settings().reconnectTimeout();
         for (Session session : sessions.all()) {
-            if (session.state == Session.State.RECONNECTING && fs.nanoTime() - enteredAtNanos > timeout.toNanos()) {
+            if (session.state() == Session.State.RECONNECTING && fs.nanoTime() - enteredAtNanos > timeout.toNanos()) {
                 sessions.evict(
                         session,
                         "which has not reconnected within " + timeout.toSeconds() + " seconds",
@@ -294,7 +294,7 @@ public final class Rank {
             return;
         }
         Session session = sessions.of(client);
-        boolean returns = session != null && session.state == Session.State.RECONNECTING;
+        boolean returns = session != null && session.state() == Session.State.RECONNECTING;
         boolean isSuspect = session != null && session.hasExpired(); // A renewal would validate its outdated cache.
         if (session != null && returns && fs.map().has(MdsMap.REFUSE_CLIENT_SESSION)) {
             sessions.evict(session, "which cannot reconnect, because refuse_client_session is set", this::awaitClients);
@@ -384,7 +384,7 @@ public final class Rank {
     private void serve(Session session, ClientSession message) {
         switch (message.op()) {
             case ClientSession.REQUEST_RENEWCAPS -> {
-                session.renewedAtNanos = fs.nanoTime();
+                session.renew(fs.nanoTime());
                 session.send(ClientSession.of(ClientSession.RENEWCAPS, message.seq()));
             }
             case ClientSession.REQUEST_CLOSE -> sessions.close(session);

@@ -119,9 +119,10 @@ public record RankCommands(CommandTable table, Supplier<@Nullable Rank> current)
                 case "id" -> parts[1].equals(Long.toString(session.id));
                 case "state" -> parts[1].equals(state(session));
                 case "reconnecting" -> parts[1].matches("false|0"); // The rank is active.
-                case "root_in" -> (session.metadata.get("root") + "/").startsWith(parts[1].replaceFirst("/?$", "/"));
-                case "auth_name" -> ("client." + parts[1]).equals(session.metadata.get(Session.ENTITY));
-                default -> parts[1].equals(session.metadata.get(parts[0].substring(parts[0].indexOf('.') + 1)));
+                case "root_in" -> (session.metadata().get("root") + "/").startsWith(parts[1].replaceFirst("/?$", "/"));
+                case "auth_name" ->
+                    ("client." + parts[1]).equals(session.metadata().get(Session.ENTITY));
+                default -> parts[1].equals(session.metadata().get(parts[0].substring(parts[0].indexOf('.') + 1)));
             });
         }
         return sessions.toList();
@@ -134,9 +135,9 @@ public record RankCommands(CommandTable table, Supplier<@Nullable Rank> current)
     private static Object listSessions(Rank rank, CommandCall call) {
         return Json.list(matching(rank, call), session -> {
             Json metadata = Json.object();
-            session.metadata.forEach(metadata::put);
+            session.metadata().forEach(metadata::put);
             Json name = Json.object().put("type", "client").put("num", session.id);
-            EntityName entity = EntityName.parse(session.metadata.getOrDefault(Session.ENTITY, "client."));
+            EntityName entity = EntityName.parse(session.metadata().getOrDefault(Session.ENTITY, "client."));
             Json key = Json.object()
                     .put("type", entity.type().code())
                     .put("type_str", entity.type().toString())
@@ -146,10 +147,10 @@ public record RankCommands(CommandTable table, Supplier<@Nullable Rank> current)
                     .put("auth_name", key)
                     .put("entity", Json.object().put("name", name).put("addr", Json.address(session.address)))
                     .put("state", state(session))
-                    .put("num_caps", session.caps.size())
-                    .put("requests_in_flight", session.requests.size())
-                    .put("num_completed_requests", session.completedRequests.size())
-                    .put("num_completed_flushes", session.completedFlushes.size())
+                    .put("num_caps", session.caps().size())
+                    .put("requests_in_flight", session.requestCount())
+                    .put("num_completed_requests", session.completedRequestCount())
+                    .put("num_completed_flushes", session.completedFlushCount())
                     .put("reconnecting", false)
                     .put("inst", "client." + session.id + " " + session.address)
                     .put("client_metadata", metadata);

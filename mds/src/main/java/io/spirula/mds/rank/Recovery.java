@@ -61,7 +61,7 @@ final class Recovery {
         session.account.charge(bytes);
         reportedBytes.merge(session.account, bytes, Long::sum);
         sessions.evictIfOverdrawn(session);
-        return session.state != Session.State.EVICTING;
+        return session.state() != Session.State.EVICTING;
     }
 
     void reconnect(Session session, ClientReconnect message) {
@@ -72,8 +72,7 @@ final class Recovery {
             claims.computeIfAbsent(held.ino(), ino -> new ArrayList<>(1)).add(new Claim(session, held));
         }
         if (!message.more()) {
-            session.state = Session.State.OPEN;
-            session.renewedAtNanos = fs.nanoTime();
+            session.open(fs.nanoTime());
             session.send(Sessions.opened(session));
         }
     }
@@ -111,13 +110,13 @@ final class Recovery {
 
     /** A claim that is denied gets another try, because a replay or another inode may yet open a path to it. */
     private void install(@Nullable Inode inode, boolean isLastTry) {
-        if (inode == null || inode.isCopy) {
+        if (inode == null || inode.isCopy()) {
             return;
         }
         claimed.add(inode.ino);
         for (Claim claim : Objects.requireNonNullElse(claims.remove(inode.ino), List.<Claim>of())) {
             Session session = claim.session;
-            if (!session.isOpen() || inode.purged || session.caps.containsKey(inode.ino)) {
+            if (!session.isOpen() || inode.isPurged() || session.caps().containsKey(inode.ino)) {
                 continue;
             }
             if (MessageRule.mayRestore(session, inode, fs.cache())) {
@@ -134,8 +133,8 @@ final class Recovery {
 
     private void install(Session session, Inode inode, ClientReconnect.Held held) {
         Cap cap = coherence.caps().add(session, inode, held.capId(), held.issued() | CapBits.PIN);
-        cap.wanted = held.wanted();
-        cap.authoritative = true;
+        cap.setWanted(held.wanted());
+        cap.makeAuthoritative();
         held.fcntl().forEach(lock -> relock(session, inode, RequestArgs.Lock.FCNTL, lock));
         held.flock().forEach(lock -> relock(session, inode, RequestArgs.Lock.FLOCK, lock));
         if (!held.path().path().isEmpty()) { // The previous daemon's lease on the name is unknown here.
@@ -165,7 +164,7 @@ final class Recovery {
                     .toList();
             fs.journal()
                     .sync(() -> unused.stream()
-                            .filter(claim -> !claim.session.caps.containsKey(claim.held.ino()))
+                            .filter(claim -> !claim.session.caps().containsKey(claim.held.ino()))
                             .forEach(claim -> CapMoves.end(claim.session, claim.held.ino(), claim.held.capId())));
         }
         claims.clear();

@@ -85,10 +85,11 @@ final class Salvage {
         List<Inode> damaged = List.copyOf(scrub.damaged.values());
         census = new InodeCensus(fs, Set.copyOf(scrub.damaged.keySet()));
         census.take(() -> {
-            damaged.forEach(inode -> takeNames(inode.ino, requireNonNull(inode.directory)));
+            damaged.forEach(inode -> takeNames(inode.ino, requireNonNull(inode.directory())));
             directories.addAll(census.claims.keySet());
             boolean lacksInodes = damaged.stream()
-                    .anyMatch(inode -> claimsIn(inode.ino).size() < inode.now.files + inode.now.subdirectories);
+                    .anyMatch(inode -> claimsIn(inode.ino).size()
+                            < inode.attributes().files() + inode.attributes().subdirectories());
             findLostDirectories(() -> scan(scansData || lacksInodes, errno -> {
                 if (errno != 0) {
                     then.accept(errno);
@@ -115,7 +116,7 @@ final class Salvage {
     }
 
     private void takeNames(long directory, Directory entries) {
-        entries.entries.forEach((key, entry) -> {
+        entries.entries().forEach((key, entry) -> {
             if (census.isMissing(entry.ino())) {
                 names.putIfAbsent(entry.ino(), new Inode.Link(directory, Directory.nameOf(key)));
             }
@@ -137,7 +138,7 @@ final class Salvage {
             Directory entries = Directory.decode(records, 0);
             takeNames(ino, entries);
             orphanedEntries.put(ino, entries);
-            if (entries.entries.values().stream().anyMatch(entry -> entry.ino() != 0)) {
+            if (entries.entries().values().stream().anyMatch(entry -> entry.ino() != 0)) {
                 directories.add(ino);
             }
             done.run();
@@ -162,7 +163,7 @@ final class Salvage {
     private void plan() {
         // A client's first access to a pool leaves an empty object without a backtrace.
         Stream<Long> files = data.files().entrySet().stream()
-                .filter(file -> file.getValue().bytes > 0 || nameOf(file.getKey()) != null)
+                .filter(file -> file.getValue().bytes() > 0 || nameOf(file.getKey()) != null)
                 .map(Map.Entry::getKey);
         pending.clear();
         Stream.concat(List.copyOf(directories).stream(), files).forEach(this::addWithAncestors);
@@ -250,17 +251,17 @@ final class Salvage {
 
     /** Returns whether a directory is intact. If it is not, the next round repairs it. */
     private boolean isReady(Inode parent, Bytes name, long ino) {
-        Directory directory = requireNonNull(parent.directory);
-        if (directory.damaged || directory.find(name, InodeStat.HEAD) == ino && !names.containsKey(ino)) {
+        Directory directory = requireNonNull(parent.directory());
+        if (directory.isDamaged() || directory.find(name, InodeStat.HEAD) == ino && !names.containsKey(ino)) {
             scrub.markDamaged(parent, "has no inode for " + name);
         }
-        return !directory.damaged;
+        return !directory.isDamaged();
     }
 
     private void withLostAndFound(Consumer<@Nullable Inode> then) {
         scrub.withDirectory(FilePath.ROOT_INO, root -> {
-            long ino = root == null ? 0 : requireNonNull(root.directory).find(LOST_AND_FOUND, InodeStat.HEAD);
-            if (root == null || requireNonNull(root.directory).damaged) {
+            long ino = root == null ? 0 : requireNonNull(root.directory()).find(LOST_AND_FOUND, InodeStat.HEAD);
+            if (root == null || requireNonNull(root.directory()).isDamaged()) {
                 then.accept(root);
             } else if (ino != 0) {
                 scrub.withDirectory(ino, found -> {
@@ -291,29 +292,31 @@ final class Salvage {
             return newDirectory();
         }
         DataScan.File file = requireNonNull(data.files().get(ino));
-        var attributes = new Attributes(new Ownership(FILE_MODE, 0, 0), FileTimes.at(file.mtime));
-        attributes.layout = file.layout;
+        var attributes = new Attributes(new Ownership(FILE_MODE, 0, 0), FileTimes.at(file.mtime()));
+        attributes.setLayout(file.layout());
         // The OSDs cut off a write whose sequence number is below that of the object's last truncation. That number is
         // lost, so this one is made of the time.
         int truncateSeq = Math.clamp(fs.now().getEpochSecond() - (1L << 30), 1 << 20, Integer.MAX_VALUE);
-        attributes.size = new FileSize(file.bytes, file.bytes, truncateSeq);
+        attributes.setSize(new FileSize(file.bytes(), file.bytes(), truncateSeq));
         return attributes;
     }
 
     /** Creates an inode. If its name is taken by now, it gets one with its number. */
     private Inode add(Inode parent, Bytes wanted, long ino, Attributes attributes) {
-        if (requireNonNull(parent.directory).find(wanted, InodeStat.HEAD) == ino) {
+        if (requireNonNull(parent.directory()).find(wanted, InodeStat.HEAD) == ino) {
             fs.namespace().setEntry(parent, Directory.keyOf(wanted), 0);
-            fs.namespace().update(parent, null, now -> now.files--);
+            fs.namespace().update(parent, null, now -> now.addFiles(-1));
         }
         Bytes name = wanted;
-        for (int i = 1; requireNonNull(parent.directory).find(name, InodeStat.HEAD) != 0; i++) {
+        for (int i = 1; requireNonNull(parent.directory()).find(name, InodeStat.HEAD) != 0; i++) {
             Bytes suffix = Bytes.of("." + Long.toHexString(ino) + (i > 1 ? "." + i : ""));
             name = Bytes.concat(List.of(wanted.slice(0, Math.min(wanted.size(), 200)), suffix));
         }
         Inode inode = fs.namespace().create(ino, attributes, null);
         fs.namespace().link(parent, name, inode, fs.now(), null);
-        inode.hasObjects = attributes.isFile();
+        if (attributes.isFile()) {
+            inode.markHasObjects();
+        }
         caps.invalidate(parent);
         caps.chores().examine(inode);
         return inode;
@@ -326,10 +329,10 @@ final class Salvage {
         directories.remove(inode.ino);
         census.mark(inode);
         fs.damage().clear(inode.ino);
-        if (inode.now.isDirectory()) {
+        if (inode.attributes().isDirectory()) {
             Directory survived = orphanedEntries.remove(inode.ino);
             if (survived != null) {
-                survived.entries.forEach((key, entry) -> fs.namespace().setEntry(inode, key, entry.ino()));
+                survived.entries().forEach((key, entry) -> fs.namespace().setEntry(inode, key, entry.ino()));
             }
             scrub.fill(inode, claimsIn(inode.ino));
             fs.cache().forgetFailures();

@@ -78,7 +78,7 @@ final class Scrub {
             } else if (inode == null) {
                 then.accept(null);
             } else {
-                long ino = requireNonNull(inode.directory).find(names.getFirst(), InodeStat.HEAD);
+                long ino = requireNonNull(inode.directory()).find(names.getFirst(), InodeStat.HEAD);
                 start(names.subList(1, names.size()), ino, then);
             }
         });
@@ -107,7 +107,7 @@ final class Scrub {
     }
 
     private void finish(int errno, Consumer<@Nullable Json> then) {
-        damaged.values().forEach(inode -> inode.pins--);
+        damaged.values().forEach(Inode::unpin);
         mark.report();
         if (salvage.restored > 0) {
             fs.log().warn("scrub has restored " + salvage.restored + " lost inodes, which belong to root now");
@@ -131,8 +131,8 @@ final class Scrub {
     /** Passes a directory on with its entries, or null if there is none with the number. */
     void withDirectory(long ino, Consumer<@Nullable Inode> then) {
         fs.cache().find(ino, inode -> {
-            boolean exists = inode != null && inode.now.isDirectory() && !inode.isDeleted();
-            if (inode != null && exists && inode.directory == null) {
+            boolean exists = inode != null && inode.attributes().isDirectory() && !inode.isDeleted();
+            if (inode != null && exists && inode.directory() == null) {
                 fs.cache().load(inode, () -> withDirectory(ino, then));
             } else {
                 then.accept(exists ? inode : null);
@@ -155,13 +155,13 @@ final class Scrub {
                 }
                 done.run();
             } else {
-                inode.pins++;
-                inode.isScrubbed = true;
+                inode.pin();
+                inode.setBeingScrubbed(true);
                 checkTable(
                         inode,
                         () -> checkEntries(inode, () -> {
-                            inode.pins--;
-                            inode.isScrubbed = false;
+                            inode.unpin();
+                            inode.setBeingScrubbed(false);
                             done.run();
                         }));
             }
@@ -170,10 +170,10 @@ final class Scrub {
 
     /** Compares the entries in the cache with the stored ones, unless a client changes them meanwhile. */
     private void checkTable(Inode inode, Runnable then) {
-        long changes = inode.now.changeAttr;
+        long changes = inode.attributes().changeAttr();
         fs.tables().readAll(Directory.tableOf(inode.ino), records -> {
-            Directory directory = requireNonNull(inode.directory);
-            if (directory.damaged || inode.now.changeAttr == changes && !directory.isStoredAs(records)) {
+            Directory directory = requireNonNull(inode.directory());
+            if (directory.isDamaged() || inode.attributes().changeAttr() == changes && !directory.isStoredAs(records)) {
                 markDamaged(inode, "is read-only until a scrub repairs it");
             } else {
                 fs.damage().clear(inode.ino);
@@ -183,7 +183,7 @@ final class Scrub {
     }
 
     private void checkEntries(Inode inode, Runnable then) {
-        Directory directory = requireNonNull(inode.directory);
+        Directory directory = requireNonNull(inode.directory());
         BiConsumer<Bytes, Runnable> checkEntry = (key, done) -> {
             Bytes name = Directory.nameOf(key);
             long ino = directory.find(name, InodeStat.HEAD);
@@ -196,16 +196,16 @@ final class Scrub {
                 }
             });
         };
-        Window.run(INODES_AT_ONCE, List.copyOf(directory.entries.keySet()).iterator(), checkEntry, then);
+        Window.run(INODES_AT_ONCE, List.copyOf(directory.entries().keySet()).iterator(), checkEntry, then);
     }
 
     private void check(Inode parent, Bytes name, @Nullable Inode child, Runnable then) {
         checked++;
-        if (child == null || !child.links.contains(new Inode.Link(parent.ino, name))) {
+        if (child == null || !child.links().contains(new Inode.Link(parent.ino, name))) {
             markDamaged(parent, "has no inode for " + name);
-        } else if (!child.now.isDirectory()) {
+        } else if (!child.attributes().isDirectory()) {
             fs.damage().clear(child.ino);
-            if (child.now.isFile()) {
+            if (child.attributes().isFile()) {
                 caps.chores().checkBacktrace(child, repairs, isGood -> {
                     outdatedBacktraces += isGood ? 0 : 1;
                     then.run();
@@ -220,8 +220,8 @@ final class Scrub {
 
     void markDamaged(Inode inode, String why) {
         if (!inode.isDeleted() && damaged.put(inode.ino, inode) == null) {
-            inode.pins++;
-            requireNonNull(inode.directory).damaged = true;
+            inode.pin();
+            requireNonNull(inode.directory()).setDamaged(true);
             fs.damage().report(inode.ino, Damage.Kind.DIRECTORY, inode.path() + " " + why);
         }
     }
@@ -229,7 +229,7 @@ final class Scrub {
     /** Repairs a damaged directory, given the inodes that claim its names. */
     void repair(Inode inode, Map<Bytes, Inode> found) {
         damaged.remove(inode.ino);
-        inode.pins--;
+        inode.unpin();
         fs.damage().clear(inode.ino);
         if (!inode.isDeleted()) {
             fill(inode, found);
@@ -243,34 +243,40 @@ final class Scrub {
      * yet to be restored stay, so that a failover cannot lose them. They count as empty files meanwhile.
      */
     void fill(Inode inode, Map<Bytes, Inode> found) {
-        Directory directory = requireNonNull(inode.directory);
+        Directory directory = requireNonNull(inode.directory());
         Namespace namespace = fs.namespace();
-        new TreeMap<>(directory.entries).forEach((key, entry) -> {
+        new TreeMap<>(directory.entries()).forEach((key, entry) -> {
             if (entry.ino() != 0 && !found.containsKey(key) && !salvage.awaits(entry.ino(), inode, key)) {
                 fs.damage().clear(entry.ino());
                 namespace.setEntry(inode, key, 0);
             }
         });
-        TreeStats sum = new TreeStats(0, 0, 1, fs.snapshots().of(inode.ino).size(), inode.now.tree.ctime());
+        TreeStats sum = new TreeStats(
+                0,
+                0,
+                1,
+                fs.snapshots().of(inode.ino).size(),
+                inode.attributes().tree().ctime());
         for (Map.Entry<Bytes, Inode> entry : found.entrySet()) {
             Inode child = Objects.requireNonNullElse(fs.cache().cached(entry.getValue().ino), entry.getValue());
             namespace.setEntry(inode, entry.getKey(), child.ino);
-            boolean counts = child.links.indexOf(new Inode.Link(inode.ino, Directory.nameOf(entry.getKey()))) == 0;
-            sum = counts ? sum.plus(child.now.share()) : sum;
+            boolean counts = child.links().indexOf(new Inode.Link(inode.ino, Directory.nameOf(entry.getKey()))) == 0;
+            sum = counts ? sum.plus(child.attributes().share()) : sum;
         }
         TreeStats tree = sum;
         namespace.rewrite(inode);
+        long subdirectories = found.values().stream()
+                .filter(child -> child.attributes().isDirectory())
+                .count();
+        long entries = directory.entries().values().stream()
+                .filter(entry -> entry.ino() != 0)
+                .count();
         namespace.update(inode, null, now -> {
-            now.subdirectories = found.values().stream()
-                    .filter(child -> child.now.isDirectory())
-                    .count();
-            now.files = directory.entries.values().stream()
-                            .filter(entry -> entry.ino() != 0)
-                            .count()
-                    - now.subdirectories;
-            now.tree = tree;
+            now.addSubdirectories(subdirectories - now.subdirectories());
+            now.addFiles(entries - subdirectories - now.files());
+            now.setTree(tree);
         });
         caps.invalidate(inode);
-        directory.damaged = false;
+        directory.setDamaged(false);
     }
 }

@@ -107,7 +107,7 @@ final class Sessions {
     @Nullable
     Session of(Connection client) {
         Session session = find(client);
-        if (session != null && session.connection() != client && session.state != Session.State.EVICTING) {
+        if (session != null && session.connection() != client && session.state() != Session.State.EVICTING) {
             attach(session, client);
         }
         return session;
@@ -137,7 +137,7 @@ final class Sessions {
 
     /** Evicts a client whose message has taken memory, if its key is far beyond its share. */
     void evictIfOverdrawn(Session session) {
-        if (session.account.isOverdrawn() && session.state != Session.State.EVICTING) {
+        if (session.account.isOverdrawn() && session.state() != Session.State.EVICTING) {
             evict(session, "whose key " + session.account.key + " uses too much memory", () -> {});
         }
     }
@@ -146,7 +146,7 @@ final class Sessions {
         AuthenticatedPeer peer = requireNonNull(client.authenticated());
         Access access = fs.cluster().accessOf(client);
         Session earlier = byId.get(peer.globalId());
-        String refusal = earlier != null && earlier.state == Session.State.EVICTING
+        String refusal = earlier != null && earlier.state() == Session.State.EVICTING
                 ? "blocklisted"
                 : refusal(client, request, access);
         if (refusal != null) {
@@ -168,11 +168,9 @@ final class Sessions {
         }
         Map<String, String> metadata = new TreeMap<>(request.metadata());
         metadata.put(Session.ENTITY, peer.name().toString());
-        Session session = new Session(fs, peer.globalId(), client.peerAddrs().front(), metadata);
-        session.features = request.features();
+        Session session = new Session(fs, peer.globalId(), client.peerAddrs().front(), metadata, request.features());
         session.attach(client, access);
-        session.state = Session.State.OPEN;
-        session.renewedAtNanos = fs.nanoTime();
+        session.open(fs.nanoTime());
         byId.put(session.id, session);
         fs.numbers().replenish(session);
         session.changed();
@@ -201,7 +199,7 @@ final class Sessions {
             return "missing required features '0x" + Long.toHexString(missing) + "'";
         } else if (MessageSizes.of(metadata) > MAX_METADATA_BYTES) {
             return "the client's metadata is too large";
-        } else if (accountOf(client).sessions.size() >= fs.settings().limits().sessionsPerKey()) {
+        } else if (accountOf(client).sessions().size() >= fs.settings().limits().sessionsPerKey()) {
             return "the key has too many sessions";
         }
         return access.mayMount(root) ? null : "non-allowable root '" + root + "'";
@@ -233,7 +231,7 @@ final class Sessions {
 
     /** Closes the session of a client that has flushed everything. */
     void close(Session session) {
-        List.copyOf(session.caps.values()).forEach(coherence.caps()::release);
+        List.copyOf(session.caps().values()).forEach(coherence.caps()::release);
         dismiss(session);
     }
 
@@ -246,16 +244,16 @@ final class Sessions {
 
     /** Ends the session of a client that may still be running. Others get its capabilities once it is blocklisted. */
     void evict(Session session, String why, Runnable then) {
-        if (session.state == Session.State.CLOSED) {
+        if (session.state() == Session.State.CLOSED) {
             fs.reactor().execute(then);
             return;
         }
-        if (session.state != Session.State.EVICTING) {
+        if (session.state() != Session.State.EVICTING) {
             fs.log().warn("evicting client " + session + ", " + why);
+            session.beginEviction();
         }
-        session.state = Session.State.EVICTING;
         fs.cluster().blocklist(session.address, () -> {
-            if (session.state != Session.State.CLOSED) {
+            if (session.state() != Session.State.CLOSED) {
                 endBlocklisted(session);
             }
             fs.journal().sync(then);
@@ -314,11 +312,11 @@ final class Sessions {
         List<Cap> caps = new ArrayList<>();
         Set<Long> ids = new HashSet<>();
         for (Session session : sessions) {
-            if (session.state != Session.State.CLOSED) {
+            if (session.state() != Session.State.CLOSED) {
                 session.close();
                 byId.remove(session.id);
                 fs.journal().remove(Session.tableOf(fs.journal()), Table.key(session.id));
-                caps.addAll(session.caps.values());
+                caps.addAll(session.caps().values());
                 ids.add(session.id);
             }
         }
@@ -332,7 +330,8 @@ final class Sessions {
             return;
         }
         Session earlier = byId.values().stream()
-                .filter(other -> other != session && request.uuid().equals(other.metadata.get("uuid")))
+                .filter(other -> other != session
+                        && request.uuid().equals(other.metadata().get("uuid")))
                 .min(Comparator.comparing(other -> other.account != session.account))
                 .orElse(null);
         // Without the address, libcephfs reports that there was no such session.
@@ -347,8 +346,7 @@ final class Sessions {
         } else if (earlier != null && !takeReclaim(session.account)) {
             reply.accept(Errno.EBUSY);
         } else {
-            session.metadata.put("uuid", CommandCall.shown(request.uuid()));
-            session.changed();
+            session.setUuid(CommandCall.shown(request.uuid()));
             if (earlier == null) {
                 reply.accept(0);
             } else {
@@ -358,10 +356,10 @@ final class Sessions {
     }
 
     private boolean takeReclaim(Account account) {
-        long restoredAt = Math.max(account.reclaimsRestoredAtNanos, fs.nanoTime()) + RECLAIM_NANOS;
+        long restoredAt = Math.max(account.reclaimsRestoredAtNanos(), fs.nanoTime()) + RECLAIM_NANOS;
         boolean granted = restoredAt - fs.nanoTime() <= RECLAIMS_AT_ONCE * RECLAIM_NANOS;
         if (granted) {
-            account.reclaimsRestoredAtNanos = restoredAt;
+            account.setReclaimsRestoredAtNanos(restoredAt);
             account.charge(1); // An account that uses nothing is forgotten.
             fs.reactor().schedule(Duration.ofNanos(restoredAt - fs.nanoTime()), () -> account.charge(-1));
         }

@@ -58,7 +58,7 @@ final class Watchdog {
         lastTickNanos = now;
         Duration autoclose = Duration.ofSeconds(fs.map().sessionAutocloseSeconds());
         for (Session session : sessions.all()) {
-            if (session.isOpen() && isOlder(session.renewedAtNanos, autoclose)) {
+            if (session.isOpen() && isOlder(session.renewedAtNanos(), autoclose)) {
                 evictSilent(session);
             }
         }
@@ -79,8 +79,8 @@ final class Watchdog {
                 || map.has(OsdMapFlag.PAUSEWR)
                 || IntStream.range(0, map.maxOsd()).anyMatch(osd -> map.isIn(osd) && map.isDown(osd));
         for (Cap cap : coherence.caps().revoking()) {
-            if (stalled || impaired && cap.inode.now.isFile() && (cap.held() & CapBits.ANY_FILE) != 0) {
-                cap.revokedAtNanos += nanos;
+            if (stalled || impaired && cap.inode.attributes().isFile() && (cap.held() & CapBits.ANY_FILE) != 0) {
+                cap.setRevokedAtNanos(cap.revokedAtNanos() + nanos);
             }
         }
     }
@@ -90,7 +90,7 @@ final class Watchdog {
     }
 
     private void evictSilent(Session session) {
-        long seconds = (fs.nanoTime() - session.renewedAtNanos) / 1_000_000_000;
+        long seconds = (fs.nanoTime() - session.renewedAtNanos()) / 1_000_000_000;
         sessions.evict(session, "which has been unresponsive for " + seconds + " seconds", () -> {});
     }
 
@@ -102,13 +102,13 @@ final class Watchdog {
         }
         if (coherence.caps().dropIfExpired(cap)) {
             coherence.caps().settle(cap.inode);
-        } else if (isOlder(session.renewedAtNanos, session.timeout(fs.map()))) {
+        } else if (isOlder(session.renewedAtNanos(), session.timeout(fs.map()))) {
             evictSilent(session);
-        } else if (isOlder(cap.revokedAtNanos, fs.settings().revokeTimeout())) {
+        } else if (isOlder(cap.revokedAtNanos(), fs.settings().revokeTimeout())) {
             String bits = CapBits.text(cap.held() & ~cap.issued());
             sessions.evict(
                     session, "which does not give back the capability " + bits + " on inode " + cap.inode, () -> {});
-        } else if (isOlder(cap.revokedAtNanos, timeout)) {
+        } else if (isOlder(cap.revokedAtNanos(), timeout)) {
             late.add(session);
         }
     }
@@ -119,7 +119,7 @@ final class Watchdog {
         fs.cache().trim(limit * 9 / 10);
         long excess = Math.max(0, fs.cache().size() - limit * 19 / 20);
         for (Session session : sessions.all()) {
-            long held = session.caps.size();
+            long held = session.caps().size();
             long share = Math.ceilDiv(excess * held, Math.max(1, fs.cache().inodeCount()));
             share = Math.max(share, (long) Math.ceil(held * session.account.excess()));
             long keep = Math.min(held - share, fs.settings().capsPerClient());

@@ -43,8 +43,8 @@ final class BlockDiff {
     private BlockDiff(Request request, long ino, Attributes wanted, List<Long> snapshots) {
         this.request = request;
         this.ino = ino;
-        layout = wanted.layout;
-        ranges = new ChangedRanges(layout, wanted.size.bytes(), snapshots);
+        layout = wanted.layout();
+        ranges = new ChangedRanges(layout, wanted.size().bytes(), snapshots);
     }
 
     static Result run(Request request) {
@@ -55,24 +55,29 @@ final class BlockDiff {
         Target first = request.target();
         Target second = request.source();
         Inode file = first.existing();
-        FsError.unless(file == second.existing() && file.now.isFile() && args.firstObject() >= 0, Errno.EINVAL);
+        FsError.unless(
+                file == second.existing() && file.attributes().isFile() && args.firstObject() >= 0, Errno.EINVAL);
         FsError.unless(first.snapshot() != InodeStat.HEAD && second.snapshot() != InodeStat.HEAD, Errno.EINVAL);
         Attributes known = file.atOrNow(first.snapshot());
         Attributes wanted = file.atOrNow(second.snapshot());
         var diff = new BlockDiff(request, file.ino, wanted, List.of(first.snapshot(), second.snapshot()));
         diff.nextObject = args.firstObject();
-        if (first.snapshot() == second.snapshot() || known.inline.isInline() && known.inline.equals(wanted.inline)) {
+        if (first.snapshot() == second.snapshot()
+                || known.inline().isInline() && known.inline().equals(wanted.inline())) {
             return diff.result();
         }
-        if (known.inline.isInline() || wanted.inline.isInline() || !known.layout.equals(wanted.layout)) {
-            diff.ranges.add(0, wanted.size.bytes());
+        if (known.inline().isInline()
+                || wanted.inline().isInline()
+                || !known.layout().equals(wanted.layout())) {
+            diff.ranges.add(0, wanted.size().bytes());
             return diff.result();
         }
         // As in Ceph, everything behind the objects of the first version counts as changed, also the holes.
-        long knownBytes = Math.ceilDiv(known.size.bytes(), diff.layout.periodBytes()) * diff.layout.periodBytes();
-        long objects = diff.layout.objectCount(Math.min(knownBytes, wanted.size.bytes()));
+        long knownBytes = Math.ceilDiv(known.size().bytes(), diff.layout.periodBytes()) * diff.layout.periodBytes();
+        long objects =
+                diff.layout.objectCount(Math.min(knownBytes, wanted.size().bytes()));
         if (diff.nextObject >= objects) {
-            diff.ranges.add(knownBytes, wanted.size.bytes());
+            diff.ranges.add(knownBytes, wanted.size().bytes());
             return diff.result();
         }
         diff.hasMore = true;

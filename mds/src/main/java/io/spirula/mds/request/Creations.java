@@ -41,14 +41,14 @@ final class Creations {
             return Opens.open(request);
         }
         Attributes file = prepare(request, target, Ownership.FILE | args.mode() & PERMISSIONS);
-        file.layout = Layouts.forNewFile(request, target.directory(), args.layout());
+        file.setLayout(Layouts.forNewFile(request, target.directory(), args.layout()));
         // Files from mknod are never inline, because the manager writes the objects of a clone's files directly.
         if (request.fs.map().inlineData()) {
-            file.inline = new InlineData(1, Bytes.EMPTY);
+            file.setInline(new InlineData(1, Bytes.EMPTY));
         }
         Inode inode = add(request, target, file);
         if (args.writes()) {
-            inode.ranges = List.of(WriteRanges.initial(request.session, file.layout));
+            inode.setRanges(List.of(WriteRanges.initial(request.session, file.layout())));
         }
         return created(target, inode)
                 .offering(Opens.want(request, inode, args))
@@ -61,8 +61,8 @@ final class Creations {
         FsError.unless(NODE_TYPES.contains(type), Errno.EINVAL);
         Target target = request.target();
         Attributes node = prepare(request, target, type | args.mode() & PERMISSIONS);
-        node.rdev = args.rdev();
-        node.layout = Layouts.inherited(target.directory());
+        node.setRdev(args.rdev());
+        node.setLayout(Layouts.inherited(target.directory()));
         return created(target, add(request, target, node));
     }
 
@@ -79,16 +79,16 @@ final class Creations {
         FsError.unless(text.size() <= MAX_SYMLINK_BYTES, Errno.ENAMETOOLONG);
         Target target = request.target();
         Attributes link = prepare(request, target, Ownership.SYMLINK | ALL_MAY_ACCESS);
-        link.symlink = text;
-        link.size = link.size.withBytes(text.size());
-        link.layout = Layouts.inherited(target.directory());
+        link.setSymlink(text);
+        link.setSize(link.size().withBytes(text.size()));
+        link.setLayout(Layouts.inherited(target.directory()));
         return created(target, add(request, target, link));
     }
 
     /** Returns whether a path may get heavier. An administrator can always move a tree, for example to the trash. */
     static boolean fitsBelow(Request request, @Nullable Inode directory, long branchBytes) {
         long bytes = branchBytes;
-        for (Inode at = directory; at != null; at = at.parent) {
+        for (Inode at = directory; at != null; at = at.parent()) {
             bytes += at.levelBytes();
         }
         return bytes <= Inode.MAX_PATH_WEIGHT_BYTES || request.session.access().allowsAll();
@@ -110,16 +110,16 @@ final class Creations {
     static void lockNewName(Request request, Target target) {
         Bytes name = target.name();
         checkName(name);
-        Attributes directory = target.directory().now;
-        boolean hasRoom = directory.files + directory.subdirectories
+        Attributes directory = target.directory().attributes();
+        boolean hasRoom = directory.files() + directory.subdirectories()
                 < request.fs.settings().directoryEntries();
         long mostBytes = request.fs.settings().limits().directoryBytes();
-        if (target.directory().entryBytes >= mostBytes) {
+        if (target.directory().entryBytes() >= mostBytes) {
             request.entries(target.directory());
             request.fs.namespace().prune(target.directory());
         }
         // A name can be replaced in a full directory, but snapshots keep its older inodes.
-        long bytes = target.directory().entryBytes;
+        long bytes = target.directory().entryBytes();
         FsError.unless(target.inode() != null ? bytes < mostBytes * 9 / 8 : hasRoom && bytes < mostBytes, Errno.ENOSPC);
         request.lockName(target);
     }
@@ -127,19 +127,24 @@ final class Creations {
     private static Attributes prepare(Request request, Target target, int mode) {
         FsError.unless(target.inode() == null && !isDots(target.name()), Errno.EEXIST);
         lockNewName(request, target);
-        for (Inode at = target.directory(); at != null && !request.isReplay(); at = at.parent) {
-            long most = at.now.quota.maxFiles();
-            FsError.unless(most == 0 || at.now.tree.files() + at.now.tree.directories() < most, Errno.EDQUOT);
+        for (Inode at = target.directory(); at != null && !request.isReplay(); at = at.parent()) {
+            long most = at.attributes().quota().maxFiles();
+            FsError.unless(
+                    most == 0
+                            || at.attributes().tree().files()
+                                            + at.attributes().tree().directories()
+                                    < most,
+                    Errno.EDQUOT);
         }
         Ownership owner = owner(request, target.directory(), mode);
         Attributes attributes = new Attributes(owner, FileTimes.at(request.time()));
-        attributes.xattrs = Xattrs.initial(request);
+        attributes.setXattrs(Xattrs.initial(request));
         return attributes;
     }
 
     /** Returns the owner of a new inode. */
     static Ownership owner(Request request, Inode directory, int mode) {
-        Ownership parent = directory.now.owner;
+        Ownership parent = directory.attributes().owner();
         Caller caller = request.message.caller();
         boolean inheritsGroup = (parent.mode() & Ownership.SET_GID) != 0;
         int inherited = inheritsGroup && (mode & Ownership.TYPE) == Ownership.DIRECTORY ? Ownership.SET_GID : 0;
@@ -159,8 +164,7 @@ final class Creations {
 
     private static long replayedNumber(Request request) {
         long ino = request.message.ino();
-        FsError.unless(
-                request.fs.numbers().isFromEarlierDaemon(ino) && request.session.numbers.contains(ino), Errno.EINVAL);
+        FsError.unless(request.fs.numbers().isFromEarlierDaemon(ino) && request.session.hasReserved(ino), Errno.EINVAL);
         try {
             request.fs.cache().get(ino, request);
         } catch (FsError e) {

@@ -97,7 +97,7 @@ public final class Hooks {
                 operation,
                 Inode.shortened(target.path()),
                 source == null ? "" : Inode.shortened(source.path()),
-                session.metadata.getOrDefault(Session.ENTITY, ""),
+                session.metadata().getOrDefault(Session.ENTITY, ""),
                 Integer.toUnsignedLong(caller.uid()),
                 Integer.toUnsignedLong(caller.gid()));
     }
@@ -116,19 +116,23 @@ public final class Hooks {
 
     /** Returns whether an inode's changes make events. Rank 0 keeps those, so that they have one order. */
     public static boolean keepsEvents(Inode inode) {
-        return Inode.nearest(inode, at -> at.now.policies.containsKey(EVENTS)) != null;
+        return Inode.nearest(inode, at -> at.attributes().policies().containsKey(EVENTS)) != null;
     }
 
     /** Returns whether a directory above a name has any policy, which is rare. */
     static boolean mayApply(@Nullable Target target) {
-        return target != null && Inode.nearest(target.nearest(), at -> !at.now.policies.isEmpty()) != null;
+        return target != null
+                && Inode.nearest(
+                                target.nearest(),
+                                at -> !at.attributes().policies().isEmpty())
+                        != null;
     }
 
     /** Returns the values of a policy in all directories above a name, with commas between them. */
     private static String policy(@Nullable Target target, String name) {
         StringJoiner values = new StringJoiner(",");
-        for (Inode at = target == null ? null : target.nearest(); at != null; at = at.parent) {
-            values.add(at.now.policies.getOrDefault(name, ""));
+        for (Inode at = target == null ? null : target.nearest(); at != null; at = at.parent()) {
+            values.add(at.attributes().policies().getOrDefault(name, ""));
         }
         return values.toString();
     }

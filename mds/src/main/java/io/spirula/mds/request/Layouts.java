@@ -44,13 +44,13 @@ final class Layouts {
     }
 
     static FileLayout inherited(Inode directory) {
-        return nearestWithLayout(directory, InodeStat.HEAD).now.layout;
+        return nearestWithLayout(directory, InodeStat.HEAD).attributes().layout();
     }
 
     private static Inode nearestWithLayout(Inode inode, long snapshot) {
         Inode at = inode;
-        while (at.atOrNow(snapshot).layout.pool() < 0 && at.parent != null) {
-            at = at.parent;
+        while (at.atOrNow(snapshot).layout().pool() < 0 && at.parent() != null) {
+            at = at.parent();
         }
         return at;
     }
@@ -86,17 +86,17 @@ final class Layouts {
     /** Handles the requests of the kernel's ioctl calls. */
     static Result setLegacy(Request request) {
         Inode inode = request.target().changeable();
-        FsError.unless(inode.now.isDirectory() == (request.op == MdsOp.SETDIRLAYOUT), Errno.EINVAL);
+        FsError.unless(inode.attributes().isDirectory() == (request.op == MdsOp.SETDIRLAYOUT), Errno.EINVAL);
         FileLayout wanted = ((RequestArgs.SetLayout) request.message.args()).layout();
         return apply(request, inode, checked(request, merge(inherited(inode), wanted)));
     }
 
     /** @param value null to remove the attribute */
     static Result set(Request request, Inode inode, String name, @Nullable String value) {
-        String group = group(inode.now);
-        if (!inode.now.isDirectory()) {
-            FsError.unless(inode.now.isFile(), Errno.EINVAL);
-            FsError.unless(inode.now.size.equals(FileSize.EMPTY), Errno.ENOTEMPTY);
+        String group = group(inode.attributes());
+        if (!inode.attributes().isDirectory()) {
+            FsError.unless(inode.attributes().isFile(), Errno.EINVAL);
+            FsError.unless(inode.attributes().size().equals(FileSize.EMPTY), Errno.ENOTEMPTY);
         } else if (value == null && name.equals(group)) {
             return apply(request, inode, inode.isRoot() ? request.fs.defaultLayout() : FileLayout.NONE);
         }
@@ -169,28 +169,29 @@ final class Layouts {
     }
 
     private static Result apply(Request request, Inode inode, FileLayout layout) {
-        if (inode.now.isDirectory()) {
-            return VirtualXattrs.update(request, inode, now -> now.layout = layout);
+        if (inode.attributes().isDirectory()) {
+            return VirtualXattrs.update(request, inode, now -> now.setLayout(layout));
         }
-        FsError.unless(inode.now.isFile(), Errno.EINVAL);
+        FsError.unless(inode.attributes().isFile(), Errno.EINVAL);
         Setattr.prepareResize(request, inode);
-        if (inode.working) {
+        if (inode.hasDataOperation()) {
             request.await(inode);
         }
-        FsError.unless(inode.now.size.equals(FileSize.EMPTY), Errno.ENOTEMPTY);
+        FsError.unless(inode.attributes().size().equals(FileSize.EMPTY), Errno.ENOTEMPTY);
         request.settleLater(inode);
         return VirtualXattrs.update(request, inode, now -> {
-            if (layout.pool() != now.layout.pool() || !layout.namespace().equals(now.layout.namespace())) {
+            if (layout.pool() != now.layout().pool()
+                    || !layout.namespace().equals(now.layout().namespace())) {
                 request.coherence.caps().chores().leavePool(inode);
             }
-            now.layout = layout;
+            now.setLayout(layout);
         });
     }
 
     /** Returns the value of an attribute of the layout that an inode has or inherits, or null if there is none. */
     static @Nullable String text(Request request, Inode inode, long snapshot, String name) {
         Inode at = nearestWithLayout(inode, snapshot);
-        FileLayout layout = at.atOrNow(snapshot).layout;
+        FileLayout layout = at.atOrNow(snapshot).layout();
         if (layout.pool() < 0) {
             return null;
         }

@@ -20,9 +20,9 @@ final class Links {
         Inode inode = source.changeable();
         FsError.unless(!Creations.isDots(target.name()), Errno.ENOTEMPTY);
         FsError.unless(target.inode() == null, Errno.EEXIST);
-        FsError.unless(!inode.now.isDirectory(), Errno.EPERM);
+        FsError.unless(!inode.attributes().isDirectory(), Errno.EPERM);
         FsError.unless(!inode.isDeleted(), Errno.ENOENT);
-        FsError.unless(inode.links.size() < MAX_LINKS, Errno.EMLINK);
+        FsError.unless(inode.links().size() < MAX_LINKS, Errno.EMLINK);
         FsError.unless(VirtualXattrs.subvolumeOf(inode) == VirtualXattrs.subvolumeOf(target.directory()), Errno.EXDEV);
         request.awaitThaw(target.directory());
         Creations.lockNewName(request, target);
@@ -35,7 +35,7 @@ final class Links {
     static Result unlink(Request request) {
         Target target = request.target();
         FsError.unless(!Creations.isDots(target.name()), Errno.ENOTEMPTY);
-        boolean isDirectory = target.changeable().now.isDirectory();
+        boolean isDirectory = target.changeable().attributes().isDirectory();
         FsError.unless(target.parent() != null, Errno.EINVAL);
         FsError.unless(isDirectory == (request.op == MdsOp.RMDIR), isDirectory ? Errno.EISDIR : Errno.ENOTDIR);
         prepareRemoval(request, target);
@@ -58,19 +58,20 @@ final class Links {
             return Result.EMPTY;
         }
         FsError.unless(!to.isIn(inode), Errno.EINVAL);
-        if (inode.now.isDirectory() && !from.isIn(to)) {
+        if (inode.attributes().isDirectory() && !from.isIn(to)) {
             FsError.unless(Creations.fitsBelow(request, to, inode.branchBytes()), Errno.ENAMETOOLONG);
         }
 
         FsError.unless(VirtualXattrs.subvolumeOf(from) == VirtualXattrs.subvolumeOf(to), Errno.EXDEV);
-        FsError.unless(inode.links.contains(source.link()), Errno.EIO);
+        FsError.unless(inode.links().contains(source.link()), Errno.EIO);
         if (from != to) {
             request.awaitThaw(to);
         }
         if (replaced != null) {
-            boolean isDirectory = replaced.now.isDirectory();
-            FsError.unless(replaced.now.files + replaced.now.subdirectories == 0, Errno.ENOTEMPTY);
-            FsError.unless(isDirectory == inode.now.isDirectory(), isDirectory ? Errno.EISDIR : Errno.ENOTDIR);
+            boolean isDirectory = replaced.attributes().isDirectory();
+            FsError.unless(
+                    replaced.attributes().files() + replaced.attributes().subdirectories() == 0, Errno.ENOTEMPTY);
+            FsError.unless(isDirectory == inode.attributes().isDirectory(), isDirectory ? Errno.EISDIR : Errno.ENOTDIR);
             prepareRemoval(request, target);
         }
         request.recallBelow(inode);
@@ -95,7 +96,7 @@ final class Links {
         }
         // Whether the move of a directory makes a cycle depends on other clients' moves, whose order a replay loses.
         // A name in the path of a client's key decides whether the replays of that client are permitted.
-        boolean replayable = !inode.now.isDirectory()
+        boolean replayable = !inode.attributes().isDirectory()
                 || from == to && !request.server.isInGrants(source) && !request.server.isInGrants(target);
         if (!replayable) {
             request.fs.namespace().changeInheritance();
@@ -107,8 +108,8 @@ final class Links {
 
     /** Makes the client look a file's names up again. After a rename onto one, libcephfs caches all as missing. */
     private static void correctNames(Request request, Inode replaced) {
-        replaced.links.forEach(request.coherence.leases()::invalidate);
-        replaced.links.stream()
+        replaced.links().forEach(request.coherence.leases()::invalidate);
+        replaced.links().stream()
                 .mapToLong(Inode.Link::directory)
                 .distinct()
                 .forEach(directory -> request.coherence.caps().correct(request.session, directory));
@@ -116,13 +117,13 @@ final class Links {
 
     private static void prepareRemoval(Request request, Target target) {
         Inode inode = request.use(target.existing());
-        FsError.unless(inode.links.contains(target.link()), Errno.EIO);
-        if (inode.now.isDirectory()) {
-            boolean empty = inode.now.files + inode.now.subdirectories == 0;
+        FsError.unless(inode.links().contains(target.link()), Errno.EIO);
+        if (inode.attributes().isDirectory()) {
+            boolean empty = inode.attributes().files() + inode.attributes().subdirectories() == 0;
             FsError.unless(empty && request.fs.snapshots().of(inode.ino).isEmpty(), Errno.ENOTEMPTY);
         }
-        if (inode.links.size() > 1) {
-            request.use(request.entry(inode.links.get(1).directory()));
+        if (inode.links().size() > 1) {
+            request.use(request.entry(inode.links().get(1).directory()));
         }
         request.acquire(inode, CapBits.LINK_SHARED, 0);
     }

@@ -45,7 +45,8 @@ final class Lookups {
         }
         read(request, target, ((RequestArgs.Getattr) request.message.args()).mask());
         // The reply has the inline data. With these bits the client opens and reads the file without another request.
-        boolean hasData = inode.now.isFile() && inode.now.inline.isInline();
+        boolean hasData =
+                inode.attributes().isFile() && inode.attributes().inline().isInline();
         return Result.of(Result.Effect.NONE, target).offering(hasData ? CapBits.FILE_CACHE | CapBits.FILE_READ : 0);
     }
 
@@ -74,21 +75,21 @@ final class Lookups {
         if (request.op == MdsOp.LOOKUPINO || request.op == MdsOp.LOOKUPHASH) {
             return Result.read(inode, snapshot);
         }
-        Inode parent = FsError.ifNull(inode.parent, inode.isRoot() ? Errno.EINVAL : Errno.ESTALE);
+        Inode parent = FsError.ifNull(inode.parent(), inode.isRoot() ? Errno.EINVAL : Errno.ESTALE);
         if (request.op == MdsOp.LOOKUPPARENT) {
             return Result.read(parent, InodeStat.HEAD);
         }
         long expected = request.message.path2().ino();
         FsError.unless(expected == 0 || expected == parent.ino, Errno.ENOENT);
         return Result.of(
-                Result.Effect.NONE, new Target(parent, inode.links.getFirst().name(), inode, InodeStat.HEAD));
+                Result.Effect.NONE, new Target(parent, inode.links().getFirst().name(), inode, InodeStat.HEAD));
     }
 
     static Result readdir(Request request) {
         var args = (RequestArgs.Readdir) request.message.args();
         Target target = request.target();
         Inode directory = target.existing();
-        FsError.unless(directory.now.isDirectory(), Errno.ENOTDIR);
+        FsError.unless(directory.attributes().isDirectory(), Errno.ENOTDIR);
         read(request, target, CapBits.FILE_SHARED);
         Bytes last = request.message.path2().path();
         Bytes after = last.isEmpty() ? Directory.keyOf(args.offsetHash(), last) : Directory.keyOf(last);
@@ -134,16 +135,16 @@ final class Lookups {
     static int entryBytes(Bytes name, Attributes a) {
         return ENTRY_BYTES
                 + name.size()
-                + a.xattrs.size()
-                + a.symlink.size()
-                + a.inline.data().size();
+                + a.xattrs().size()
+                + a.symlink().size()
+                + a.inline().data().size();
     }
 
     /** Returns the entries that follow a key. A stream would count the whole rest of the directory for each page. */
     private static List<Named> page(Directory directory, Bytes after, long snapshot, int most) {
         List<Named> page = new ArrayList<>();
         for (Map.Entry<Bytes, Directory.Entry> entry :
-                directory.entries.tailMap(after, false).entrySet()) {
+                directory.entries().tailMap(after, false).entrySet()) {
             if (page.size() == most) {
                 break;
             }

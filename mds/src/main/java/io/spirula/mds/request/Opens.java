@@ -34,11 +34,13 @@ final class Opens {
         boolean showsName = request.op == MdsOp.CREATE || request.message.wantsDentry();
         Target described =
                 showsName && target.inode() == inode ? target : new Target(null, Bytes.EMPTY, inode, target.snapshot());
-        Attributes now = inode.now;
+        Attributes now = inode.attributes();
         boolean truncates = args.has(RequestArgs.Open.TRUNCATE) && created == null;
         boolean writes = args.writes() || truncates;
         FsError.unless(
-                !args.has(RequestArgs.Open.DIRECTORY) || now.isDirectory() || now.owner.type() == Ownership.SYMLINK,
+                !args.has(RequestArgs.Open.DIRECTORY)
+                        || now.isDirectory()
+                        || now.owner().type() == Ownership.SYMLINK,
                 Errno.ENOTDIR);
         FsError.unless(!truncates || now.isFile(), now.isDirectory() ? Errno.EISDIR : Errno.EINVAL);
         FsError.unless(!inode.isUnreachable() || target.snapshot() != InodeStat.HEAD, Errno.ESTALE);
@@ -55,7 +57,7 @@ final class Opens {
             request.announce(target, null);
             request.fs.namespace().update(inode, null, a -> {
                 Setattr.resize(request, inode, 0);
-                a.owner = owner;
+                a.setOwner(owner);
             });
         }
         return Result.of(truncates ? Result.Effect.FINAL : Result.Effect.NONE, described)
@@ -66,13 +68,15 @@ final class Opens {
     /** Records that the client has opened an inode. Returns the bits that it is offered beyond its due. */
     static int want(Request request, Inode inode, RequestArgs.Open args) {
         request.settleLater(inode);
-        if (!inode.now.isFile() || request.isReplay()) {
+        if (!inode.attributes().isFile() || request.isReplay()) {
             return 0;
         }
         Cap cap = request.coherence.caps().capOf(request.session, inode);
-        cap.wanted |= CapRules.wantedFor(args);
-        cap.writable |= args.writes(); // The file may have been moved since the client got the capability.
-        cap.authoritative |= args.writes();
+        cap.setWanted(cap.wanted() | CapRules.wantedFor(args));
+        if (args.writes()) {
+            cap.permitWrites(); // The file may have been moved since the client got the capability.
+            cap.makeAuthoritative();
+        }
         // With Ax a client changes the owner and the mode without asking.
         boolean mayChown = args.writes() && request.session.access().ignoresUsers() && !Hooks.watch(inode);
         return mayChown && !buffersEncryption(request.session) ? CapBits.AUTH_EXCL : 0;
@@ -81,7 +85,7 @@ final class Opens {
     /** From Ceph 18 on, libcephfs with Ax also sets {@code ceph.fscrypt.auth} itself, and a flush cannot be refused. */
     private static boolean buffersEncryption(Session session) {
         return SINCE_REEF
-                .matcher(session.metadata.getOrDefault("ceph_version", ""))
+                .matcher(session.metadata().getOrDefault("ceph_version", ""))
                 .lookingAt();
     }
 }

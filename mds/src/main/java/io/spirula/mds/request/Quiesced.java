@@ -33,12 +33,12 @@ final class Quiesced {
             found.addAll(pauses.within(source.inode()));
         }
         if (!found.isEmpty()) {
-            FsError.unless(!request.session.metadata.containsKey(ClientSession.NO_QUIESCE_WAIT), Errno.EAGAIN);
+            FsError.unless(!request.session.metadata().containsKey(ClientSession.NO_QUIESCE_WAIT), Errno.EAGAIN);
             // The request must not keep readers from their capabilities, or other subtrees from their ranks.
             request.release();
             request.settle();
             request.crossesBorder = false;
-            found.getFirst().waiters.add(request);
+            found.getFirst().addWaiter(request);
             throw new Wait();
         }
     }

@@ -42,9 +42,9 @@ final class Replies {
         }
         Session session = request.session;
         Inode inode = target.inode();
-        Cap held = inode == null ? null : session.caps.get(inode.ino);
+        Cap held = inode == null ? null : session.capOn(inode.ino);
         if (held != null && result.effect() != Result.Effect.NONE) {
-            held.authoritative = true; // The client must take the attributes that it has changed.
+            held.makeAuthoritative(); // The client must take the attributes that it has changed.
         }
         session.dependOn(Math.max(fs.snapshots().changedIn(), fs.namespace().inheritanceChangedIn()));
         return new ClientReply(
@@ -74,17 +74,17 @@ final class Replies {
     /** A client caches a whole directory unless several clients change it; then it gets leases on single names. */
     private ClientReply.Dentry dentry(Session session, Target target, boolean changed) {
         Inode directory = target.directory();
-        boolean contended = fs.nanoTime() < directory.contendedUntilNanos;
+        boolean contended = fs.nanoTime() < directory.contendedUntilNanos();
         int offered = contended ? SHARED & ~FILE_SHARED : changed ? SHARED | FILE_EXCL : SHARED;
         InodeStat stat = stat(session, directory, target.snapshot(), offered);
-        boolean leased = (stat.cap().caps() & FILE_SHARED) == 0 && target.inode() != null && !directory.isCopy;
+        boolean leased = (stat.cap().caps() & FILE_SHARED) == 0 && target.inode() != null && !directory.isCopy();
         LeaseStat lease = leased ? coherence.leases().issue(session, target.link()) : LeaseStat.NONE;
         return new ClientReply.Dentry(stat, place(directory), target.name(), lease);
     }
 
     /** Returns the rank to which clients should send their requests on the names in a directory. */
     DirStat place(Inode directory) {
-        return new DirStat(0, directory.isCopy ? 0 : fs.subtrees().self);
+        return new DirStat(0, directory.isCopy() ? 0 : fs.subtrees().self);
     }
 
     /** Describes an inode that exists in a snapshot or in the head, with those of the offered bits that are free. */
@@ -107,8 +107,8 @@ final class Replies {
      * attributes whose bits a reply gives it. Source: ceph_open and ceph_fill_inode in Linux's fs/ceph.
      */
     private static boolean mustAskToWrite(Cap cap) {
-        return !(cap.writable && cap.session.access().ignoresUsers())
-                && cap.inode.now.isFile()
+        return !(cap.isWritable() && cap.session.access().ignoresUsers())
+                && cap.inode.attributes().isFile()
                 && cap.session.isKernel()
                 && (cap.issued() & SHARED) == SHARED;
     }
@@ -117,7 +117,8 @@ final class Replies {
         Attributes a = inode.atOrNow(snapshot);
         InodeStat.Grant grant = new InodeStat.Grant(SHARED | FILE_CACHE | FILE_READ, 0, 0, 0, 0, 0, true);
         Snapshots.Snapshot taken = null;
-        boolean hasOtherRealm = inode != inRealm && snapshot == InodeStat.HEAD && a.quota.isSet();
+        boolean hasOtherRealm =
+                inode != inRealm && snapshot == InodeStat.HEAD && a.quota().isSet();
         boolean served = fs.subtrees().serves(inode) && !hasOtherRealm;
         if (!served) {
             grant = InodeStat.Grant.NONE; // The client asks the inode's rank before it relies on the attributes.
@@ -125,36 +126,44 @@ final class Replies {
             Cap cap = coherence.caps().capOf(session, inode);
             coherence.caps().issueInReply(cap, offered);
             int migrateSeq = (int) fs.subtrees().clock();
-            cap.authoritative |= !mustAskToWrite(cap);
+            if (!mustAskToWrite(cap)) {
+                cap.makeAuthoritative();
+            }
             grant = new InodeStat.Grant(
-                    cap.issued(), cap.wanted, cap.id, cap.seq(), migrateSeq, Realms.of(inRealm), cap.authoritative);
+                    cap.issued(),
+                    cap.wanted(),
+                    cap.id,
+                    cap.seq(),
+                    migrateSeq,
+                    Realms.of(inRealm),
+                    cap.isAuthoritative());
         } else if (inode.at(snapshot) != null) {
             taken = fs.snapshots().get(snapshot);
         }
         session.observe(inode);
         version = Math.max(version + 2, (long) fs.map().epoch() << 40);
-        String pin = a.policies.get(Pin.FIXED);
+        String pin = a.policies().get(Pin.FIXED);
         return new InodeStat(
                 inode.ino,
                 snapshot,
-                a.rdev,
+                a.rdev(),
                 served ? version : 0,
-                a.xattrVersion,
+                a.xattrVersion(),
                 grant,
-                a.layout,
-                a.times,
-                a.size,
+                a.layout(),
+                a.times(),
+                a.size(),
                 inode.maxSizeOf(session.id),
-                a.owner,
-                a.links,
-                a.files,
-                a.subdirectories,
+                a.owner(),
+                a.linkCount(),
+                a.files(),
+                a.subdirectories(),
                 a.share(),
-                a.symlink,
-                a.xattrs,
+                a.symlink(),
+                a.xattrs(),
                 session.inlineDataOf(inode, a),
-                a.quota,
-                a.changeAttr,
+                a.quota(),
+                a.changeAttr(),
                 pin == null ? -1 : Integer.parseInt(pin),
                 taken == null ? Instant.EPOCH : taken.time(),
                 taken == null ? Map.of() : taken.metadata());

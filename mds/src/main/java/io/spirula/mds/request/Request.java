@@ -252,7 +252,7 @@ final class Request implements Runnable {
         // A freeze asks once for each of its many inodes.
         if (frozen != null || !held.contains(new Held(inode, hold))) {
             held.add(new Held(inode, hold));
-            inode.holds.add(hold);
+            inode.addHold(hold);
             charge(inode);
             coherence.caps().settle(inode);
         }
@@ -262,7 +262,7 @@ final class Request implements Runnable {
     /** Waits for the next event on an inode. */
     void await(Inode inode) {
         FsError.unless(!isReplay(), Errno.EINVAL); // No event comes before the recovery has ended.
-        inode.waiters.add(this);
+        inode.addWaiter(this);
         charge(inode);
         coherence.caps().chores().examine(inode); // This may be the event already.
         throw new Wait();
@@ -281,7 +281,7 @@ final class Request implements Runnable {
         if (frozen == null) {
             frozen = new Capabilities.Freeze(directory, directory.isSubvolume());
             charge(directory);
-            directory.pins++;
+            directory.pin();
             coherence.caps().freeze(frozen);
         }
         awaitHeld();
@@ -289,7 +289,7 @@ final class Request implements Runnable {
         var below = new Ancestry(at -> at == directory);
         var subvolumes = new Ancestry(Inode::isSubvolume);
         server.inodesWith(cap -> (cap.held() & CapBits.ANY_WRITE) != 0).stream()
-                .filter(inode -> inode.links.size() > 1
+                .filter(inode -> inode.links().size() > 1
                                 && !directory.isSubvolume()
                                 && subvolumes.nearest(inode) == null
                                 && coherence.caps().mayBeLinkedIn(inode, at -> below.nearest(at) != null)
@@ -320,7 +320,7 @@ final class Request implements Runnable {
         Inode directory = target.directory();
 
         FsError.unless(!directory.isDeleted(), Errno.ENOENT);
-        FsError.unless(!entries(directory).damaged, Errno.EROFS);
+        FsError.unless(!entries(directory).isDamaged(), Errno.EROFS);
         acquire(directory, CapBits.FILE_SHARED | CapBits.FILE_EXCL, 0);
         coherence.leases().revoke(session, target.link(), this);
     }
@@ -338,24 +338,24 @@ final class Request implements Runnable {
 
     /** Schedules a check of an inode's capabilities and chores for after the reply. */
     void settleLater(Inode inode) {
-        inode.user = session.account;
+        inode.setLastWriter(session.account);
         unsettled.add(inode);
     }
 
     /** Gives up what the request holds. */
     void release() {
         for (Held each : held) {
-            each.inode.holds.remove(each.hold);
+            each.inode.removeHold(each.hold);
             unsettled.add(each.inode);
         }
         held.clear();
         charged.forEach(inode -> Charge.release(session.account, inode));
         charged = Set.of();
         if (frozen != null) {
-            frozen.directory().pins--;
+            frozen.directory().unpin();
             coherence.caps().thaw(frozen);
             unsettled.add(frozen.directory());
-            unsettled.addAll(server.inodesWith(cap -> (cap.wanted & ~cap.issued() & CapBits.FILE_WRITE) != 0));
+            unsettled.addAll(server.inodesWith(cap -> (cap.wanted() & ~cap.issued() & CapBits.FILE_WRITE) != 0));
             frozen = null;
         }
     }

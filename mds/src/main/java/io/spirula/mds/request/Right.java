@@ -70,7 +70,7 @@ enum Right {
             case READ_ALL_VERSIONS -> may(request, subject(request.target()), READ);
             case FIND_INODE -> mayReach(request, request.base());
             case FIND_PARENT -> {
-                Inode parent = request.base().parent;
+                Inode parent = request.base().parent();
                 yield parent == null || may(request, parent, 0);
             }
             case OPEN_TARGET -> mayOpen(request);
@@ -104,7 +104,7 @@ enum Right {
 
     private static boolean maySearch(Request request, Inode directory) {
         return request.session.access().ignoresUsers()
-                || !directory.now.isDirectory()
+                || !directory.attributes().isDirectory()
                 || may(request, directory, MdsCaps.EXECUTE);
     }
 
@@ -112,8 +112,9 @@ enum Right {
     static boolean maySkipTo(Request request, Inode inode) {
         Access access = request.session.access();
         return access.ignoresUsers()
-                || request.session.caps.containsKey(inode.ino)
-                || Inode.nearest(inode.parent, at -> access.mayRead(at) && !may(request, at, MdsCaps.EXECUTE)) == null;
+                || request.session.caps().containsKey(inode.ino)
+                || Inode.nearest(inode.parent(), at -> access.mayRead(at) && !may(request, at, MdsCaps.EXECUTE))
+                        == null;
     }
 
     private static boolean mayReach(Request request, Inode inode) {
@@ -121,7 +122,9 @@ enum Right {
     }
 
     private static boolean may(Request request, Inode inode, int access) {
-        return request.session.access().allows(inode, request.caller, access, inode.now.owner);
+        return request.session
+                .access()
+                .allows(inode, request.caller, access, inode.attributes().owner());
     }
 
     /** Returns the inode of a target, or the directory that lacks it. */
@@ -146,7 +149,9 @@ enum Right {
         if (request.createdIno() != 0) {
             // The mode does not bind a file's creator. The path does, because any client can repeat a transaction id.
             Inode created = request.inode(request.createdIno());
-            return request.session.access().actsAs(created, request.caller, created.now.owner, 0);
+            return request.session
+                    .access()
+                    .actsAs(created, request.caller, created.attributes().owner(), 0);
         }
         return mayRead(request, target, request.message.path())
                 && (!writes || target.inode() == null || may(request, target.existing(), WRITE));
@@ -158,20 +163,24 @@ enum Right {
         if (request.target().snapshot() != InodeStat.HEAD && !may(request, inode, READ)) {
             return false; // The locks are those of the current inode.
         }
-        Cap cap = request.session.caps.get(inode.ino);
+        Cap cap = request.session.capOn(inode.ino);
         return args.rule() != RequestArgs.Lock.FCNTL
                 || args.lock().type() != FileLock.EXCLUSIVE
-                || cap != null && cap.writable
+                || cap != null && cap.isWritable()
                 || may(request, inode, WRITE);
     }
 
     private static boolean mayChangeName(Request request, Target target) {
         Inode directory = target.nearest();
-        boolean isProtected = target.inode() != null && (directory.now.owner.mode() & STICKY) != 0;
+        boolean isProtected =
+                target.inode() != null && (directory.attributes().owner().mode() & STICKY) != 0;
         return may(request, directory, WRITE)
                 && (!isProtected
-                        || owns(request, directory, directory.now.owner)
-                        || owns(request, directory, target.existing().now.owner));
+                        || owns(request, directory, directory.attributes().owner())
+                        || owns(
+                                request,
+                                directory,
+                                target.existing().attributes().owner()));
     }
 
     private static boolean owns(Request request, Inode place, Ownership owner) {
@@ -196,13 +205,13 @@ enum Right {
     }
 
     private static boolean mayOwn(Request request, Inode inode) {
-        Ownership old = inode.now.owner;
-        Ownership wanted = Setattr.owner(inode.now, (RequestArgs.Setattr) request.message.args());
+        Ownership old = inode.attributes().owner();
+        Ownership wanted = Setattr.owner(inode.attributes(), (RequestArgs.Setattr) request.message.args());
         int chown = wanted.uid() != old.uid() ? MdsCaps.CHOWN : 0;
         int chgrp = wanted.gid() != old.gid() ? MdsCaps.CHGRP : 0;
         int gained = wanted.mode() & ~old.mode();
         boolean chmod = gained != 0 || (old.mode() & ~wanted.mode() & ~SET_IDS) != 0; // Any writer may clear those two.
-        int lent = (inode.now.isFile() ? gained : 0)
+        int lent = (inode.attributes().isFile() ? gained : 0)
                 | (chown != 0 ? Ownership.SET_UID : 0)
                 | (chgrp != 0 ? Ownership.SET_GID : 0);
         return request.session.access().allows(inode, request.caller, WRITE | chown | chgrp, wanted)
@@ -226,7 +235,7 @@ enum Right {
             return may(request, inode, WRITE | MdsCaps.SET_VXATTR);
         }
         if (name.startsWith(Bytes.of("system."))) {
-            return owns(request, inode, inode.now.owner);
+            return owns(request, inode, inode.attributes().owner());
         }
         // The kernel removes the capabilities of a program on behalf of any user who writes to it.
         return !isRootsXattr(name)

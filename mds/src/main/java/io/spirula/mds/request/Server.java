@@ -92,11 +92,8 @@ public final class Server {
     public void handle(Session session, ClientRequest message, Runnable ended) {
         requests.increment();
         coherence.updates().handle(session, message.releases());
-        Long created = session.completedRequests.get(message.tid());
-        session.completedRequests
-                .headMap(Math.min(message.oldestTid(), message.tid()))
-                .clear();
-        session.weigh();
+        Long created = session.completedRequest(message.tid());
+        session.trimCompletedRequests(Math.min(message.oldestTid(), message.tid()));
         // A client that never got the reply to an opening needs its capabilities, so that one runs again.
         boolean opens = !message.isReplay() && (message.op() == MdsOp.OPEN || message.op() == MdsOp.CREATE);
         if (created != null && !opens) {
@@ -114,10 +111,10 @@ public final class Server {
         } else if (!admits(session.account, message)) {
             session.send(replies.bare(message, Errno.EBUSY, Bytes.EMPTY));
             ended.run();
-        } else if (session.requests.add(message.tid())) {
+        } else if (session.beginRequest(message.tid())) {
             Request request = new Request(this, session, message, ended);
             request.createdBefore = created;
-            session.account.requestBytes += MessageSizes.of(message);
+            session.account.addRequestBytes(MessageSizes.of(message));
             run(request);
         } else {
             ended.run();
@@ -129,13 +126,13 @@ public final class Server {
         boolean frees =
                 message.args() instanceof RequestArgs.Lock args && args.lock().type() == FileLock.UNLOCK;
         long most = fs.settings().limits().requestBytesPerKey();
-        return account.requestBytes + MessageSizes.of(message) <= (frees ? most * 9 / 8 : most);
+        return account.requestBytes() + MessageSizes.of(message) <= (frees ? most * 9 / 8 : most);
     }
 
     private void forget(Request request) {
         waiting.remove(request);
-        request.session.requests.remove(request.message.tid());
-        request.session.account.requestBytes -= MessageSizes.of(request.message);
+        request.session.endRequest(request.message.tid());
+        request.session.account.addRequestBytes(-MessageSizes.of(request.message));
     }
 
     /** Makes a request wait until the clients of its key have released inodes. Locks have a limit of their own. */
@@ -295,7 +292,7 @@ public final class Server {
             Inode inode = fs.cache().cached(path.ino());
             return inode != null
                     && (inode.isRoot()
-                            || inode.now.quota.isSet()
+                            || inode.attributes().quota().isSet()
                                     && request.session.access().dependsOn(EscapedUtf8.encode(inode.path())));
         }
         return request.op == MdsOp.GETATTR
@@ -308,9 +305,9 @@ public final class Server {
         boolean early = false;
         if (result.effect() != Result.Effect.NONE) {
             Target target = result.target();
-            session.completedRequests.put(
+            session.completeRequest(
                     request.message.tid(), result.created() && target != null ? target.existing().ino : 0);
-            session.changed();
+
             early = result.effect() == Result.Effect.REPLAYABLE
                     && fs.settings().earlyReply()
                     && !request.isReplay()
@@ -339,7 +336,7 @@ public final class Server {
 
     List<Inode> inodesWith(Predicate<Cap> test) {
         return sessions.stream()
-                .flatMap(s -> s.caps.values().stream())
+                .flatMap(s -> s.caps().values().stream())
                 .filter(test)
                 .map(cap -> cap.inode)
                 .distinct()

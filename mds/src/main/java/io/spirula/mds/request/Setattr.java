@@ -25,13 +25,13 @@ final class Setattr {
     static Result run(Request request) {
         var args = (RequestArgs.Setattr) request.message.args();
         Inode inode = request.target().changeable();
-        Ownership wanted = owner(inode.now, args);
+        Ownership wanted = owner(inode.attributes(), args);
         FsError.unless(!args.has(FSCRYPT), Errno.EOPNOTSUPP);
         if (args.has(LENGTH)) {
-            FsError.unless(inode.now.isFile(), inode.now.isDirectory() ? Errno.EISDIR : Errno.EINVAL);
+            FsError.unless(inode.attributes().isFile(), inode.attributes().isDirectory() ? Errno.EISDIR : Errno.EINVAL);
             FsError.unless(args.size() >= 0 && args.size() <= request.fs.map().maxFileSize(), Errno.EFBIG);
-            boolean cutsInline =
-                    args.size() > 0 && args.size() < inode.now.inline.data().size();
+            boolean cutsInline = args.size() > 0
+                    && args.size() < inode.attributes().inline().data().size();
             FsError.unless(!cutsInline || request.fs.namespace().hasRoom(inode), Errno.ENOSPC);
             prepareResize(request, inode);
         }
@@ -46,8 +46,8 @@ final class Setattr {
             if (args.has(LENGTH)) {
                 resize(request, inode, args.size());
             }
-            now.owner = wanted;
-            now.times = times(now.times, args);
+            now.setOwner(wanted);
+            now.setTimes(times(now.times(), args));
             now.changed(request.time());
         });
         return Result.of(args.has(LENGTH) ? Result.Effect.FINAL : Result.Effect.REPLAYABLE, Target.of(inode));
@@ -55,7 +55,7 @@ final class Setattr {
 
     /** Returns a file's owner without setuid and setgid, unless root asks. Clients leave that to an opening. */
     static Ownership afterTruncation(Request request, Inode file) {
-        Ownership old = file.now.owner;
+        Ownership old = file.attributes().owner();
         if (request.message.caller().uid() == 0) {
             return old;
         }
@@ -69,9 +69,9 @@ final class Setattr {
     }
 
     static Ownership owner(Attributes now, RequestArgs.Setattr args) {
-        int mode = now.owner.mode();
+        int mode = now.owner().mode();
         if (args.has(MODE)) {
-            mode = now.owner.type() | args.owner().mode() & 0xfff;
+            mode = now.owner().type() | args.owner().mode() & 0xfff;
         } else if (args.has(UID | GID | KILL_SGUID) && now.isFile() && (mode & EXECUTABLE) != 0) {
             mode &= ~(Ownership.SET_UID | Ownership.SET_GID);
         } else if (now.isFile()) {
@@ -79,8 +79,8 @@ final class Setattr {
         }
         return new Ownership(
                 mode,
-                (args.has(UID) ? args.owner() : now.owner).uid(),
-                (args.has(GID) ? args.owner() : now.owner).gid());
+                (args.has(UID) ? args.owner() : now.owner()).uid(),
+                (args.has(GID) ? args.owner() : now.owner()).gid());
     }
 
     private static FileTimes times(FileTimes old, RequestArgs.Setattr args) {
@@ -106,17 +106,18 @@ final class Setattr {
 
     /** Sets the size of a file, as part of an update. The data behind it is removed before anyone may write again. */
     static void resize(Request request, Inode inode, long size) {
-        Attributes now = inode.now;
-        if (size < now.size.bytes()) {
+        Attributes now = inode.attributes();
+        if (size < now.size().bytes()) {
             // A truncation would fill the empty object of an inline file with zeros, which would pass for its data.
-            inode.truncateFrom = inode.hasObjects && !now.inline.isInline() ? now.size.bytes() : 0;
-            now.size = now.size.truncated(size);
-            if (now.inline.data().size() > size) {
-                now.inline = new InlineData(
-                        now.inline.version() + 1, now.inline.data().slice(0, (int) size));
+            inode.setTruncateFrom(
+                    inode.hasObjects() && !now.inline().isInline() ? now.size().bytes() : 0);
+            now.setSize(now.size().truncated(size));
+            if (now.inline().data().size() > size) {
+                now.setInline(new InlineData(
+                        now.inline().version() + 1, now.inline().data().slice(0, (int) size)));
             }
         } else {
-            now.size = now.size.withBytes(size);
+            now.setSize(now.size().withBytes(size));
         }
         now.modified(request.time());
         request.settleLater(inode);

@@ -37,7 +37,7 @@ record SnapshotDiff(Request request, Inode directory, long older, long newer) {
         var args = (RequestArgs.SnapshotDiff) request.message.args();
         Target target = request.target();
         Inode directory = target.existing();
-        FsError.unless(directory.now.isDirectory(), Errno.ENOTDIR);
+        FsError.unless(directory.attributes().isDirectory(), Errno.ENOTDIR);
         long own = target.snapshot();
         FsError.unless(own != InodeStat.HEAD && args.other() != InodeStat.HEAD && own != args.other(), Errno.EINVAL);
         // The histories also cover the snapshots of unrelated directories, which the client must not read here.
@@ -55,7 +55,7 @@ record SnapshotDiff(Request request, Inode directory, long older, long newer) {
 
     private Listing page(RequestArgs.Readdir args) {
         Directory all = request.entries(directory);
-        FsError.unless(!all.damaged, Errno.EIO); // A missing entry would pass for an unchanged one.
+        FsError.unless(!all.isDamaged(), Errno.EIO); // A missing entry would pass for an unchanged one.
         Bytes last = request.message.path2().path();
         FsError.unless(last.size() <= Target.MAX_NAME_BYTES, Errno.ENAMETOOLONG);
         Bytes start = last.isEmpty() ? Directory.keyOf(args.offsetHash(), last) : Directory.keyOf(last);
@@ -78,7 +78,7 @@ record SnapshotDiff(Request request, Inode directory, long older, long newer) {
             }
             compared = name.key;
         }
-        boolean ends = all.entries.higherKey(compared) == null;
+        boolean ends = all.entries().higherKey(compared) == null;
         if (entries.isEmpty() && !ends) {
             request.comparedKey = compared;
             request.reads = 0;
@@ -95,7 +95,7 @@ record SnapshotDiff(Request request, Inode directory, long older, long newer) {
         List<Lookups.Named> inodes = new ArrayList<>();
         long room = Lookups.readRoom(request);
         for (Map.Entry<Bytes, Directory.Entry> entry :
-                all.entries.tailMap(after, false).entrySet()) {
+                all.entries().tailMap(after, false).entrySet()) {
             if (names.size() == STEP_NAMES || room <= 0) {
                 break;
             }
@@ -120,7 +120,7 @@ record SnapshotDiff(Request request, Inode directory, long older, long newer) {
         if (before != null && before != after) {
             differences.add(new Difference(before, older));
         }
-        if (after != null && (before != after || after.now.isDirectory() || isModified(after))) {
+        if (after != null && (before != after || after.attributes().isDirectory() || isModified(after))) {
             differences.add(new Difference(after, newer));
         }
         return differences;
@@ -130,7 +130,8 @@ record SnapshotDiff(Request request, Inode directory, long older, long newer) {
     private boolean isModified(Inode file) {
         Attributes before = file.atOrNow(older);
         Attributes after = file.atOrNow(newer);
-        return !before.times.mtime().equals(after.times.mtime()) || before.size.bytes() != after.size.bytes();
+        return !before.times().mtime().equals(after.times().mtime())
+                || before.size().bytes() != after.size().bytes();
     }
 
     private @Nullable Inode find(long ino) {

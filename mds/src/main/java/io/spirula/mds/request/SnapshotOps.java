@@ -43,7 +43,7 @@ final class SnapshotOps {
     private static Map<Bytes, Snapshot> visible(Request request, Inode directory) {
         request.session.dependOn(request.fs.snapshots().changedIn());
         Set<Long> ancestors = new HashSet<>();
-        for (Inode at = directory.parent; at != null; at = at.parent) {
+        for (Inode at = directory.parent(); at != null; at = at.parent()) {
             ancestors.add(at.ino);
         }
         Map<Bytes, Snapshot> byName = new LinkedHashMap<>();
@@ -65,7 +65,7 @@ final class SnapshotOps {
 
     static Result list(Request request) {
         Inode directory = request.target().changeable();
-        FsError.unless(directory.now.isDirectory(), Errno.ENOTDIR);
+        FsError.unless(directory.attributes().isDirectory(), Errno.ENOTDIR);
         Bytes last = request.message.path2().path();
         List<Listing.Entry> entries = new ArrayList<>();
         Map<Bytes, Snapshot> visible = visible(request, directory);
@@ -149,7 +149,7 @@ final class SnapshotOps {
 
     private static Inode directory(Request request) {
         Inode directory = request.base();
-        FsError.unless(directory.now.isDirectory(), Errno.ENOTDIR);
+        FsError.unless(directory.attributes().isDirectory(), Errno.ENOTDIR);
         FsError.unless(!directory.isDeleted(), Errno.ENOENT);
         FsError.unless(!request.isReplay(), Errno.EINVAL);
         return directory;
@@ -186,7 +186,7 @@ final class SnapshotOps {
     private static void count(Request request, Inode directory, int added) {
         var change = new TreeStats(0, 0, 0, added, request.time());
         request.fs.namespace().update(directory, null, now -> {
-            now.tree = now.tree.plus(change);
+            now.setTree(now.tree().plus(change));
             now.changed(request.time());
         });
     }

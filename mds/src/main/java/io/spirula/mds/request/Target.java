@@ -5,12 +5,14 @@ import static io.spirula.common.message.cephfs.InodeStat.HEAD;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.EscapedUtf8;
 import io.spirula.common.message.cephfs.FilePath;
+import io.spirula.common.message.cephfs.InodeStat;
 import io.spirula.common.message.cephfs.MdsOp;
 import io.spirula.common.types.Errno;
 import io.spirula.mds.state.Access;
 import io.spirula.mds.state.Elsewhere;
 import io.spirula.mds.state.FsError;
 import io.spirula.mds.state.Inode;
+import io.spirula.mds.state.Wait;
 import java.util.EnumSet;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -63,9 +65,9 @@ record Target(@Nullable Inode parent, Bytes name, @Nullable Inode inode, long sn
             Access access = request.session.access();
             passesAll = passesAll || access.ignoresUsers() && (at.snapshot != HEAD || access.mayRead(directory));
             FsError.unless(passesAll || Right.mayPass(request, directory, name), Errno.EACCES);
-            FsError.unless(directory.now.isDirectory(), Errno.ENOTDIR);
+            FsError.unless(directory.attributes().isDirectory(), Errno.ENOTDIR);
             FsError.unless(name.size() <= MAX_NAME_BYTES, Errno.ENAMETOOLONG);
-            long step = directory.isCopy && at.snapshot == HEAD
+            long step = directory.isCopy() && at.snapshot == HEAD
                     ? request.fs.subtrees().step(new Inode.Link(directory.ino, name))
                     : 0;
             request.home = at.snapshot == HEAD ? earlier : request.home;
@@ -98,9 +100,9 @@ record Target(@Nullable Inode parent, Bytes name, @Nullable Inode inode, long sn
                 request.use(inode);
             }
         } else if (inode != null) {
-            request.home = inode.now.isDirectory() ? earlier : request.home;
+            request.home = inode.attributes().isDirectory() ? earlier : request.home;
             request.use(inode);
-            return parent != null && parent.isCopy && !request.message.wantsDentry() ? of(inode) : this;
+            return parent != null && parent.isCopy() && !request.message.wantsDentry() ? of(inode) : this;
         }
         return this;
     }

@@ -54,24 +54,24 @@ final class VirtualXattrs {
     }
 
     private static @Nullable String text(Attributes directory, String name) {
-        Quota quota = directory.quota;
+        Quota quota = directory.quota();
         return switch (quota.isSet() ? name : "") {
             case QUOTA -> "max_bytes=" + quota.maxBytes() + " max_files=" + quota.maxFiles();
             case QUOTA + ".max_bytes" -> Long.toString(quota.maxBytes());
             case QUOTA + ".max_files" -> Long.toString(quota.maxFiles());
-            default -> directory.policies.getOrDefault(name, DEFAULTS.get(name));
+            default -> directory.policies().getOrDefault(name, DEFAULTS.get(name));
         };
     }
 
     /** @param value null to remove the attribute. The errors are those of Ceph 20's Server::handle_client_setvxattr. */
     static Result set(Request request, Inode inode, String name, @Nullable String value) {
         FsError.unless(!UNSUPPORTED.matcher(name).matches(), value == null ? Errno.ENODATA : Errno.EOPNOTSUPP);
-        if (name.startsWith(Layouts.group(inode.now))) {
+        if (name.startsWith(Layouts.group(inode.attributes()))) {
             return Layouts.set(request, inode, name, value);
         }
-        FsError.unless(inode.now.isDirectory(), Errno.EINVAL);
+        FsError.unless(inode.attributes().isDirectory(), Errno.EINVAL);
         if (name.startsWith(QUOTA)) {
-            Quota old = inode.now.quota;
+            Quota old = inode.attributes().quota();
             boolean keeps = value == null ? !old.isSet() : value.isEmpty() && name.equals(QUOTA);
             return keeps ? Result.EMPTY : setQuota(request, inode, quota(old, name, value == null ? "0" : value));
         }
@@ -83,10 +83,10 @@ final class VirtualXattrs {
         } else if (name.equals(Hooks.EVENTS)) {
             request.requireRankZero(); // Files that are open already make events without any request.
         }
-        SortedMap<String, String> policies = new TreeMap<>(inode.now.policies);
+        SortedMap<String, String> policies = new TreeMap<>(inode.attributes().policies());
         policies.put(name, checked);
         policies.remove(name, usual);
-        return update(request, inode, now -> now.policies = policies);
+        return update(request, inode, now -> now.setPolicies(policies));
     }
 
     /** Returns the value of a policy in the form in which it is stored. */
@@ -108,7 +108,7 @@ final class VirtualXattrs {
             }
             default -> {
                 boolean on = AttributeValues.bool(value);
-                FsError.unless(!on || !name.equals(SUBVOLUME) || subvolumeOf(inode.parent) == null, Errno.EINVAL);
+                FsError.unless(!on || !name.equals(SUBVOLUME) || subvolumeOf(inode.parent()) == null, Errno.EINVAL);
                 yield on ? "1" : "0";
             }
         };
@@ -119,7 +119,7 @@ final class VirtualXattrs {
         double number = Double.parseDouble(value);
         boolean pins = name.equals(PIN) ? number >= 0 : number > 0;
         String refusal = pins && name.endsWith(".random") ? "random pins are not supported" : null;
-        for (Inode at = directory.parent; at != null && pins; at = at.parent) {
+        for (Inode at = directory.parent(); at != null && pins; at = at.parent()) {
             if (Pin.fixedRank(at) > 0 && !(name.equals(PIN) && Pin.fixedRank(at) == number)) {
                 refusal = "pins do not nest, and " + CommandCall.shown(at.path()) + " has one";
             }
@@ -156,8 +156,8 @@ final class VirtualXattrs {
     }
 
     private static Result setQuota(Request request, Inode inode, Quota quota) {
-        boolean regroups = quota.isSet() != inode.now.quota.isSet();
-        Result result = update(request, inode, now -> now.quota = quota);
+        boolean regroups = quota.isSet() != inode.attributes().quota().isSet();
+        Result result = update(request, inode, now -> now.setQuota(quota));
         if (regroups) {
             request.coherence.realms().regroup(inode);
         }

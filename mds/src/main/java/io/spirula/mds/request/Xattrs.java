@@ -50,7 +50,7 @@ final class Xattrs {
             return VirtualXattrs.set(request, inode, name.utf8(), value);
         }
         FsError.unless(!name.isEmpty(), Errno.ERANGE);
-        SortedMap<Bytes, Bytes> xattrs = decode(inode.now.xattrs);
+        SortedMap<Bytes, Bytes> xattrs = decode(inode.attributes().xattrs());
         Map<Bytes, Bytes> pairs = name.equals(MIRROR_INFO)
                 ? mirrorInfo(inode, removes ? null : request.message.data())
                 : Map.of(name, request.message.data());
@@ -62,15 +62,14 @@ final class Xattrs {
         Bytes encoded = encode(xattrs);
         FsError.unless(
                 (removes || fits(request, xattrs)) && request.fs.namespace().hasRoom(inode), Errno.ENOSPC);
-        int grown = encoded.size() - inode.now.xattrs.size();
-        if (inode.now.isDirectory() && grown > 0) {
-            FsError.unless(Creations.fitsBelow(request, inode.parent, inode.branchBytes() + grown), Errno.ENOSPC);
+        int grown = encoded.size() - inode.attributes().xattrs().size();
+        if (inode.attributes().isDirectory() && grown > 0) {
+            FsError.unless(Creations.fitsBelow(request, inode.parent(), inode.branchBytes() + grown), Errno.ENOSPC);
         }
         request.acquire(inode, CapBits.XATTR_SHARED, 0);
         request.announce(Target.of(inode), null);
         request.fs.namespace().update(inode, request.session, now -> {
-            now.xattrs = encoded;
-            now.xattrVersion++;
+            now.changeXattrs(encoded);
             now.changed(request.time());
         });
         return Result.of(Result.Effect.REPLAYABLE, Target.of(inode));

@@ -67,7 +67,7 @@ public final class Access {
     }
 
     private boolean isClosed(Inode directory) {
-        Ownership owner = directory.now.owner;
+        Ownership owner = directory.attributes().owner();
         return (owner.mode() & SEARCH_BY_ALL) != SEARCH_BY_ALL
                 && mayRead(directory)
                 && !caps.allowsAnyUser(pathOf(directory), owner(owner), owner.mode(), MdsCaps.EXECUTE);
@@ -76,7 +76,11 @@ public final class Access {
     /** Returns whether some user may read the contents of a file, by its owner and mode. */
     boolean mayReadData(Inode inode) {
         return !dependsOnUser
-                || caps.allowsAnyUser(pathOf(inode), owner(inode.now.owner), inode.now.owner.mode(), MdsCaps.READ);
+                || caps.allowsAnyUser(
+                        pathOf(inode),
+                        owner(inode.attributes().owner()),
+                        inode.attributes().owner().mode(),
+                        MdsCaps.READ);
     }
 
     /** Returns whether a name in a directory is the tree of a grant, or lies above one. */
@@ -96,7 +100,11 @@ public final class Access {
 
     /** Returns whether some user may write to an inode. */
     public boolean mayWrite(Inode inode) {
-        return allowsAll || caps.allowsWriter(pathOf(inode), owner(inode.now.owner), inode.now.owner.mode());
+        return allowsAll
+                || caps.allowsWriter(
+                        pathOf(inode),
+                        owner(inode.attributes().owner()),
+                        inode.attributes().owner().mode());
     }
 
     /**
@@ -111,7 +119,12 @@ public final class Access {
         }
 
         return caps.allows(
-                pathOf(inode), owner(inode.now.owner), inode.now.owner.mode(), user(caller), access, owner(wanted));
+                pathOf(inode),
+                owner(inode.attributes().owner()),
+                inode.attributes().owner().mode(),
+                user(caller),
+                access,
+                owner(wanted));
     }
 
     private Bytes pathOf(Inode inode) {

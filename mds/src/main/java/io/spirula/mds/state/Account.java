@@ -2,6 +2,8 @@ package io.spirula.mds.state;
 
 import io.spirula.common.message.Message;
 import io.spirula.common.msgr.Connection;
+import io.spirula.mds.Invariant;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -21,27 +23,63 @@ public final class Account {
     public static final int FREE_UNDELIVERED_BYTES = 32 << 10;
 
     public final String key;
-    public final Set<Session> sessions = new LinkedHashSet<>();
-
-    /** The size of the requests that are in flight. */
-    public long requestBytes;
-
-    public int leases;
-    public int locks;
-
-    /** The time from which the key has all its reclaims of sessions again. */
-    public long reclaimsRestoredAtNanos = Long.MIN_VALUE;
-
+    final Set<Session> sessions = new LinkedHashSet<>();
     final Accounts accounts;
     final Scheduler.Queue queue = new Scheduler.Queue();
     long usedBytes;
 
     private final Map<Connection, Long> undelivered = new LinkedHashMap<>();
     private long undeliveredBytes;
+    private long requestBytes;
+    private int leaseCount;
+    private int lockCount;
+    private long reclaimsRestoredAtNanos = Long.MIN_VALUE;
 
     Account(Accounts accounts, String key) {
         this.accounts = accounts;
         this.key = key;
+    }
+
+    /** Returns a read-only view of the key's sessions. */
+    public Set<Session> sessions() {
+        return Collections.unmodifiableSet(sessions);
+    }
+
+    /** Returns the size of the requests that are in flight. */
+    public long requestBytes() {
+        return requestBytes;
+    }
+
+    public void addRequestBytes(long added) {
+        requestBytes += added;
+        Invariant.check(requestBytes >= 0, "a request is refunded once", key);
+    }
+
+    public int leaseCount() {
+        return leaseCount;
+    }
+
+    public void addLeases(int added) {
+        leaseCount += added;
+        Invariant.check(leaseCount >= 0, "a lease ends once", key);
+    }
+
+    public int lockCount() {
+        return lockCount;
+    }
+
+    public void addLocks(int added) {
+        lockCount += added;
+        Invariant.check(lockCount >= 0, "a file lock ends once", key);
+    }
+
+    /** Returns the time from which the key has its full allowance of session reclaims again. */
+    public long reclaimsRestoredAtNanos() {
+        return reclaimsRestoredAtNanos;
+    }
+
+    public void setReclaimsRestoredAtNanos(long nanos) {
+        reclaimsRestoredAtNanos = nanos;
     }
 
     /** Counts memory other than that of inodes. A negative size gives it back. */
@@ -103,7 +141,7 @@ public final class Account {
 
     /** Returns whether a session may start requests. One client that fills the account does not stop small ones. */
     public boolean hasRoomFor(Session session) {
-        return !isFull() || session.caps.size() < FEW_CAPS && usedBytes < shareBytes() * 9 / 8;
+        return !isFull() || session.caps().size() < FEW_CAPS && usedBytes < shareBytes() * 9 / 8;
     }
 
     /** Returns whether messages that cannot be refused have taken the key beyond what requests can reach. */
@@ -112,6 +150,6 @@ public final class Account {
     }
 
     boolean isIdle() {
-        return sessions.isEmpty() && usedBytes == 0 && requestBytes == 0 && leases == 0 && queue.isIdle();
+        return sessions.isEmpty() && usedBytes == 0 && requestBytes == 0 && leaseCount == 0 && queue.isIdle();
     }
 }

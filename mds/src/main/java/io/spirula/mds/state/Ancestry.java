@@ -19,8 +19,8 @@ public final class Ancestry {
     public @Nullable Inode nearest(@Nullable Inode start) {
         Inode end = Inode.nearest(start, at -> known.containsKey(at) || test.test(at));
         Inode found = known.getOrDefault(end, end);
-        for (Inode at = start; at != null && at != end; at = at.parent) {
-            if (at.now.isDirectory()) {
+        for (Inode at = start; at != null && at != end; at = at.parent()) {
+            if (at.attributes().isDirectory()) {
                 known.put(at, found);
             }
         }

@@ -10,42 +10,225 @@ import io.spirula.common.message.cephfs.InlineData;
 import io.spirula.common.message.cephfs.Ownership;
 import io.spirula.common.message.cephfs.Quota;
 import io.spirula.common.message.cephfs.TreeStats;
+import io.spirula.mds.Invariant;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 
-/** The part of an inode that snapshots preserve. */
+/**
+ * The part of an inode that snapshots preserve. Once the attributes belong to an inode, their setters may be called
+ * only within {@link Namespace#update}, so that no change misses the snapshots, the statistics or the journal.
+ */
 public final class Attributes {
     public static final Bytes NO_XATTRS = Bytes.zeros(4);
 
-    public Ownership owner;
-    public FileTimes times;
-    public FileSize size = FileSize.EMPTY;
-    public FileLayout layout = FileLayout.NONE;
-    public int rdev;
-    public int links = 1;
-    public long changeAttr;
-    public Bytes symlink = Bytes.EMPTY;
+    private Ownership owner;
+    private FileTimes times;
+    private FileSize size = FileSize.EMPTY;
+    private FileLayout layout = FileLayout.NONE;
+    private int rdev;
+    private int linkCount = 1;
+    private long changeAttr;
+    private Bytes symlink = Bytes.EMPTY;
 
-    /** An encoded map, as clients get it. */
-    public Bytes xattrs = NO_XATTRS;
+    private Bytes xattrs = NO_XATTRS;
 
-    public long xattrVersion = 1;
-    public InlineData inline = InlineData.NONE;
+    private long xattrVersion = 1;
+    private InlineData inline = InlineData.NONE;
 
     // The other fields concern directories only.
-    public long files;
-    public long subdirectories;
-    public TreeStats tree = TreeStats.ZERO;
-    public Quota quota = Quota.NONE;
+    private long files;
+    private long subdirectories;
+    private TreeStats tree = TreeStats.ZERO;
+    private Quota quota = Quota.NONE;
 
-    /** The attributes below {@code ceph.} that have no field of their own, by their full names. */
-    public SortedMap<String, String> policies = Collections.emptySortedMap();
+    private SortedMap<String, String> policies = Collections.emptySortedMap();
+
+    private boolean isReadOnly;
 
     public Attributes(Ownership owner, FileTimes times) {
         this.owner = owner;
         this.times = times;
+    }
+
+    public Ownership owner() {
+        return owner;
+    }
+
+    public void setOwner(Ownership owner) {
+        checkWritable();
+        this.owner = owner;
+    }
+
+    public FileTimes times() {
+        return times;
+    }
+
+    public void setTimes(FileTimes times) {
+        checkWritable();
+        this.times = times;
+    }
+
+    public FileSize size() {
+        return size;
+    }
+
+    public void setSize(FileSize size) {
+        checkWritable();
+        this.size = size;
+    }
+
+    public FileLayout layout() {
+        return layout;
+    }
+
+    public void setLayout(FileLayout layout) {
+        checkWritable();
+        this.layout = layout;
+    }
+
+    public int rdev() {
+        return rdev;
+    }
+
+    public void setRdev(int rdev) {
+        checkWritable();
+        this.rdev = rdev;
+    }
+
+    public int linkCount() {
+        return linkCount;
+    }
+
+    void setLinkCount(int linkCount) {
+        checkWritable();
+        this.linkCount = linkCount;
+    }
+
+    public Bytes symlink() {
+        return symlink;
+    }
+
+    public void setSymlink(Bytes symlink) {
+        checkWritable();
+        this.symlink = symlink;
+    }
+
+    /** Returns the extended attributes as an encoded map, as clients get them. */
+    public Bytes xattrs() {
+        return xattrs;
+    }
+
+    public void setXattrs(Bytes xattrs) {
+        checkWritable();
+        this.xattrs = xattrs;
+    }
+
+    public InlineData inline() {
+        return inline;
+    }
+
+    public void setInline(InlineData inline) {
+        checkWritable();
+        this.inline = inline;
+    }
+
+    /** Returns the recursive statistics of a directory. Ceph: rstat. */
+    public TreeStats tree() {
+        return tree;
+    }
+
+    public void setTree(TreeStats tree) {
+        checkWritable();
+        this.tree = tree;
+    }
+
+    public Quota quota() {
+        return quota;
+    }
+
+    public void setQuota(Quota quota) {
+        checkWritable();
+        this.quota = quota;
+    }
+
+    /** Returns the virtual attributes that have no field of their own, by their full names. The map is immutable. */
+    public SortedMap<String, String> policies() {
+        return policies;
+    }
+
+    public void setPolicies(SortedMap<String, String> policies) {
+        checkWritable();
+        this.policies = Collections.unmodifiableSortedMap(new TreeMap<>(policies));
+    }
+
+    /** Replaces the extended attributes of an existing inode, and raises their version. */
+    public void changeXattrs(Bytes encoded) {
+        setXattrs(encoded);
+        xattrVersion++;
+    }
+
+    public long xattrVersion() {
+        return xattrVersion;
+    }
+
+    public long changeAttr() {
+        return changeAttr;
+    }
+
+    /** Takes the change counter that a client has flushed, unless it is lower than the current one. */
+    public void raiseChangeAttr(long flushed) {
+        checkWritable();
+        changeAttr = Math.max(changeAttr, flushed);
+    }
+
+    /** Returns the number of entries in a directory that are not directories. */
+    public long files() {
+        return files;
+    }
+
+    public long subdirectories() {
+        return subdirectories;
+    }
+
+    /** Adds to {@link #files}. A negative number subtracts. */
+    public void addFiles(long added) {
+        checkWritable();
+        files += added;
+    }
+
+    /** Adds to {@link #subdirectories}. A negative number subtracts. */
+    public void addSubdirectories(long added) {
+        checkWritable();
+        subdirectories += added;
+    }
+
+    private void checkWritable() {
+        Invariant.check(!isReadOnly, "the attributes of an inode change only within an update", owner);
+    }
+
+    void makeReadOnly() {
+        isReadOnly = true;
+    }
+
+    /** Permits the setters while a mutation runs. */
+    void update(Consumer<Attributes> mutation) {
+        isReadOnly = false;
+        mutation.accept(this);
+        isReadOnly = true;
+    }
+
+    /** Takes the extended attributes of an older copy, because ranks send each other attributes without them. */
+    void keepXattrsOf(Attributes older) {
+        xattrs = older.xattrs;
+        xattrVersion = older.xattrVersion;
+    }
+
+    /** Replaces the recursive statistics without an update. Each change does so in all its ancestors. */
+    void replaceTree(TreeStats sum) {
+        tree = sum;
     }
 
     public boolean isDirectory() {
@@ -63,13 +246,13 @@ public final class Attributes {
 
     /** Records a change of the inode. */
     public void changed(Instant time) {
-        times = times.changed(time);
+        setTimes(times.changed(time));
         changeAttr++;
     }
 
     /** Records a change of the contents. */
     public void modified(Instant time) {
-        times = times.modified(time);
+        setTimes(times.modified(time));
         changeAttr++;
     }
 
@@ -110,7 +293,7 @@ public final class Attributes {
                     .u32(size.truncateSeq())
                     .put(FileLayout.CODEC, layout);
             out.u32(rdev)
-                    .u32(links)
+                    .u32(linkCount)
                     .u64(changeAttr)
                     .bytes(withBulk ? symlink : Bytes.EMPTY)
                     .bytes(withBulk ? xattrs : NO_XATTRS)
@@ -131,7 +314,7 @@ public final class Attributes {
             a.size = new FileSize(in.u64(), in.u64(), in.i32());
             a.layout = in.get(FileLayout.CODEC);
             a.rdev = in.i32();
-            a.links = in.i32();
+            a.linkCount = in.i32();
             a.changeAttr = in.u64();
             a.symlink = in.name();
             a.xattrs = in.name();
@@ -142,7 +325,7 @@ public final class Attributes {
                 a.subdirectories = in.u64();
                 a.tree = in.get(TreeStats.CODEC);
                 a.quota = in.get(Quota.CODEC);
-                a.policies = new TreeMap<>(in.map(Decoder::string, Decoder::string));
+                a.setPolicies(new TreeMap<>(in.map(Decoder::string, Decoder::string)));
             }
             return a;
         });

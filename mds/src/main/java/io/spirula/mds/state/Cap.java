@@ -1,5 +1,7 @@
 package io.spirula.mds.state;
 
+import io.spirula.common.message.cephfs.CapBits;
+import io.spirula.mds.Invariant;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -12,35 +14,88 @@ public final class Cap {
     public final Inode inode;
     public final long id;
 
-    /** The bits that the client needs for its open files. */
-    public int wanted;
-
-    /** Whether the client may write to the inode. */
-    public boolean writable;
-
-    /** Whether the client may have been told that the capability is authoritative, which cannot be taken back. */
-    public boolean authoritative;
-
-    /** The offset up to which the client has asked to write. */
-    public long wantedMaxSize;
-
-    public long revokedAtNanos;
-
-    /** The transaction id of the last flush. */
-    public long lastFlush;
-
+    private int wanted;
+    private boolean writable;
+    private boolean authoritative;
+    private long wantedMaxSize;
+    private long revokedAtNanos;
+    private long lastFlushTid;
     private final List<Told> unconfirmed = new ArrayList<>(0);
     private int issued;
     private int held;
     private int seq;
     private int replySeq;
 
-    public Cap(Session session, Inode inode, long id, int bits) {
+    Cap(Session session, Inode inode, long id, int bits, boolean writable) {
         this.session = session;
         this.inode = inode;
         this.id = id;
+        this.writable = writable;
+        checkPermitted(bits);
         issued = bits;
         held = bits;
+    }
+
+    private void checkPermitted(int bits) {
+        Invariant.check(
+                writable || (bits & CapBits.ANY_WRITE) == 0,
+                "only a client that may write gets bits for writing",
+                inode);
+    }
+
+    /** Returns the bits that the client needs for its open files. */
+    public int wanted() {
+        return wanted;
+    }
+
+    public void setWanted(int bits) {
+        wanted = bits;
+    }
+
+    /** Returns whether the client may write to the inode. */
+    public boolean isWritable() {
+        return writable;
+    }
+
+    /** Lets the client write for as long as it has this capability, wherever the file is moved. */
+    public void permitWrites() {
+        writable = true;
+    }
+
+    /** Returns whether the client may have been told that the capability is authoritative. That is never undone. */
+    public boolean isAuthoritative() {
+        return authoritative;
+    }
+
+    public void makeAuthoritative() {
+        authoritative = true;
+    }
+
+    /** Returns the offset up to which the client has asked to write. */
+    public long wantedMaxSize() {
+        return wantedMaxSize;
+    }
+
+    public void setWantedMaxSize(long offset) {
+        wantedMaxSize = offset;
+    }
+
+    /** Returns the time from which the timeout of the current revocation counts. */
+    public long revokedAtNanos() {
+        return revokedAtNanos;
+    }
+
+    public void setRevokedAtNanos(long nanos) {
+        revokedAtNanos = nanos;
+    }
+
+    /** Returns the transaction id of the last flush. */
+    public long lastFlushTid() {
+        return lastFlushTid;
+    }
+
+    public void setLastFlushTid(long tid) {
+        lastFlushTid = tid;
     }
 
     /** Returns the bits that the client may keep. Ceph: pending. */
@@ -68,6 +123,7 @@ public final class Cap {
 
     /** Records the bits of the next message to the client. */
     public void issue(int bits) {
+        checkPermitted(bits);
         if ((issued & ~bits) != 0) {
             unconfirmed.add(new Told(seq, issued));
         }

@@ -22,12 +22,12 @@ public final class Charge {
         this.next = next;
     }
 
-    public static void add(Cap cap) {
+    static void add(Cap cap) {
         cap.session.account.charge(CAP_BYTES);
         retain(cap.session.account, cap.inode);
     }
 
-    public static void remove(Cap cap) {
+    static void remove(Cap cap) {
         cap.session.account.charge(-CAP_BYTES);
         release(cap.session.account, cap.inode);
     }
@@ -36,7 +36,7 @@ public final class Charge {
     static void move(Inode inode, @Nullable Inode parent) {
         for (Charge charge = inode.charges; charge != null; charge = charge.next) {
             retain(charge.account, parent);
-            release(charge.account, inode.parent);
+            release(charge.account, inode.parent());
         }
     }
 
@@ -51,7 +51,7 @@ public final class Charge {
     }
 
     public static void retain(Account account, @Nullable Inode inode) {
-        for (Inode at = inode; at != null; at = at.parent) {
+        for (Inode at = inode; at != null; at = at.parent()) {
             Charge charge = at.charges;
             while (charge != null && charge.account != account) {
                 charge = charge.next;
@@ -68,7 +68,7 @@ public final class Charge {
     }
 
     public static void release(Account account, @Nullable Inode inode) {
-        for (Inode at = inode; at != null; at = at.parent) {
+        for (Inode at = inode; at != null; at = at.parent()) {
             Charge previous = null;
             Charge charge = requireNonNull(at.charges);
             while (charge.account != account) {

@@ -7,6 +7,7 @@ import io.spirula.common.encoding.MalformedInput;
 import io.spirula.common.maps.pool.ObjectHash;
 import io.spirula.common.message.cephfs.InodeStat;
 import io.spirula.mds.store.Table;
+import java.util.Collections;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
@@ -44,13 +45,26 @@ public final class Directory {
         }
     }
 
-    public final NavigableMap<Bytes, Entry> entries = new TreeMap<>();
+    final NavigableMap<Bytes, Entry> entries = new TreeMap<>();
 
-    /** Whether entries are missing or unreadable. A damaged directory cannot be changed. */
-    public boolean damaged;
+    private boolean damaged;
 
     /** The sequence number of the snapshots at which all names were last found to be needed. */
     long prunedAt;
+
+    /** Returns a read-only view of the entries by their {@linkplain #keyOf(Bytes) keys}. */
+    public NavigableMap<Bytes, Entry> entries() {
+        return Collections.unmodifiableNavigableMap(entries);
+    }
+
+    /** Returns whether entries are missing or unreadable. Only a repair changes a damaged directory. */
+    public boolean isDamaged() {
+        return damaged;
+    }
+
+    public void setDamaged(boolean damaged) {
+        this.damaged = damaged;
+    }
 
     /** Returns the memory that an entry takes. */
     static long sizeOf(Bytes key, @Nullable Entry entry) {

@@ -4,12 +4,16 @@ import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Decoder;
 import io.spirula.common.encoding.Encoder;
 import io.spirula.common.encoding.EscapedUtf8;
+import io.spirula.common.env.Reactor;
 import io.spirula.common.message.cephfs.FilePath;
 import io.spirula.common.message.cephfs.InodeStat;
+import io.spirula.common.message.cephfs.TreeStats;
+import io.spirula.mds.Invariant;
 import io.spirula.mds.store.Journal;
 import io.spirula.mds.store.Table;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Deque;
 import java.util.List;
 import java.util.Objects;
@@ -60,11 +64,11 @@ public final class Inode implements Journal.Saved {
     }
 
     public final long ino;
-    public Attributes now;
-    History history;
 
-    /** The first link is the primary one, which counts for paths and statistics. A deleted inode has none. */
-    public List<Link> links = List.of();
+    // The fields of the record. Namespace and InodeCache keep those consistent that are not private.
+    private Attributes attributes;
+    History history;
+    List<Link> links = List.of();
 
     /** The last path of a deleted inode, for permissions. */
     String formerPath = "";
@@ -72,58 +76,32 @@ public final class Inode implements Journal.Saved {
     /** The id of the {@link Subtree} in which the inode was deleted, or 0. */
     long deletedIn;
 
-    public List<Range> ranges = List.of();
-
-    /** The size before a truncation whose data is not removed yet, or 0. */
-    public long truncateFrom;
-
+    private List<Range> ranges = List.of();
+    private long truncateFrom;
     boolean hadSecondLink;
-
-    public boolean hasObjects;
-    public boolean needsBacktrace;
-
-    /** Whether the data of a deleted inode has been removed. */
-    public boolean purged;
-
-    /** The memory that the entries of a directory take once they are read. */
-    public long entryBytes;
+    private boolean hasObjects;
+    private boolean needsBacktrace;
+    private boolean purged;
+    long entryBytes;
 
     /** The highest {@link #branchBytes} that a subdirectory has had. */
     long belowBytes;
 
     // The other fields are not stored.
-    public @Nullable Inode parent;
-    public @Nullable Directory directory;
-    public final List<Cap> caps = new ArrayList<>(1);
-    public final List<Hold> holds = new ArrayList<>(0);
+    @Nullable
+    Inode parent;
 
-    /** The tasks that wait for a revocation or for work in the data pool. */
-    public final List<Runnable> waiters = new ArrayList<>(0);
+    @Nullable
+    Directory directory;
 
-    /** The number of cached children and of other users that keep the inode in the cache. */
-    public int pins;
+    boolean isCopy;
+    long changedIn;
+    long savedIn;
+    long historyBytes;
 
-    /** Whether the inode is another rank's. A copy may be out of date, and is never stored. */
-    public boolean isCopy;
-
-    /** Whether a scrub needs the entries of this directory to stay in memory. */
-    public boolean isScrubbed;
-
-    /** Whether work on the inode's objects is under way. */
-    public boolean working;
-
-    /** The time until which a directory counts as changed by several clients. */
-    public long contendedUntilNanos = Long.MIN_VALUE;
-
-    /** The batch of the newest change, apart from recursive statistics. */
-    public long changedIn;
-
-    /** The client that would repeat the newest change if it were lost, or null. */
+    /** The client that would replay the newest change if it were lost, or null. */
     @Nullable
     Session changedBy;
-
-    /** The size of the older versions. */
-    public long historyBytes;
 
     /** The size of the large parts and the entries that the cache has counted. */
     long countedBytes;
@@ -131,16 +109,24 @@ public final class Inode implements Journal.Saved {
     @Nullable
     Charge charges;
 
-    /** The key that has last changed or written the inode, and that pays for its chores. */
-    public @Nullable Account user;
+    /** Whether the journal is going to encode the inode, so that a change of its record will be stored. */
+    boolean isDirty;
 
-    public long savedIn;
+    private final List<Cap> caps = new ArrayList<>(1);
+    private final List<Hold> holds = new ArrayList<>(0);
+    private final List<Runnable> waiters = new ArrayList<>(0);
+    private int pins;
+    private boolean isBeingScrubbed;
+    private boolean hasDataOperation;
+    private long contendedUntilNanos = Long.MIN_VALUE;
+    private @Nullable Account lastWriter;
     private boolean stored;
     private boolean hadChores;
 
-    Inode(long ino, Attributes now, History history) {
+    Inode(long ino, Attributes attributes, History history) {
         this.ino = ino;
-        this.now = now;
+        this.attributes = attributes;
+        attributes.makeReadOnly();
         this.history = history;
     }
 
@@ -153,13 +139,232 @@ public final class Inode implements Journal.Saved {
         return ((table + 1) << PER_TABLE_BITS) - 1;
     }
 
+    /** Returns the current attributes. {@link Namespace#update} changes them. */
+    public Attributes attributes() {
+        return attributes;
+    }
+
+    /** Replaces the attributes of a copy by newer ones from its rank, which lack the extended attributes. */
+    public void refreshCopy(Attributes newer) {
+        Invariant.check(isCopy, "only a copy takes attributes from another rank", this);
+        newer.keepXattrsOf(attributes);
+        newer.makeReadOnly();
+        attributes = newer;
+    }
+
+    /** Replaces the recursive statistics of a copy by newer ones from its rank. */
+    public void refreshCopy(TreeStats newer) {
+        Invariant.check(isCopy, "only a copy takes statistics from another rank", this);
+        attributes.replaceTree(newer);
+    }
+
+    /** Returns the names. The first is the primary link, for paths and statistics. A deleted inode has none. */
+    public List<Link> links() {
+        return links;
+    }
+
+    /** Returns the directory of the primary link, or null for the root and for a deleted inode. */
+    public @Nullable Inode parent() {
+        return parent;
+    }
+
+    /** Returns the entries of a directory, or null if they are not in memory. */
+    public @Nullable Directory directory() {
+        return directory;
+    }
+
+    /** Returns the memory that the entries of a directory take once they are read. */
+    public long entryBytes() {
+        return entryBytes;
+    }
+
+    /** Returns the size of the older versions that snapshots contain. */
+    public long historyBytes() {
+        return historyBytes;
+    }
+
+    /** Returns whether the inode is another rank's. A copy may be out of date, and is never stored. */
+    public boolean isCopy() {
+        return isCopy;
+    }
+
+    /** Returns the journal batch of the newest change, apart from recursive statistics. */
+    public long changedIn() {
+        return changedIn;
+    }
+
+    /** Returns the newest journal batch that has the record. */
+    public long savedIn() {
+        return savedIn;
+    }
+
+    public List<Range> ranges() {
+        return ranges;
+    }
+
+    public void setRanges(List<Range> ranges) {
+        checkDirty();
+        this.ranges = List.copyOf(ranges);
+    }
+
+    /** Ends a client's range. The record need not be saved: a range that stays there only causes a size recovery. */
+    public void removeRange(long client) {
+        ranges = ranges.stream().filter(range -> range.client != client).toList();
+    }
+
+    /** Returns the size before a truncation whose data is not removed yet, or 0. */
+    public long truncateFrom() {
+        return truncateFrom;
+    }
+
+    public void setTruncateFrom(long sizeBytes) {
+        checkDirty();
+        truncateFrom = sizeBytes;
+    }
+
+    /** Returns whether the data pool may have objects of the file. */
+    public boolean hasObjects() {
+        return hasObjects;
+    }
+
+    public void markHasObjects() {
+        checkDirty();
+        hasObjects = true;
+    }
+
+    public boolean needsBacktrace() {
+        return needsBacktrace;
+    }
+
+    public void setNeedsBacktrace(boolean needsBacktrace) {
+        checkDirty();
+        this.needsBacktrace = needsBacktrace;
+    }
+
+    /** Returns whether the data of a deleted inode has been removed. */
+    public boolean isPurged() {
+        return purged;
+    }
+
+    void markPurged() {
+        Invariant.check(purged || isDeleted(), "only a deleted inode is purged", this);
+        setRanges(List.of());
+        purged = true;
+    }
+
+    private void checkDirty() {
+        Invariant.check(isDirty, "a record changes only while the journal is going to store it", this);
+    }
+
+    /** Returns a read-only view of the capabilities on the inode. */
+    public List<Cap> caps() {
+        return Collections.unmodifiableList(caps);
+    }
+
+    void addCap(Cap cap) {
+        caps.add(cap);
+    }
+
+    void removeCap(Cap cap) {
+        Invariant.check(caps.remove(cap), "an inode has each capability that its session has", this);
+    }
+
+    /** Returns a read-only view of the holds of waiting requests. */
+    public List<Hold> holds() {
+        return Collections.unmodifiableList(holds);
+    }
+
+    public void addHold(Hold hold) {
+        holds.add(hold);
+    }
+
+    public void removeHold(Hold hold) {
+        Invariant.check(holds.remove(hold), "a hold ends once", this);
+    }
+
+    /** Adds a task that waits for a revocation or for an operation in the data pool. */
+    public void addWaiter(Runnable task) {
+        waiters.add(task);
+    }
+
+    public boolean hasWaiter(Runnable task) {
+        return waiters.contains(task);
+    }
+
+    /** Removes all waiters, and runs each in a task of its own. */
+    public void wakeWaiters(Reactor reactor) {
+        waiters.forEach(reactor::execute);
+        waiters.clear();
+    }
+
+    /** Keeps the inode in the cache until {@link #unpin}. Each cached child pins its parent. */
+    public void pin() {
+        pins++;
+    }
+
+    public void unpin() {
+        Invariant.check(pins > 0, "each unpin follows a pin", this);
+        pins--;
+    }
+
+    boolean isPinned() {
+        return pins > 0;
+    }
+
+    /** Returns whether a child, a client, a request or a data operation needs the inode in the cache. */
+    boolean isInUse() {
+        return pins > 0 || !caps.isEmpty() || !holds.isEmpty() || !waiters.isEmpty() || hasDataOperation;
+    }
+
+    /** Returns whether a purge, a truncation or another operation on the file's objects is in flight. */
+    public boolean hasDataOperation() {
+        return hasDataOperation;
+    }
+
+    public void beginDataOperation() {
+        Invariant.check(!hasDataOperation, "an inode has one data operation at a time", this);
+        hasDataOperation = true;
+    }
+
+    public void endDataOperation() {
+        Invariant.check(hasDataOperation, "a data operation ends once", this);
+        hasDataOperation = false;
+    }
+
+    boolean isBeingScrubbed() {
+        return isBeingScrubbed;
+    }
+
+    /** Sets whether a scrub needs the entries of this directory to stay in memory. */
+    public void setBeingScrubbed(boolean value) {
+        isBeingScrubbed = value;
+    }
+
+    /** Returns the time until which a directory counts as changed by several clients. */
+    public long contendedUntilNanos() {
+        return contendedUntilNanos;
+    }
+
+    public void markContendedUntil(long nanos) {
+        contendedUntilNanos = nanos;
+    }
+
+    /** Returns the key that has last changed or written the inode, and that pays for its data operations. */
+    public @Nullable Account lastWriter() {
+        return lastWriter;
+    }
+
+    public void setLastWriter(Account account) {
+        lastWriter = account;
+    }
+
     public boolean isRoot() {
         return ino == FilePath.ROOT_INO;
     }
 
     /** Returns whether this is the root of a subvolume, whose border no link and no rename crosses. */
     public boolean isSubvolume() {
-        return now.policies.containsKey(SUBVOLUME);
+        return attributes.policies().containsKey(SUBVOLUME);
     }
 
     public boolean isDeleted() {
@@ -216,7 +421,10 @@ public final class Inode implements Journal.Saved {
 
     /** Returns roughly by how much the record is larger than an ordinary one. */
     public long extraBytes() {
-        return now.bulkBytes() + historyBytes + formerPath.length() + (long) LINK_BYTES * Math.max(0, links.size() - 1);
+        return attributes.bulkBytes()
+                + historyBytes
+                + formerPath.length()
+                + (long) LINK_BYTES * Math.max(0, links.size() - 1);
     }
 
     long memoryBytes() {
@@ -238,7 +446,7 @@ public final class Inode implements Journal.Saved {
      * the others, because they are shared by tenants who are not to blame.
      */
     boolean isOverweight() {
-        if (!now.isDirectory() || extraBytes() <= LEVEL_BYTES / 2) {
+        if (!attributes.isDirectory() || extraBytes() <= LEVEL_BYTES / 2) {
             return false;
         }
         int depth = 0;
@@ -253,7 +461,7 @@ public final class Inode implements Journal.Saved {
     /** Returns the attributes in a snapshot or in {@link InodeStat#HEAD}, or null if the inode is not in it. */
     public @Nullable Attributes at(long snapshot) {
         if (snapshot == InodeStat.HEAD || snapshot >= history.first()) {
-            return now;
+            return attributes;
         }
         History.Version old = history.at(snapshot);
         return old == null ? null : Attributes.decode(old);
@@ -261,7 +469,7 @@ public final class Inode implements Journal.Saved {
 
     /** Returns the attributes in a snapshot, or the current ones if the inode is not in it. */
     public Attributes atOrNow(long snapshot) {
-        return Objects.requireNonNullElse(at(snapshot), now);
+        return Objects.requireNonNullElse(at(snapshot), attributes);
     }
 
     public boolean isInSnapshots() {
@@ -279,7 +487,9 @@ public final class Inode implements Journal.Saved {
 
     /** Returns the size up to which objects may exist. */
     public long extentBytes() {
-        return ranges.stream().mapToLong(Range::maxSize).reduce(Math.max(now.size.bytes(), truncateFrom), Math::max);
+        return ranges.stream()
+                .mapToLong(Range::maxSize)
+                .reduce(Math.max(attributes.size().bytes(), truncateFrom), Math::max);
     }
 
     /** Returns whether a range belongs to a client that has lost its capability without reporting the size. */
@@ -307,7 +517,7 @@ public final class Inode implements Journal.Saved {
 
     /** Returns whether work in the data pool has to end before clients may use the file's contents. */
     public boolean mustWaitForData() {
-        return truncateFrom > 0 || now.inline.isLeaving() || needsRecovery();
+        return truncateFrom > 0 || attributes.inline().isLeaving() || needsRecovery();
     }
 
     public boolean hasChores() {
@@ -321,6 +531,7 @@ public final class Inode implements Journal.Saved {
 
     @Override
     public void save(Journal journal) {
+        isDirty = false;
         Bytes key = Table.key(ino);
         if (!isGone()) {
             Encoder record = new Encoder(320).struct(4, isInSnapshots() ? 2 : 1, this::encode);
@@ -341,13 +552,13 @@ public final class Inode implements Journal.Saved {
     Bytes encodeVersion() {
         Encoder out = new Encoder();
         if (!isDeleted()) {
-            now.encode(out, false);
+            attributes.encode(out, false);
         }
         return out.toBytes();
     }
 
     private void encode(Encoder out) {
-        now.encode(out, true);
+        attributes.encode(out, true);
         history.encode(out);
         out.list(links, (link, o) -> o.u64(link.directory).bytes(link.name)).bytes(EscapedUtf8.encode(formerPath));
         out.list(ranges, (range, o) -> o.u64(range.client).u64(range.maxSize));

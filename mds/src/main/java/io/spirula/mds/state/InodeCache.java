@@ -117,7 +117,7 @@ public final class InodeCache {
 
     /** Passes an inode on, at once or later; null if it does not exist, is damaged or is another rank's. */
     public void find(long ino, Consumer<@Nullable Inode> then) {
-        findWithCopies(ino, inode -> then.accept(inode == null || inode.isCopy ? null : inode));
+        findWithCopies(ino, inode -> then.accept(inode == null || inode.isCopy() ? null : inode));
     }
 
     /** Finds the inodes of some items as {@link #find} does, {@code width} at a time, and then runs a task. */
@@ -213,7 +213,7 @@ public final class InodeCache {
             loaded(ino, Errno.EIO);
             return;
         }
-        if (inode.links.isEmpty()) {
+        if (inode.links().isEmpty()) {
             admit(inode, null);
         } else {
             awaitParent(inode, begun);
@@ -221,7 +221,7 @@ public final class InodeCache {
     }
 
     private void awaitParent(Inode inode, long begun) {
-        long directory = inode.links.getFirst().directory();
+        long directory = inode.links().getFirst().directory();
         for (Long above = directory; above != null; above = awaitedParents.get(above)) {
             if (above == inode.ino) {
                 refuse(inode.ino, subtrees.placeOfOrphan(), Errno.EIO);
@@ -278,8 +278,8 @@ public final class InodeCache {
 
     /** Returns the entries of a directory. Throws {@link Wait}. */
     public Directory entries(Inode inode, Runnable retry) {
-        if (inode.directory != null) {
-            return inode.directory;
+        if (inode.directory() != null) {
+            return inode.directory();
         }
         load(inode, retry);
         throw new Wait();
@@ -291,18 +291,19 @@ public final class InodeCache {
     }
 
     private List<Runnable> readEntries(Inode inode) {
-        inode.pins++;
+        inode.pin();
         reads.entries(inode, records -> {
-            inode.pins--;
-            Directory directory = Directory.decode(records, inode.now.files + inode.now.subdirectories);
-            if (directory.damaged && !inode.isCopy) {
+            inode.unpin();
+            Directory directory = Directory.decode(
+                    records, inode.attributes().files() + inode.attributes().subdirectories());
+            if (directory.isDamaged() && !inode.isCopy()) {
                 damage.report(
                         inode.ino, Damage.Kind.DIRECTORY, inode.path() + " is read-only until a scrub repairs it");
             }
             inode.directory = directory;
-            if (!inode.isCopy) {
+            if (!inode.isCopy()) {
                 inode.entryBytes = directory.sizeBytes();
-                dropEntries(inode.entryBytes);
+                dropEntries(inode.entryBytes());
                 if (inodes.containsKey(inode.ino)) {
                     list(inode);
                     weigh(inode);
@@ -329,16 +330,16 @@ public final class InodeCache {
     }
 
     private void list(Inode inode) {
-        if (inode.directory != null && listed.add(inode)) {
-            entryCount += inode.directory.entries.size();
-            listedBytes += inode.entryBytes;
+        if (inode.directory() != null && listed.add(inode)) {
+            entryCount += inode.directory().entries().size();
+            listedBytes += inode.entryBytes();
         }
     }
 
     private void unlist(Inode inode) {
         if (listed.remove(inode)) {
-            entryCount -= requireNonNull(inode.directory).entries.size();
-            listedBytes -= inode.entryBytes;
+            entryCount -= requireNonNull(inode.directory()).entries().size();
+            listedBytes -= inode.entryBytes();
         }
     }
 
@@ -351,9 +352,9 @@ public final class InodeCache {
         List<Inode> chosen = new ArrayList<>();
         for (Iterator<Inode> all = listed.iterator(); excess > 0 && all.hasNext(); ) {
             Inode inode = all.next();
-            if (!inode.isScrubbed && !requireNonNull(inode.directory).damaged) {
+            if (!inode.isBeingScrubbed() && !requireNonNull(inode.directory()).isDamaged()) {
                 chosen.add(inode);
-                excess -= inode.entryBytes;
+                excess -= inode.entryBytes();
             }
         }
         for (Inode inode : chosen) {
@@ -370,7 +371,7 @@ public final class InodeCache {
     }
 
     private long weigh(Inode inode) {
-        long grown = inode.extraBytes() + (inode.directory == null ? 0 : inode.entryBytes) - inode.countedBytes;
+        long grown = inode.extraBytes() + (inode.directory() == null ? 0 : inode.entryBytes()) - inode.countedBytes;
         inode.countedBytes += grown;
         extraBytes += grown;
         Charge.grow(inode, grown);
@@ -409,14 +410,13 @@ public final class InodeCache {
         failed.clear();
         elsewhere.clear();
         for (Inode inode : dropped) {
-            if (inode.savedIn == journal.openBatch()) {
+            if (inode.savedIn() == journal.openBatch()) {
                 inode.save(journal); // The table must yield the inode while the batch is open.
             }
             inodes.remove(inode.ino);
             forget(inode);
             inode.isCopy = true;
-            inode.waiters.forEach(reactor::execute);
-            inode.waiters.clear();
+            inode.wakeWaiters(reactor);
         }
     }
 
@@ -430,11 +430,11 @@ public final class InodeCache {
     static void setParent(Inode inode, @Nullable Inode parent) {
         Charge.move(inode, parent);
         if (inode.parent != null) {
-            inode.parent.pins--;
+            inode.parent.unpin();
         }
         inode.parent = parent;
         if (parent != null) {
-            parent.pins++;
+            parent.pin();
         }
     }
 
@@ -472,13 +472,13 @@ public final class InodeCache {
             if (isUnused(inode)) {
                 all.remove();
                 forget(inode);
-            } else if (inode.pins > 0 && inode.charges == null) {
+            } else if (inode.isPinned() && inode.charges == null) {
                 passed.add(inode);
             }
         }
         for (Inode directory : passed) { // Their children may have gone by now.
             for (Inode at = directory; at != null && size() > target && isUnused(at) && inodes.remove(at.ino, at); ) {
-                Inode parent = at.parent;
+                Inode parent = at.parent();
                 forget(at);
                 at = parent;
             }
@@ -488,13 +488,6 @@ public final class InodeCache {
     }
 
     private boolean isUnused(Inode inode) {
-        return inode.pins == 0
-                && inode.caps.isEmpty()
-                && inode.holds.isEmpty()
-                && inode.waiters.isEmpty()
-                && !inode.working
-                && !inode.isRoot()
-                && journal.isDurable(inode.savedIn)
-                && !subtrees.isMoving(inode);
+        return !inode.isInUse() && !inode.isRoot() && journal.isDurable(inode.savedIn()) && !subtrees.isMoving(inode);
     }
 }

@@ -103,7 +103,7 @@ public record Metadata(
     /** Creates an empty root directory. */
     public Inode createRoot() {
         var root = new Attributes(new Ownership(ROOT_MODE, 0, 0), FileTimes.at(now()));
-        root.layout = defaultLayout();
+        root.setLayout(defaultLayout());
         return namespace.create(FilePath.ROOT_INO, root, null);
     }
 }

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.message.cephfs.TreeStats;
+import io.spirula.mds.Invariant;
 import io.spirula.mds.store.Journal;
 import io.spirula.mds.store.Table;
 import java.time.Instant;
@@ -35,6 +36,7 @@ public final class Namespace {
     private final Scheduler scheduler;
     private final Set<Inode> changedQuotas = new LinkedHashSet<>();
     private long inheritanceChangedIn;
+    private long changeCount;
 
     public Namespace(Journal journal, InodeCache cache, Snapshots snapshots, Subtrees subtrees, Scheduler scheduler) {
         this.scheduler = scheduler;
@@ -48,7 +50,7 @@ public final class Namespace {
     public Inode create(long ino, Attributes attributes, @Nullable Session by) {
         Inode inode = new Inode(ino, attributes, History.begin(snapshots));
         if (attributes.isDirectory()) {
-            attributes.tree = new TreeStats(0, 0, 1, 0, attributes.times.ctime());
+            attributes.replaceTree(new TreeStats(0, 0, 1, 0, attributes.times().ctime()));
             inode.directory = new Directory();
         }
         cache.create(inode);
@@ -60,24 +62,27 @@ public final class Namespace {
     /** Changes the attributes of an inode. */
     public void update(Inode inode, @Nullable Session by, Consumer<Attributes> mutation) {
         change(inode, by);
-        Attributes now = inode.now;
+        Attributes now = inode.attributes();
         TreeStats before = now.share();
-        mutation.accept(now);
+        now.update(mutation);
         long grown = Math.max(0, cache.changed(inode));
         journal.expect(grown);
         scheduler.spend(grown);
-        inode.hasObjects |= now.isFile() && now.size.bytes() > 0;
-        if (now.isDirectory() && now.times.ctime().isAfter(now.tree.ctime())) {
-            now.tree = now.tree.plus(new TreeStats(0, 0, 0, 0, now.times.ctime()));
+        if (now.isFile() && now.size().bytes() > 0) {
+            inode.markHasObjects();
+        }
+        if (now.isDirectory() && now.times().ctime().isAfter(now.tree().ctime())) {
+            now.replaceTree(
+                    now.tree().plus(new TreeStats(0, 0, 0, 0, now.times().ctime())));
         }
         weighBranch(inode);
-        count(inode.parent, now.share().minus(before));
+        count(inode.parent(), now.share().minus(before));
     }
 
     /** Passes the weight of a directory on to its parent. {@link #count} takes it from there, and saves it. */
     public static void weighBranch(Inode inode) {
-        if (inode.now.isDirectory() && inode.parent != null) {
-            inode.parent.belowBytes = Math.max(inode.parent.belowBytes, inode.branchBytes());
+        if (inode.attributes().isDirectory() && inode.parent() != null) {
+            inode.parent().belowBytes = Math.max(inode.parent().belowBytes, inode.branchBytes());
         }
     }
 
@@ -86,28 +91,33 @@ public final class Namespace {
         if (by != null) {
             by.observe(inode);
         }
+        changeCount++;
         inode.changedIn = journal.openBatch();
         inode.changedBy = by;
         save(inode);
     }
 
+    /** Returns the number of changes so far that clients can see. */
+    public long changeCount() {
+        return changeCount;
+    }
+
     /** Prepares a change of an inode's record that no client can see. */
     public void save(Inode inode) {
-        if (inode.isCopy) {
-            throw new IllegalStateException("rank " + subtrees.self + " does not serve the inode " + inode);
-        }
+        Invariant.check(!inode.isCopy(), "a rank does not change a copy", inode);
+        inode.isDirty = true;
         if (inode.history.first() <= snapshots.seq()) {
-            History history = inode.history.preserving(snapshots, inode::encodeVersion, inode.now::encodeBulk);
+            History history = inode.history.preserving(snapshots, inode::encodeVersion, inode.attributes()::encodeBulk);
             // A flush adds a version to each directory above its file, and cannot be refused.
             boolean grows = history.versions().size() > inode.history.versions().size();
             setHistory(inode, grows && inode.isOverweight() ? history.withLastMerged() : history);
         }
-        if (inode.savedIn != journal.openBatch()) {
+        if (inode.savedIn() != journal.openBatch()) {
             inode.savedIn = journal.openBatch();
             journal.expect(inode.extraBytes());
             // A key does not pay for the snapshots and attributes with which others enlarge a common ancestor.
-            scheduler.spend(
-                    RECORD_BYTES + (inode.now.isDirectory() && Charge.isShared(inode) ? 0 : inode.extraBytes()));
+            scheduler.spend(RECORD_BYTES
+                    + (inode.attributes().isDirectory() && Charge.isShared(inode) ? 0 : inode.extraBytes()));
             journal.saveLater(inode);
         }
     }
@@ -123,10 +133,10 @@ public final class Namespace {
      * the versions of removed snapshots if it is full.
      */
     public boolean hasRoom(Inode inode) {
-        if (inode.historyBytes > Inode.MAX_HISTORY_BYTES || inode.isOverweight()) {
+        if (inode.historyBytes() > Inode.MAX_HISTORY_BYTES || inode.isOverweight()) {
             save(inode);
         }
-        return inode.historyBytes <= Inode.MAX_HISTORY_BYTES && !(inode.isInSnapshots() && inode.isOverweight());
+        return inode.historyBytes() <= Inode.MAX_HISTORY_BYTES && !(inode.isInSnapshots() && inode.isOverweight());
     }
 
     /** Records a change of the layout, the policies or the path that the inodes below a directory inherit. */
@@ -141,13 +151,13 @@ public final class Namespace {
 
     /** Adds to the statistics of a directory and its ancestors. */
     public void count(@Nullable Inode directory, TreeStats added) {
-        for (Inode at = directory; at != null; at = at.parent) {
-            if (!at.isCopy) {
+        for (Inode at = directory; at != null; at = at.parent()) {
+            if (!at.isCopy()) {
                 save(at);
             }
-            at.now.tree = at.now.tree.plus(added);
+            at.attributes().replaceTree(at.attributes().tree().plus(added));
             weighBranch(at);
-            if (at.now.quota.isSet()) {
+            if (at.attributes().quota().isSet()) {
                 changedQuotas.add(at);
             }
         }
@@ -157,7 +167,7 @@ public final class Namespace {
     public void link(Inode directory, Bytes name, Inode inode, Instant time, @Nullable Session by) {
         addEntry(directory, name, inode, time, by);
         change(inode, by);
-        List<Inode.Link> links = new ArrayList<>(inode.links);
+        List<Inode.Link> links = new ArrayList<>(inode.links());
         links.add(new Inode.Link(directory.ino, name));
         inode.links = List.copyOf(links);
         if (links.size() == 1) {
@@ -165,7 +175,7 @@ public final class Namespace {
         } else {
             inode.hadSecondLink = true;
             update(inode, by, now -> {
-                now.links = links.size();
+                now.setLinkCount(links.size());
                 now.changed(time);
             });
         }
@@ -174,11 +184,11 @@ public final class Namespace {
     /** Removes a name of an inode. The directory of the inode's second link, if it has one, must be cached. */
     public void unlink(Inode directory, Bytes name, Inode inode, Instant time, Session by) {
         removeEntry(directory, name, inode, time, by);
-        List<Inode.Link> links = new ArrayList<>(inode.links);
+        List<Inode.Link> links = new ArrayList<>(inode.links());
         int index = links.indexOf(new Inode.Link(directory.ino, name));
         links.remove(index);
         update(inode, by, now -> {
-            now.links = links.size();
+            now.setLinkCount(links.size());
             now.changed(time);
         });
         if (links.isEmpty()) {
@@ -199,11 +209,12 @@ public final class Namespace {
 
     /** Replaces a name of an inode by another one, which is free. */
     public void rename(Inode from, Bytes oldName, Inode to, Bytes newName, Inode inode, Instant time, Session by) {
+        Invariant.check(from == to || !to.isIn(inode), "a directory does not move below itself", inode);
         snapshots.moved(from, to);
         removeEntry(from, oldName, inode, time, by);
         addEntry(to, newName, inode, time, by);
         update(inode, by, now -> now.changed(time));
-        List<Inode.Link> links = new ArrayList<>(inode.links);
+        List<Inode.Link> links = new ArrayList<>(inode.links());
         int index = links.indexOf(new Inode.Link(from.ino, oldName));
         links.set(index, new Inode.Link(to.ino, newName));
         inode.links = List.copyOf(links);
@@ -213,41 +224,53 @@ public final class Namespace {
     }
 
     private void move(Inode inode, @Nullable Inode parent) {
-        if (inode.parent != parent) {
-            count(inode.parent, TreeStats.ZERO.minus(inode.now.share()));
+        if (inode.parent() != parent) {
+            count(inode.parent(), TreeStats.ZERO.minus(inode.attributes().share()));
             InodeCache.setParent(inode, parent);
             weighBranch(inode);
-            count(parent, inode.now.share());
+            count(parent, inode.attributes().share());
         }
-        inode.needsBacktrace = inode.now.isFile() && parent != null;
+        inode.setNeedsBacktrace(inode.attributes().isFile() && parent != null);
     }
 
     private void addEntry(Inode directory, Bytes name, Inode inode, Instant time, @Nullable Session by) {
-        setEntry(directory, Directory.keyOf(name), inode.ino);
+        Bytes key = Directory.keyOf(name);
+        Invariant.check(inodeAt(directory, key) == 0, "a new name is free", directory);
+        setEntry(directory, key, inode.ino);
         update(directory, by, now -> countEntry(now, inode, 1, time));
     }
 
     private void removeEntry(Inode directory, Bytes name, Inode inode, Instant time, Session by) {
-        setEntry(directory, Directory.keyOf(name), 0);
+        Bytes key = Directory.keyOf(name);
+        Invariant.check(inodeAt(directory, key) == inode.ino, "a removed name belongs to its inode", inode);
+        setEntry(directory, key, 0);
         prune(directory);
         update(directory, by, now -> countEntry(now, inode, -1, time));
-        if (directory.now.subdirectories == 0) {
+        if (directory.attributes().subdirectories() == 0) {
             directory.belowBytes = 0;
         }
     }
 
+    /** Returns the inode of an entry that is about to change, or 0. */
+    private static long inodeAt(Inode inode, Bytes key) {
+        Directory directory = requireNonNull(inode.directory());
+        Invariant.check(!directory.isDamaged(), "only a repair changes a damaged directory", inode);
+        Directory.Entry entry = directory.entries.get(key);
+        return entry == null ? 0 : entry.ino();
+    }
+
     /** Drops some of the names, and older inodes of names, that only removed snapshots had. */
     public void prune(Inode inode) {
-        Directory directory = requireNonNull(inode.directory);
+        Directory directory = requireNonNull(inode.directory());
         if (directory.prunedAt != snapshots.seq()) {
-            List<Bytes> unneeded = directory.entries.entrySet().stream()
+            List<Bytes> unneeded = directory.entries().entrySet().stream()
                     .filter(entry -> !entry.getValue().history().versions().isEmpty()
                             && !entry.getValue().history().isNeeded(snapshots))
                     .limit(PRUNED_AT_ONCE)
                     .map(Map.Entry::getKey)
                     .toList();
             for (Bytes key : unneeded) {
-                Directory.Entry old = requireNonNull(directory.entries.get(key));
+                Directory.Entry old = requireNonNull(directory.entries().get(key));
                 putEntry(
                         inode,
                         key,
@@ -259,17 +282,17 @@ public final class Namespace {
     }
 
     private static void countEntry(Attributes directory, Inode inode, int added, Instant time) {
-        if (inode.now.isDirectory()) {
-            directory.subdirectories += added;
+        if (inode.attributes().isDirectory()) {
+            directory.addSubdirectories(added);
         } else {
-            directory.files += added;
+            directory.addFiles(added);
         }
         directory.modified(time);
     }
 
     /** Sets the inode of a key in a loaded directory, or 0 for none, without counting it. */
     public void setEntry(Inode directory, Bytes key, long ino) {
-        NavigableMap<Bytes, Directory.Entry> entries = requireNonNull(directory.directory).entries;
+        NavigableMap<Bytes, Directory.Entry> entries = requireNonNull(directory.directory()).entries;
         Directory.Entry old = entries.get(key);
         History history = old == null
                 ? History.begin(snapshots)
@@ -282,7 +305,7 @@ public final class Namespace {
     }
 
     private void putEntry(Inode directory, Bytes key, Directory.Entry entry) {
-        NavigableMap<Bytes, Directory.Entry> entries = requireNonNull(directory.directory).entries;
+        NavigableMap<Bytes, Directory.Entry> entries = requireNonNull(directory.directory()).entries;
         int before = entries.size();
         long grown = -Directory.sizeOf(key, entries.get(key));
         if (entry.ino() == 0 && entry.history().versions().isEmpty()) {
@@ -300,19 +323,20 @@ public final class Namespace {
     public void rewrite(Inode directory) {
         Table table = Directory.tableOf(directory.ino);
         journal.drop(table);
-        requireNonNull(directory.directory).entries.forEach((key, entry) -> journal.put(table, key, entry.encode()));
+        requireNonNull(directory.directory())
+                .entries()
+                .forEach((key, entry) -> journal.put(table, key, entry.encode()));
     }
 
     /** Removes a deleted inode whose data is gone, or retains it for as long as snapshots contain it. */
     public void purge(Inode inode) {
-        boolean wasRetained = inode.purged;
+        boolean wasRetained = inode.isPurged();
         save(inode);
-        inode.purged = true;
-        inode.ranges = List.of();
+        inode.markPurged();
         if (inode.isGone()) {
             inode.save(journal); // The table must not yield the inode again while the batch is open.
             cache.remove(inode);
-            if (inode.now.isDirectory()) {
+            if (inode.attributes().isDirectory()) {
                 journal.drop(Directory.tableOf(inode.ino));
             }
             if (wasRetained) {

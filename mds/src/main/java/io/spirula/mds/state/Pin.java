@@ -14,9 +14,11 @@ public record Pin(Inode directory, int rank, int spread) {
     /** Returns the topmost pin from an inode upwards, or null. A pin to a rank that does not exist has no effect. */
     public static @Nullable Pin above(Inode inode, int ranks) {
         Pin topmost = null;
-        for (Inode at = inode; at.parent != null; at = at.parent) {
+        for (Inode at = inode; at.parent() != null; at = at.parent()) {
             int rank = fixedRank(at);
-            boolean distributed = rank < 0 && at.now.isDirectory() && at.parent.now.policies.containsKey(DISTRIBUTED);
+            boolean distributed = rank < 0
+                    && at.attributes().isDirectory()
+                    && at.parent().attributes().policies().containsKey(DISTRIBUTED);
             if (distributed) {
                 rank = (int) ((at.ino * 0x9e3779b97f4a7c15L >>> 32) * ranks >>> 32);
             }
@@ -29,7 +31,7 @@ public record Pin(Inode directory, int rank, int spread) {
 
     /** Returns the rank that a directory names, or a negative number. */
     public static int fixedRank(Inode directory) {
-        String rank = directory.now.policies.get(FIXED);
+        String rank = directory.attributes().policies().get(FIXED);
         return rank == null ? -1 : Integer.parseInt(rank);
     }
 }

@@ -132,7 +132,7 @@ public final class Reads {
     }
 
     void entries(Inode directory, Consumer<NavigableMap<Bytes, Bytes>> then) {
-        long bytes = ORDINARY_RECORD_BYTES + directory.entryBytes;
+        long bytes = ORDINARY_RECORD_BYTES + directory.entryBytes();
         scheduler.spend(bytes / DISCOUNT);
         Lane lane = bytes > BATCH_BYTES ? largeDirectories : ordinary;
         lane.add(new Read(

@@ -9,7 +9,7 @@ import java.util.List;
  * The unused inode numbers of one session. Its record stores them, so the stored ones include the numbers of all its
  * creations that are not durable, and none of another client. Ceph: prealloc_inos.
  */
-public final class ReservedNumbers {
+final class ReservedNumbers {
     private static final int FIRST_COUNT = 64;
     private static final int MAX_COUNT = 2048;
 
@@ -21,7 +21,7 @@ public final class ReservedNumbers {
     /** The size of the newest range. It doubles each time, so that few numbers are wasted. */
     private int count = FIRST_COUNT / 2;
 
-    public boolean contains(long ino) {
+    boolean contains(long ino) {
         return ranges.stream().anyMatch(range -> range.first <= ino && ino < range.end);
     }
 

@@ -13,10 +13,12 @@ import io.spirula.common.message.mon.MdsMapMessage;
 import io.spirula.common.monclient.AuditLog;
 import io.spirula.common.msgr.Connection;
 import io.spirula.common.types.EntityAddr;
+import io.spirula.mds.Invariant;
 import io.spirula.mds.store.Journal;
 import io.spirula.mds.store.Table;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.Collections;
 import java.util.Deque;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -43,7 +45,7 @@ public final class Session implements Journal.Saved {
     private static final int COMPLETED_BYTES = 80;
     private static final int SESSION_BYTES = 4096;
 
-    /** The phases of a session. */
+    /** The states of a session. A session passes them in this order, and may skip some. */
     public enum State {
         /** Known from the journal; the client has not come back yet. */
         RECONNECTING,
@@ -58,26 +60,18 @@ public final class Session implements Journal.Saved {
     public final long id;
     public final Account account;
     public final EntityAddr address;
-    public final Map<String, String> metadata;
+    final ReservedNumbers numbers = new ReservedNumbers();
+
+    private final Map<String, String> metadata;
 
     /** The finished changes by transaction id, each with the number of the created inode or 0. */
-    public final NavigableMap<Long, Long> completedRequests = new TreeMap<>();
+    private final NavigableMap<Long, Long> completedRequests = new TreeMap<>();
 
-    public final NavigableSet<Long> completedFlushes = new TreeSet<>();
-    public final Map<Long, Cap> caps = new LinkedHashMap<>();
-    public final ReservedNumbers numbers = new ReservedNumbers();
+    private final NavigableSet<Long> completedFlushes = new TreeSet<>();
+    private final Map<Long, Cap> caps = new LinkedHashMap<>();
 
-    /** The transaction ids of the requests that are under way. */
-    public final Set<Long> requests = new HashSet<>();
-
-    public State state = State.RECONNECTING;
-    public long renewedAtNanos;
-
-    /** The feature bits with which the client has opened the session. A reconnect does not repeat them. */
-    public long features;
-
-    /** The newest epoch barrier that the client was sent. */
-    public int epochBarrier;
+    /** The transaction ids of the requests that are in flight. */
+    private final Set<Long> requests = new HashSet<>();
 
     private final Journal journal;
     private final AuditLog audit;
@@ -85,6 +79,10 @@ public final class Session implements Journal.Saved {
     private final long metadataBytes;
     private final Deque<Queued> outbox = new ArrayDeque<>();
     private final Deque<Queued> acknowledgements = new ArrayDeque<>();
+    private State state = State.RECONNECTING;
+    private long renewedAtNanos;
+    private long features;
+    private int epochBarrier;
     private @Nullable Connection connection;
     private @Nullable Access access;
     private EntityAddr socket = EntityAddr.NONE;
@@ -96,7 +94,8 @@ public final class Session implements Journal.Saved {
     private long expiredIn;
 
     /** @param metadata has the name of the key as {@link #ENTITY} */
-    public Session(Metadata fs, long id, EntityAddr address, Map<String, String> metadata) {
+    public Session(Metadata fs, long id, EntityAddr address, Map<String, String> metadata, long features) {
+        this.features = features;
         journal = fs.journal();
         audit = fs.cluster().audit();
         scheduler = fs.scheduler();
@@ -108,8 +107,146 @@ public final class Session implements Journal.Saved {
         account.sessions.add(this);
     }
 
+    public State state() {
+        return state;
+    }
+
+    private void enter(State next) {
+        Invariant.check(next.compareTo(state) > 0, "a session never returns to a state", this);
+        state = next;
+    }
+
+    /** Opens a session that is new, or whose client has reconnected. */
+    public void open(long nowNanos) {
+        enter(State.OPEN);
+        renew(nowNanos);
+    }
+
+    /** Stops the service for a client that is about to be blocklisted. */
+    public void beginEviction() {
+        enter(State.EVICTING);
+    }
+
+    public void renew(long nowNanos) {
+        renewedAtNanos = nowNanos;
+    }
+
+    public long renewedAtNanos() {
+        return renewedAtNanos;
+    }
+
+    /** Returns the feature bits with which the client has opened the session. A reconnect does not repeat them. */
+    public long features() {
+        return features;
+    }
+
+    /** Returns the newest epoch barrier that the client was sent. */
+    public int epochBarrier() {
+        return epochBarrier;
+    }
+
+    public void setEpochBarrier(int epoch) {
+        epochBarrier = epoch;
+    }
+
+    /** Returns a read-only view of the client's metadata. */
+    public Map<String, String> metadata() {
+        return Collections.unmodifiableMap(metadata);
+    }
+
+    /** Stores the id by which a later instance of the client can reclaim the session. */
+    public void setUuid(String uuid) {
+        metadata.put("uuid", uuid);
+        changed();
+    }
+
+    /** Returns whether the session has reserved an inode number, so that its client may replay a creation with it. */
+    public boolean hasReserved(long ino) {
+        return numbers.contains(ino);
+    }
+
+    /** Returns a read-only view of the client's capabilities by inode number. */
+    public Map<Long, Cap> caps() {
+        return Collections.unmodifiableMap(caps);
+    }
+
+    /** Returns the client's capability on an inode, or null. */
+    public @Nullable Cap capOn(long ino) {
+        return caps.get(ino);
+    }
+
+    /** Adds a capability to the session and to its inode, and charges the key for it. */
+    public Cap addCap(Inode inode, long capId, int bits, boolean writable) {
+        Invariant.check(state != State.CLOSED, "a closed session gets no capability", this);
+        var cap = new Cap(this, inode, capId, bits, writable);
+        Invariant.check(caps.put(inode.ino, cap) == null, "a session has one capability on an inode", inode);
+        inode.addCap(cap);
+        Charge.add(cap);
+        return cap;
+    }
+
+    /** Undoes {@link #addCap}. */
+    public void removeCap(Cap cap) {
+        Invariant.check(caps.remove(cap.inode.ino, cap), "a capability ends once", cap.inode);
+        cap.inode.removeCap(cap);
+        Charge.remove(cap);
+    }
+
+    /** Records that a request is in flight. Returns false if it is already. */
+    public boolean beginRequest(long tid) {
+        return requests.add(tid);
+    }
+
+    public void endRequest(long tid) {
+        Invariant.check(requests.remove(tid), "a request ends once", this);
+    }
+
+    public int requestCount() {
+        return requests.size();
+    }
+
+    /** Returns the inode that a finished change has created, or 0 if it has created none; null if it is unknown. */
+    public @Nullable Long completedRequest(long tid) {
+        return completedRequests.get(tid);
+    }
+
+    /** Remembers a finished change in the open batch, so that a repetition of its request has no effect. */
+    public void completeRequest(long tid, long createdIno) {
+        completedRequests.put(tid, createdIno);
+        changed();
+    }
+
+    /** Forgets the finished changes before a transaction id, whose replies the client has. */
+    public void trimCompletedRequests(long oldestTid) {
+        completedRequests.headMap(oldestTid).clear();
+        weigh();
+    }
+
+    public int completedRequestCount() {
+        return completedRequests.size();
+    }
+
+    public boolean hasCompletedFlush(long tid) {
+        return completedFlushes.contains(tid);
+    }
+
+    /** Remembers an applied flush in the open batch, so that its repetition has no effect. */
+    public void completeFlush(long tid) {
+        completedFlushes.add(tid);
+        changed();
+    }
+
+    /** Forgets the flushes before a transaction id, whose acknowledgements the client has. */
+    public void trimCompletedFlushes(long oldestTid) {
+        completedFlushes.headSet(oldestTid).clear();
+    }
+
+    public int completedFlushCount() {
+        return completedFlushes.size();
+    }
+
     /** Brings the account up to date with the session's own size. */
-    public void weigh() {
+    private void weigh() {
         long bytes = state == State.CLOSED ? 0 : SESSION_BYTES + metadataBytes + COMPLETED_BYTES * completed();
         account.charge(bytes - chargedBytes);
         chargedBytes = bytes;
@@ -121,7 +258,7 @@ public final class Session implements Journal.Saved {
 
     /** Ends the session, and frees its memory: inodes and leases may refer to it for a long time. */
     public void close() {
-        state = State.CLOSED;
+        enter(State.CLOSED);
         account.sessions.remove(this);
         metadata.clear();
         completedRequests.clear();
@@ -160,8 +297,8 @@ public final class Session implements Journal.Saved {
 
     /** Returns the inline data for a message. A client gets attributes also of files that it may not open. */
     public InlineData inlineDataOf(Inode inode, Attributes attributes) {
-        boolean shown = attributes.inline.data().isEmpty() || inode.maxSizeOf(id) != 0 || access().mayReadData(inode);
-        return shown ? attributes.inline : InlineData.OMITTED;
+        boolean shown = attributes.inline().data().isEmpty() || inode.maxSizeOf(id) != 0 || access().mayReadData(inode);
+        return shown ? attributes.inline() : InlineData.OMITTED;
     }
 
     /** Returns whether the client is that of the Linux kernel. */
@@ -206,7 +343,7 @@ public final class Session implements Journal.Saved {
     /** Records that the following messages may reveal the state of an inode. */
     public void observe(Inode inode) {
         if (inode.changedBy != this) {
-            dependOn(inode.changedIn);
+            dependOn(inode.changedIn());
         }
     }
 
@@ -318,7 +455,7 @@ public final class Session implements Journal.Saved {
     public static Session decode(Metadata fs, Bytes key, Bytes record) {
         return new Decoder(record).struct(4, (in, version) -> {
             var session = new Session(
-                    fs, Table.number(key), in.get(EntityAddr.CODEC), in.map(Decoder::string, Decoder::string));
+                    fs, Table.number(key), in.get(EntityAddr.CODEC), in.map(Decoder::string, Decoder::string), 0);
             session.completedRequests.putAll(in.map(Decoder::u64, Decoder::u64));
             session.completedFlushes.addAll(in.list(Decoder::u64));
             session.hasExpired = in.bool();

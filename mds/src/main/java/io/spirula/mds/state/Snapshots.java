@@ -141,10 +141,10 @@ public final class Snapshots {
 
     private Set<Long> left(Inode from, Inode to) {
         Set<Long> left = new HashSet<>();
-        for (Inode at = from; at != null && from != to && !byId.isEmpty(); at = at.parent) {
+        for (Inode at = from; at != null && from != to && !byId.isEmpty(); at = at.parent()) {
             left.add(at.ino);
         }
-        for (Inode at = to; at != null && !left.isEmpty(); at = at.parent) {
+        for (Inode at = to; at != null && !left.isEmpty(); at = at.parent()) {
             left.remove(at.ino);
         }
         return left;
@@ -166,7 +166,7 @@ public final class Snapshots {
             return false;
         }
         Set<Long> above = new HashSet<>();
-        for (Inode at = directory; at != null; at = at.parent) {
+        for (Inode at = directory; at != null; at = at.parent()) {
             above.add(at.ino);
         }
         return all().stream().anyMatch(snapshot -> snapshot.scattered || above.contains(snapshot.directory));

@@ -34,15 +34,9 @@ public final class Subtree {
     /** The number of ranks over which a distributed pin has chosen the rank, or 0 for a fixed pin. */
     public final int spread;
 
-    /** The names of the root and of its ancestors, upwards. */
-    public final List<Inode.Link> path;
-
-    /** The share of the subtree that the statistics of its ancestors contain. */
-    public TreeStats counted = TreeStats.ZERO;
-
-    /** Whether the subtree has to return to rank 0. */
-    public boolean recalled;
-
+    private final List<Inode.Link> path;
+    private TreeStats counted = TreeStats.ZERO;
+    private boolean recalled;
     Phase phase = Phase.AWAY;
 
     public Subtree(long id, long root, int rank, int spread, List<Inode.Link> path) {
@@ -51,6 +45,29 @@ public final class Subtree {
         this.rank = rank;
         this.spread = spread;
         this.path = List.copyOf(path);
+    }
+
+    /** Returns the names of the root and of its ancestors, upwards. */
+    public List<Inode.Link> path() {
+        return path;
+    }
+
+    /** Returns the share of the subtree that the statistics of its ancestors contain. */
+    public TreeStats counted() {
+        return counted;
+    }
+
+    public void setCounted(TreeStats counted) {
+        this.counted = counted;
+    }
+
+    /** Returns whether the subtree has to return to rank 0. */
+    public boolean isRecalled() {
+        return recalled;
+    }
+
+    public void markRecalled() {
+        recalled = true;
     }
 
     public Phase phase() {

@@ -112,7 +112,7 @@ public final class Subtrees {
             byRoot.put(subtree.root, subtree);
             anyMoving |= subtree.isMoving();
             long child = subtree.root;
-            for (Inode.Link link : subtree.path) {
+            for (Inode.Link link : subtree.path()) {
                 steps.put(link, child);
                 child = link.directory();
                 ancestors.add(child);
@@ -151,7 +151,7 @@ public final class Subtrees {
     public boolean recall(Predicate<Subtree> which, String cause) {
         List<Subtree> chosen = byId.values().stream().filter(which).toList();
         List<Subtree> added =
-                chosen.stream().filter(subtree -> !subtree.recalled).toList();
+                chosen.stream().filter(subtree -> !subtree.isRecalled()).toList();
         if (!added.isEmpty()) {
             String others = added.size() == 1 ? "" : " and " + (added.size() - 1) + " more";
             LOG.info(
@@ -159,7 +159,7 @@ public final class Subtrees {
                     CommandCall.shown(added.getFirst().pathText()),
                     others,
                     cause);
-            added.forEach(subtree -> subtree.recalled = true);
+            added.forEach(Subtree::markRecalled);
             reactor.execute(whenRecalled);
         }
         return !chosen.isEmpty();
@@ -176,7 +176,7 @@ public final class Subtrees {
 
     /** Returns whether requests may use a cached inode: it is neither a copy nor frozen. */
     public boolean serves(Inode inode) {
-        return !inode.isCopy && !isMoving(inode);
+        return !inode.isCopy() && !isMoving(inode);
     }
 
     public boolean isMoving(Inode inode) {
@@ -199,8 +199,8 @@ public final class Subtrees {
     /** Returns the subtree of a cached inode, or null if it lies in none that this rank knows. */
     public @Nullable Subtree of(Inode inode) {
         Inode at = inode;
-        while (at.parent != null && !isRoot(at.ino)) {
-            at = at.parent;
+        while (at.parent() != null && !isRoot(at.ino)) {
+            at = at.parent();
         }
         return isRoot(at.ino) ? byRoot.get(at.ino) : byId.get(at.deletedIn);
     }
@@ -229,7 +229,7 @@ public final class Subtrees {
     @Nullable
     Elsewhere placeOf(Inode inode, @Nullable Inode parent) {
         if (self != 0) {
-            boolean own = parent == null ? byId.containsKey(inode.deletedIn) : !parent.isCopy || isRoot(inode.ino);
+            boolean own = parent == null ? byId.containsKey(inode.deletedIn) : !parent.isCopy() || isRoot(inode.ino);
             return own || keepsCopyOf(inode.ino) ? null : Elsewhere.rankZero();
         }
         Subtree subtree = parent == null ? byId.get(inode.deletedIn) : byRoot.get(parent.ino);

@@ -61,10 +61,10 @@ class FileLocksTest {
     void everyReportedLockCounts() {
         locks.restore(1, FCNTL, lock(1, 0, 1, FileLock.SHARED));
         locks.restore(1, FCNTL, lock(1, 0, 1, FileLock.SHARED));
-        assertThat(account.locks).isEqualTo(2);
+        assertThat(account.lockCount()).isEqualTo(2);
 
         set(1, 0, 1, FileLock.UNLOCK);
-        assertThat(account.locks).isZero();
+        assertThat(account.lockCount()).isZero();
     }
 
     @Test

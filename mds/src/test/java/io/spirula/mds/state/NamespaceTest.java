@@ -55,7 +55,7 @@ class NamespaceTest {
             Bytes value = Bytes.zeros(61_000 - round);
             for (Inode directory : path.reversed()) {
                 if (namespace.hasRoom(directory)) {
-                    namespace.update(directory, null, now -> now.xattrs = value);
+                    namespace.update(directory, null, now -> now.setXattrs(value));
                 }
             }
             snapshot();
@@ -72,8 +72,8 @@ class NamespaceTest {
 
         assertThat(historyBytes()).isLessThan(9 << 20);
         assertThat(path).allMatch(directory -> directory.at(id) != null);
-        assertThat(requireNonNull(path.get(4).at(id)).tree.files()).isEqualTo(49);
-        Directory entries = requireNonNull(path.getLast().directory);
+        assertThat(requireNonNull(path.get(4).at(id)).tree().files()).isEqualTo(49);
+        Directory entries = requireNonNull(path.getLast().directory());
         assertThat(entries.find(Bytes.of("48"), id)).isNotZero();
         assertThat(entries.find(Bytes.of("49"), id)).isZero();
     }
@@ -85,7 +85,7 @@ class NamespaceTest {
         long id = addFilesBetweenSnapshots(200);
 
         assertThat(path)
-                .allMatch(directory -> requireNonNull(directory.at(id)).tree.files() == 199);
+                .allMatch(directory -> requireNonNull(directory.at(id)).tree().files() == 199);
     }
 
     @Test
@@ -94,7 +94,7 @@ class NamespaceTest {
         Inode file = add("f", Ownership.FILE);
 
         snapshot();
-        namespace.update(file, null, now -> now.size = now.size.withBytes(1));
+        namespace.update(file, null, now -> now.setSize(now.size().withBytes(1)));
 
         assertThat(path.getFirst().branchBytes())
                 .isEqualTo(path.stream().mapToLong(Inode::levelBytes).sum());
@@ -129,7 +129,7 @@ class NamespaceTest {
     }
 
     private long historyBytes() {
-        return path.stream().mapToLong(directory -> directory.historyBytes).sum();
+        return path.stream().mapToLong(directory -> directory.historyBytes()).sum();
     }
 
     private static Attributes attributes(int type) {

@@ -70,13 +70,13 @@ class DirectoryLimitsTest {
         fs.pass(2);
 
         Inode bottom = requireNonNull(fs.active().activeRank()).sessions().stream()
-                .flatMap(session -> session.caps.values().stream())
+                .flatMap(session -> session.caps().values().stream())
                 .map(cap -> cap.inode)
                 .filter(inode -> inode.ino == deepest)
                 .findFirst()
                 .orElseThrow();
-        assertThat(Stream.iterate(bottom, Objects::nonNull, inode -> inode.parent)
-                        .mapToLong(inode -> inode.directory == null ? 0 : inode.entryBytes)
+        assertThat(Stream.iterate(bottom, Objects::nonNull, inode -> inode.parent())
+                        .mapToLong(inode -> inode.directory() == null ? 0 : inode.entryBytes())
                         .sum())
                 .isLessThanOrEqualTo(1 << 18);
         tenant.cache.trim();

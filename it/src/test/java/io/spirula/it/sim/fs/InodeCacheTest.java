@@ -42,7 +42,9 @@ class InodeCacheTest {
         deliver("client.admin", MdsOp.LINK, RequestArgs.NONE, Tenants.path("g"), Tenants.path("f"));
         fs.pass(5);
 
-        assertThat(requireNonNull(fs.session("client.admin").caps.get(last + 1)).inode.links)
+        assertThat(requireNonNull(fs.session("client.admin").caps().get(last + 1))
+                        .inode
+                        .links())
                 .hasSize(2);
     }
 

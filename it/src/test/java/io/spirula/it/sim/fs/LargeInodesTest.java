@@ -27,11 +27,11 @@ class LargeInodesTest {
             target(fs.call(fs.admin, MdsOp.LOOKUP, new RequestArgs.Getattr(0), "f" + i));
         }
         fs.pass(5);
-        List<Cap> heirs = fs.session("client.admin").caps.values().stream()
-                .filter(cap -> cap.inode.now.isFile())
+        List<Cap> heirs = fs.session("client.admin").caps().values().stream()
+                .filter(cap -> cap.inode.attributes().isFile())
                 .toList();
-        heirs.forEach(cap -> cap.wanted = CapBits.FILE_WRITE);
-        long before = heirs.getLast().inode.savedIn;
+        heirs.forEach(cap -> cap.setWanted(CapBits.FILE_WRITE));
+        long before = heirs.getLast().inode.savedIn();
         fs.admin.ignoresRevocations = true;
 
         fs.rank()
@@ -40,7 +40,7 @@ class LargeInodesTest {
                         ClientSession.of(ClientSession.REQUEST_CLOSE, 0));
         first.host.crash();
 
-        assertThat(heirs).filteredOn(cap -> cap.inode.savedIn > before).hasSizeBetween(1, FILES * 3 / 4);
+        assertThat(heirs).filteredOn(cap -> cap.inode.savedIn() > before).hasSizeBetween(1, FILES * 3 / 4);
         fs.pass(5);
         assertThat(heirs).hasSize(FILES).allMatch(cap -> (cap.issued() & CapBits.FILE_WRITE) != 0);
     }

@@ -58,7 +58,7 @@ class SessionLimitsTest {
 
     @Test
     void theReleasesOfOneMessageAreSettledTogether() {
-        Cap cap = requireNonNull(session.caps.get(file));
+        Cap cap = requireNonNull(session.caps().get(file));
         int seq = cap.seq();
 
         deliver(
@@ -83,8 +83,8 @@ class SessionLimitsTest {
     void sessionsThatEndTogetherDoNotInheritFromEachOther() {
         ModelClient second = fs.client(CAPS);
         target(fs.call(second, MdsOp.GETATTR, Tenants.GETATTR, "f"));
-        Cap heir = requireNonNull(sessionOf(second).caps.get(file));
-        heir.wanted = CapBits.FILE_READ;
+        Cap heir = requireNonNull(sessionOf(second).caps().get(file));
+        heir.setWanted(CapBits.FILE_READ);
         int seq = heir.seq();
 
         blocklist(Json.object().put("range", "range").put("addr", "10.0.3.0/24"));
@@ -108,8 +108,8 @@ class SessionLimitsTest {
 
     @Test
     void aKeyHasALimitedNumberOfReclaimsAlsoIfItClosesItsSessions() {
-        session.account.reclaimsRestoredAtNanos =
-                session.renewedAtNanos + Duration.ofSeconds(305).toNanos();
+        session.account.setReclaimsRestoredAtNanos(
+                session.renewedAtNanos() + Duration.ofSeconds(305).toNanos());
         List<Session> earlier = Stream.of("a", "b", "c", "d")
                 .map(uuid -> {
                     ModelClient client = fs.client(CAPS);
@@ -124,7 +124,7 @@ class SessionLimitsTest {
         assertThat(earlier.getLast().isOpen()).isTrue();
 
         tenant.host.crash();
-        List.copyOf(session.account.sessions)
+        List.copyOf(session.account.sessions())
                 .forEach(each -> deliver(each, ClientSession.of(ClientSession.REQUEST_CLOSE, 0)));
         fs.pass(60);
         ModelClient next = fs.client(CAPS);
@@ -135,8 +135,8 @@ class SessionLimitsTest {
 
     @Test
     void aKeyCannotMakeOsdMapsAtWillByReconnecting() {
-        session.account.reclaimsRestoredAtNanos =
-                session.renewedAtNanos + Duration.ofSeconds(330).toNanos();
+        session.account.setReclaimsRestoredAtNanos(
+                session.renewedAtNanos() + Duration.ofSeconds(330).toNanos());
         List<Message> sent = new ArrayList<>();
 
         fs.rank()
@@ -164,10 +164,14 @@ class SessionLimitsTest {
 
     @Test
     void aKernelGetsNewRulesWithNewCapabilities() {
-        session.metadata.put("kernel_version", "6.12.0");
+        ModelClient kernel = fs.client(CAPS).asKernel();
+        target(fs.mkdir(kernel, "d"));
+        Connection own = requireNonNull(sessionOf(kernel).connection());
+        AuthenticatedPeer old = requireNonNull(own.authenticated());
         Bytes readOnly = new Encoder().string("allow r").toBytes();
         List<Message> sent = new ArrayList<>();
-        Connection renewed = recording(withTicket(ticket().name(), readOnly), sent);
+        var ticket = new AuthenticatedPeer(old.name(), old.globalId(), old.claim(), readOnly, 0, null, null);
+        Connection renewed = recording(answering(own, "authenticated", ticket), sent);
 
         fs.rank().dispatch(renewed, ClientSession.of(ClientSession.REQUEST_RENEWCAPS, 0));
 
@@ -184,7 +188,7 @@ class SessionLimitsTest {
         target(fs.mkdir(fs.admin, "contended"));
         assertThat(leaseOfLookup()).isNotEqualTo(LeaseStat.NONE);
 
-        session.account.leases += 512;
+        session.account.addLeases(512);
 
         assertThat(leaseOfLookup()).isEqualTo(LeaseStat.NONE);
     }
@@ -276,15 +280,18 @@ class SessionLimitsTest {
 
     @Test
     void anEvictionFindsTheMountsBelowADirectory() {
-        session.metadata.put("root", "/own/below");
+        ModelClient client = fs.client(CAPS);
+        client.metadata.put("root", "/own/below");
+        target(fs.mkdir(client, "d"));
+        Session below = sessionOf(client);
         for (String directory : List.of("/ow", "/own")) {
-            assertThat(session.isOpen()).isTrue();
+            assertThat(below.isOpen()).isTrue();
             fs.await(fs.active()
                     .tell(Json.object()
                             .put("prefix", "session evict")
                             .put("filters", List.of("root_in=" + directory))));
         }
-        assertThat(session.isOpen()).isFalse();
+        assertThat(below.isOpen()).isFalse();
     }
 
     private LeaseStat leaseOfLookup() {
@@ -334,7 +341,10 @@ class SessionLimitsTest {
     }
 
     private Connection answering(String name, Object answer) {
-        Connection own = session.connection();
+        return answering(requireNonNull(session.connection()), name, answer);
+    }
+
+    private Connection answering(Connection own, String name, Object answer) {
         return (Connection) Proxy.newProxyInstance(
                 getClass().getClassLoader(),
                 new Class<?>[] {Connection.class},
@@ -367,7 +377,7 @@ class SessionLimitsTest {
 
     private Session sessionOf(ModelClient client) {
         return fs.rank().sessions().stream()
-                .filter(each -> client.host.name().equals(each.metadata.get("hostname")))
+                .filter(each -> client.host.name().equals(each.metadata().get("hostname")))
                 .findFirst()
                 .orElseThrow();
     }

@@ -9,10 +9,16 @@ import io.spirula.common.command.Json;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.message.Message;
 import io.spirula.common.message.cephfs.Caller;
+import io.spirula.common.message.cephfs.CapBits;
 import io.spirula.common.message.cephfs.ClientCapRelease;
+import io.spirula.common.message.cephfs.ClientCaps;
 import io.spirula.common.message.cephfs.ClientReply;
 import io.spirula.common.message.cephfs.ClientRequest;
+import io.spirula.common.message.cephfs.FileLayout;
 import io.spirula.common.message.cephfs.FilePath;
+import io.spirula.common.message.cephfs.FileSize;
+import io.spirula.common.message.cephfs.FileTimes;
+import io.spirula.common.message.cephfs.InlineData;
 import io.spirula.common.message.cephfs.MdsOp;
 import io.spirula.common.message.cephfs.Ownership;
 import io.spirula.common.message.cephfs.RequestArgs;
@@ -41,10 +47,10 @@ class SharedWorkTest {
         tenant.host.crash(); // The test speaks for the client from here on.
 
         for (int i = 0; i < files.length; i++) {
-            Cap cap = requireNonNull(fs.session("client.allowrwps").caps.get(files[i]));
+            Cap cap = requireNonNull(fs.session("client.allowrwps").caps().get(files[i]));
             cap.confirm(cap.seq(), 1);
             deliver(MdsOp.SETATTR, size(1), "f" + i);
-            cap.inode.now.size = cap.inode.now.size.withBytes(1L << 40); // as a flush does
+            deliver(flush(cap, 1L << 40));
             deliver(MdsOp.UNLINK, RequestArgs.NONE, "f" + i);
             deliver(new ClientCapRelease(List.of(new ClientCapRelease.Item(files[i], cap.id, cap.replySeq())), 0));
         }
@@ -88,6 +94,24 @@ class SharedWorkTest {
     private static RequestArgs size(long bytes) {
         Instant time = Instant.EPOCH;
         return new RequestArgs.Setattr(RequestArgs.Setattr.LENGTH, new Ownership(0, 0, 0), time, time, time, bytes, 0);
+    }
+
+    private ClientCaps flush(Cap cap, long bytes) {
+        var state = new ClientCaps.State(
+                cap.inode.ino, 0, cap.id, cap.seq(), cap.replySeq(), CapBits.PIN, 0, CapBits.FILE_WRITE);
+        var attributes = new ClientCaps.Attributes(
+                new Ownership(0, 0, 0),
+                1,
+                0,
+                Bytes.EMPTY,
+                new FileSize(bytes, 0, 0),
+                FileTimes.at(Instant.EPOCH),
+                FileLayout.NONE,
+                InlineData.OMITTED,
+                0,
+                -1,
+                -1);
+        return new ClientCaps(++lastTid, ClientCaps.UPDATE, state, 0, attributes, 0, 0, 0, Caller.ROOT, 0);
     }
 
     private void deliver(MdsOp op, RequestArgs args, String name) {

@@ -38,7 +38,8 @@ class StallsTest {
         fs.pass(5);
 
         ClientCache.Node file = requireNonNull(tenant.cache.nodes.get(first));
-        file.seq = requireNonNull(fs.session("client.allowrw").caps.get(first)).seq();
+        file.seq =
+                requireNonNull(fs.session("client.allowrw").caps().get(first)).seq();
         file.caps = CapBits.PIN;
         tenant.cache.update(file);
         fs.pass(5);
