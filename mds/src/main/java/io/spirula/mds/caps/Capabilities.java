@@ -6,6 +6,7 @@ import static io.spirula.common.message.cephfs.CapBits.FILE_READ;
 
 import io.spirula.common.message.cephfs.Caller;
 import io.spirula.common.message.cephfs.ClientCaps;
+import io.spirula.mds.Invariant;
 import io.spirula.mds.data.Chores;
 import io.spirula.mds.state.Attributes;
 import io.spirula.mds.state.Cap;
@@ -219,8 +220,15 @@ public final class Capabilities {
             moveInlineData(inode);
         }
         holders = new Holders(inode); // The grants do not outdate this one, because dues never conflict.
+        int granted = 0;
         for (Cap cap : inode.caps()) {
+            int ofOthers = granted | holders.heldByOthers(cap);
+            int before = cap.issued();
             grantDue(cap, holders);
+            int added = cap.issued() & ~before;
+            Invariant.check(
+                    (added & CapRules.conflicts(ofOthers)) == 0, "a grant conflicts with no other client", inode);
+            granted |= added;
         }
         chores.examine(inode);
         inode.wakeWaiters(fs.reactor());
@@ -398,6 +406,8 @@ public final class Capabilities {
     }
 
     private void tell(Cap cap, int bits) {
+        Invariant.check(active, "no capability changes before the clients have reported theirs", cap.inode);
+
         int op = (cap.issued() & ~bits) != 0 ? ClientCaps.REVOKE : ClientCaps.GRANT;
         cap.issue(bits);
         send(cap, op, ClientCaps.Move.NONE);

@@ -3,6 +3,7 @@ package io.spirula.mds.caps;
 import io.spirula.common.message.cephfs.FileLock;
 import io.spirula.common.message.cephfs.RequestArgs;
 import io.spirula.common.types.Errno;
+import io.spirula.mds.Invariant;
 import io.spirula.mds.state.Account;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -192,6 +193,8 @@ public final class FileLocks {
         int before = table.size();
         boolean fits = keyHasRoom && before < MAX_PER_FILE || lock.type() == FileLock.UNLOCK && !table.isSplitBy(lock);
         if (fits) {
+            Invariant.check(conflict(key.ino, key.rule, lock) == null, "a granted lock conflicts with no other", key);
+
             table.set(lock);
             count(lock.client(), table.size() - before);
         }

@@ -269,7 +269,9 @@ public final class MdsDaemon implements Dispatcher, MonClientListener, MetadataP
             if (isNewState) {
                 LOG.info("rank {} of {} is {}", self.rank(), map.name(), state);
                 rank = rank != null ? rank : newRank(self.rank());
-                rank.enter(state);
+                if (!rank.enter(state)) {
+                    fail(MdsException.restart("the monitors have assigned the state " + state + " out of order"));
+                }
             }
         } else if (rank != null) {
             fail(MdsException.restart("the monitors have made this daemon a standby again"));

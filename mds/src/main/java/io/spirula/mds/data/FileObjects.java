@@ -7,6 +7,7 @@ import io.spirula.common.message.cephfs.FileLayout;
 import io.spirula.common.message.cephfs.FileSize;
 import io.spirula.common.message.op.ObjectOp;
 import io.spirula.common.types.Errno;
+import io.spirula.mds.Invariant;
 import io.spirula.mds.state.Inode;
 import io.spirula.mds.state.Snapshots;
 import io.spirula.mds.store.ObjectOps;
@@ -35,6 +36,8 @@ record FileObjects(ObjectPools pools, Snapshots snapshots, ObjIntConsumer<Inode>
     }
 
     void remove(Inode inode, Runnable then) {
+        Invariant.check(inode.isUnreachable(), "only a file without a name or a user loses all its objects", inode);
+
         remove(inode, Math.max(1, inode.attributes().layout().objectCount(inode.extentBytes())), then);
     }
 
@@ -48,6 +51,8 @@ record FileObjects(ObjectPools pools, Snapshots snapshots, ObjIntConsumer<Inode>
 
     /** Removes the data behind the last truncation. The first object stays, because it has the backtrace. */
     void truncate(Inode inode, Runnable then) {
+        Invariant.check(inode.truncateFrom() > 0, "only a pending truncation cuts objects", inode);
+
         FileLayout layout = inode.attributes().layout();
         FileSize size = inode.attributes().size();
         BiConsumer<Long, Runnable> trim = (object, done) -> {

@@ -18,6 +18,7 @@ import io.spirula.common.message.mon.MdsHealthMetric;
 import io.spirula.common.metrics.PerfCounters;
 import io.spirula.common.metrics.PerfRegistry;
 import io.spirula.common.msgr.Connection;
+import io.spirula.mds.Invariant;
 import io.spirula.mds.caps.CapMoves;
 import io.spirula.mds.caps.Coherence;
 import io.spirula.mds.data.SnapshotPurge;
@@ -37,15 +38,7 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/**
- * A rank of a file system, or the daemon that follows it.
- *
- * <pre>
- * creating ------------------------------------------+
- * standby-replay --> replay --> reconnect --> rejoin --> active --> stopping
- * starting ------------------------------------------+
- * </pre>
- */
+/** A rank of a file system, or a standby-replay daemon that follows one. {@link RankState} lists its states. */
 public final class Rank {
     /** Asks the monitors for states. */
     public interface Beacon {
@@ -73,11 +66,7 @@ public final class Rank {
     private final Watchdog watchdog;
     private final SnapshotPurge snapshotPurge;
     private final List<Deferred> deferred = new ArrayList<>();
-    private MdsState state = MdsState.STANDBY;
-    private boolean isReading;
-    private boolean isLoaded;
-    private boolean hasStopped;
-    private long enteredAtNanos;
+    private RankState state = new RankState.Standby();
     private int blocklistEpoch;
 
     public Rank(Metadata fs, Beacon beacon, List<FsHook> installed, PerfRegistry registry) {
@@ -103,7 +92,7 @@ public final class Rank {
 
     /** Returns whether the rank serves clients. A rank that is stopping does so until it has returned its subtrees. */
     public boolean isActive() {
-        return state == MdsState.ACTIVE || state == MdsState.STOPPING && !hasStopped;
+        return state.servesClients();
     }
 
     public int number() {
@@ -125,24 +114,63 @@ public final class Rank {
         return sessions.all();
     }
 
-    /** Handles a state that the map gives the daemon, once for each state. */
-    public void enter(MdsState next) {
+    /**
+     * Handles a state that the MDS map assigns, once for each state.
+     *
+     * @return false if the transition is not legal, so that the daemon has to restart
+     */
+    public boolean enter(MdsState assigned) {
+        RankState next = RankState.of(assigned, fs.nanoTime());
+        if (next == null || !state.mayBecome(next)) {
+            return false;
+        }
+        RankState previous = state;
         state = next;
-        enteredAtNanos = fs.nanoTime();
         switch (next) {
-            case CREATING -> fs.cluster().withNewestOsdMap(this::create);
-            case STANDBY_REPLAY, REPLAY, STARTING -> readJournal();
-            case RECONNECT -> awaitClients();
-            case REJOIN -> recovery.restore(() -> beacon.want(MdsState.ACTIVE));
-            case ACTIVE -> activate();
-            case STOPPING -> beginStop();
-            case NULL, STANDBY, BOOT, STOPPED, DNE, RESOLVE, CLIENTREPLAY, DAMAGED -> {}
+            case RankState.StandbyReplay _ -> followJournal();
+            case RankState.Loading _ -> {
+                if (!previous.equals(new RankState.StandbyReplay(true))) {
+                    beginLoading(); // Otherwise the read in flight does that when it ends.
+                }
+            }
+            case RankState.Reconnect _ -> awaitClients();
+            case RankState.Rejoin _ -> recovery.restore(() -> beacon.want(MdsState.ACTIVE));
+            case RankState.Active _ -> activate();
+            case RankState.Stopping _ -> beginStop();
+            case RankState.Standby _, RankState.Stopped _ -> throw new AssertionError(next);
+        }
+        return true;
+    }
+
+    /** Makes a transition that the MDS map does not show. */
+    private void become(RankState next) {
+        Invariant.check(state.mayBecome(next), "a rank makes only legal transitions", List.of(state, next));
+        state = next;
+    }
+
+    /** Reads the batches that the active daemon has written since the last read. */
+    private void followJournal() {
+        become(new RankState.StandbyReplay(true));
+        fs.journal().catchUp(() -> {
+            if (state instanceof RankState.StandbyReplay) {
+                become(new RankState.StandbyReplay(false));
+            } else {
+                beginLoading();
+            }
+        });
+    }
+
+    private void beginLoading() {
+        if (state instanceof RankState.Creating) {
+            fs.cluster().withNewestOsdMap(this::create);
+        } else {
+            takeOver();
         }
     }
 
     /** Creates the journal. A new file system begins with the whole tree at rank 0, whatever its pool says. */
     private void create() {
-        Runnable own = () -> fs.journal().create(this::readJournal);
+        Runnable own = () -> fs.journal().create(this::takeOver);
         if (number() == 0) {
             fs.journal().dissolveHigherRanks(own);
         } else {
@@ -162,7 +190,7 @@ public final class Rank {
     }
 
     private void stop() {
-        hasStopped = true;
+        become(new RankState.Stopped());
         sessions.all().forEach(sessions::dismiss);
         fs.journal().flush(() -> beacon.want(MdsState.STOPPED));
     }
@@ -171,7 +199,7 @@ public final class Rank {
     private void start() {
         sessions.all().forEach(sessions::dismiss);
         fs.cache().find(FilePath.ROOT_INO, found -> {
-            if (found == null && state == MdsState.CREATING && fs.subtrees().self == 0) {
+            if (found == null && createsFileSystem()) {
                 fs.createRoot();
             }
             Runnable ready = () -> beacon.want(MdsState.ACTIVE);
@@ -184,29 +212,13 @@ public final class Rank {
     }
 
     /** Reads with the newest OSD map, so an OSD that answers refuses the previous daemon from then on. */
-    private void readJournal() {
-        if (isReading) {
-            return;
-        }
-        isReading = true;
-        if (state != MdsState.STANDBY_REPLAY) {
-            fs.cluster().withNewestOsdMap(this::takeOver);
-        } else {
-            fs.journal().catchUp(() -> {
-                isReading = false;
-                if (state != MdsState.STANDBY_REPLAY) {
-                    readJournal();
-                }
-            });
-        }
-    }
-
     private void takeOver() {
-        fs.journal().catchUp(() -> fs.journal().takeOver(this::loadSubtrees));
+        fs.cluster()
+                .withNewestOsdMap(() -> fs.journal().catchUp(() -> fs.journal().takeOver(this::loadSubtrees)));
     }
 
     private void loadSubtrees() {
-        if (state == MdsState.CREATING && number() == 0) {
+        if (createsFileSystem()) {
             fs.journal().drop(fs.subtrees().table);
         }
         fs.tables().readAll(fs.subtrees().table, records -> {
@@ -218,32 +230,43 @@ public final class Rank {
     private void load() {
         fs.tables().readAll(Table.GLOBALS, globals -> {
             fs.snapshots().load(globals);
-            fs.numbers().load(globals, state == MdsState.CREATING);
+            fs.numbers().load(globals, state instanceof RankState.Creating);
             events.load(globals);
             fs.reads().load(globals);
             repairMark.load(globals);
             fs.tables().readAll(Session.tableOf(fs.journal()), records -> {
                 sessions.load(records);
                 sessions.endBlocklisted();
-                isLoaded = true;
-                if (state == MdsState.REPLAY) {
-                    beacon.want(MdsState.RECONNECT);
-                } else if (state == MdsState.CREATING && fs.subtrees().self == 0) {
-                    EarlierFiles.avoid(fs, this::start);
-                } else {
-                    start();
-                }
+                loaded();
             });
         });
     }
 
+    private void loaded() {
+        if (state instanceof RankState.Replay) {
+            become(new RankState.Replay(true));
+            beacon.want(MdsState.RECONNECT);
+            return;
+        }
+        become(state instanceof RankState.Creating ? new RankState.Creating(true) : new RankState.Starting(true));
+        if (createsFileSystem()) {
+            EarlierFiles.avoid(fs, this::start);
+        } else {
+            start();
+        }
+    }
+
+    private boolean createsFileSystem() {
+        return state instanceof RankState.Creating && number() == 0;
+    }
+
     private void awaitClients() {
-        if (state != MdsState.RECONNECT) {
+        if (!(state instanceof RankState.Reconnect(long sinceNanos))) {
             return;
         }
         Duration timeout = fs.settings().reconnectTimeout();
         for (Session session : sessions.all()) {
-            if (session.state() == Session.State.RECONNECTING && fs.nanoTime() - enteredAtNanos > timeout.toNanos()) {
+            if (session.state() == Session.State.RECONNECTING && fs.nanoTime() - sinceNanos > timeout.toNanos()) {
                 sessions.evict(
                         session,
                         "which has not reconnected within " + timeout.toSeconds() + " seconds",
@@ -290,7 +313,7 @@ public final class Rank {
             schedule(client, message);
             return;
         }
-        if (!isLoaded || state == MdsState.STOPPING) {
+        if (!state.isLoaded() || state instanceof RankState.Stopped) {
             return;
         }
         Session session = sessions.of(client);
@@ -396,10 +419,10 @@ public final class Rank {
 
     /** Does the periodic work, once a second. */
     public void tick() {
-        if (state == MdsState.STANDBY_REPLAY) {
-            readJournal();
+        if (state instanceof RankState.StandbyReplay(boolean isReading) && !isReading) {
+            followJournal();
         }
-        if (isLoaded && blocklistEpoch != fs.cluster().osdMap().epoch()) {
+        if (state.isLoaded() && blocklistEpoch != fs.cluster().osdMap().epoch()) {
             blocklistEpoch = fs.cluster().osdMap().epoch();
             sessions.endBlocklisted();
         }

@@ -7,6 +7,7 @@ import io.spirula.common.message.cephfs.ClientRequest;
 import io.spirula.common.message.cephfs.InodeStat;
 import io.spirula.common.message.cephfs.MdsOp;
 import io.spirula.common.types.Errno;
+import io.spirula.mds.Invariant;
 import io.spirula.mds.caps.CapRules;
 import io.spirula.mds.caps.Capabilities;
 import io.spirula.mds.caps.Coherence;
@@ -30,6 +31,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -87,6 +89,13 @@ final class Request implements Runnable {
     private Set<Inode> charged = Set.of();
     private Capabilities.@Nullable Freeze frozen;
     private boolean hasDeadline;
+
+    /** The namespace's count of changes at the start of this attempt, plus the changes that are not the request's. */
+    private long expectedChangeCount;
+
+    /** Whether this attempt has passed {@link #announce}, after which it may neither wait nor fail. */
+    private boolean isChanging;
+
     private @Nullable Target target;
     private @Nullable Target source;
 
@@ -127,10 +136,36 @@ final class Request implements Runnable {
         return source;
     }
 
-    /** Ends an attempt. The next one resolves the paths again. */
-    void forgetPaths() {
-        target = null;
-        source = null;
+    /**
+     * Runs one attempt, and checks that a request changes nothing before its last wait. An attempt that has waited runs
+     * again from its start, and resolves the paths again, so an earlier change would be repeated or left half done.
+     */
+    @Nullable
+    Result attempt(Function<Request, @Nullable Result> handler) {
+        expectedChangeCount = fs.namespace().changeCount();
+        try {
+            Result result = handler.apply(this);
+            boolean hasEffect = result != null && result.effect() != Result.Effect.NONE;
+            Invariant.check(
+                    hasEffect == isChanging, "a request has an effect exactly if it has announced a change", this);
+            return result;
+        } catch (Wait | Elsewhere | FsError e) {
+            Invariant.check(
+                    !isChanging && fs.namespace().changeCount() == expectedChangeCount,
+                    "a request changes nothing before its last wait or check",
+                    this);
+            throw e;
+        } finally {
+            target = null;
+            source = null;
+        }
+    }
+
+    /** Runs work on capabilities or data objects. Its changes are complete in themselves, whatever the request does. */
+    private void independently(Runnable work) {
+        long before = fs.namespace().changeCount();
+        work.run();
+        expectedChangeCount += fs.namespace().changeCount() - before;
     }
 
     /** Returns the inode at which the path begins. */
@@ -254,7 +289,7 @@ final class Request implements Runnable {
             held.add(new Held(inode, hold));
             inode.addHold(hold);
             charge(inode);
-            coherence.caps().settle(inode);
+            independently(() -> coherence.caps().settle(inode));
         }
         return Capabilities.isClear(inode, hold);
     }
@@ -264,7 +299,7 @@ final class Request implements Runnable {
         FsError.unless(!isReplay(), Errno.EINVAL); // No event comes before the recovery has ended.
         inode.addWaiter(this);
         charge(inode);
-        coherence.caps().chores().examine(inode); // This may be the event already.
+        independently(() -> coherence.caps().chores().examine(inode)); // This may be the event already.
         throw new Wait();
     }
 
@@ -334,6 +369,7 @@ final class Request implements Runnable {
         if (Hooks.mayApply(target) || Hooks.mayApply(source)) {
             server.hooks.announce(this, target, source);
         }
+        isChanging = true;
     }
 
     /** Schedules a check of an inode's capabilities and chores for after the reply. */
@@ -361,7 +397,7 @@ final class Request implements Runnable {
     }
 
     void settle() {
-        unsettled.forEach(coherence.caps()::settle);
+        independently(() -> unsettled.forEach(coherence.caps()::settle));
         unsettled.clear();
     }
 

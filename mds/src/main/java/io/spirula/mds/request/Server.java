@@ -251,11 +251,7 @@ public final class Server {
             fs.journal().whenAdvanced(request);
             throw new Wait();
         }
-        try {
-            return Operation.run(request);
-        } finally {
-            request.forgetPaths();
-        }
+        return request.attempt(Operation::run);
     }
 
     void finish(Request request, Result result) {

@@ -4,6 +4,7 @@ import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Decoder;
 import io.spirula.common.encoding.Encoder;
 import io.spirula.common.encoding.EscapedUtf8;
+import io.spirula.common.encoding.MalformedInput;
 import io.spirula.common.env.Reactor;
 import io.spirula.common.message.cephfs.FilePath;
 import io.spirula.common.message.cephfs.InodeStat;
@@ -588,8 +589,23 @@ public final class Inode implements Journal.Saved {
             inode.historyBytes = inode.history.sizeBytes();
             inode.stored = true;
             inode.hadChores = inode.hasChores();
+            inode.validate();
             return inode;
         });
+    }
+
+    /** Refuses a record that can be decoded, but that no MDS writes, and with which requests would crash or loop. */
+    private void validate() {
+        if (attributes.isFile() && !attributes.layout().isValid()) {
+            throw new MalformedInput("a file with an invalid layout");
+        }
+        if (attributes.isDirectory() && links.size() > 1) {
+            throw new MalformedInput("a directory with several names");
+        }
+        String pin = attributes.policies().get(Pin.FIXED);
+        if (pin != null && !pin.matches("-?\\d{1,9}")) {
+            throw new MalformedInput("a pin that is not a rank");
+        }
     }
 
     @Override

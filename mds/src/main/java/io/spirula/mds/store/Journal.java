@@ -5,6 +5,7 @@ import io.spirula.common.encoding.Encoder;
 import io.spirula.common.encoding.MalformedInput;
 import io.spirula.common.env.Reactor;
 import io.spirula.common.message.op.ObjectOp;
+import io.spirula.mds.Invariant;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -55,6 +56,9 @@ public final class Journal {
     /** The number of the segment of which the last batch is not durable yet. */
     private long incomplete;
 
+    /** Whether this daemon has taken the journal over. Until then it only reads. */
+    private boolean isWriter;
+
     private boolean used;
     private boolean hurried;
     private boolean rolling;
@@ -100,6 +104,8 @@ public final class Journal {
 
     /** Reads the batches that another daemon has written since the last call. */
     public void catchUp(Runnable then) {
+        Invariant.check(!isWriter, "the writer of a journal does not replay it", rank());
+
         pool.readHead(first -> {
             segments.removeIf(segment -> segment.number < first);
             split.trim(first);
@@ -129,6 +135,8 @@ public final class Journal {
             if (!found.isEmpty()) {
                 throw new MalformedInput("it follows " + pool.segment(last) + ", which is missing or too short");
             }
+            Invariant.check(!isWriter, "a journal is taken over once", rank());
+            isWriter = true;
             incomplete = last;
             split.forget();
             // The previous writer may have stopped between moving the head and removing the segment.
@@ -167,6 +175,8 @@ public final class Journal {
     }
 
     private void use() {
+        Invariant.check(isWriter, "only the writer changes a journal", rank());
+
         if (!used) {
             used = true;
             long batch = open;
@@ -196,6 +206,8 @@ public final class Journal {
 
     /** Runs a task when a batch is durable, or at once if it is already. */
     public void whenDurable(long batch, Runnable task) {
+        Invariant.check(batch <= open, "no task waits for a batch that has not begun", batch);
+
         if (isDurable(batch)) {
             task.run();
         } else {
@@ -290,6 +302,8 @@ public final class Journal {
     }
 
     private void written() {
+        Invariant.check(durable == open - 2, "one batch is in flight at a time", durable);
+
         durable++;
         incomplete = segments.getLast().number;
         run(waiters.remove(durable));
@@ -303,7 +317,9 @@ public final class Journal {
             checkpointing = true;
             Checkpoint.run(pool, oldest, segmentBytes, () -> {
                 checkpointing = false;
-                segments.removeFirst();
+                Invariant.check(segments.removeFirst() == oldest, "segments are trimmed in their order", oldest.number);
+                Invariant.check(!segments.isEmpty(), "the open segment is never trimmed", oldest.number);
+
                 run(checkpointWaiters.remove(oldest.number));
                 checkpoint();
             });

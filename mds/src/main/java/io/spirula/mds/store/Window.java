@@ -1,5 +1,6 @@
 package io.spirula.mds.store;
 
+import io.spirula.mds.Invariant;
 import java.util.Iterator;
 import java.util.function.BiConsumer;
 
@@ -34,6 +35,7 @@ public final class Window<T> {
     private void startNext() {
         running++;
         step.accept(items.next(), () -> {
+            Invariant.check(running > 0, "a step ends once", step);
             running--;
             if (items.hasNext()) {
                 startNext();

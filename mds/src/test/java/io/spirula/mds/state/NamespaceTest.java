@@ -35,7 +35,7 @@ class NamespaceTest {
         var pool = new MetadataPool(
                 emptyJournal(), 1, 0, proxy(MetadataPool.Failures.class, (self, method, args) -> null));
         var journal = new Journal(idle, pool, 4 << 20);
-        journal.catchUp(() -> {});
+        journal.catchUp(() -> journal.takeOver(() -> {}));
         var tables = new Tables(pool, journal);
         var scheduler = new Scheduler(idle, 0, () -> false);
         var subtrees = new Subtrees(idle, journal);
@@ -141,7 +141,7 @@ class NamespaceTest {
         Bytes head = new Encoder().struct(1, 1, out -> out.u64(1)).toBytes();
         return proxy(ObjectPools.class, (self, method, args) -> {
             Bytes output = ((ObjectPools.Place) args[0]).name().endsWith("head") ? head : Bytes.EMPTY;
-            ((Consumer<ObjectPools.Answer>) args[2]).accept(new ObjectPools.Answer(0, output));
+            ((Consumer<ObjectPools.Answer>) args[args.length - 1]).accept(new ObjectPools.Answer(0, output));
             return null;
         });
     }
