@@ -104,9 +104,6 @@ final class ModelClient implements Dispatcher, MonClientListener {
     /** The rules from the last confirmation of a session. */
     List<CapAuth> capAuths = List.of();
 
-    /** The inode number that the client states in its replays instead of the right one, or 0. */
-    long replayedIno;
-
     private final SimCluster cluster;
     private final Messenger messenger;
     private final MonClient monitors;
@@ -120,10 +117,7 @@ final class ModelClient implements Dispatcher, MonClientListener {
     }
 
     ModelClient(SimCluster cluster, int number, EntityName name, Keyring keyring) {
-        this(cluster, number, name, keyring, 1);
-    }
 
-    ModelClient(SimCluster cluster, int number, EntityName name, Keyring keyring, int nonce) {
         this.cluster = cluster;
         host = new SimHost(cluster.simulation(), "user" + number);
         metadata.put("hostname", host.name());
@@ -137,7 +131,7 @@ final class ModelClient implements Dispatcher, MonClientListener {
         var settings = MonClientSettings.of(blueprint.config(name));
         monitors = new MonClient(settings, MonInfo.unnamed(blueprint.monitors()), host, random, messenger, auth, this);
         messenger.setDispatcher(this);
-        messenger.bind(EntityAddr.msgr2("10.0.3." + (number + 1), 0, nonce)); // for an address that can be blocklisted
+        messenger.bind(EntityAddr.msgr2("10.0.3." + (number + 1), 0, 1)); // for an address that can be blocklisted
         host.execute(() -> {
             monitors.start();
             monitors.subscribe("mdsmap", 0);
@@ -249,7 +243,7 @@ final class ModelClient implements Dispatcher, MonClientListener {
                         call.forwards,
                         r.code(),
                         r.caller(),
-                        replayedIno != 0 ? replayedIno : Math.max(0, call.createdIno),
+                        Math.max(0, call.createdIno),
                         r.args(),
                         r.path(),
                         r.path2(),
@@ -416,8 +410,8 @@ final class ModelClient implements Dispatcher, MonClientListener {
 
     private void handle(int rank, ClientReply reply) {
         Call call = calls.get(reply.tid());
-        boolean hasFailed = reply.result() != 0 && replayedIno == 0;
-        if (call == null || call.isAnswered() && (hasFailed || !reply.safe())) {
+
+        if (call == null || call.isAnswered() && (reply.result() != 0 || !reply.safe())) {
             throw new SimulationFailure(this + " gets a reply that contradicts an earlier one: " + reply);
         }
         if (reply.safe()) {

@@ -1,10 +1,12 @@
-package io.spirula.it.sim.fs;
+package io.spirula.mds.rank;
 
-import static io.spirula.it.sim.fs.Tenants.target;
+import static io.spirula.mds.harness.TestFileSystem.target;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.common.message.cephfs.MdsOp;
 import io.spirula.common.types.Errno;
+import io.spirula.mds.harness.TestClient;
+import io.spirula.mds.harness.TestFileSystem;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -12,7 +14,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks the inode numbers in the requests that clients replay after a failover. */
 class ReplayTest {
-    private final Tenants fs = new Tenants(Long.MAX_VALUE);
+    private final TestFileSystem fs = new TestFileSystem();
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
@@ -20,19 +22,19 @@ class ReplayTest {
         target(fs.mkdir(fs.admin, "own"));
         target(fs.mkdir(fs.admin, "own/a"));
         target(fs.mkdir(fs.admin, "own/b"));
-        ModelClient first = fs.client("allow r, allow rw path=/own/a");
-        ModelClient second = fs.client("allow r, allow rw path=/own/b");
+        TestClient first = fs.client("allow r, allow rw path=/own/a");
+        TestClient second = fs.client("allow r, allow rw path=/own/b");
         target(fs.mkdir(first, "own/a/durable"));
         target(fs.mkdir(second, "own/b/durable"));
-        SimMds active = stallJournal();
+        stallJournal();
         long a = target(fs.mkdir(first, "own/a/d")).ino();
         long b = target(fs.mkdir(second, "own/b/d")).ino();
         (swapped ? second : first).replayedIno = swapped ? a : b;
 
-        active.host.crash();
+        fs.restart();
 
         assertThat(fs.stat(swapped ? "own/a/d" : "own/b/d").ino()).isEqualTo(swapped ? a : b);
-        assertThat(fs.call(fs.admin, MdsOp.GETATTR, Tenants.GETATTR, swapped ? "own/b/d" : "own/a/d")
+        assertThat(fs.call(fs.admin, MdsOp.GETATTR, TestFileSystem.GETATTR, swapped ? "own/b/d" : "own/a/d")
                         .result())
                 .isEqualTo(-Errno.ENOENT);
     }
@@ -40,22 +42,20 @@ class ReplayTest {
     @Test
     void aClientReplaysCreationsFromSeveralOfItsRangesOfNumbers() {
         IntStream.range(0, 60).forEach(i -> target(fs.mkdir(fs.admin, "durable" + i)));
-        SimMds active = stallJournal();
+        stallJournal();
         long[] numbers = IntStream.range(0, 20)
                 .mapToLong(i -> target(fs.mkdir(fs.admin, "d" + i)).ino())
                 .toArray();
 
-        active.host.crash();
+        fs.restart();
 
         assertThat(IntStream.range(0, 20).mapToLong(i -> fs.stat("d" + i).ino()).toArray())
                 .containsExactly(numbers);
         assertThat(target(fs.mkdir(fs.admin, "later")).ino()).isGreaterThan(numbers[19]);
     }
 
-    private SimMds stallJournal() {
+    private void stallJournal() {
         fs.pass(1);
-        SimMds active = fs.active();
-        fs.cluster.network().cut(active.host, fs.cluster.osds().getFirst().host());
-        return active;
+        fs.pools.stall(object -> true);
     }
 }

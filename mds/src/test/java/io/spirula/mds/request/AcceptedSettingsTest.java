@@ -1,4 +1,4 @@
-package io.spirula.it.sim.fs;
+package io.spirula.mds.request;
 
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -14,11 +14,11 @@ import io.spirula.common.message.cephfs.FilePath;
 import io.spirula.common.message.cephfs.MdsOp;
 import io.spirula.common.message.cephfs.RequestArgs;
 import io.spirula.common.types.Errno;
+import io.spirula.mds.harness.TestFileSystem;
 import io.spirula.mds.rank.RankCommands;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
  * Checks that each virtual attribute of Ceph 16 to 20, and each argument of a command, takes effect or says otherwise.
  */
 class AcceptedSettingsTest {
-    private final Tenants fs = new Tenants(Long.MAX_VALUE);
+    private final TestFileSystem fs = new TestFileSystem();
     private int directories;
 
     @Test
@@ -77,7 +77,6 @@ class AcceptedSettingsTest {
                 new ClientRequest.Encryption(set, Bytes.EMPTY, Bytes.EMPTY),
                 new ClientRequest.Encryption(Bytes.EMPTY, set, Bytes.EMPTY),
                 new ClientRequest.Encryption(Bytes.EMPTY, Bytes.EMPTY, set))) {
-            CompletableFuture<ClientReply> reply = new CompletableFuture<>();
             var request = new ClientRequest(
                     ++fs.admin.lastTid,
                     0,
@@ -89,14 +88,13 @@ class AcceptedSettingsTest {
                     Caller.ROOT,
                     0,
                     new RequestArgs.Make(0, 0),
-                    Tenants.path("d"),
+                    TestFileSystem.path("d"),
                     FilePath.NONE,
                     List.of(),
                     Instant.EPOCH,
                     Bytes.EMPTY,
                     fields);
-            fs.admin.start(request, reply::complete, () -> {});
-            assertThat(fs.await(reply).result()).isEqualTo(-Errno.EOPNOTSUPP);
+            assertThat(fs.await(fs.admin.start(request)).result()).isEqualTo(-Errno.EOPNOTSUPP);
         }
     }
 
@@ -151,7 +149,7 @@ class AcceptedSettingsTest {
     }
 
     private Outcome tell(Json call) {
-        return fs.await(fs.active().tell(call));
+        return fs.tell(call);
     }
 
     private void expect(int errno, String names) {

@@ -1,6 +1,6 @@
-package io.spirula.it.sim.fs;
+package io.spirula.mds.caps;
 
-import static io.spirula.it.sim.fs.Tenants.target;
+import static io.spirula.mds.harness.TestFileSystem.target;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -8,6 +8,8 @@ import io.spirula.common.message.cephfs.CapBits;
 import io.spirula.common.message.cephfs.ClientSession;
 import io.spirula.common.message.cephfs.MdsOp;
 import io.spirula.common.message.cephfs.RequestArgs;
+import io.spirula.mds.harness.TestClient;
+import io.spirula.mds.harness.TestFileSystem;
 import io.spirula.mds.state.Cap;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -16,13 +18,13 @@ import org.junit.jupiter.api.Test;
 class LargeInodesTest {
     private static final int FILES = 100;
 
-    private final Tenants fs = new Tenants(Long.MAX_VALUE);
+    private final TestFileSystem fs = new TestFileSystem();
 
     @Test
     void theFilesOfAClosedSessionPassToTheNextWriterInSeveralBatches() {
-        ModelClient first = fs.client("allow rw");
+        TestClient first = fs.client("allow rw");
         for (int i = 0; i < FILES; i++) {
-            target(fs.call(first, MdsOp.CREATE, Tenants.WRITE, "f" + i));
+            target(fs.call(first, MdsOp.CREATE, TestFileSystem.WRITE, "f" + i));
             target(fs.setxattr(first, "f" + i, "user.k", "v".repeat(61_000)));
             target(fs.call(fs.admin, MdsOp.LOOKUP, new RequestArgs.Getattr(0), "f" + i));
         }
@@ -38,7 +40,7 @@ class LargeInodesTest {
                 .dispatch(
                         requireNonNull(fs.session("client.allowrw").connection()),
                         ClientSession.of(ClientSession.REQUEST_CLOSE, 0));
-        first.host.crash();
+        first.crash();
 
         assertThat(heirs).filteredOn(cap -> cap.inode.savedIn() > before).hasSizeBetween(1, FILES * 3 / 4);
         fs.pass(5);

@@ -1,15 +1,14 @@
-package io.spirula.it.sim.fs;
+package io.spirula.mds.state;
 
-import static io.spirula.it.sim.fs.Tenants.target;
-import static java.util.Objects.requireNonNull;
+import static io.spirula.mds.harness.TestFileSystem.target;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.spirula.common.command.Json;
 import io.spirula.common.message.cephfs.FilePath;
 import io.spirula.common.message.cephfs.MdsOp;
 import io.spirula.common.message.cephfs.RequestArgs;
 import io.spirula.common.types.Errno;
-import io.spirula.mds.state.Inode;
+import io.spirula.mds.harness.TestClient;
+import io.spirula.mds.harness.TestFileSystem;
 import java.util.Objects;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -20,8 +19,8 @@ class DirectoryLimitsTest {
 
     @Test
     void replacedNamesCountForTheirDirectoryUntilTheirSnapshotsAreRemoved() {
-        var fs = new Tenants(1 << 20);
-        ModelClient tenant = fs.client("allow rws");
+        var fs = new TestFileSystem(1 << 20);
+        TestClient tenant = fs.client("allow rws");
         target(fs.mkdir(tenant, "d"));
         int names = 100;
         int round = 0;
@@ -43,8 +42,8 @@ class DirectoryLimitsTest {
 
     @Test
     void aDirectoryDoesNotKeepAllEntriesOfItsAncestorsInMemory() {
-        var fs = new Tenants(1 << 20);
-        ModelClient tenant = fs.client("allow rw");
+        var fs = new TestFileSystem(1 << 20);
+        TestClient tenant = fs.client("allow rw");
         long at = FilePath.ROOT_INO;
         for (int level = 0; level < 5; level++) {
             at = target(fs.call(tenant, MdsOp.MKDIR, MAKE, FilePath.of(at, "d")))
@@ -55,21 +54,22 @@ class DirectoryLimitsTest {
         for (int level = 0; level < 5; level++) {
             for (int i = 0; i < 200; i++) {
                 target(fs.call(tenant, MdsOp.MKNOD, MAKE, FilePath.of(deepest - level, "n".repeat(250) + i)));
-                tenant.cache.trim();
+                tenant.trimCache();
             }
+            fs.pass(31); // The files count against the key until they have their backtraces.
         }
         fs.pass(2);
-        fs.await(fs.active().tell(Json.object().put("prefix", "cache drop")));
-        target(fs.call(tenant, MdsOp.GETATTR, Tenants.GETATTR, FilePath.of(deepest)));
+        fs.tell("cache drop");
+        target(fs.call(tenant, MdsOp.GETATTR, TestFileSystem.GETATTR, FilePath.of(deepest)));
         tenant.ignoresRecalls = true;
 
         for (int level = 0; level < 5; level++) {
             var _ = fs.start(
-                    tenant, MdsOp.LOOKUP, Tenants.GETATTR, FilePath.of(deepest - level, "x"), FilePath.NONE, "");
+                    tenant, MdsOp.LOOKUP, TestFileSystem.GETATTR, FilePath.of(deepest - level, "x"), FilePath.NONE, "");
         }
         fs.pass(2);
 
-        Inode bottom = requireNonNull(fs.active().activeRank()).sessions().stream()
+        Inode bottom = fs.rank().sessions().stream()
                 .flatMap(session -> session.caps().values().stream())
                 .map(cap -> cap.inode)
                 .filter(inode -> inode.ino == deepest)
@@ -79,17 +79,17 @@ class DirectoryLimitsTest {
                         .mapToLong(inode -> inode.directory() == null ? 0 : inode.entryBytes())
                         .sum())
                 .isLessThanOrEqualTo(1 << 18);
-        tenant.cache.trim();
-        target(fs.call(tenant, MdsOp.LOOKUP, Tenants.GETATTR, FilePath.of(deepest, "n".repeat(250) + 7)));
+        tenant.trimCache();
+        target(fs.call(tenant, MdsOp.LOOKUP, TestFileSystem.GETATTR, FilePath.of(deepest, "n".repeat(250) + 7)));
     }
 
-    private static int replace(Tenants fs, ModelClient by, String path) {
+    private static int replace(TestFileSystem fs, TestClient by, String path) {
         fs.make(by, MdsOp.MKNOD, "new", "666");
         return fs.await(by.call(MdsOp.RENAME, RequestArgs.NONE, path, "new", ""))
                 .result();
     }
 
-    private static void snapshot(Tenants fs, ModelClient by, MdsOp op, int number) {
+    private static void snapshot(TestFileSystem fs, TestClient by, MdsOp op, int number) {
         assertThat(fs.call(by, op, RequestArgs.NONE, "/" + number).result()).isZero();
     }
 }

@@ -1,6 +1,6 @@
-package io.spirula.it.sim.fs;
+package io.spirula.mds.rank;
 
-import static io.spirula.it.sim.fs.Tenants.target;
+import static io.spirula.mds.harness.TestFileSystem.target;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -12,6 +12,8 @@ import io.spirula.common.message.cephfs.MdsOp;
 import io.spirula.common.message.cephfs.Ownership;
 import io.spirula.common.message.cephfs.RequestArgs;
 import io.spirula.common.types.Errno;
+import io.spirula.mds.harness.TestClient;
+import io.spirula.mds.harness.TestFileSystem;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,8 +27,8 @@ class KeyLimitsTest {
     private static final String CAPS = "allow rwps";
     private static final String LARGE = "v".repeat(61_000);
 
-    private final Tenants fs = new Tenants(8 << 20);
-    private final ModelClient tenant = fs.client(CAPS);
+    private final TestFileSystem fs = new TestFileSystem(8 << 20);
+    private final TestClient tenant = fs.client(CAPS);
 
     @Test
     void aKeyThatKeepsItsInodesIsRefusedUntilItReleasesThem() {
@@ -43,9 +45,9 @@ class KeyLimitsTest {
     @Test
     void largeInodesAreListedCompletelyAfterAFailover() {
         assertThat(firstError(90, i -> large("d" + i))).isZero();
-        tenant.cache.trim();
+        tenant.trimCache();
         fs.pass(1);
-        fs.active().restart();
+        fs.restart();
 
         List<String> names = new ArrayList<>(List.of(""));
         Listing page;
@@ -62,12 +64,12 @@ class KeyLimitsTest {
     @Test
     void aKeyHasALimitedNumberOfSessions() {
         assertThatThrownBy(() -> firstError(20, i -> fs.mkdir(fs.client(CAPS), "d" + i)))
-                .hasMessageContaining("lost its session");
+                .hasMessageContaining("session is rejected");
     }
 
     @Test
     void aKeyHasALimitedNumberOfLocksAlsoIfItSplitsThem() {
-        fs.call(tenant, MdsOp.CREATE, Tenants.WRITE, "f");
+        fs.call(tenant, MdsOp.CREATE, TestFileSystem.WRITE, "f");
         fs.await(lock(tenant, 0, 10_000, FileLock.SHARED));
 
         assertThat(firstError(1100, i -> fs.await(lock(tenant, 2 * i + 1, 1, FileLock.UNLOCK))))
@@ -79,7 +81,7 @@ class KeyLimitsTest {
 
     @Test
     void theWaitingRequestsOfAllSessionsOfAKeyCountTogether() {
-        fs.call(fs.admin, MdsOp.CREATE, Tenants.WRITE, "f");
+        fs.call(fs.admin, MdsOp.CREATE, TestFileSystem.WRITE, "f");
         fs.await(lock(fs.admin, 0, 0, FileLock.EXCLUSIVE));
         for (int i = 0; i < 200; i++) {
             var _ = lock(tenant, i, 1, FileLock.SHARED);
@@ -134,17 +136,17 @@ class KeyLimitsTest {
 
         CompletableFuture<ClientReply> next = fs.admin.call(MdsOp.SETATTR, empty, "other", "", "");
         for (int i = 0; i < 50_000 && !next.isDone(); i++) {
-            fs.simulation.step();
+            fs.reactor.step();
         }
 
         assertThat(next).isDone();
     }
 
-    private void resize(ModelClient by, String path, long size) {
+    private void resize(TestClient by, String path, long size) {
         target(fs.setattr(by, path, RequestArgs.Setattr.LENGTH, "0", size));
     }
 
-    private ClientReply snapshot(ModelClient by, String directory, int number) {
+    private ClientReply snapshot(TestClient by, String directory, int number) {
         fs.mkdir(by, directory);
         return fs.call(
                 by,
@@ -158,7 +160,7 @@ class KeyLimitsTest {
         return fs.setxattr(tenant, name, "user.k", LARGE);
     }
 
-    private static CompletableFuture<ClientReply> lock(ModelClient by, int start, int length, int type) {
+    private static CompletableFuture<ClientReply> lock(TestClient by, int start, int length, int type) {
         var args = new RequestArgs.Lock(RequestArgs.Lock.FCNTL, new FileLock(start, length, 0, 1, 1, type), true);
         return by.call(MdsOp.SETFILELOCK, args, "f", "", "");
     }

@@ -1,6 +1,6 @@
-package io.spirula.it.sim.fs;
+package io.spirula.mds.request;
 
-import static io.spirula.it.sim.fs.Tenants.target;
+import static io.spirula.mds.harness.TestFileSystem.target;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -19,8 +19,9 @@ import io.spirula.common.message.cephfs.MdsOp;
 import io.spirula.common.message.cephfs.Ownership;
 import io.spirula.common.message.cephfs.RequestArgs;
 import io.spirula.common.msgr.MessageRegistry;
-import io.spirula.common.types.EntityName;
 import io.spirula.common.types.Errno;
+import io.spirula.mds.harness.TestClient;
+import io.spirula.mds.harness.TestFileSystem;
 import io.spirula.mds.rank.MessageRule;
 import java.util.List;
 import java.util.Set;
@@ -33,14 +34,14 @@ class AuthorizationTest {
     private static final Caller USER = new Caller(1000, 100, List.of());
     private static final String AS_USER = "allow rw uid=1000 gids=100";
 
-    private final Tenants fs = new Tenants(Long.MAX_VALUE);
+    private final TestFileSystem fs = new TestFileSystem();
     private final long own = target(fs.mkdir(fs.admin, "own")).ino();
     private final long foreign = target(fs.mkdir(fs.admin, "foreign")).ino();
 
     @Test
     void everyOperationOutsideThePathIsDeniedWhetherOrNotItsNameExists() {
         fs.make(fs.admin, MdsOp.MKNOD, "foreign/f", "666");
-        ModelClient tenant = fs.client("allow * path=/own");
+        TestClient tenant = fs.client("allow * path=/own");
         for (MdsOp op : MdsOp.values()) {
             for (String name : List.of("f", "missing", "f/below", "missing/below", "/snapshot")) {
                 assertThat(run(tenant, op, FilePath.of(foreign, name)))
@@ -53,7 +54,7 @@ class AuthorizationTest {
     @Test
     void everyChangeIsDeniedToAReader() {
         fs.make(fs.admin, MdsOp.MKNOD, "own/f", "666");
-        ModelClient reader = fs.client("allow r");
+        TestClient reader = fs.client("allow r");
         for (MdsOp op : MdsOp.values()) {
             if (op.isWrite() || op == MdsOp.OPEN) {
                 assertThat(run(reader, op, FilePath.of(own, "f"))).as(op.name()).isEqualTo(DENIED);
@@ -87,7 +88,7 @@ class AuthorizationTest {
 
     @Test
     void aRepeatedCreationOpensItsFileOnlyWhereTheKeyMayWrite() {
-        ModelClient tenant = fs.client("allow r, allow rw path=/own uid=1000 gids=100");
+        TestClient tenant = fs.client("allow r, allow rw path=/own uid=1000 gids=100");
         var readOnly = new RequestArgs.Open(RequestArgs.Open.READ_WRITE, 0444, FileLayout.NONE, 0);
         fs.caller = USER;
         long file = target(fs.call(tenant, MdsOp.CREATE, readOnly, "own/f")).ino();
@@ -104,7 +105,7 @@ class AuthorizationTest {
 
     @Test
     void aReplyDoesNotDescribeADirectoryOutsideThePath() {
-        ClientReply reply = fs.call(fs.client("allow rw path=/own"), MdsOp.LOOKUP, Tenants.GETATTR, "own");
+        ClientReply reply = fs.call(fs.client("allow rw path=/own"), MdsOp.LOOKUP, TestFileSystem.GETATTR, "own");
 
         assertThat(target(reply).ino()).isEqualTo(own);
         assertThat(reply.dentry()).isNull();
@@ -130,7 +131,7 @@ class AuthorizationTest {
         fs.make(fs.admin, MdsOp.MKNOD, "tmp/f", "666");
         fs.make(fs.admin, MdsOp.MKDIR, "private", "700");
         long hidden = target(fs.make(fs.admin, MdsOp.MKNOD, "private/f", "666")).ino();
-        ModelClient user = fs.client(AS_USER);
+        TestClient user = fs.client(AS_USER);
         fs.caller = USER;
         target(fs.make(user, MdsOp.MKNOD, "tmp/mine", "666"));
         target(fs.setattr(user, "tmp/mine", RequestArgs.Setattr.MODE, "6755", 0));
@@ -140,8 +141,8 @@ class AuthorizationTest {
                         fs.setxattr(user, "tmp/f", "system.posix_acl_access", ""),
                         fs.setxattr(user, "tmp/mine", "trusted.k", ""),
                         fs.call(user, MdsOp.UNLINK, RequestArgs.NONE, "tmp/f"),
-                        fs.call(user, MdsOp.GETATTR, Tenants.GETATTR, "private/f"),
-                        fs.call(user, MdsOp.GETATTR, Tenants.GETATTR, FilePath.of(hidden))))
+                        fs.call(user, MdsOp.GETATTR, TestFileSystem.GETATTR, "private/f"),
+                        fs.call(user, MdsOp.GETATTR, TestFileSystem.GETATTR, FilePath.of(hidden))))
                 .extracting(ClientReply::result)
                 .containsOnly(DENIED);
         assertThat(fs.call(user, MdsOp.UNLINK, RequestArgs.NONE, "tmp/mine").result())
@@ -152,7 +153,7 @@ class AuthorizationTest {
 
     @Test
     void aKeyWithRootSquashGivesNoFileToRoot() {
-        ModelClient squashed = fs.client("allow rw root_squash");
+        TestClient squashed = fs.client("allow rw root_squash");
         fs.caller = USER;
         target(fs.make(squashed, MdsOp.MKNOD, "own/f", "666"));
 
@@ -163,14 +164,11 @@ class AuthorizationTest {
 
     @Test
     void aFlushDoesNotChangeTheOwnerOfAFileThatHasLeftThePath() {
-        ModelClient tenant = fs.client("allow rw path=/own");
+        TestClient tenant = fs.client("allow rw path=/own");
         long ino = target(fs.make(tenant, MdsOp.MKNOD, "own/f", "600")).ino();
         target(fs.await(fs.admin.call(MdsOp.RENAME, RequestArgs.NONE, "f", "own/f", "")));
 
-        ClientCache.Node file = requireNonNull(tenant.cache.nodes.get(ino));
-        file.owner = new Ownership(Ownership.FILE, 7, 7);
-        file.dirty = CapBits.AUTH_EXCL;
-        tenant.cache.update(file);
+        tenant.flushOwner(ino, new Ownership(Ownership.FILE, 7, 7));
         fs.pass(1);
 
         assertThat(fs.stat("f").owner().uid()).isZero();
@@ -191,12 +189,12 @@ class AuthorizationTest {
     @Test
     void aReaderCannotReportCapabilitiesForWriting() {
         long ino = target(fs.make(fs.admin, MdsOp.MKNOD, "f", "666")).ino();
-        ModelClient reader = fs.client("allow r");
-        fs.call(reader, MdsOp.GETATTR, Tenants.GETATTR, "f");
-        requireNonNull(reader.cache.nodes.get(ino)).caps |= CapBits.ANY_WRITE;
-        fs.active().restart();
+        TestClient reader = fs.client("allow r");
+        fs.call(reader, MdsOp.GETATTR, TestFileSystem.GETATTR, "f");
+        requireNonNull(reader.caps.get(ino)).bits |= CapBits.ANY_WRITE;
+        fs.restart();
 
-        assertThat(target(fs.call(reader, MdsOp.GETATTR, Tenants.GETATTR, "f"))
+        assertThat(target(fs.call(reader, MdsOp.GETATTR, TestFileSystem.GETATTR, "f"))
                                 .cap()
                                 .caps()
                         & CapBits.ANY_WRITE)
@@ -211,21 +209,19 @@ class AuthorizationTest {
         long linked =
                 target(fs.make(fs.admin, MdsOp.MKNOD, "private/linked", "644")).ino();
         target(fs.await(fs.admin.call(MdsOp.LINK, RequestArgs.NONE, "own/linked", "private/linked", "")));
-        ModelClient user = fs.client(AS_USER);
+        TestClient user = fs.client(AS_USER);
         fs.caller = USER;
-        target(fs.call(user, MdsOp.LOOKUP, Tenants.GETATTR, "own/linked"));
-        var forged = new ClientCache.Node(hidden);
-        forged.rank = 0;
-        forged.caps = CapBits.PIN;
-        user.cache.nodes.put(hidden, forged);
+        target(fs.call(user, MdsOp.LOOKUP, TestFileSystem.GETATTR, "own/linked"));
+        var forged = new TestClient.HeldCap(hidden);
+        forged.bits = CapBits.PIN;
+        user.caps.put(hidden, forged);
 
-        fs.active().restart();
+        fs.restart();
 
-        assertThat(fs.call(user, MdsOp.GETATTR, Tenants.GETATTR, FilePath.of(hidden, "f"))
+        assertThat(fs.call(user, MdsOp.GETATTR, TestFileSystem.GETATTR, FilePath.of(hidden, "f"))
                         .result())
                 .isEqualTo(DENIED);
-        assertThat(forged.rank).as("the rank of a capability that has ended").isEqualTo(-1);
-        assertThat(requireNonNull(user.cache.nodes.get(linked)).rank).isZero();
+        assertThat(user.caps).doesNotContainKey(hidden).containsKey(linked);
     }
 
     @Test
@@ -233,44 +229,38 @@ class AuthorizationTest {
         fs.make(fs.admin, MdsOp.MKDIR, "private", "744");
         long hidden = target(fs.mkdir(fs.admin, "private/d")).ino();
         target(fs.make(fs.admin, MdsOp.MKNOD, "private/d/f", "666"));
-        ModelClient user = fs.client(AS_USER);
+        TestClient user = fs.client(AS_USER);
         fs.caller = USER;
 
         fs.call(user, MdsOp.READDIR, new RequestArgs.Readdir(0, 0, 0, 0, 0), "private");
 
-        assertThat(fs.call(user, MdsOp.GETATTR, Tenants.GETATTR, FilePath.of(hidden, "f"))
+        assertThat(fs.call(user, MdsOp.GETATTR, TestFileSystem.GETATTR, FilePath.of(hidden, "f"))
                         .result())
                 .isEqualTo(DENIED);
     }
 
     @Test
     void aReportedCapabilityForWritingToADirectoryDoesNotEndTheServer() {
-        requireNonNull(fs.admin.cache.nodes.get(own)).caps |= CapBits.FILE_WRITE;
+        requireNonNull(fs.admin.caps.get(own)).bits |= CapBits.FILE_WRITE;
         fs.pass(1);
-        fs.active().restart();
+        fs.restart();
 
         assertThat(fs.stat("own").cap().caps() & CapBits.FILE_WRITE).isZero();
     }
 
     @Test
     void aClientWhoseAddressStandsForItsHostGetsNoSession() {
-        EntityName name = EntityName.client("admin");
-        var client = new ModelClient(fs.cluster, 9, name, fs.cluster.blueprint().keyringOf(name), 0);
-
-        assertThatThrownBy(() -> fs.mkdir(client, "d")).hasMessageContaining("lost its session");
+        TestClient client = fs.client("admin", "allow *", 0);
+        assertThatThrownBy(() -> fs.mkdir(client, "d")).hasMessageContaining("session is rejected");
     }
 
     @Test
     void denialsLeaveALimitedNumberOfLinesInTheAuditLog() {
-        ModelClient reader = fs.client("allow r");
+        TestClient reader = fs.client("allow r");
         IntStream.range(0, 100).forEach(i -> fs.mkdir(reader, "d"));
         fs.pass(5);
 
-        String command = "{\"prefix\": \"log last\", \"num\": 200, \"channel\": \"audit\"}";
-        assertThat(fs.await(fs.fs.rados.async().monCommand(command, Bytes.EMPTY))
-                        .output()
-                        .utf8()
-                        .lines())
+        assertThat(fs.auditLog)
                 .filteredOn(line -> line.contains("client.allowr") && line.contains("mkdir"))
                 .hasSizeBetween(1, 40);
     }
@@ -287,9 +277,9 @@ class AuthorizationTest {
         }
     }
 
-    private int run(ModelClient by, MdsOp op, FilePath path) {
+    private int run(TestClient by, MdsOp op, FilePath path) {
         RequestArgs args = switch (RequestArgs.decode(op, new Decoder(Bytes.zeros(RequestArgs.SIZE)))) {
-            case RequestArgs.Open _ -> Tenants.WRITE;
+            case RequestArgs.Open _ -> TestFileSystem.WRITE;
             case RequestArgs.Lock _ ->
                 new RequestArgs.Lock(RequestArgs.Lock.FCNTL, new FileLock(0, 0, 0, 1, 1, FileLock.EXCLUSIVE), false);
             case RequestArgs zeros -> zeros;

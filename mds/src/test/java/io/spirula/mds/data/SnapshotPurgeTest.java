@@ -1,14 +1,14 @@
-package io.spirula.it.sim.fs;
+package io.spirula.mds.data;
 
-import static io.spirula.it.sim.fs.Tenants.target;
+import static io.spirula.mds.harness.TestFileSystem.target;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.spirula.common.command.Json;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.message.cephfs.MdsOp;
 import io.spirula.common.message.cephfs.RequestArgs;
-import io.spirula.librados.ReadOperation;
+import io.spirula.mds.harness.TestFileSystem;
 import io.spirula.mds.state.Namespace;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /** Checks that the deleted inodes of a removed snapshot are freed, although their list is never read as a whole. */
@@ -16,7 +16,7 @@ class SnapshotPurgeTest {
     private static final int STORED = 1030;
     private static final int IN_JOURNAL = 5;
 
-    private final Tenants fs = new Tenants(Long.MAX_VALUE);
+    private final TestFileSystem fs = new TestFileSystem();
 
     @Test
     void theInodesInAllPagesAndInTheJournalAreFreed() {
@@ -25,16 +25,16 @@ class SnapshotPurgeTest {
         }
         target(fs.call(fs.admin, MdsOp.MKSNAP, RequestArgs.NONE, "/s"));
         unlink(0, STORED);
-        tell("flush journal");
-        assertThat(retained().more()).isTrue();
+        fs.tell("flush journal");
+        assertThat(retained()).as("more than a page").hasSize(STORED);
         unlink(STORED, STORED + IN_JOURNAL);
 
         assertThat(fs.call(fs.admin, MdsOp.RMSNAP, RequestArgs.NONE, "/s").result())
                 .isZero();
         fs.pass(10);
-        tell("flush journal");
+        fs.tell("flush journal");
 
-        assertThat(retained().entries()).isEmpty();
+        assertThat(retained()).isEmpty();
     }
 
     private void unlink(int from, int to) {
@@ -43,16 +43,11 @@ class SnapshotPurgeTest {
                             .result())
                     .isZero();
         }
-        fs.admin.cache.trim();
+        fs.admin.trimCache();
         fs.pass(2);
     }
 
-    private void tell(String command) {
-        fs.await(fs.active().tell(Json.object().put("prefix", command)));
-    }
-
-    private ReadOperation.OmapPage retained() {
-        var pool = fs.await(fs.fs.rados.async().ioCtx("metadata")).async();
-        return fs.await(pool.omap(Bytes.of(Namespace.RETAINED.objectName()), Bytes.EMPTY, 1024));
+    private Map<Bytes, Bytes> retained() {
+        return fs.pools.object(TestFileSystem.METADATA_POOL, Namespace.RETAINED.objectName()).omap;
     }
 }

@@ -1,10 +1,9 @@
-package io.spirula.it.sim.fs;
+package io.spirula.mds.request;
 
-import static io.spirula.it.sim.fs.Tenants.path;
-import static io.spirula.it.sim.fs.Tenants.target;
+import static io.spirula.mds.harness.TestFileSystem.path;
+import static io.spirula.mds.harness.TestFileSystem.target;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.spirula.common.command.Json;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Decoder;
 import io.spirula.common.message.cephfs.ClientReply;
@@ -13,6 +12,8 @@ import io.spirula.common.message.cephfs.Listing;
 import io.spirula.common.message.cephfs.MdsOp;
 import io.spirula.common.message.cephfs.RequestArgs;
 import io.spirula.common.types.Errno;
+import io.spirula.mds.harness.TestClient;
+import io.spirula.mds.harness.TestFileSystem;
 import io.spirula.mds.state.Directory;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -22,7 +23,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests the diffs of directories and files between two snapshots. */
 class SnapshotDiffTest {
-    private final Tenants fs = new Tenants(Long.MAX_VALUE);
+    private final TestFileSystem fs = new TestFileSystem();
     private final long own = target(fs.mkdir(fs.admin, "own")).ino();
 
     @Test
@@ -65,9 +66,9 @@ class SnapshotDiffTest {
         snapshot(own, "one");
         target(fs.setattr(fs.admin, "own/" + names.get(1100), RequestArgs.Setattr.LENGTH, "0", 5));
         long two = snapshot(own, "two");
-        fs.admin.cache.trim();
+        fs.admin.trimCache();
         fs.pass(2);
-        fs.await(fs.active().tell(Json.object().put("prefix", "cache drop")));
+        fs.tell("cache drop");
 
         assertThat(diff("/one", two, 0)).containsExactly(names.get(1100) + " " + two);
     }
@@ -82,7 +83,7 @@ class SnapshotDiffTest {
         create("foreign/d/secret");
         long two = snapshot(own, "two");
         long unrelated = snapshot(foreign, "unrelated");
-        ModelClient tenant = fs.client("allow r path=/own");
+        TestClient tenant = fs.client("allow r path=/own");
 
         assertThat(page(tenant, "/one", two, "", 0).result()).isZero();
         assertThat(page(tenant, "/one", unrelated, "", 0).result()).isEqualTo(-Errno.ENOENT);
@@ -115,7 +116,7 @@ class SnapshotDiffTest {
         });
     }
 
-    private ClientReply blocks(ModelClient by, FilePath from, FilePath to, long first) {
+    private ClientReply blocks(TestClient by, FilePath from, FilePath to, long first) {
         return fs.await(fs.start(by, MdsOp.FILE_BLOCKDIFF, new RequestArgs.BlockDiff(first, 1000), from, to, ""));
     }
 
@@ -136,7 +137,7 @@ class SnapshotDiffTest {
         }
     }
 
-    private ClientReply page(ModelClient by, String directory, long other, String last, int entries) {
+    private ClientReply page(TestClient by, String directory, long other, String last, int entries) {
         var args = new RequestArgs.SnapshotDiff(new RequestArgs.Readdir(0, entries, 0, 0, 0), other);
         return fs.await(fs.start(by, MdsOp.READDIR_SNAPDIFF, args, FilePath.of(own, directory), path(last), ""));
     }

@@ -1,7 +1,7 @@
-package io.spirula.it.sim.fs;
+package io.spirula.mds.rank;
 
-import static io.spirula.it.sim.fs.Tenants.path;
-import static io.spirula.it.sim.fs.Tenants.target;
+import static io.spirula.mds.harness.TestFileSystem.path;
+import static io.spirula.mds.harness.TestFileSystem.target;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -22,6 +22,8 @@ import io.spirula.common.message.cephfs.InlineData;
 import io.spirula.common.message.cephfs.MdsOp;
 import io.spirula.common.message.cephfs.Ownership;
 import io.spirula.common.message.cephfs.RequestArgs;
+import io.spirula.mds.harness.TestClient;
+import io.spirula.mds.harness.TestFileSystem;
 import io.spirula.mds.state.Cap;
 import java.time.Instant;
 import java.util.List;
@@ -30,8 +32,8 @@ import org.junit.jupiter.api.Test;
 
 /** Checks that one key cannot take over the work that a metadata server does for all. */
 class SharedWorkTest {
-    private final Tenants fs = new Tenants(64 << 20);
-    private final ModelClient tenant = fs.client("allow rwps");
+    private final TestFileSystem fs = new TestFileSystem(64 << 20);
+    private final TestClient tenant = fs.client("allow rwps");
     private long lastTid = 10_000;
 
     @Test
@@ -44,7 +46,7 @@ class SharedWorkTest {
             resize(tenant, "f" + i, 100);
         }
         fs.pass(1);
-        tenant.host.crash(); // The test speaks for the client from here on.
+        tenant.crash(); // The test speaks for the client from here on.
 
         for (int i = 0; i < files.length; i++) {
             Cap cap = requireNonNull(fs.session("client.allowrwps").caps().get(files[i]));
@@ -57,7 +59,7 @@ class SharedWorkTest {
         resize(fs.admin, "other", 1);
         CompletableFuture<ClientReply> next = fs.admin.call(MdsOp.SETATTR, size(0), "other", "", "");
         for (int i = 0; i < 50_000 && !next.isDone(); i++) {
-            fs.simulation.step();
+            fs.reactor.step();
         }
 
         assertThat(next).isDone();
@@ -82,12 +84,12 @@ class SharedWorkTest {
     }
 
     private String events(long after) {
-        return fs.await(fs.active().tell(Json.object().put("prefix", "events").put("after", after)))
+        return fs.tell(Json.object().put("prefix", "events").put("after", after))
                 .output()
                 .utf8();
     }
 
-    private void resize(ModelClient by, String path, long size) {
+    private void resize(TestClient by, String path, long size) {
         target(fs.call(by, MdsOp.SETATTR, size(size), path));
     }
 

@@ -1,6 +1,6 @@
-package io.spirula.it.sim.fs;
+package io.spirula.mds.state;
 
-import static io.spirula.it.sim.fs.Tenants.target;
+import static io.spirula.mds.harness.TestFileSystem.target;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -11,35 +11,37 @@ import io.spirula.common.message.cephfs.ClientSession;
 import io.spirula.common.message.cephfs.FilePath;
 import io.spirula.common.message.cephfs.MdsOp;
 import io.spirula.common.message.cephfs.RequestArgs;
+import io.spirula.mds.harness.TestClient;
+import io.spirula.mds.harness.TestFileSystem;
 import java.time.Instant;
 import org.junit.jupiter.api.Test;
 
 /** Checks that the cache has one object for each inode. */
 class InodeCacheTest {
-    private final Tenants fs = new Tenants(Long.MAX_VALUE);
+    private final TestFileSystem fs = new TestFileSystem();
     private long lastTid = 1000;
 
     @Test
     void aReadOfAnInodeThatIsCreatedMeanwhileDoesNotReplaceIt() {
         long last = target(fs.mkdir(fs.admin, "own")).ino();
-        ModelClient tenant = fs.client("allow rw path=/own");
+        TestClient tenant = fs.client("allow rw path=/own");
         target(fs.mkdir(tenant, "own/large"));
         target(fs.setxattr(tenant, "own/large", "user.k", "v".repeat(61_000)));
         fs.pass(5);
-        tenant.host.crash();
-        fs.admin.host.crash();
+        tenant.crash();
+        fs.admin.crash();
 
         // Only a few inodes of a table with a large one are read at a time, so the last read starts late.
         for (long ino = last + 500; ino > last; ino--) {
-            deliver("client.allowrwpathown", MdsOp.GETATTR, Tenants.GETATTR, FilePath.of(ino));
+            deliver("client.allowrwpathown", MdsOp.GETATTR, TestFileSystem.GETATTR, FilePath.of(ino));
         }
-        deliver("client.admin", MdsOp.CREATE, Tenants.WRITE, Tenants.path("f"));
+        deliver("client.admin", MdsOp.CREATE, TestFileSystem.WRITE, TestFileSystem.path("f"));
         fs.rank()
                 .dispatch(
                         requireNonNull(fs.session("client.admin").connection()),
                         ClientSession.of(ClientSession.REQUEST_FLUSH_MDLOG, 0));
         fs.pass(5);
-        deliver("client.admin", MdsOp.LINK, RequestArgs.NONE, Tenants.path("g"), Tenants.path("f"));
+        deliver("client.admin", MdsOp.LINK, RequestArgs.NONE, TestFileSystem.path("g"), TestFileSystem.path("f"));
         fs.pass(5);
 
         assertThat(requireNonNull(fs.session("client.admin").caps().get(last + 1))

@@ -1,21 +1,17 @@
-package io.spirula.it.sim.fs;
+package io.spirula.mds.state;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.spirula.it.sim.SimHost;
-import io.spirula.it.sim.Simulation;
-import io.spirula.mds.state.Accounts;
-import io.spirula.mds.state.Limits;
-import io.spirula.mds.state.Scheduler;
+import io.spirula.mds.harness.ManualReactor;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Checks how the metadata server shares its time among keys, on the simulator's clock. */
+/** Checks how the metadata server shares its time among keys, on a virtual clock. */
 class SchedulerTest {
-    private final Simulation simulation = new Simulation(1);
-    private final Scheduler scheduler = new Scheduler(new SimHost(simulation, "mds"), 100, () -> false);
+    private final ManualReactor reactor = new ManualReactor();
+    private final Scheduler scheduler = new Scheduler(reactor, 100, () -> false);
     private final Accounts accounts = new Accounts(new Limits(1 << 30));
     private final List<String> done = new ArrayList<>();
 
@@ -40,17 +36,17 @@ class SchedulerTest {
         assertThat(scheduler.isFull(accounts.of("a"))).isTrue();
         assertThat(done).endsWith("b2");
 
-        simulation.runFor(Duration.ofSeconds(2));
+        reactor.runFor(Duration.ofSeconds(2));
         assertThat(done).endsWith("a2", "a3", "a4");
     }
 
     @Test
     void aKeyThatIsAloneYieldsAfterALongTime() {
-        scheduler.submit(accounts.of("a"), 0, () -> simulation.runFor(Duration.ofSeconds(1)));
+        scheduler.submit(accounts.of("a"), 0, () -> reactor.runFor(Duration.ofSeconds(1)));
         submit("a1", 0);
         assertThat(done).isEmpty();
 
-        simulation.runFor(Duration.ofMillis(1));
+        reactor.runFor(Duration.ofMillis(1));
         assertThat(done).containsExactly("a1");
     }
 

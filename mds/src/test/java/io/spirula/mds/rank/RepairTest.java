@@ -1,0 +1,135 @@
+package io.spirula.mds.rank;
+
+import static io.spirula.mds.harness.TestFileSystem.DATA_POOL;
+import static io.spirula.mds.harness.TestFileSystem.GETATTR;
+import static io.spirula.mds.harness.TestFileSystem.METADATA_POOL;
+import static io.spirula.mds.harness.TestFileSystem.target;
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.spirula.common.command.Json;
+import io.spirula.common.encoding.Bytes;
+import io.spirula.common.maps.fs.MdsState;
+import io.spirula.common.message.cephfs.FileLayout;
+import io.spirula.common.message.cephfs.FilePath;
+import io.spirula.common.message.cephfs.MdsOp;
+import io.spirula.common.types.Errno;
+import io.spirula.mds.harness.TestClient;
+import io.spirula.mds.harness.TestFileSystem;
+import io.spirula.mds.state.Directory;
+import io.spirula.mds.state.Inode;
+import io.spirula.mds.state.Metadata;
+import io.spirula.mds.state.Pin;
+import io.spirula.mds.store.Table;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Damages the metadata pool. The MDS must answer with errors, and a repair must restore the files. */
+class RepairTest {
+    private final TestFileSystem fs = new TestFileSystem();
+    private final long directory = target(fs.mkdir(fs.admin, "d")).ino();
+    private final long file = fs.writeFile("d/f", 2);
+
+    @Test
+    void aLostDirectoryObjectIsRebuiltFromTheInodesThatNameIt() {
+        forget();
+        fs.pools.remove(METADATA_POOL, Directory.tableOf(directory).objectName());
+        assertThat(fs.mkdir(fs.admin, "d/e").result()).isEqualTo(-Errno.EROFS);
+        repair();
+        assertThat(fs.stat("d/f").ino()).isEqualTo(file);
+        target(fs.mkdir(fs.admin, "d/e"));
+    }
+
+    @Test
+    void lostInodesComeBackWithTheSizesOfTheirObjects() {
+        forget();
+        inodes().keySet().removeAll(List.of(Table.key(directory), Table.key(file)));
+        assertThat(errnoOfStat("d/f")).isEqualTo(Errno.EIO);
+        repair();
+        assertThat(fs.stat("d/f").size().bytes()).isEqualTo((4 << 20) + 10);
+        assertThat(fs.stat("").tree().bytes()).isEqualTo((4 << 20) + 10);
+    }
+
+    @Test
+    void aDataScanPutsAFileWithoutABacktraceIntoLostAndFound() {
+        forget();
+        inodes().remove(Table.key(file));
+        fs.pools.remove(METADATA_POOL, Directory.tableOf(directory).objectName());
+        fs.pools.object(DATA_POOL, FileLayout.objectName(file, 0)).xattrs.clear();
+        assertThat(fs.tell("data scan").result()).isZero();
+        assertThat(fs.stat("lost+found/" + Long.toHexString(file)).ino()).isEqualTo(file);
+    }
+
+    @Test
+    void aRepairRemovesNoNameWhileTheDataPoolCannotBeRead() {
+        forget();
+        inodes().remove(Table.key(file));
+        fs.pools.refuse(DATA_POOL, Errno.EPERM);
+        repair();
+        assertThat(errnoOfStat("d/f")).isEqualTo(Errno.EIO);
+        fs.pools.refuse(DATA_POOL, 0);
+        repair();
+        assertThat(fs.stat("d/f").ino()).isEqualTo(file);
+    }
+
+    @Test
+    void aNewFileSystemOnTheOldPoolsDoesNotReuseTheNumberOfAFile() {
+        forget();
+        fs.pools.remove(METADATA_POOL, ".*");
+        fs.replace(fs.newStandby(), MdsState.CREATING);
+        fs.awaitActive();
+        TestClient client = fs.client("allow rw");
+        assertThat(target(fs.mkdir(client, "new")).ino()).isGreaterThan(file);
+        assertThat(fs.tell("data scan").result()).isZero();
+        assertThat(target(fs.call(client, MdsOp.GETATTR, GETATTR, "d/f")).ino()).isEqualTo(file);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"layout", "pin", "links"})
+    void aRecordWithAnImpossibleValueIsDamageAndDoesNotStopTheDaemon(String field) {
+        Metadata state = fs.daemon().state;
+        Inode root = requireNonNull(state.cache().cached(FilePath.ROOT_INO));
+        Inode inode = requireNonNull(state.cache().cached(field.equals("layout") ? file : directory));
+        fs.tell("flush journal");
+        switch (field) {
+            case "layout" -> state.namespace().update(inode, null, now -> now.setLayout(FileLayout.NONE));
+            case "pin" ->
+                state.namespace().update(inode, null, now -> now.setPolicies(new TreeMap<>(Map.of(Pin.FIXED, "x"))));
+            default -> state.namespace().link(root, Bytes.of("second"), inode, Instant.EPOCH, null);
+        }
+        forget();
+        assertThat(fs.call(fs.admin, MdsOp.OPEN, TestFileSystem.WRITE, "d/f").result())
+                .isEqualTo(-Errno.EIO);
+        assertThat(state.damage().all()).containsKey(inode.ino);
+    }
+
+    /** Leaves the metadata in the tables alone. */
+    private void forget() {
+        fs.admin.closeFiles();
+        fs.pass(1);
+        fs.tell("flush journal");
+        fs.tell("cache drop");
+    }
+
+    private Map<Bytes, Bytes> inodes() {
+        return fs.pools.object(METADATA_POOL, Inode.tableOf(file).objectName()).omap;
+    }
+
+    private int errnoOfStat(String path) {
+        return -fs.call(fs.admin, MdsOp.GETATTR, GETATTR, path).result();
+    }
+
+    private void repair() {
+        assertThat(fs.tell(Json.object()
+                                .put("prefix", "scrub start")
+                                .put("path", "/")
+                                .put("scrubops", List.of("recursive", "repair")))
+                        .result())
+                .isZero();
+    }
+}
