@@ -5,7 +5,12 @@ import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPac
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noFields;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
+import static io.spirula.it.rules.Forbidden.BE_PUBLIC_AND_MUTABLE;
+import static io.spirula.it.rules.Forbidden.DRAW_RANDOM_NUMBERS;
+import static io.spirula.it.rules.Forbidden.READ_A_CLOCK;
+import static io.spirula.it.rules.Forbidden.USE_THREADS;
 
 import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaClass;
@@ -45,7 +50,12 @@ class ArchitectureTest {
                     "io.spirula.rgw.http..",
                     "io.spirula.rgw.kafka..",
                     "io.spirula.rgw.store.file..",
-                    "..daemon..")))
+                    "io.spirula.common.daemon..",
+                    "io.spirula.rgw.daemon..")))
+            // The programs, and the threads and processes that only they start. The simulator runs the rest of a
+            // daemon.
+            .and(not(HasName.Predicates.nameMatching(
+                    ".*\\.daemon\\.(\\w+Main|MonCreation|CommitThread|SharedPage|HookProcess)(\\$.*)?")))
             // The real devices of the stores. The simulator has others.
             .and(not(resideInAPackage("io.spirula.osd.store.rocks..")))
             .and(not(HasName.Predicates.nameMatching("io\\.spirula\\.mon\\.store\\.Rocks.*")))
@@ -129,39 +139,30 @@ class ArchitectureTest {
 
     @Test
     void pureCoresReadNoClock() { // Use common.env.Clock instead.
-        check(noClasses().that(PURE).should().callMethod(System.class, "nanoTime"));
-        check(noClasses().that(PURE).should().callMethod(System.class, "currentTimeMillis"));
-        check(noClasses().that(PURE).should().callMethod(java.time.Instant.class, "now"));
+        check(noClasses().that(PURE).should(READ_A_CLOCK));
     }
 
     @Test
     void pureCoresDrawNoRandomNumberOfTheirOwn() { // Take a RandomGenerator instead.
-        check(noClasses().that(PURE).should().callConstructor(java.util.Random.class));
-        check(noClasses().that(PURE).should().callConstructor(java.util.SplittableRandom.class));
-        check(noClasses().that(PURE).should().callConstructor(java.security.SecureRandom.class));
-        check(noClasses().that(PURE).should().callMethod(java.util.UUID.class, "randomUUID"));
-        check(noClasses().that(PURE).should().callMethod(Math.class, "random"));
-        check(noClasses()
-                .that(PURE)
-                .should()
-                .dependOnClassesThat()
-                .haveFullyQualifiedName("java.util.concurrent.ThreadLocalRandom"));
+        check(noClasses().that(PURE).should(DRAW_RANDOM_NUMBERS));
     }
 
     @Test
     void pureCoresStartNoThread() { // Use a common.env.Reactor instead.
-        check(
-                noClasses()
-                        .that(PURE)
-                        .should()
-                        .dependOnClassesThat()
-                        .haveNameMatching(
-                                "java\\.lang\\.Thread|java\\.util\\.Timer|java\\.util\\.concurrent\\.(Executors|ForkJoinPool)"));
-        check(noClasses().that(PURE).should().callMethod(java.util.concurrent.CompletableFuture.class, "supplyAsync"));
-        check(noClasses().that(PURE).should().callMethod(java.util.concurrent.CompletableFuture.class, "runAsync"));
+        check(noClasses().that(PURE).should(USE_THREADS));
     }
 
+    @Test
+    void theMdsHasNoPublicMutableFields() { // Its methods check the invariants.
+        check(noFields()
+                .that()
+                .areDeclaredInClassesThat()
+                .resideInAPackage("io.spirula.mds..")
+                .should(BE_PUBLIC_AND_MUTABLE));
+    }
+
+    /** Fails also if a rule selects no class, for example because a package has been renamed. */
     private static void check(ArchRule rule) {
-        rule.allowEmptyShould(true).check(ALL);
+        rule.check(ALL);
     }
 }
