@@ -34,7 +34,7 @@ import io.spirula.librados.RadosInternals;
 import io.spirula.librados.WriteOperation;
 import io.spirula.mds.daemon.MdsDaemon;
 import io.spirula.mds.state.Inode;
-import io.spirula.mds.store.Table;
+import io.spirula.mds.store.OmapTable;
 import io.spirula.mon.volume.Subvolumes;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -323,7 +323,7 @@ class ClonesTest {
             long file = directory + 1;
             pool.operate(
                     Bytes.of(Inode.tableOf(file).objectName()),
-                    new WriteOperation().removeOmap(List.of(Table.key(file))));
+                    new WriteOperation().removeOmap(List.of(OmapTable.key(file))));
         });
     }
 

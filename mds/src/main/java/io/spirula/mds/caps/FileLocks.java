@@ -4,7 +4,7 @@ import io.spirula.common.message.cephfs.FileLock;
 import io.spirula.common.message.cephfs.RequestArgs;
 import io.spirula.common.types.Errno;
 import io.spirula.mds.Invariant;
-import io.spirula.mds.state.Account;
+import io.spirula.mds.state.ResourceAccount;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -45,30 +45,30 @@ public final class FileLocks {
     private record Attempt(Waiter waiter, int number, FileLock obstacle) {
         boolean mayPassAfter(FileLock shared) {
             return waiter.lock.type() == FileLock.SHARED
-                    && LockTable.sameOwner(obstacle, shared)
-                    && LockTable.overlap(waiter.lock, shared);
+                    && FileLockTable.sameOwner(obstacle, shared)
+                    && FileLockTable.overlap(waiter.lock, shared);
         }
     }
 
-    private final Map<Key, LockTable> tables = new LinkedHashMap<>();
+    private final Map<Key, FileLockTable> tables = new LinkedHashMap<>();
     private final Set<Waiter> waiters = new LinkedHashSet<>();
     private final Map<Key, Set<Waiter>> waitersByFile = new HashMap<>();
     private final Map<Long, Usage> usageByClient = new HashMap<>();
     private final long perKey;
-    private final LongFunction<Account> accountOf;
+    private final LongFunction<ResourceAccount> accountOf;
 
     /** The number of a client's locks. */
     private static final class Usage {
-        final Account account;
+        final ResourceAccount account;
         int locks;
 
-        Usage(Account account) {
+        Usage(ResourceAccount account) {
             this.account = account;
         }
     }
 
     /** @param accountOf returns the account of a client that has a session */
-    public FileLocks(long perKey, LongFunction<Account> accountOf) {
+    public FileLocks(long perKey, LongFunction<ResourceAccount> accountOf) {
         this.perKey = perKey;
         this.accountOf = accountOf;
     }
@@ -90,7 +90,7 @@ public final class FileLocks {
 
     /** Returns a lock that is in the way, or null. */
     public @Nullable FileLock conflict(long ino, int rule, FileLock wanted) {
-        LockTable table = tables.get(new Key(ino, rule));
+        FileLockTable table = tables.get(new Key(ino, rule));
         return table == null || wanted.type() == FileLock.UNLOCK ? null : table.conflict(wanted);
     }
 
@@ -123,7 +123,7 @@ public final class FileLocks {
      */
     public void restore(long ino, int rule, FileLock lock) {
         if (lock.type() != FileLock.UNLOCK) {
-            LockTable table = tables.computeIfAbsent(new Key(ino, rule), key -> new LockTable());
+            FileLockTable table = tables.computeIfAbsent(new Key(ino, rule), key -> new FileLockTable());
             if (table.size() < MAX_PER_FILE) {
                 table.restore(lock);
                 count(lock.client(), 1);
@@ -135,7 +135,7 @@ public final class FileLocks {
     public void interrupt(long ino, int rule, FileLock lock) {
         Key key = new Key(ino, rule);
         endWaits(
-                w -> w.key.equals(key) && LockTable.sameOwner(w.lock, lock) && w.lock.start() == lock.start(),
+                w -> w.key.equals(key) && FileLockTable.sameOwner(w.lock, lock) && w.lock.start() == lock.start(),
                 Errno.EINTR);
     }
 
@@ -189,7 +189,7 @@ public final class FileLocks {
     }
 
     private int apply(Key key, FileLock lock, boolean keyHasRoom) {
-        LockTable table = tables.computeIfAbsent(key, k -> new LockTable());
+        FileLockTable table = tables.computeIfAbsent(key, k -> new FileLockTable());
         int before = table.size();
         boolean fits = keyHasRoom && before < MAX_PER_FILE || lock.type() == FileLock.UNLOCK && !table.isSplitBy(lock);
         if (fits) {
@@ -233,7 +233,7 @@ public final class FileLocks {
 
     /** Each change of a file's locks compares all its waiters with its locks, and with those that it grants. */
     private long comparisons(Key key, long waiting) {
-        LockTable table = tables.get(key);
+        FileLockTable table = tables.get(key);
         return waiting * (waiting + (table == null ? 0 : table.size()));
     }
 
@@ -244,10 +244,10 @@ public final class FileLocks {
     /** Returns whether the owner of {@code from} waits, directly or through others, for the owner of {@code to}. */
     private boolean waitsFor(FileLock from, FileLock to, int depth) {
         FileLock next = waiters.stream()
-                .filter(waiter -> waiter.key.rule == RequestArgs.Lock.FCNTL && LockTable.sameOwner(waiter.lock, from))
+                .filter(waiter -> waiter.key.rule == RequestArgs.Lock.FCNTL && FileLockTable.sameOwner(waiter.lock, from))
                 .findFirst()
                 .map(this::obstacle)
                 .orElse(null);
-        return next != null && depth > 0 && (LockTable.sameOwner(next, to) || waitsFor(next, to, depth - 1));
+        return next != null && depth > 0 && (FileLockTable.sameOwner(next, to) || waitsFor(next, to, depth - 1));
     }
 }

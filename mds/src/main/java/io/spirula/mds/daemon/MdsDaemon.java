@@ -48,10 +48,10 @@ import io.spirula.common.types.Errno;
 import io.spirula.mds.hook.FsHook;
 import io.spirula.mds.rank.Rank;
 import io.spirula.mds.rank.RankCommands;
-import io.spirula.mds.state.Account;
-import io.spirula.mds.state.Limits;
+import io.spirula.mds.state.ResourceAccount;
+import io.spirula.mds.state.MemoryLimits;
 import io.spirula.mds.state.MdsSettings;
-import io.spirula.mds.state.Metadata;
+import io.spirula.mds.state.RankContext;
 import io.spirula.mds.store.MetadataPool;
 import java.time.Duration;
 import java.util.LinkedHashSet;
@@ -101,13 +101,13 @@ public final class MdsDaemon implements Dispatcher, MonClientListener, MetadataP
     }
 
     private final Env env;
-    private final Lifetime reactor;
+    private final StoppableReactor reactor;
     private final Messenger messenger;
     private final MonClient monitors;
     private final ClusterLogClient log;
-    private final MonitorServices services;
+    private final MonClientServices services;
     private final BeaconSender beacon;
-    private final CounterReports reports;
+    private final MgrReporter reports;
     private final PerfRegistry counters = new PerfRegistry();
     private final CommandTable commands = new CommandTable();
     private final Set<Connection> clients = new LinkedHashSet<>();
@@ -118,20 +118,20 @@ public final class MdsDaemon implements Dispatcher, MonClientListener, MetadataP
 
     public MdsDaemon(Env env) {
         this.env = env;
-        reactor = new Lifetime(env.reactor());
+        reactor = new StoppableReactor(env.reactor());
         EntityName name = env.config().name();
         List<EntityType> tickets = List.of(EntityType.MON, EntityType.OSD, EntityType.MDS, EntityType.MGR);
         var auth = new ClientAuth(env.auth(), name, env.keyring(), tickets, env.random(), reactor.clock());
         MessengerOptions options = MessengerOptions.client()
                 .withPolicy(EntityType.CLIENT, Policy.STATEFUL_SERVER)
-                .withFrameMax(new Limits(env.heapBytes()).requestBytesPerKey());
+                .withFrameMax(new MemoryLimits(env.heapBytes()).requestBytesPerKey());
         var server = new ServiceAuthServer(env.auth(), auth.rotatingKeys(), env.random());
         messenger = env.messengers().make(new EntityId(EntityType.MDS, -1), options, auth, server);
         monitors = new MonClient(
                 MonClientSettings.of(env.config()), env.monitors(), reactor, env.random(), messenger, auth, this);
         log = new ClusterLogClient(name, messenger::self, messenger::addrs, reactor, ClusterLogClient.GATHER, monitors);
-        services = new MonitorServices(reactor, messenger, monitors, log);
-        reports = new CounterReports(env.config(), reactor, messenger, monitors, counters);
+        services = new MonClientServices(reactor, messenger, monitors, log);
+        reports = new MgrReporter(env.config(), reactor, messenger, monitors, counters);
         beacon = new BeaconSender(env, reactor, monitors, () -> rank == null ? List.of() : rank.health());
         new AdminCommands(env.config(), counters).register(commands);
         commands.add("status", "high-level status of MDS", "mds", "r", call -> Json.answer(call, status()));
@@ -229,7 +229,7 @@ public final class MdsDaemon implements Dispatcher, MonClientListener, MetadataP
                     o -> client.send(new CommandReply(command.tid(), o.result(), o.text(), o.output()));
             var caller = new CommandCall.Caller(peer.name(), client.peerId(), client.peerAddrs());
             if (!services.accessOf(client).allowsAll()) {
-                if (client.undeliveredBytes() > Account.FREE_UNDELIVERED_BYTES) {
+                if (client.undeliveredBytes() > ResourceAccount.FREE_UNDELIVERED_BYTES) {
                     client.close();
                 }
                 services.audit().denied(client, () -> "tell");
@@ -279,9 +279,9 @@ public final class MdsDaemon implements Dispatcher, MonClientListener, MetadataP
     }
 
     private Rank newRank(int number) {
-        var pools = new ObjecterPools(reactor, services.objecter, counters, this::refused);
+        var pools = new ObjecterRadosIo(reactor, services.objecter, counters, this::refused);
         var pool = new MetadataPool(pools, map.metadataPool(), number, this);
-        return new Rank(Metadata.of(env.settings(), reactor, services, pool), beacon, env.hooks(), counters);
+        return new Rank(RankContext.of(env.settings(), reactor, services, pool), beacon, env.hooks(), counters);
     }
 
     private Json status() {

@@ -5,12 +5,12 @@ import io.spirula.common.encoding.MalformedInput;
 import io.spirula.common.message.cephfs.FileLayout;
 import io.spirula.common.types.Errno;
 import io.spirula.mds.state.Inode;
-import io.spirula.mds.state.InodeNumbers;
-import io.spirula.mds.state.Metadata;
+import io.spirula.mds.state.InodeAllocator;
+import io.spirula.mds.state.RankContext;
 import io.spirula.mds.store.ObjectOps;
-import io.spirula.mds.store.ObjectPools;
-import io.spirula.mds.store.ObjectPools.Place;
-import io.spirula.mds.store.Window;
+import io.spirula.mds.store.RadosIo;
+import io.spirula.mds.store.RadosIo.Place;
+import io.spirula.mds.store.AsyncForEach;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -67,14 +67,14 @@ public final class DataScan {
 
     private record Name(Inode.Link link, long version) {}
 
-    private final Metadata fs;
-    private final ObjectPools pools;
+    private final RankContext fs;
+    private final RadosIo pools;
     private final SortedMap<Long, File> files = new TreeMap<>();
     private final Map<Long, Name> names = new HashMap<>();
     private long highest;
     private int errno;
 
-    public DataScan(Metadata fs) {
+    public DataScan(RankContext fs) {
         this.fs = fs;
         pools = fs.pools();
     }
@@ -100,7 +100,7 @@ public final class DataScan {
      */
     public void findHighest(IntConsumer then) {
         Visitor visitor = (object, ino, number, done) -> {
-            highest = Math.max(highest, InodeNumbers.inFirstRange(ino));
+            highest = Math.max(highest, InodeAllocator.inFirstRange(ino));
             if (number > 0) {
                 fs.reactor().execute(done);
                 return;
@@ -109,8 +109,8 @@ public final class DataScan {
                 if (backtrace != null) {
                     highest = backtrace.links().stream()
                             .mapToLong(Inode.Link::directory)
-                            .filter(InodeNumbers::isPossible)
-                            .map(InodeNumbers::inFirstRange)
+                            .filter(InodeAllocator::isPossible)
+                            .map(InodeAllocator::inFirstRange)
                             .reduce(highest, Math::max);
                 }
                 done.run();
@@ -142,7 +142,7 @@ public final class DataScan {
         BiConsumer<Map.Entry<Group, File>, Runnable> examine =
                 (group, done) -> examine(group.getKey().ino, group.getValue(), wanted, done);
         Runnable end = () -> then.accept(errno);
-        visitAll(visitor, () -> Window.run(OBJECTS_AT_ONCE, groups.entrySet().iterator(), examine, end));
+        visitAll(visitor, () -> AsyncForEach.run(OBJECTS_AT_ONCE, groups.entrySet().iterator(), examine, end));
     }
 
     /** Returns the last error of the OSDs, or 0. */
@@ -151,12 +151,12 @@ public final class DataScan {
     }
 
     void visitAll(Visitor visitor, Runnable then) {
-        Window.run(1, fs.map().dataPools().iterator(), (pool, done) -> visitPool(pool, visitor, done), then);
+        AsyncForEach.run(1, fs.map().dataPools().iterator(), (pool, done) -> visitPool(pool, visitor, done), then);
     }
 
     private void visitPool(long pool, Visitor visitor, Runnable then) {
         BiConsumer<Place, Runnable> step = (object, done) -> visit(object, visitor, done);
-        pools.list(pool, (page, next) -> Window.run(OBJECTS_AT_ONCE, page.iterator(), step, next), result -> {
+        pools.list(pool, (page, next) -> AsyncForEach.run(OBJECTS_AT_ONCE, page.iterator(), step, next), result -> {
             errno = result < 0 ? -result : errno;
             then.run();
         });
@@ -164,7 +164,7 @@ public final class DataScan {
 
     private void visit(Place object, Visitor visitor, Runnable done) {
         Matcher name = NAME.matcher(object.name());
-        if (name.matches() && InodeNumbers.isPossible(Long.parseLong(name.group(1), 16))) {
+        if (name.matches() && InodeAllocator.isPossible(Long.parseLong(name.group(1), 16))) {
             visitor.visit(object, Long.parseLong(name.group(1), 16), Long.parseLong(name.group(2), 16), done);
         } else {
             fs.reactor().execute(done);
@@ -173,7 +173,7 @@ public final class DataScan {
 
     /** Reads a file's layout, size and path. Of a file with objects in several places, the largest part counts. */
     private void examine(long ino, File file, LongPredicate wanted, Runnable then) {
-        Place first = FileObjects.place(ino, file.layout, 0);
+        Place first = FileObjectOps.place(ino, file.layout, 0);
         pools.read(first, ObjectOps.xattr(Backtrace.LAYOUT_ATTRIBUTE), answer -> {
             if (succeeded(answer)) {
                 takeLayout(file, answer);
@@ -192,7 +192,7 @@ public final class DataScan {
         });
     }
 
-    private static void takeLayout(File file, ObjectPools.Answer answer) {
+    private static void takeLayout(File file, RadosIo.Answer answer) {
         try {
             FileLayout stored = FileLayout.CODEC.fromBytes(answer.output());
             if (stored.isValid() && stored.stripeCount() <= MAX_STRIPE_COUNT) {
@@ -223,7 +223,7 @@ public final class DataScan {
         long most = fs.map().maxFileSize();
         long first = file.lastObject - file.lastObject % file.layout.stripeCount();
         BiConsumer<Long, Runnable> stat =
-                (object, done) -> pools.read(FileObjects.place(ino, file.layout, object), ObjectOps.STAT, answer -> {
+                (object, done) -> pools.read(FileObjectOps.place(ino, file.layout, object), ObjectOps.STAT, answer -> {
                     if (succeeded(answer)) {
                         long end = file.layout.fileEnd(object, new Decoder(answer.output()).u64());
                         // An empty object may be what a hole has left of the end of the file.
@@ -232,7 +232,7 @@ public final class DataScan {
                     }
                     done.run();
                 });
-        Window.run(4, LongStream.rangeClosed(first, file.lastObject).iterator(), stat, then);
+        AsyncForEach.run(4, LongStream.rangeClosed(first, file.lastObject).iterator(), stat, then);
     }
 
     private void readBacktrace(Place object, long ino, Consumer<@Nullable Backtrace> then) {
@@ -242,7 +242,7 @@ public final class DataScan {
     }
 
     /** Returns whether an object or an attribute exists, and remembers any other error. */
-    boolean succeeded(ObjectPools.Answer answer) {
+    boolean succeeded(RadosIo.Answer answer) {
         if (answer.hasFailed() && answer.result() != -Errno.ENODATA) {
             errno = -answer.result();
         }

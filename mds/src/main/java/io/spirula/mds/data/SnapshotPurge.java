@@ -1,20 +1,20 @@
 package io.spirula.mds.data;
 
 import io.spirula.common.encoding.Bytes;
-import io.spirula.mds.state.Metadata;
-import io.spirula.mds.state.Namespace;
-import io.spirula.mds.store.Table;
-import io.spirula.mds.store.Window;
+import io.spirula.mds.state.RankContext;
+import io.spirula.mds.state.FsNamespace;
+import io.spirula.mds.store.OmapTable;
+import io.spirula.mds.store.AsyncForEach;
 import java.util.List;
 
 /** Frees what only removed snapshots contained: clones in the data pools, and the records of deleted inodes. */
 public final class SnapshotPurge {
     private static final int INODES_AT_ONCE = 256;
 
-    private final Metadata fs;
+    private final RankContext fs;
     private boolean running;
 
-    public SnapshotPurge(Metadata fs) {
+    public SnapshotPurge(RankContext fs) {
         this.fs = fs;
     }
 
@@ -34,13 +34,13 @@ public final class SnapshotPurge {
     private void releaseInodes(Runnable then) {
         fs.tables()
                 .visitKeys(
-                        Namespace.RETAINED,
-                        (keys, next) -> Window.run(INODES_AT_ONCE, keys.iterator(), this::release, next),
+                        FsNamespace.RETAINED,
+                        (keys, next) -> AsyncForEach.run(INODES_AT_ONCE, keys.iterator(), this::release, next),
                         then);
     }
 
     private void release(Bytes key, Runnable done) {
-        fs.cache().find(Table.number(key), inode -> {
+        fs.cache().find(OmapTable.number(key), inode -> {
             if (fs.journal().isBehind()) {
                 fs.journal().whenAdvanced(() -> fs.reactor().execute(() -> release(key, done)));
                 return;

@@ -5,14 +5,14 @@ import io.spirula.common.message.cephfs.CapBits;
 import io.spirula.common.message.cephfs.FilePath;
 import io.spirula.common.message.cephfs.InodeStat;
 import io.spirula.common.types.Errno;
-import io.spirula.mds.caps.Capabilities;
-import io.spirula.mds.caps.Pauses;
-import io.spirula.mds.state.Elsewhere;
-import io.spirula.mds.state.FsError;
+import io.spirula.mds.caps.CapIssuer;
+import io.spirula.mds.caps.QuiesceLocks;
+import io.spirula.mds.state.WrongRankException;
+import io.spirula.mds.state.ErrnoException;
 import io.spirula.mds.state.Inode;
-import io.spirula.mds.state.Metadata;
+import io.spirula.mds.state.RankContext;
 import io.spirula.mds.state.Subtree;
-import io.spirula.mds.state.Wait;
+import io.spirula.mds.state.RetryException;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Pauses directories on rank 0. For each one it follows the path, brings the subtrees around and below it back, begins
- * the {@linkplain Pauses pause}, and waits until the clients have flushed and given their capabilities back. The
+ * the {@linkplain QuiesceLocks pause}, and waits until the clients have flushed and given their capabilities back. The
  * subtrees stay with rank 0 until the pause ends, so no other rank takes part. Ceph: QuiesceAgent.
  */
 final class QuiesceAgent {
@@ -37,7 +37,7 @@ final class QuiesceAgent {
         final Deque<Long> busy = new ArrayDeque<>();
 
         QuiesceState state = QuiesceState.QUIESCING;
-        Pauses.@Nullable Pause pause;
+        QuiesceLocks.@Nullable QuiesceLock pause;
 
         /** Whether the root waits for an inode, which will {@linkplain #run wake} it. */
         boolean isWaiting;
@@ -58,15 +58,15 @@ final class QuiesceAgent {
         }
     }
 
-    private final Metadata fs;
-    private final Capabilities caps;
+    private final RankContext fs;
+    private final CapIssuer caps;
     private final Runnable progressed;
     private final SortedMap<String, Root> roots = new TreeMap<>();
     private boolean isScheduled;
     private boolean awaitsSubtrees;
 
     /** @param progressed is called in a task of its own when the state of a path may have changed */
-    QuiesceAgent(Metadata fs, Capabilities caps, Runnable progressed) {
+    QuiesceAgent(RankContext fs, CapIssuer caps, Runnable progressed) {
         this.fs = fs;
         this.caps = caps;
         this.progressed = progressed;
@@ -80,7 +80,7 @@ final class QuiesceAgent {
 
     /** Returns whether a directory must not be exported. No directory may be while a path is being followed. */
     boolean keeps(Inode directory) {
-        return caps.pauses().overlap(directory) || roots.values().stream().anyMatch(root -> root.pause == null);
+        return caps.quiesceLocks().overlap(directory) || roots.values().stream().anyMatch(root -> root.pause == null);
     }
 
     /** Begins the pauses of some paths, unless they have begun, and ends all others. */
@@ -90,7 +90,7 @@ final class QuiesceAgent {
             if (!paths.contains(root.path)) {
                 roots.remove(root.path);
                 if (root.pause != null) {
-                    caps.pauses().end(root.pause);
+                    caps.quiesceLocks().end(root.pause);
                     root.pause.wakeWaiters(fs.reactor());
                     hasEnded = true;
                 }
@@ -126,11 +126,11 @@ final class QuiesceAgent {
 
     private void step() {
         isScheduled = false;
-        Map<Pauses.Pause, Root> begun = new HashMap<>();
+        Map<QuiesceLocks.QuiesceLock, Root> begun = new HashMap<>();
         for (Root root : roots.values()) {
             Inode directory = root.pause == null && isDue(root) ? locate(root) : null;
             if (directory != null) {
-                root.pause = caps.pauses().begin(directory, root::fail);
+                root.pause = caps.quiesceLocks().begin(directory, root::fail);
                 begun.put(root.pause, root);
             }
         }
@@ -155,20 +155,20 @@ final class QuiesceAgent {
             Inode at = fs.cache().get(FilePath.ROOT_INO, root);
             for (Bytes name : FilePath.of(0, root.path.substring(1)).components()) {
                 long ino = fs.cache().entries(at, root).find(name, InodeStat.HEAD);
-                FsError.unless(ino != 0, Errno.ENOENT);
+                ErrnoException.unless(ino != 0, Errno.ENOENT);
                 if (recall(subtree -> subtree.root == ino)) {
                     return null;
                 }
                 at = fs.cache().get(ino, root);
-                FsError.unless(at.attributes().isDirectory(), Errno.ENOTDIR);
+                ErrnoException.unless(at.attributes().isDirectory(), Errno.ENOTDIR);
             }
-            long scope = Pauses.scopeOf(at).ino;
+            long scope = QuiesceLocks.scopeOf(at).ino;
             return recall(subtree -> subtree.isIn(scope)) ? null : at;
-        } catch (Wait e) {
+        } catch (RetryException e) {
             root.isWaiting = true;
-        } catch (Elsewhere e) {
+        } catch (WrongRankException e) {
             root.state = recall(e::mayBeIn) ? root.state : QuiesceState.FAILED;
-        } catch (FsError e) {
+        } catch (ErrnoException e) {
             root.state = QuiesceState.FAILED;
         }
         return null;
@@ -187,9 +187,9 @@ final class QuiesceAgent {
         return any;
     }
 
-    private void revoke(Inode inode, Map<Pauses.Pause, Root> begun) {
+    private void revoke(Inode inode, Map<QuiesceLocks.QuiesceLock, Root> begun) {
         boolean isCovered = false;
-        for (Pauses.Pause pause : caps.pauses().of(inode)) {
+        for (QuiesceLocks.QuiesceLock pause : caps.quiesceLocks().of(inode)) {
             Root root = begun.get(pause);
             if (root != null) {
                 root.busy.add(inode.ino);
@@ -201,22 +201,22 @@ final class QuiesceAgent {
         }
     }
 
-    private void drain(Root root, Pauses.Pause pause) {
+    private void drain(Root root, QuiesceLocks.QuiesceLock pause) {
         try {
             for (; !root.busy.isEmpty(); root.busy.removeFirst()) {
                 Inode inode = fs.cache().get(root.busy.getFirst(), root);
                 if (isBusy(inode)) {
                     root.isWaiting = true;
                     inode.addWaiter(root);
-                    caps.chores().examine(inode);
+                    caps.purgeQueue().examine(inode);
                     return;
                 }
             }
             pause.markComplete();
             root.state = QuiesceState.QUIESCED;
-        } catch (Wait e) {
+        } catch (RetryException e) {
             root.isWaiting = true;
-        } catch (FsError | Elsewhere e) {
+        } catch (ErrnoException | WrongRankException e) {
             root.state = QuiesceState.FAILED; // A paused inode cannot be deleted or leave, so this is damage.
         }
     }

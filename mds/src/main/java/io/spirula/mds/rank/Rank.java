@@ -19,19 +19,19 @@ import io.spirula.common.metrics.PerfCounters;
 import io.spirula.common.metrics.PerfRegistry;
 import io.spirula.common.msgr.Connection;
 import io.spirula.mds.Invariant;
-import io.spirula.mds.caps.CapMoves;
-import io.spirula.mds.caps.Coherence;
+import io.spirula.mds.caps.CapMigration;
+import io.spirula.mds.caps.CacheCoherence;
 import io.spirula.mds.data.SnapshotPurge;
 import io.spirula.mds.hook.FsHook;
-import io.spirula.mds.request.EventLog;
-import io.spirula.mds.request.Hooks;
-import io.spirula.mds.request.Server;
-import io.spirula.mds.state.Account;
+import io.spirula.mds.request.FsEventLog;
+import io.spirula.mds.request.FsHookRunner;
+import io.spirula.mds.request.RequestServer;
+import io.spirula.mds.state.ResourceAccount;
 import io.spirula.mds.state.MessageSizes;
-import io.spirula.mds.state.Metadata;
-import io.spirula.mds.state.Session;
+import io.spirula.mds.state.RankContext;
+import io.spirula.mds.state.MdsSession;
 import io.spirula.mds.state.Subtree;
-import io.spirula.mds.store.Table;
+import io.spirula.mds.store.OmapTable;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -48,45 +48,45 @@ public final class Rank {
         boolean isLaggy();
     }
 
-    private record Deferred(Account account, Connection client, Message message) {}
+    private record Deferred(ResourceAccount account, Connection client, Message message) {}
 
-    final Metadata fs;
-    final Coherence coherence;
-    final Sessions sessions;
-    final Server server;
-    final EventLog events;
-    final CapMoves capMoves;
-    final Migrator migrator;
-    final RepairMark repairMark;
-    final Quiescer quiescer;
+    final RankContext fs;
+    final CacheCoherence coherence;
+    final SessionMap sessions;
+    final RequestServer server;
+    final FsEventLog events;
+    final CapMigration capMigration;
+    final SubtreeMigrator migrator;
+    final UnfinishedRepairFlag repairMark;
+    final QuiesceService quiescer;
     boolean isScrubbing;
 
     private final Beacon beacon;
-    private final Recovery recovery;
-    private final Watchdog watchdog;
+    private final ClientStateRecovery recovery;
+    private final SessionWatchdog watchdog;
     private final SnapshotPurge snapshotPurge;
     private final List<Deferred> deferred = new ArrayList<>();
     private RankState state = new RankState.Standby();
     private int blocklistEpoch;
 
-    public Rank(Metadata fs, Beacon beacon, List<FsHook> installed, PerfRegistry registry) {
+    public Rank(RankContext fs, Beacon beacon, List<FsHook> installed, PerfRegistry registry) {
         this.fs = fs;
         this.beacon = beacon;
-        repairMark = new RepairMark(fs);
-        SortedMap<Long, Session> byId = new TreeMap<>();
+        repairMark = new UnfinishedRepairFlag(fs);
+        SortedMap<Long, MdsSession> byId = new TreeMap<>();
         var counters = new PerfCounters("mds");
-        events = new EventLog(fs);
-        var hooks = new Hooks(fs, events, installed);
-        coherence = Coherence.of(fs, byId, hooks::written);
-        sessions = new Sessions(fs, coherence, byId);
+        events = new FsEventLog(fs);
+        var hooks = new FsHookRunner(fs, events, installed);
+        coherence = CacheCoherence.of(fs, byId, hooks::written);
+        sessions = new SessionMap(fs, coherence, byId);
 
-        capMoves = new CapMoves(fs, coherence);
-        migrator = new Migrator(this);
-        server = new Server(fs, coherence, hooks, byId.values(), migrator::isHandingOverTo, counters);
-        recovery = new Recovery(fs, coherence, server, sessions);
-        watchdog = new Watchdog(fs, coherence, sessions, server);
+        capMigration = new CapMigration(fs, coherence);
+        migrator = new SubtreeMigrator(this);
+        server = new RequestServer(fs, coherence, hooks, byId.values(), migrator::isHandingOverTo, counters);
+        recovery = new ClientStateRecovery(fs, coherence, server, sessions);
+        watchdog = new SessionWatchdog(fs, coherence, sessions, server);
         snapshotPurge = new SnapshotPurge(fs);
-        quiescer = new Quiescer(this);
+        quiescer = new QuiesceService(this);
         RankCounters.register(this, counters, registry);
     }
 
@@ -110,7 +110,7 @@ public final class Rank {
     }
 
     /** Returns the sessions, for inspection. */
-    public List<Session> sessions() {
+    public List<MdsSession> sessions() {
         return sessions.all();
     }
 
@@ -228,13 +228,13 @@ public final class Rank {
     }
 
     private void load() {
-        fs.tables().readAll(Table.GLOBALS, globals -> {
+        fs.tables().readAll(OmapTable.GLOBALS, globals -> {
             fs.snapshots().load(globals);
             fs.numbers().load(globals, state instanceof RankState.Creating);
             events.load(globals);
             fs.reads().load(globals);
             repairMark.load(globals);
-            fs.tables().readAll(Session.tableOf(fs.journal()), records -> {
+            fs.tables().readAll(MdsSession.tableOf(fs.journal()), records -> {
                 sessions.load(records);
                 sessions.endBlocklisted();
                 loaded();
@@ -250,7 +250,7 @@ public final class Rank {
         }
         become(state instanceof RankState.Creating ? new RankState.Creating(true) : new RankState.Starting(true));
         if (createsFileSystem()) {
-            EarlierFiles.avoid(fs, this::start);
+            ReusedPoolScan.avoid(fs, this::start);
         } else {
             start();
         }
@@ -265,15 +265,15 @@ public final class Rank {
             return;
         }
         Duration timeout = fs.settings().reconnectTimeout();
-        for (Session session : sessions.all()) {
-            if (session.state() == Session.State.RECONNECTING && fs.nanoTime() - sinceNanos > timeout.toNanos()) {
+        for (MdsSession session : sessions.all()) {
+            if (session.state() == MdsSession.State.RECONNECTING && fs.nanoTime() - sinceNanos > timeout.toNanos()) {
                 sessions.evict(
                         session,
                         "which has not reconnected within " + timeout.toSeconds() + " seconds",
                         this::awaitClients);
             }
         }
-        if (sessions.all().stream().allMatch(Session::isOpen)) {
+        if (sessions.all().stream().allMatch(MdsSession::isOpen)) {
             beacon.want(MdsState.REJOIN);
         }
     }
@@ -302,7 +302,7 @@ public final class Rank {
     }
 
     public void dispatch(Connection client, Message message) {
-        if (!MessageRule.existsFor(message.getClass())) {
+        if (!ClientMessageRule.existsFor(message.getClass())) {
             fs.cluster().audit().denied(client, () -> message.getClass().getSimpleName());
             return;
         }
@@ -316,15 +316,15 @@ public final class Rank {
         if (!state.isLoaded() || state instanceof RankState.Stopped) {
             return;
         }
-        Session session = sessions.of(client);
-        boolean returns = session != null && session.state() == Session.State.RECONNECTING;
+        MdsSession session = sessions.of(client);
+        boolean returns = session != null && session.state() == MdsSession.State.RECONNECTING;
         boolean isSuspect = session != null && session.hasExpired(); // A renewal would validate its outdated cache.
         if (session != null && returns && fs.map().has(MdsMap.REFUSE_CLIENT_SESSION)) {
             sessions.evict(session, "which cannot reconnect, because refuse_client_session is set", this::awaitClients);
         } else if (session != null && returns && message instanceof ClientReconnect reconnect) {
             recovery.reconnect(session, reconnect);
             awaitClients();
-        } else if (session != null && returns && message instanceof ClientRequest request && Recovery.takes(request)) {
+        } else if (session != null && returns && message instanceof ClientRequest request && ClientStateRecovery.takes(request)) {
             recovery.replay(session, request);
         } else if (message instanceof ClientSession m && m.op() == ClientSession.REQUEST_RENEWCAPS && !isSuspect) {
             serve(client, message);
@@ -334,7 +334,7 @@ public final class Rank {
     }
 
     private void defer(Connection client, Message message) {
-        Account account = sessions.accountOf(client);
+        ResourceAccount account = sessions.accountOf(client);
         if (account.isOverdrawn()) {
             client.close();
             return;
@@ -345,7 +345,7 @@ public final class Rank {
 
     /** Serves a message in its key's turn. A renewal does not wait, and does not make an idle key count as active. */
     private void schedule(Connection client, Message message) {
-        Account account = sessions.accountOf(client);
+        ResourceAccount account = sessions.accountOf(client);
         if (message instanceof ClientSession m && m.op() == ClientSession.REQUEST_RENEWCAPS && keeps(client)) {
             serve(client, message);
             return;
@@ -376,7 +376,7 @@ public final class Rank {
             sessions.open(client, m);
             return;
         }
-        Session session = sessions.of(client);
+        MdsSession session = sessions.of(client);
         if (session == null) {
             sessions.answerUnknown(client, message);
         } else if (session.isOpen()) {
@@ -388,7 +388,7 @@ public final class Rank {
                             .handle(
                                     session,
                                     m,
-                                    MessageRule.flushable(
+                                    ClientMessageRule.flushable(
                                             session, m, coherence.caps().isActive()));
                     if (m.cap().dirty() != 0 || m.op() == ClientCaps.FLUSHSNAP) {
                         sessions.evictIfOverdrawn(session);
@@ -404,7 +404,7 @@ public final class Rank {
         }
     }
 
-    private void serve(Session session, ClientSession message) {
+    private void serve(MdsSession session, ClientSession message) {
         switch (message.op()) {
             case ClientSession.REQUEST_RENEWCAPS -> {
                 session.renew(fs.nanoTime());
@@ -433,7 +433,7 @@ public final class Rank {
             fs.accounts().tick();
             coherence.leases().tick();
             coherence.realms().tick();
-            coherence.caps().chores().pump();
+            coherence.caps().purgeQueue().pump();
             migrator.tick();
             if (fs.subtrees().self == 0) {
                 snapshotPurge.tick();

@@ -10,11 +10,11 @@ import io.spirula.common.message.cephfs.FilePath;
 import io.spirula.common.types.EntityName;
 import io.spirula.common.types.Errno;
 import io.spirula.mds.hook.FsEvent;
-import io.spirula.mds.state.Damage;
+import io.spirula.mds.state.DamageTable;
 import io.spirula.mds.state.InodeCache;
-import io.spirula.mds.state.Session;
+import io.spirula.mds.state.MdsSession;
 import io.spirula.mds.state.Subtree;
-import io.spirula.mds.store.Window;
+import io.spirula.mds.store.AsyncForEach;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
@@ -72,7 +72,7 @@ public record RankCommands(CommandTable table, Supplier<@Nullable Rank> current)
         add(
                 "data scan",
                 "restore the files that only the data pools have, and reply when that is done",
-                (rank, call, done) -> scrub(rank, "/", List.of("recursive", "repair", Scrub.SCAN_DATA), call, done));
+                (rank, call, done) -> scrub(rank, "/", List.of("recursive", "repair", MetadataScrub.SCAN_DATA), call, done));
         add("damage rm name=damage_id,type=CephInt", "Remove a damage table entry", (rank, call, done) -> {
             rank.fs.damage().clear(call.integer("damage_id", 0));
             done.accept(Outcome.text(""));
@@ -108,8 +108,8 @@ public record RankCommands(CommandTable table, Supplier<@Nullable Rank> current)
         });
     }
 
-    private static List<Session> matching(Rank rank, CommandCall call) {
-        Stream<Session> sessions = rank.sessions().stream();
+    private static List<MdsSession> matching(Rank rank, CommandCall call) {
+        Stream<MdsSession> sessions = rank.sessions().stream();
         for (String filter : call.strings("filters")) {
             String[] parts = (filter.matches("\\d+") ? "id=" + filter : filter).split("=", 2);
             if (!FILTER.matcher(filter).matches()) {
@@ -121,14 +121,14 @@ public record RankCommands(CommandTable table, Supplier<@Nullable Rank> current)
                 case "reconnecting" -> parts[1].matches("false|0"); // The rank is active.
                 case "root_in" -> (session.metadata().get("root") + "/").startsWith(parts[1].replaceFirst("/?$", "/"));
                 case "auth_name" ->
-                    ("client." + parts[1]).equals(session.metadata().get(Session.ENTITY));
+                    ("client." + parts[1]).equals(session.metadata().get(MdsSession.ENTITY));
                 default -> parts[1].equals(session.metadata().get(parts[0].substring(parts[0].indexOf('.') + 1)));
             });
         }
         return sessions.toList();
     }
 
-    private static String state(Session session) {
+    private static String state(MdsSession session) {
         return session.isOpen() ? "open" : "killing";
     }
 
@@ -137,7 +137,7 @@ public record RankCommands(CommandTable table, Supplier<@Nullable Rank> current)
             Json metadata = Json.object();
             session.metadata().forEach(metadata::put);
             Json name = Json.object().put("type", "client").put("num", session.id);
-            EntityName entity = EntityName.parse(session.metadata().getOrDefault(Session.ENTITY, "client."));
+            EntityName entity = EntityName.parse(session.metadata().getOrDefault(MdsSession.ENTITY, "client."));
             Json key = Json.object()
                     .put("type", entity.type().code())
                     .put("type_str", entity.type().toString())
@@ -161,7 +161,7 @@ public record RankCommands(CommandTable table, Supplier<@Nullable Rank> current)
         if (call.strings("filters").isEmpty()) {
             throw new Refusal(Errno.EINVAL, "name the clients to evict, for example with id=4305");
         }
-        Window.run(
+        AsyncForEach.run(
                 8,
                 matching(rank, call).iterator(),
                 (session, then) -> rank.sessions.evict(session, "on request", then),
@@ -175,7 +175,7 @@ public record RankCommands(CommandTable table, Supplier<@Nullable Rank> current)
 
     private static void flush(Rank rank, CommandCall call, Consumer<Outcome> done) {
         Outcome flushed = Json.answer(call, Json.object().put("message", "").put("return_code", 0));
-        rank.coherence.caps().chores().flush(() -> rank.fs.journal().flush(() -> done.accept(flushed)));
+        rank.coherence.caps().purgeQueue().flush(() -> rank.fs.journal().flush(() -> done.accept(flushed)));
     }
 
     /** Trims once more for each level of directories, because an inode keeps its parent in the cache. */
@@ -212,7 +212,7 @@ public record RankCommands(CommandTable table, Supplier<@Nullable Rank> current)
         return Json.list(
                 rank.fs.damage().all().entrySet(),
                 entry -> Json.object()
-                        .put("damage_type", entry.getValue() == Damage.Kind.DIRECTORY ? "dir_frag" : "dentry")
+                        .put("damage_type", entry.getValue() == DamageTable.Kind.DIRECTORY ? "dir_frag" : "dentry")
                         .put("id", entry.getKey())
                         .put("ino", entry.getKey()));
     }
@@ -226,7 +226,7 @@ public record RankCommands(CommandTable table, Supplier<@Nullable Rank> current)
         List<Bytes> names = FilePath.of(0, path).components().stream()
                 .filter(n -> !n.isEmpty())
                 .toList();
-        var scrub = new Scrub(rank, options);
+        var scrub = new MetadataScrub(rank, options);
         rank.migrator.withWholeTree(() -> scrub.start(names, FilePath.ROOT_INO, summary -> {
             rank.isScrubbing = false;
             done.accept(

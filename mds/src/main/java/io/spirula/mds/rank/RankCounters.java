@@ -34,7 +34,7 @@ final class RankCounters {
         purge.gauge(
                 "pq_item_in_journal",
                 Description.shown("Files that wait for purging or truncation", "pqij", 5),
-                rank.coherence.caps().chores()::backlog);
+                rank.coherence.caps().purgeQueue()::backlog);
         List.of(mds, memory, server, sessions, log, purge).forEach(registry::add);
     }
 }

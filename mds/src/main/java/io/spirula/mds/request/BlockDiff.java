@@ -6,13 +6,13 @@ import io.spirula.common.message.cephfs.InodeStat;
 import io.spirula.common.message.cephfs.RequestArgs;
 import io.spirula.common.pg.ListSnapsResponse;
 import io.spirula.common.types.Errno;
-import io.spirula.mds.data.ChangedRanges;
-import io.spirula.mds.state.Attributes;
-import io.spirula.mds.state.FsError;
+import io.spirula.mds.data.ChangedFileRanges;
+import io.spirula.mds.state.InodeAttributes;
+import io.spirula.mds.state.ErrnoException;
 import io.spirula.mds.state.Inode;
-import io.spirula.mds.state.Wait;
+import io.spirula.mds.state.RetryException;
 import io.spirula.mds.store.ObjectOps;
-import io.spirula.mds.store.ObjectPools;
+import io.spirula.mds.store.RadosIo;
 import java.util.List;
 import java.util.function.LongConsumer;
 
@@ -32,34 +32,34 @@ final class BlockDiff {
     /** The equivalent of a read at an OSD, for the scheduler. */
     private static final int READ_COST_BYTES = 4096;
 
-    private final Request request;
+    private final MdsRequest request;
     private final long ino;
     private final FileLayout layout;
-    private final ChangedRanges ranges;
+    private final ChangedFileRanges ranges;
     private long nextObject;
     private boolean hasMore;
     private boolean failed;
 
-    private BlockDiff(Request request, long ino, Attributes wanted, List<Long> snapshots) {
+    private BlockDiff(MdsRequest request, long ino, InodeAttributes wanted, List<Long> snapshots) {
         this.request = request;
         this.ino = ino;
         layout = wanted.layout();
-        ranges = new ChangedRanges(layout, wanted.size().bytes(), snapshots);
+        ranges = new ChangedFileRanges(layout, wanted.size().bytes(), snapshots);
     }
 
-    static Result run(Request request) {
+    static RequestResult run(MdsRequest request) {
         if (request.blockDiff != null) {
             return request.blockDiff.result();
         }
         var args = (RequestArgs.BlockDiff) request.message.args();
-        Target first = request.target();
-        Target second = request.source();
+        ResolvedPath first = request.target();
+        ResolvedPath second = request.source();
         Inode file = first.existing();
-        FsError.unless(
+        ErrnoException.unless(
                 file == second.existing() && file.attributes().isFile() && args.firstObject() >= 0, Errno.EINVAL);
-        FsError.unless(first.snapshot() != InodeStat.HEAD && second.snapshot() != InodeStat.HEAD, Errno.EINVAL);
-        Attributes known = file.atOrNow(first.snapshot());
-        Attributes wanted = file.atOrNow(second.snapshot());
+        ErrnoException.unless(first.snapshot() != InodeStat.HEAD && second.snapshot() != InodeStat.HEAD, Errno.EINVAL);
+        InodeAttributes known = file.atOrNow(first.snapshot());
+        InodeAttributes wanted = file.atOrNow(second.snapshot());
         var diff = new BlockDiff(request, file.ino, wanted, List.of(first.snapshot(), second.snapshot()));
         diff.nextObject = args.firstObject();
         if (first.snapshot() == second.snapshot()
@@ -84,7 +84,7 @@ final class BlockDiff {
         request.blockDiff = diff;
         long end = Math.min(objects, diff.nextObject + Math.clamp(args.maxObjects(), 1, PAGE_OBJECTS));
         diff.scan(end, request.fs.scheduler().debtor());
-        throw new Wait();
+        throw new RetryException();
     }
 
     /** Reads one object after the other, and then runs the request again. */
@@ -95,7 +95,7 @@ final class BlockDiff {
         }
         long bytes = READ_COST_BYTES + (long) RANGE_BYTES * ranges.ends().size();
         request.session.account.charge(bytes);
-        var place = new ObjectPools.Place(layout.pool(), layout.namespace(), FileLayout.objectName(ino, nextObject));
+        var place = new RadosIo.Place(layout.pool(), layout.namespace(), FileLayout.objectName(ino, nextObject));
         request.fs.pools().read(place, ObjectOps.LIST_SNAPS, answer -> {
             request.session.account.charge(-bytes);
             cost.accept(READ_COST_BYTES + (long) answer.output().size());
@@ -108,12 +108,12 @@ final class BlockDiff {
         });
     }
 
-    private Result result() {
-        FsError.unless(!failed, Errno.EIO);
+    private RequestResult result() {
+        ErrnoException.unless(!failed, Errno.EIO);
         Encoder reply = new Encoder().struct(1, 1, out -> {
             out.u32(hasMore ? 1 : 0).u64(nextObject).u32(ranges.ends().size());
             ranges.ends().forEach((from, to) -> out.u64(from).u64(to - from));
         });
-        return Result.EMPTY.withExtra(reply.toBytes());
+        return RequestResult.EMPTY.withExtra(reply.toBytes());
     }
 }

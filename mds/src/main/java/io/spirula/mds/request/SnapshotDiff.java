@@ -6,12 +6,12 @@ import io.spirula.common.message.cephfs.LeaseStat;
 import io.spirula.common.message.cephfs.Listing;
 import io.spirula.common.message.cephfs.RequestArgs;
 import io.spirula.common.types.Errno;
-import io.spirula.mds.state.Attributes;
+import io.spirula.mds.state.InodeAttributes;
 import io.spirula.mds.state.Directory;
-import io.spirula.mds.state.FsError;
+import io.spirula.mds.state.ErrnoException;
 import io.spirula.mds.state.Inode;
-import io.spirula.mds.state.Snapshots.Snapshot;
-import io.spirula.mds.state.Wait;
+import io.spirula.mds.state.SnapshotTable.Snapshot;
+import io.spirula.mds.state.RetryException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * <p>A client continues after the last name that it got, so only the last page may be empty. A request therefore
  * compares names until it finds a difference, in steps between which other requests run.
  */
-record SnapshotDiff(Request request, Inode directory, long older, long newer) {
+record SnapshotDiff(MdsRequest request, Inode directory, long older, long newer) {
     private static final int STEP_NAMES = 1024;
 
     /** A name with its inodes in the two snapshots, or 0. */
@@ -33,20 +33,20 @@ record SnapshotDiff(Request request, Inode directory, long older, long newer) {
 
     private record Difference(Inode inode, long snapshot) {}
 
-    static Result list(Request request) {
+    static RequestResult list(MdsRequest request) {
         var args = (RequestArgs.SnapshotDiff) request.message.args();
-        Target target = request.target();
+        ResolvedPath target = request.target();
         Inode directory = target.existing();
-        FsError.unless(directory.attributes().isDirectory(), Errno.ENOTDIR);
+        ErrnoException.unless(directory.attributes().isDirectory(), Errno.ENOTDIR);
         long own = target.snapshot();
-        FsError.unless(own != InodeStat.HEAD && args.other() != InodeStat.HEAD && own != args.other(), Errno.EINVAL);
+        ErrnoException.unless(own != InodeStat.HEAD && args.other() != InodeStat.HEAD && own != args.other(), Errno.EINVAL);
         // The histories also cover the snapshots of unrelated directories, which the client must not read here.
-        Snapshot other = FsError.ifNull(request.fs.snapshots().get(args.other()), Errno.ENOENT);
+        Snapshot other = ErrnoException.ifNull(request.fs.snapshots().get(args.other()), Errno.ENOENT);
         Inode base = request.inodeOrCopy(request.message.path().ino());
-        FsError.unless(isAbove(other, base) || isAbove(other, directory), Errno.ENOENT);
+        ErrnoException.unless(isAbove(other, base) || isAbove(other, directory), Errno.ENOENT);
         var diff = new SnapshotDiff(request, directory, Math.min(own, other.id()), Math.max(own, other.id()));
         // The client knows the directory in its own snapshot, and needs it in the other one for the entries of that.
-        return Result.read(directory, other.id()).withExtra(Listing.CODEC.toBytes(diff.page(args.page())));
+        return RequestResult.read(directory, other.id()).withExtra(Listing.CODEC.toBytes(diff.page(args.page())));
     }
 
     private static boolean isAbove(Snapshot snapshot, Inode inode) {
@@ -55,19 +55,19 @@ record SnapshotDiff(Request request, Inode directory, long older, long newer) {
 
     private Listing page(RequestArgs.Readdir args) {
         Directory all = request.entries(directory);
-        FsError.unless(!all.isDamaged(), Errno.EIO); // A missing entry would pass for an unchanged one.
+        ErrnoException.unless(!all.isDamaged(), Errno.EIO); // A missing entry would pass for an unchanged one.
         Bytes last = request.message.path2().path();
-        FsError.unless(last.size() <= Target.MAX_NAME_BYTES, Errno.ENAMETOOLONG);
+        ErrnoException.unless(last.size() <= ResolvedPath.MAX_NAME_BYTES, Errno.ENAMETOOLONG);
         Bytes start = last.isEmpty() ? Directory.keyOf(args.offsetHash(), last) : Directory.keyOf(last);
         Bytes compared = request.comparedKey == null ? start : request.comparedKey;
         List<Listing.Entry> entries = new ArrayList<>();
         int most = args.maxEntries() > 0 ? args.maxEntries() : Integer.MAX_VALUE;
-        long room = Lookups.pageRoom(args);
+        long room = LookupOps.pageRoom(args);
         for (Name name : readNames(all, compared)) {
             List<Difference> differences = differences(name);
             Bytes text = Directory.nameOf(name.key);
             for (Difference each : differences) {
-                room -= Lookups.entryBytes(text, each.inode.atOrNow(each.snapshot));
+                room -= LookupOps.entryBytes(text, each.inode.atOrNow(each.snapshot));
             }
             if (!entries.isEmpty() && (room < 0 || entries.size() + differences.size() > most)) {
                 break;
@@ -83,7 +83,7 @@ record SnapshotDiff(Request request, Inode directory, long older, long newer) {
             request.comparedKey = compared;
             request.reads = 0;
             request.fs.reactor().execute(request);
-            throw new Wait();
+            throw new RetryException();
         }
         int flags = Listing.HASH_ORDER | (ends ? Listing.END : 0);
         return new Listing(request.server.replies.place(directory), flags, entries);
@@ -92,8 +92,8 @@ record SnapshotDiff(Request request, Inode directory, long older, long newer) {
     /** Returns the names of the next step, once their inodes are in the cache. */
     private List<Name> readNames(Directory all, Bytes after) {
         List<Name> names = new ArrayList<>();
-        List<Lookups.Named> inodes = new ArrayList<>();
-        long room = Lookups.readRoom(request);
+        List<LookupOps.Named> inodes = new ArrayList<>();
+        long room = LookupOps.readRoom(request);
         for (Map.Entry<Bytes, Directory.Entry> entry :
                 all.entries().tailMap(after, false).entrySet()) {
             if (names.size() == STEP_NAMES || room <= 0) {
@@ -104,12 +104,12 @@ record SnapshotDiff(Request request, Inode directory, long older, long newer) {
             names.add(name);
             for (long ino : new long[] {name.before, name.after == name.before ? 0 : name.after}) {
                 if (ino != 0) {
-                    inodes.add(new Lookups.Named(name.key, ino));
+                    inodes.add(new LookupOps.Named(name.key, ino));
                     room -= request.fs.cache().expectedBytes(ino);
                 }
             }
         }
-        Lookups.awaitInodes(request, inodes);
+        LookupOps.awaitInodes(request, inodes);
         return names;
     }
 
@@ -128,8 +128,8 @@ record SnapshotDiff(Request request, Inode directory, long older, long newer) {
 
     /** Ceph compares only the mtime, which a program may have set back. */
     private boolean isModified(Inode file) {
-        Attributes before = file.atOrNow(older);
-        Attributes after = file.atOrNow(newer);
+        InodeAttributes before = file.atOrNow(older);
+        InodeAttributes after = file.atOrNow(newer);
         return !before.times().mtime().equals(after.times().mtime())
                 || before.size().bytes() != after.size().bytes();
     }
@@ -137,9 +137,9 @@ record SnapshotDiff(Request request, Inode directory, long older, long newer) {
     private @Nullable Inode find(long ino) {
         try {
             return ino == 0 ? null : request.inode(ino);
-        } catch (FsError e) {
+        } catch (ErrnoException e) {
             // A directory that was moved below a snapshot later may name inodes that were not kept for it.
-            FsError.unless(e.errno() == Errno.ESTALE, e.errno());
+            ErrnoException.unless(e.errno() == Errno.ESTALE, e.errno());
             return null;
         }
     }

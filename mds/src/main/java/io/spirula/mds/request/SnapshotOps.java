@@ -15,10 +15,10 @@ import io.spirula.common.message.cephfs.Listing;
 import io.spirula.common.message.cephfs.RequestArgs;
 import io.spirula.common.message.cephfs.TreeStats;
 import io.spirula.common.types.Errno;
-import io.spirula.mds.state.FsError;
+import io.spirula.mds.state.ErrnoException;
 import io.spirula.mds.state.Inode;
-import io.spirula.mds.state.Snapshots;
-import io.spirula.mds.state.Snapshots.Snapshot;
+import io.spirula.mds.state.SnapshotTable;
+import io.spirula.mds.state.SnapshotTable.Snapshot;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -40,7 +40,7 @@ final class SnapshotOps {
     private SnapshotOps() {}
 
     /** Returns the snapshots that contain a directory by their names. Those of ancestors are named as in Ceph. */
-    private static Map<Bytes, Snapshot> visible(Request request, Inode directory) {
+    private static Map<Bytes, Snapshot> visible(MdsRequest request, Inode directory) {
         request.session.dependOn(request.fs.snapshots().changedIn());
         Set<Long> ancestors = new HashSet<>();
         for (Inode at = directory.parent(); at != null; at = at.parent()) {
@@ -59,13 +59,13 @@ final class SnapshotOps {
         return byName;
     }
 
-    static Snapshot find(Request request, Inode directory, Bytes name) {
-        return FsError.ifNull(visible(request, directory).get(name), Errno.ENOENT);
+    static Snapshot find(MdsRequest request, Inode directory, Bytes name) {
+        return ErrnoException.ifNull(visible(request, directory).get(name), Errno.ENOENT);
     }
 
-    static Result list(Request request) {
+    static RequestResult list(MdsRequest request) {
         Inode directory = request.target().changeable();
-        FsError.unless(directory.attributes().isDirectory(), Errno.ENOTDIR);
+        ErrnoException.unless(directory.attributes().isDirectory(), Errno.ENOTDIR);
         Bytes last = request.message.path2().path();
         List<Listing.Entry> entries = new ArrayList<>();
         Map<Bytes, Snapshot> visible = visible(request, directory);
@@ -73,70 +73,70 @@ final class SnapshotOps {
         int next = names.indexOf(last) + 1;
         int asked = ((RequestArgs.Readdir) request.message.args()).maxEntries();
         int most = asked > 0 ? asked : Integer.MAX_VALUE;
-        for (long room = Lookups.PAGE_BYTES; next < names.size() && room > 0 && entries.size() < most; next++) {
+        for (long room = LookupOps.PAGE_BYTES; next < names.size() && room > 0 && entries.size() < most; next++) {
             Snapshot snapshot = requireNonNull(visible.get(names.get(next)));
             InodeStat stat = request.server.replies.stat(request.session, directory, snapshot.id(), 0);
             entries.add(new Listing.Entry(names.get(next), LeaseStat.NONE, stat));
-            room -= stat.xattrs().size() + Xattrs.sizeOf(snapshot.metadata());
+            room -= stat.xattrs().size() + XattrOps.sizeOf(snapshot.metadata());
         }
         int flags = next < names.size() ? 0 : last.isEmpty() ? Listing.END | Listing.COMPLETE : Listing.END;
         var listing = new Listing(request.server.replies.place(directory), flags, entries);
-        return Result.read(directory, InodeStat.HEAD).withExtra(Listing.CODEC.toBytes(listing));
+        return RequestResult.read(directory, InodeStat.HEAD).withExtra(Listing.CODEC.toBytes(listing));
     }
 
-    static Result make(Request request) {
+    static RequestResult make(MdsRequest request) {
         Inode directory = directory(request);
         Bytes name = newName(request, directory);
-        Snapshots snapshots = request.fs.snapshots();
+        SnapshotTable snapshots = request.fs.snapshots();
         Inode subvolume = VirtualXattrs.subvolumeOf(directory);
-        FsError.unless(
+        ErrnoException.unless(
                 request.fs.map().has(MdsMap.ALLOW_SNAPS) && (subvolume == null || subvolume == directory), Errno.EPERM);
-        FsError.unless(
+        ErrnoException.unless(
                 snapshots.of(directory.ino).size() < request.fs.settings().snapshotsPerDirectory(), Errno.EMLINK);
-        FsError.unless(snapshots.all().size() < MAX_SNAPSHOTS, Errno.EMLINK);
-        FsError.unless(request.session.access().allowsAll() || takenByKey(request) < MAX_PER_KEY, Errno.EMLINK);
+        ErrnoException.unless(snapshots.all().size() < MAX_SNAPSHOTS, Errno.EMLINK);
+        ErrnoException.unless(request.session.access().allowsAll() || takenByKey(request) < MAX_PER_KEY, Errno.EMLINK);
         Map<Bytes, Bytes> metadata = metadata(request.message.data());
         request.recallAll();
         request.freeze(directory);
-        request.announce(new Target(null, name, directory, InodeStat.HEAD), null);
+        request.announce(new ResolvedPath(null, name, directory, InodeStat.HEAD), null);
         count(request, directory, 1);
         long id = nextId(request);
         snapshots.put(
                 new Snapshot(id, directory.ino, name, request.time(), metadata, false, request.session.account.key),
                 request.time());
         request.coherence.realms().announceSnapshots(ClientSnap.CREATE);
-        return Result.of(Result.Effect.FINAL, new Target(null, name, directory, id));
+        return RequestResult.of(RequestResult.Effect.FINAL, new ResolvedPath(null, name, directory, id));
     }
 
-    private static long takenByKey(Request request) {
+    private static long takenByKey(MdsRequest request) {
         return request.fs.snapshots().all().stream()
                 .filter(snapshot -> snapshot.key().equals(request.session.account.key))
                 .mapToLong(snapshot -> 1
-                        + Xattrs.sizeOf(snapshot.metadata()) / 1024
+                        + XattrOps.sizeOf(snapshot.metadata()) / 1024
                         + snapshot.metadata().size() / 16)
                 .sum();
     }
 
-    static Result remove(Request request) {
+    static RequestResult remove(MdsRequest request) {
         Inode directory = directory(request);
         Snapshot snapshot = find(request, directory, name(request.message.path()));
         request.recallAll();
-        request.announce(new Target(null, snapshot.name(), directory, InodeStat.HEAD), null);
+        request.announce(new ResolvedPath(null, snapshot.name(), directory, InodeStat.HEAD), null);
         request.fs.snapshots().remove(snapshot, request.time());
         count(request, directory, -1);
         request.coherence.realms().announceSnapshots(ClientSnap.DESTROY);
         // libcephfs would take a directory in the reply for the removed inode, and cache its name as missing.
-        return Result.of(Result.Effect.FINAL, null);
+        return RequestResult.of(RequestResult.Effect.FINAL, null);
     }
 
-    static Result rename(Request request) {
-        FsError.unless(request.message.path().ino() == request.message.path2().ino(), Errno.EINVAL);
+    static RequestResult rename(MdsRequest request) {
+        ErrnoException.unless(request.message.path().ino() == request.message.path2().ino(), Errno.EINVAL);
         Inode directory = directory(request);
         Snapshot old = find(request, directory, name(request.message.path2()));
         Bytes name = newName(request, directory);
         request.recallAll();
-        var target = new Target(null, name, directory, old.id());
-        request.announce(target, new Target(null, old.name(), directory, old.id()));
+        var target = new ResolvedPath(null, name, directory, old.id());
+        request.announce(target, new ResolvedPath(null, old.name(), directory, old.id()));
         count(request, directory, 0);
         request.fs
                 .snapshots()
@@ -144,46 +144,46 @@ final class SnapshotOps {
                         new Snapshot(
                                 old.id(), directory.ino, name, old.time(), old.metadata(), old.scattered(), old.key()),
                         request.time());
-        return Result.of(Result.Effect.FINAL, target);
+        return RequestResult.of(RequestResult.Effect.FINAL, target);
     }
 
-    private static Inode directory(Request request) {
+    private static Inode directory(MdsRequest request) {
         Inode directory = request.base();
-        FsError.unless(directory.attributes().isDirectory(), Errno.ENOTDIR);
-        FsError.unless(!directory.isDeleted(), Errno.ENOENT);
-        FsError.unless(!request.isReplay(), Errno.EINVAL);
+        ErrnoException.unless(directory.attributes().isDirectory(), Errno.ENOTDIR);
+        ErrnoException.unless(!directory.isDeleted(), Errno.ENOENT);
+        ErrnoException.unless(!request.isReplay(), Errno.EINVAL);
         return directory;
     }
 
     private static Bytes name(FilePath path) {
-        FsError.unless(path.path().size() <= Target.MAX_PATH_BYTES, Errno.ENAMETOOLONG);
+        ErrnoException.unless(path.path().size() <= ResolvedPath.MAX_PATH_BYTES, Errno.ENAMETOOLONG);
         List<Bytes> names = path.components();
         Bytes name = names.isEmpty() ? Bytes.EMPTY : names.getLast();
-        FsError.unless(!name.isEmpty() && name.get(0) != '_', Errno.EINVAL);
+        ErrnoException.unless(!name.isEmpty() && name.get(0) != '_', Errno.EINVAL);
         return name;
     }
 
-    private static Bytes newName(Request request, Inode directory) {
+    private static Bytes newName(MdsRequest request, Inode directory) {
         Bytes name = name(request.message.path());
-        FsError.unless(name.size() <= MAX_NAME_BYTES, Errno.EINVAL);
-        Creations.checkName(name);
-        FsError.unless(!visible(request, directory).containsKey(name), Errno.EEXIST);
+        ErrnoException.unless(name.size() <= MAX_NAME_BYTES, Errno.EINVAL);
+        CreateOps.checkName(name);
+        ErrnoException.unless(!visible(request, directory).containsKey(name), Errno.EEXIST);
         return name;
     }
 
     private static Map<Bytes, Bytes> metadata(Bytes payload) {
-        FsError.unless(payload.size() <= MAX_METADATA_BYTES, Errno.E2BIG);
+        ErrnoException.unless(payload.size() <= MAX_METADATA_BYTES, Errno.E2BIG);
         try {
             return payload.isEmpty()
                     ? Map.of()
                     : new Decoder(payload).struct(1, (in, v) -> in.map(Decoder::name, Decoder::name));
         } catch (MalformedInput e) {
-            throw new FsError(Errno.EINVAL);
+            throw new ErrnoException(Errno.EINVAL);
         }
     }
 
     /** Records a change of the snapshots. In libcephfs 16 and the kernel, {@code .snap} shares the new ctime. */
-    private static void count(Request request, Inode directory, int added) {
+    private static void count(MdsRequest request, Inode directory, int added) {
         var change = new TreeStats(0, 0, 0, added, request.time());
         request.fs.namespace().update(directory, null, now -> {
             now.setTree(now.tree().plus(change));
@@ -192,7 +192,7 @@ final class SnapshotOps {
     }
 
     /** Returns an id that no data pool has used, not even before it belonged to this file system. */
-    private static long nextId(Request request) {
+    private static long nextId(MdsRequest request) {
         long last = request.fs.snapshots().seq();
         for (long id : request.fs.map().dataPools()) {
             PgPool pool = request.fs.cluster().osdMap().pool(id);

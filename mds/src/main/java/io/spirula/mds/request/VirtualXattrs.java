@@ -4,10 +4,10 @@ import io.spirula.common.command.CommandCall;
 import io.spirula.common.encoding.Encoder;
 import io.spirula.common.message.cephfs.Quota;
 import io.spirula.common.types.Errno;
-import io.spirula.mds.state.Attributes;
-import io.spirula.mds.state.FsError;
+import io.spirula.mds.state.InodeAttributes;
+import io.spirula.mds.state.ErrnoException;
 import io.spirula.mds.state.Inode;
-import io.spirula.mds.state.Pin;
+import io.spirula.mds.state.ExportPin;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.SortedMap;
@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
  * Handles the attributes below {@code ceph.}, which set policies. Clients derive the statistics among them themselves.
  */
 final class VirtualXattrs {
-    private static final String PIN = Pin.FIXED;
+    private static final String PIN = ExportPin.FIXED;
 
     private static final Logger LOG = LoggerFactory.getLogger(VirtualXattrs.class);
     private static final String SUBVOLUME = Inode.SUBVOLUME;
@@ -31,7 +31,7 @@ final class VirtualXattrs {
 
     /** The values of the policies that a directory has not set. */
     private static final Map<String, String> DEFAULTS = Map.of(
-            PIN, "-1", PIN + ".random", "0", Pin.DISTRIBUTED, "0", SUBVOLUME, "0", Hooks.EVENTS, "0", Hooks.HOOKS, "");
+            PIN, "-1", PIN + ".random", "0", ExportPin.DISTRIBUTED, "0", SUBVOLUME, "0", FsHookRunner.EVENTS, "0", FsHookRunner.HOOKS, "");
 
     /** The attributes of newer releases of Ceph whose features do not exist here. */
     private static final Pattern UNSUPPORTED = Pattern.compile(
@@ -39,21 +39,21 @@ final class VirtualXattrs {
 
     private VirtualXattrs() {}
 
-    static Result get(Request request) {
-        Target target = request.target();
+    static RequestResult get(MdsRequest request) {
+        ResolvedPath target = request.target();
 
         Inode inode = target.existing();
-        Attributes now = inode.atOrNow(target.snapshot());
+        InodeAttributes now = inode.atOrNow(target.snapshot());
         String name = request.message.path2().path().utf8();
-        String value = Layouts.isLayout(name, now)
-                ? Layouts.text(request, inode, target.snapshot(), name)
+        String value = LayoutOps.isLayout(name, now)
+                ? LayoutOps.text(request, inode, target.snapshot(), name)
                 : now.isDirectory() ? text(now, name) : null;
-        String found = FsError.ifNull(value, Errno.ENODATA);
-        return Result.EMPTY.withExtra(
+        String found = ErrnoException.ifNull(value, Errno.ENODATA);
+        return RequestResult.EMPTY.withExtra(
                 new Encoder().struct(1, 1, out -> out.string(found)).toBytes());
     }
 
-    private static @Nullable String text(Attributes directory, String name) {
+    private static @Nullable String text(InodeAttributes directory, String name) {
         Quota quota = directory.quota();
         return switch (quota.isSet() ? name : "") {
             case QUOTA -> "max_bytes=" + quota.maxBytes() + " max_files=" + quota.maxFiles();
@@ -64,23 +64,23 @@ final class VirtualXattrs {
     }
 
     /** @param value null to remove the attribute. The errors are those of Ceph 20's Server::handle_client_setvxattr. */
-    static Result set(Request request, Inode inode, String name, @Nullable String value) {
-        FsError.unless(!UNSUPPORTED.matcher(name).matches(), value == null ? Errno.ENODATA : Errno.EOPNOTSUPP);
-        if (name.startsWith(Layouts.group(inode.attributes()))) {
-            return Layouts.set(request, inode, name, value);
+    static RequestResult set(MdsRequest request, Inode inode, String name, @Nullable String value) {
+        ErrnoException.unless(!UNSUPPORTED.matcher(name).matches(), value == null ? Errno.ENODATA : Errno.EOPNOTSUPP);
+        if (name.startsWith(LayoutOps.group(inode.attributes()))) {
+            return LayoutOps.set(request, inode, name, value);
         }
-        FsError.unless(inode.attributes().isDirectory(), Errno.EINVAL);
+        ErrnoException.unless(inode.attributes().isDirectory(), Errno.EINVAL);
         if (name.startsWith(QUOTA)) {
             Quota old = inode.attributes().quota();
             boolean keeps = value == null ? !old.isSet() : value.isEmpty() && name.equals(QUOTA);
-            return keeps ? Result.EMPTY : setQuota(request, inode, quota(old, name, value == null ? "0" : value));
+            return keeps ? RequestResult.EMPTY : setQuota(request, inode, quota(old, name, value == null ? "0" : value));
         }
-        String usual = FsError.ifNull(DEFAULTS.get(name), Errno.EINVAL);
-        FsError.unless(!name.startsWith(PIN) || !inode.isRoot(), Errno.EINVAL);
+        String usual = ErrnoException.ifNull(DEFAULTS.get(name), Errno.EINVAL);
+        ErrnoException.unless(!name.startsWith(PIN) || !inode.isRoot(), Errno.EINVAL);
         String checked = value == null ? usual : checked(request, inode, name, value);
         if (name.startsWith(PIN)) {
             checkPin(request, inode, name, checked);
-        } else if (name.equals(Hooks.EVENTS)) {
+        } else if (name.equals(FsHookRunner.EVENTS)) {
             request.requireRankZero(); // Files that are open already make events without any request.
         }
         SortedMap<String, String> policies = new TreeMap<>(inode.attributes().policies());
@@ -90,37 +90,37 @@ final class VirtualXattrs {
     }
 
     /** Returns the value of a policy in the form in which it is stored. */
-    private static String checked(Request request, Inode inode, String name, String value) {
+    private static String checked(MdsRequest request, Inode inode, String name, String value) {
         return switch (name) {
             case PIN -> {
-                long rank = AttributeValues.integer(value, Integer.MIN_VALUE, Integer.MAX_VALUE);
-                FsError.unless(rank < MAX_RANKS, Errno.EDOM);
+                long rank = VirtualXattrParser.integer(value, Integer.MIN_VALUE, Integer.MAX_VALUE);
+                ErrnoException.unless(rank < MAX_RANKS, Errno.EDOM);
                 yield Long.toString(Math.max(-1, rank));
             }
             case PIN + ".random" -> {
-                double share = AttributeValues.decimal(value);
-                FsError.unless(share >= 0 && share <= 1, Errno.EDOM);
+                double share = VirtualXattrParser.decimal(value);
+                ErrnoException.unless(share >= 0 && share <= 1, Errno.EDOM);
                 yield share == 0 ? "0" : value;
             }
-            case Hooks.HOOKS -> {
-                FsError.unless(value.length() < 1024 && request.server.hooks.areInstalled(value.strip()), Errno.EINVAL);
+            case FsHookRunner.HOOKS -> {
+                ErrnoException.unless(value.length() < 1024 && request.server.hooks.areInstalled(value.strip()), Errno.EINVAL);
                 yield value.strip();
             }
             default -> {
-                boolean on = AttributeValues.bool(value);
-                FsError.unless(!on || !name.equals(SUBVOLUME) || subvolumeOf(inode.parent()) == null, Errno.EINVAL);
+                boolean on = VirtualXattrParser.bool(value);
+                ErrnoException.unless(!on || !name.equals(SUBVOLUME) || subvolumeOf(inode.parent()) == null, Errno.EINVAL);
                 yield on ? "1" : "0";
             }
         };
     }
 
     /** Refuses the pins that would have no effect: random ones, and those within the subtree of another. */
-    private static void checkPin(Request request, Inode directory, String name, String value) {
+    private static void checkPin(MdsRequest request, Inode directory, String name, String value) {
         double number = Double.parseDouble(value);
         boolean pins = name.equals(PIN) ? number >= 0 : number > 0;
         String refusal = pins && name.endsWith(".random") ? "random pins are not supported" : null;
         for (Inode at = directory.parent(); at != null && pins; at = at.parent()) {
-            if (Pin.fixedRank(at) > 0 && !(name.equals(PIN) && Pin.fixedRank(at) == number)) {
+            if (ExportPin.fixedRank(at) > 0 && !(name.equals(PIN) && ExportPin.fixedRank(at) == number)) {
                 refusal = "pins do not nest, and " + CommandCall.shown(at.path()) + " has one";
             }
         }
@@ -132,7 +132,7 @@ final class VirtualXattrs {
                             request.session.account.key,
                             LOG::warn,
                             () -> "cannot set " + name + " on " + CommandCall.shown(directory.path()) + ": " + why);
-            throw new FsError(Errno.EOPNOTSUPP);
+            throw new ErrnoException(Errno.EOPNOTSUPP);
         }
         request.requireRankZero();
     }
@@ -146,18 +146,18 @@ final class VirtualXattrs {
         Quota quota = old;
         for (Map.Entry<String, String> field : fields(name, QUOTA, value).entrySet()) {
             quota = switch (field.getKey()) {
-                case ".max_bytes" -> new Quota(AttributeValues.bytes(field.getValue()), quota.maxFiles());
+                case ".max_bytes" -> new Quota(VirtualXattrParser.bytes(field.getValue()), quota.maxFiles());
                 case ".max_files" ->
-                    new Quota(quota.maxBytes(), AttributeValues.integer(field.getValue(), 0, Long.MAX_VALUE));
-                default -> throw new FsError(Errno.EINVAL);
+                    new Quota(quota.maxBytes(), VirtualXattrParser.integer(field.getValue(), 0, Long.MAX_VALUE));
+                default -> throw new ErrnoException(Errno.EINVAL);
             };
         }
         return quota;
     }
 
-    private static Result setQuota(Request request, Inode inode, Quota quota) {
+    private static RequestResult setQuota(MdsRequest request, Inode inode, Quota quota) {
         boolean regroups = quota.isSet() != inode.attributes().quota().isSet();
-        Result result = update(request, inode, now -> now.setQuota(quota));
+        RequestResult result = update(request, inode, now -> now.setQuota(quota));
         if (regroups) {
             request.coherence.realms().regroup(inode);
         }
@@ -166,12 +166,12 @@ final class VirtualXattrs {
     }
 
     /** Changes a policy. The change is durable before anything can depend on it. */
-    static Result update(Request request, Inode inode, Consumer<Attributes> mutation) {
+    static RequestResult update(MdsRequest request, Inode inode, Consumer<InodeAttributes> mutation) {
         request.recallBelow(inode);
-        request.announce(Target.of(inode), null);
+        request.announce(ResolvedPath.of(inode), null);
         request.fs.namespace().update(inode, null, mutation.andThen(now -> now.changed(request.time())));
         request.fs.namespace().changeInheritance();
-        return Result.of(Result.Effect.FINAL, Target.of(inode));
+        return RequestResult.of(RequestResult.Effect.FINAL, ResolvedPath.of(inode));
     }
 
     /** Returns the fields that an attribute sets, each with its dot: its own, or the pairs in the group's value. */
@@ -180,7 +180,7 @@ final class VirtualXattrs {
             return Map.of(name.substring(group.length()), value);
         }
         Map<String, String> fields = new LinkedHashMap<>();
-        AttributeValues.pairs(value).forEach((key, text) -> fields.put("." + key, text));
+        VirtualXattrParser.pairs(value).forEach((key, text) -> fields.put("." + key, text));
         return fields;
     }
 }

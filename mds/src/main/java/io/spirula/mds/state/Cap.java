@@ -10,7 +10,7 @@ public final class Cap {
     /** Bits that the client was told about with a sequence number, and that were revoked afterwards. */
     private record Told(int seq, int bits) {}
 
-    public final Session session;
+    public final MdsSession session;
     public final Inode inode;
     public final long id;
 
@@ -26,7 +26,7 @@ public final class Cap {
     private int seq;
     private int replySeq;
 
-    Cap(Session session, Inode inode, long id, int bits, boolean writable) {
+    Cap(MdsSession session, Inode inode, long id, int bits, boolean writable) {
         this.session = session;
         this.inode = inode;
         this.id = id;

@@ -6,7 +6,7 @@ import io.spirula.common.encoding.Encoder;
 import io.spirula.common.encoding.MalformedInput;
 import io.spirula.common.maps.pool.ObjectHash;
 import io.spirula.common.message.cephfs.InodeStat;
-import io.spirula.mds.store.Table;
+import io.spirula.mds.store.OmapTable;
 import java.util.Collections;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -24,14 +24,14 @@ public final class Directory {
      *
      * @param ino the current inode, or 0 if only snapshots have the name
      */
-    public record Entry(long ino, History history) {
+    public record Entry(long ino, SnapshotHistory history) {
         /** Returns the inode in a snapshot or in {@link InodeStat#HEAD}, or 0. */
         public long at(long snapshot) {
             if (snapshot == InodeStat.HEAD || snapshot >= history.first()) {
                 return ino;
             }
-            History.Version old = history.at(snapshot);
-            return old == null ? 0 : Table.number(old.value());
+            SnapshotHistory.Version old = history.at(snapshot);
+            return old == null ? 0 : OmapTable.number(old.value());
         }
 
         Bytes encode() {
@@ -41,7 +41,7 @@ public final class Directory {
         }
 
         static Entry decode(Bytes record) {
-            return new Decoder(record).struct(1, (in, version) -> new Entry(in.u64(), History.decode(in)));
+            return new Decoder(record).struct(1, (in, version) -> new Entry(in.u64(), SnapshotHistory.decode(in)));
         }
     }
 
@@ -79,8 +79,8 @@ public final class Directory {
                 .sum();
     }
 
-    public static Table tableOf(long ino) {
-        return new Table(Table.Kind.DIRECTORY, ino);
+    public static OmapTable tableOf(long ino) {
+        return new OmapTable(OmapTable.Kind.DIRECTORY, ino);
     }
 
     public static Bytes keyOf(Bytes name) {

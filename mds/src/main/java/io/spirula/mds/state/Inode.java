@@ -11,7 +11,7 @@ import io.spirula.common.message.cephfs.InodeStat;
 import io.spirula.common.message.cephfs.TreeStats;
 import io.spirula.mds.Invariant;
 import io.spirula.mds.store.Journal;
-import io.spirula.mds.store.Table;
+import io.spirula.mds.store.OmapTable;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -40,7 +40,7 @@ public final class Inode implements Journal.Saved {
     private static final int TOP_LEVELS = 8;
     private static final int TOP_LEVEL_BYTES = 1 << 20;
     private static final int PER_TABLE_BITS = 10;
-    private static final Table CHORES = Table.of(Table.Kind.CHORES);
+    private static final OmapTable CHORES = OmapTable.of(OmapTable.Kind.CHORES);
 
     /** A directory entry that names the inode. */
     public record Link(long directory, Bytes name) {
@@ -58,7 +58,7 @@ public final class Inode implements Journal.Saved {
      * @param fromOthers the bits that only the request's client may have
      * @param fromAll the bits that no client may have
      */
-    public record Hold(Session session, int fromOthers, int fromAll) {
+    public record Hold(MdsSession session, int fromOthers, int fromAll) {
         public int forbids(Cap cap) {
             return cap.session == session ? fromAll : fromAll | fromOthers;
         }
@@ -67,8 +67,8 @@ public final class Inode implements Journal.Saved {
     public final long ino;
 
     // The fields of the record. Namespace and InodeCache keep those consistent that are not private.
-    private Attributes attributes;
-    History history;
+    private InodeAttributes attributes;
+    SnapshotHistory history;
     List<Link> links = List.of();
 
     /** The last path of a deleted inode, for permissions. */
@@ -102,13 +102,13 @@ public final class Inode implements Journal.Saved {
 
     /** The client that would replay the newest change if it were lost, or null. */
     @Nullable
-    Session changedBy;
+    MdsSession changedBy;
 
     /** The size of the large parts and the entries that the cache has counted. */
     long countedBytes;
 
     @Nullable
-    Charge charges;
+    InodeMemoryCharge charges;
 
     /** Whether the journal is going to encode the inode, so that a change of its record will be stored. */
     boolean isDirty;
@@ -120,19 +120,19 @@ public final class Inode implements Journal.Saved {
     private boolean isBeingScrubbed;
     private boolean hasDataOperation;
     private long contendedUntilNanos = Long.MIN_VALUE;
-    private @Nullable Account lastWriter;
+    private @Nullable ResourceAccount lastWriter;
     private boolean stored;
-    private boolean hadChores;
+    private boolean isInPurgeQueue;
 
-    Inode(long ino, Attributes attributes, History history) {
+    Inode(long ino, InodeAttributes attributes, SnapshotHistory history) {
         this.ino = ino;
         this.attributes = attributes;
         attributes.makeReadOnly();
         this.history = history;
     }
 
-    public static Table tableOf(long ino) {
-        return new Table(Table.Kind.INODES, ino >>> PER_TABLE_BITS);
+    public static OmapTable tableOf(long ino) {
+        return new OmapTable(OmapTable.Kind.INODES, ino >>> PER_TABLE_BITS);
     }
 
     /** Returns the highest number that a table can hold. */
@@ -140,13 +140,13 @@ public final class Inode implements Journal.Saved {
         return ((table + 1) << PER_TABLE_BITS) - 1;
     }
 
-    /** Returns the current attributes. {@link Namespace#update} changes them. */
-    public Attributes attributes() {
+    /** Returns the current attributes. {@link FsNamespace#update} changes them. */
+    public InodeAttributes attributes() {
         return attributes;
     }
 
     /** Replaces the attributes of a copy by newer ones from its rank, which lack the extended attributes. */
-    public void refreshCopy(Attributes newer) {
+    public void refreshCopy(InodeAttributes newer) {
         Invariant.check(isCopy, "only a copy takes attributes from another rank", this);
         newer.keepXattrsOf(attributes);
         newer.makeReadOnly();
@@ -351,11 +351,11 @@ public final class Inode implements Journal.Saved {
     }
 
     /** Returns the key that has last changed or written the inode, and that pays for its data operations. */
-    public @Nullable Account lastWriter() {
+    public @Nullable ResourceAccount lastWriter() {
         return lastWriter;
     }
 
-    public void setLastWriter(Account account) {
+    public void setLastWriter(ResourceAccount account) {
         lastWriter = account;
     }
 
@@ -460,16 +460,16 @@ public final class Inode implements Journal.Saved {
     }
 
     /** Returns the attributes in a snapshot or in {@link InodeStat#HEAD}, or null if the inode is not in it. */
-    public @Nullable Attributes at(long snapshot) {
+    public @Nullable InodeAttributes at(long snapshot) {
         if (snapshot == InodeStat.HEAD || snapshot >= history.first()) {
             return attributes;
         }
-        History.Version old = history.at(snapshot);
-        return old == null ? null : Attributes.decode(old);
+        SnapshotHistory.Version old = history.at(snapshot);
+        return old == null ? null : InodeAttributes.decode(old);
     }
 
     /** Returns the attributes in a snapshot, or the current ones if the inode is not in it. */
-    public Attributes atOrNow(long snapshot) {
+    public InodeAttributes atOrNow(long snapshot) {
         return Objects.requireNonNullElse(at(snapshot), attributes);
     }
 
@@ -521,7 +521,7 @@ public final class Inode implements Journal.Saved {
         return truncateFrom > 0 || attributes.inline().isLeaving() || needsRecovery();
     }
 
-    public boolean hasChores() {
+    public boolean belongsInPurgeQueue() {
         return isDeleted() ? !purged : truncateFrom > 0 || needsBacktrace;
     }
 
@@ -533,7 +533,7 @@ public final class Inode implements Journal.Saved {
     @Override
     public void save(Journal journal) {
         isDirty = false;
-        Bytes key = Table.key(ino);
+        Bytes key = OmapTable.key(ino);
         if (!isGone()) {
             Encoder record = new Encoder(320).struct(4, isInSnapshots() ? 2 : 1, this::encode);
             journal.put(tableOf(ino), key, record.toBytes());
@@ -541,12 +541,12 @@ public final class Inode implements Journal.Saved {
             journal.remove(tableOf(ino), key);
         }
         stored = !isGone();
-        if (hasChores() && !hadChores) {
+        if (belongsInPurgeQueue() && !isInPurgeQueue) {
             journal.put(CHORES, key, Bytes.EMPTY);
-        } else if (hadChores && !hasChores()) {
+        } else if (isInPurgeQueue && !belongsInPurgeQueue()) {
             journal.remove(CHORES, key);
         }
-        hadChores = hasChores();
+        isInPurgeQueue = belongsInPurgeQueue();
     }
 
     /** Returns the attributes as a version of the history holds them. A deleted inode has none. */
@@ -571,7 +571,7 @@ public final class Inode implements Journal.Saved {
     /** Decodes a record. Throws MalformedInput. */
     public static Inode decode(long ino, Bytes record) {
         return new Decoder(record).struct(4, (in, version) -> {
-            Inode inode = new Inode(ino, Attributes.decode(in), History.decode(in));
+            Inode inode = new Inode(ino, InodeAttributes.decode(in), SnapshotHistory.decode(in));
             inode.links = in.list(12, d -> new Link(d.u64(), d.name()));
             inode.formerPath = EscapedUtf8.decode(in.bytes());
             inode.ranges = in.list(16, d -> new Range(d.u64(), d.u64()));
@@ -588,7 +588,7 @@ public final class Inode implements Journal.Saved {
             inode.belowBytes = version >= 4 ? in.u64() : 0;
             inode.historyBytes = inode.history.sizeBytes();
             inode.stored = true;
-            inode.hadChores = inode.hasChores();
+            inode.isInPurgeQueue = inode.belongsInPurgeQueue();
             inode.validate();
             return inode;
         });
@@ -602,7 +602,7 @@ public final class Inode implements Journal.Saved {
         if (attributes.isDirectory() && links.size() > 1) {
             throw new MalformedInput("a directory with several names");
         }
-        String pin = attributes.policies().get(Pin.FIXED);
+        String pin = attributes.policies().get(ExportPin.FIXED);
         if (pin != null && !pin.matches("-?\\d{1,9}")) {
             throw new MalformedInput("a pin that is not a rank");
         }

@@ -7,9 +7,9 @@ import io.spirula.common.encoding.MalformedInput;
 import io.spirula.common.env.Reactor;
 import io.spirula.common.types.Errno;
 import io.spirula.mds.store.Journal;
-import io.spirula.mds.store.Table;
-import io.spirula.mds.store.Tables;
-import io.spirula.mds.store.Window;
+import io.spirula.mds.store.OmapTable;
+import io.spirula.mds.store.OmapTableReader;
+import io.spirula.mds.store.AsyncForEach;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -37,24 +37,24 @@ public final class InodeCache {
 
     private final Reactor reactor;
     private final Journal journal;
-    private final Tables tables;
-    private final Reads reads;
-    private final Accounts accounts;
-    private final Damage damage;
-    private final Subtrees subtrees;
+    private final OmapTableReader tables;
+    private final MetadataFetcher reads;
+    private final ResourceAccounts accounts;
+    private final DamageTable damage;
+    private final SubtreeMap subtrees;
 
     /** The least recently used inode comes first. */
     private final Map<Long, Inode> inodes = new LinkedHashMap<>(1024, 0.75f, true);
 
     private final Map<Long, List<Runnable>> loading = new HashMap<>();
-    private final Map<Table, List<Bytes>> unread = new LinkedHashMap<>();
+    private final Map<OmapTable, List<Bytes>> unread = new LinkedHashMap<>();
     private final Map<Long, List<Runnable>> loadingDirectories = new HashMap<>();
 
     /** The errors of the inodes that could not be read since the last trimming. */
     private final Map<Long, Integer> failed = new HashMap<>();
 
     /** The places of the other ranks' inodes that have been asked for since the last trimming. */
-    private final Map<Long, Elsewhere> elsewhere = new HashMap<>();
+    private final Map<Long, WrongRankException> elsewhere = new HashMap<>();
 
     /** The parents for which inodes wait that have been read. */
     private final Map<Long, Long> awaitedParents = new HashMap<>();
@@ -78,7 +78,7 @@ public final class InodeCache {
     /** The size that the last trimming has left, or the highest number while one is scheduled. */
     private long trimmedTo;
 
-    InodeCache(Reactor reactor, Tables tables, Reads reads, Accounts accounts, Damage damage, Subtrees subtrees) {
+    InodeCache(Reactor reactor, OmapTableReader tables, MetadataFetcher reads, ResourceAccounts accounts, DamageTable damage, SubtreeMap subtrees) {
         this.subtrees = subtrees;
         this.reactor = reactor;
         this.journal = tables.journal();
@@ -92,7 +92,7 @@ public final class InodeCache {
         return inodes.get(ino);
     }
 
-    /** Returns an inode or a copy. Throws {@link Wait}, {@link Elsewhere}, or {@link FsError} with ESTALE or EIO. */
+    /** Returns an inode or a copy. Throws {@link RetryException}, {@link WrongRankException}, or {@link ErrnoException} with ESTALE or EIO. */
     public Inode get(long ino, Runnable retry) {
         Inode inode = inodes.get(ino);
         if (inode != null) {
@@ -101,15 +101,15 @@ public final class InodeCache {
         checkPlace(ino);
         Integer errno = failed.get(ino);
         if (errno != null) {
-            throw new FsError(errno);
+            throw new ErrnoException(errno);
         }
         load(ino).add(retry);
-        throw new Wait();
+        throw new RetryException();
     }
 
-    /** Throws {@link Elsewhere} if an inode is known to be another rank's, and there is no copy of it. */
+    /** Throws {@link WrongRankException} if an inode is known to be another rank's, and there is no copy of it. */
     public void checkPlace(long ino) {
-        Elsewhere place = subtrees.servesNothing() ? Elsewhere.rankZero() : elsewhere.get(ino);
+        WrongRankException place = subtrees.servesNothing() ? WrongRankException.rankZero() : elsewhere.get(ino);
         if (place != null) {
             throw place;
         }
@@ -131,7 +131,7 @@ public final class InodeCache {
             action.accept(item, inode);
             reactor.execute(done);
         });
-        Window.run(width, items.iterator(), step, then);
+        AsyncForEach.run(width, items.iterator(), step, then);
     }
 
     private void findWithCopies(long ino, Consumer<@Nullable Inode> then) {
@@ -181,7 +181,7 @@ public final class InodeCache {
         if (unread.isEmpty()) {
             reactor.execute(this::read);
         }
-        unread.computeIfAbsent(Inode.tableOf(ino), table -> new ArrayList<>()).add(Table.key(ino));
+        unread.computeIfAbsent(Inode.tableOf(ino), table -> new ArrayList<>()).add(OmapTable.key(ino));
     }
 
     private void read() {
@@ -201,7 +201,7 @@ public final class InodeCache {
             return;
         }
         if (record == null) {
-            boolean removedHere = tables.isInJournal(Inode.tableOf(ino), Table.key(ino));
+            boolean removedHere = tables.isInJournal(Inode.tableOf(ino), OmapTable.key(ino));
             refuse(ino, removedHere ? null : subtrees.placeOfMissing(ino), Errno.ESTALE);
             return;
         }
@@ -209,7 +209,7 @@ public final class InodeCache {
         try {
             inode = Inode.decode(ino, record);
         } catch (MalformedInput e) {
-            damage.report(ino, Damage.Kind.INODE, e.getMessage());
+            damage.report(ino, DamageTable.Kind.INODE, e.getMessage());
             loaded(ino, Errno.EIO);
             return;
         }
@@ -242,7 +242,7 @@ public final class InodeCache {
     }
 
     private void admit(Inode inode, @Nullable Inode parent) {
-        Elsewhere place = subtrees.placeOf(inode, parent);
+        WrongRankException place = subtrees.placeOf(inode, parent);
         if (place == null) {
             inode.isCopy = subtrees.keepsCopyOf(inode.ino);
             setParent(inode, parent);
@@ -254,7 +254,7 @@ public final class InodeCache {
     }
 
     /** Ends a read with the place of the inode, or else with an error. */
-    private void refuse(long ino, @Nullable Elsewhere place, int errno) {
+    private void refuse(long ino, @Nullable WrongRankException place, int errno) {
         if (place != null) {
             elsewhere.put(ino, place);
         }
@@ -276,13 +276,13 @@ public final class InodeCache {
         }
     }
 
-    /** Returns the entries of a directory. Throws {@link Wait}. */
+    /** Returns the entries of a directory. Throws {@link RetryException}. */
     public Directory entries(Inode inode, Runnable retry) {
         if (inode.directory() != null) {
             return inode.directory();
         }
         load(inode, retry);
-        throw new Wait();
+        throw new RetryException();
     }
 
     /** Reads the entries of a directory that are not in memory, and then runs a task. */
@@ -298,7 +298,7 @@ public final class InodeCache {
                     records, inode.attributes().files() + inode.attributes().subdirectories());
             if (directory.isDamaged() && !inode.isCopy()) {
                 damage.report(
-                        inode.ino, Damage.Kind.DIRECTORY, inode.path() + " is read-only until a scrub repairs it");
+                        inode.ino, DamageTable.Kind.DIRECTORY, inode.path() + " is read-only until a scrub repairs it");
             }
             inode.directory = directory;
             if (!inode.isCopy()) {
@@ -374,7 +374,7 @@ public final class InodeCache {
         long grown = inode.extraBytes() + (inode.directory() == null ? 0 : inode.entryBytes()) - inode.countedBytes;
         inode.countedBytes += grown;
         extraBytes += grown;
-        Charge.grow(inode, grown);
+        InodeMemoryCharge.grow(inode, grown);
         long room = Math.max(room(), accounts.workingBytes() / MdsSettings.ITEM_BYTES);
         if (size() > room && size() - room / 16 > trimmedTo) { // The next tick may be too late.
             trimmedTo = Long.MAX_VALUE;
@@ -428,7 +428,7 @@ public final class InodeCache {
     }
 
     static void setParent(Inode inode, @Nullable Inode parent) {
-        Charge.move(inode, parent);
+        InodeMemoryCharge.move(inode, parent);
         if (inode.parent != null) {
             inode.parent.unpin();
         }

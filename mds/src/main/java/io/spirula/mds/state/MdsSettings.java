@@ -24,7 +24,7 @@ import java.time.Duration;
  * @param exportPause the least time for which a subtree stays with rank 0 after its return
  */
 public record MdsSettings(
-        Limits limits,
+        MemoryLimits limits,
         boolean earlyReply,
         boolean allowsTranslatedAddresses,
         long cacheItems,
@@ -47,7 +47,7 @@ public record MdsSettings(
         double revoke = config.get(MDS_CAP_REVOKE_EVICTION_TIMEOUT);
         long segment = config.get(MDS_LOG_SEGMENT_SIZE);
         long entries = config.get(MDS_DIR_MAX_ENTRIES);
-        var limits = new Limits(heapBytes);
+        var limits = new MemoryLimits(heapBytes);
         return new MdsSettings(
                 limits,
                 config.get(MDS_EARLY_REPLY),

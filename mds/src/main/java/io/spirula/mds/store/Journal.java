@@ -39,12 +39,12 @@ public final class Journal {
     private final long segmentBytes;
 
     /** The segments that the tables' objects may not have yet. The last one is being written. */
-    final Deque<Segment> segments = new ArrayDeque<>();
+    final Deque<JournalSegment> segments = new ArrayDeque<>();
 
     private final List<Saved> unsaved = new ArrayList<>();
     private final NavigableMap<Long, List<Runnable>> waiters = new TreeMap<>();
     private final NavigableMap<Long, List<Runnable>> checkpointWaiters = new TreeMap<>();
-    private final SplitBatch split = new SplitBatch();
+    private final JournalBatchAssembler split = new JournalBatchAssembler();
     private Encoder changes = new Encoder();
 
     /** The size of the unsaved objects beyond that of ordinary ones. */
@@ -91,13 +91,13 @@ public final class Journal {
      * their subtrees. The order does not matter, because no two journals have changes of the same key.
      */
     public void dissolveHigherRanks(Runnable then) {
-        pool.higherRanks(ranks -> Window.run(
+        pool.higherRanks(ranks -> AsyncForEach.run(
                 1, ranks.iterator(), (other, done) -> new Journal(reactor, other, segmentBytes).dissolve(done), then));
     }
 
     private void dissolve(Runnable then) {
         create(() -> catchUp(() -> takeOver(() -> {
-            drop(new Table(Table.Kind.SUBTREES, rank()));
+            drop(new OmapTable(OmapTable.Kind.SUBTREES, rank()));
             flush(then);
         })));
     }
@@ -110,17 +110,17 @@ public final class Journal {
             segments.removeIf(segment -> segment.number < first);
             split.trim(first);
             if (segments.isEmpty()) {
-                segments.add(new Segment(first));
+                segments.add(new JournalSegment(first));
             }
             readOn(then);
         });
     }
 
     private void readOn(Runnable then) {
-        Segment last = segments.getLast();
+        JournalSegment last = segments.getLast();
         pool.read(pool.segment(last.number), ObjectOps.readFrom(last.lengthBytes), batches -> {
             if (last.replay(batches, split)) {
-                segments.add(new Segment(last.number + 1));
+                segments.add(new JournalSegment(last.number + 1));
                 readOn(then);
             } else {
                 then.run();
@@ -145,21 +145,21 @@ public final class Journal {
         });
     }
 
-    public void put(Table table, Bytes key, Bytes value) {
-        add(Segment.PUT, table, key, value);
+    public void put(OmapTable table, Bytes key, Bytes value) {
+        add(JournalSegment.PUT, table, key, value);
     }
 
-    public void remove(Table table, Bytes key) {
-        add(Segment.REMOVE, table, key, Bytes.EMPTY);
+    public void remove(OmapTable table, Bytes key) {
+        add(JournalSegment.REMOVE, table, key, Bytes.EMPTY);
     }
 
-    public void drop(Table table) {
-        add(Segment.DROP, table, Bytes.EMPTY, Bytes.EMPTY);
+    public void drop(OmapTable table) {
+        add(JournalSegment.DROP, table, Bytes.EMPTY, Bytes.EMPTY);
     }
 
-    private void add(int change, Table table, Bytes key, Bytes value) {
+    private void add(int change, OmapTable table, Bytes key, Bytes value) {
         segments.getLast().apply(change, table, key, value);
-        Segment.encode(change, table, key, value, changes);
+        JournalSegment.encode(change, table, key, value, changes);
         use();
     }
 
@@ -276,7 +276,7 @@ public final class Journal {
         int at = 0;
         do {
             int length = (int) Math.min(all.size() - at, segmentBytes);
-            int position = (at == 0 ? SplitBatch.FIRST : 0) | (at + length == all.size() ? SplitBatch.LAST : 0);
+            int position = (at == 0 ? JournalBatchAssembler.FIRST : 0) | (at + length == all.size() ? JournalBatchAssembler.LAST : 0);
             writes.add(append(all.slice(at, length), position));
             at += length;
         } while (at < all.size());
@@ -285,18 +285,18 @@ public final class Journal {
         hurried = false;
         rolling = false;
         open++;
-        Window.run(1, writes.iterator(), Consumer::accept, this::written);
+        AsyncForEach.run(1, writes.iterator(), Consumer::accept, this::written);
     }
 
     /** Reserves the room for a batch or a part of one, and returns the write. */
     private Consumer<Runnable> append(Bytes part, int position) {
-        Segment segment = segments.getLast();
+        JournalSegment segment = segments.getLast();
         boolean isLast = rolling || segment.lengthBytes + part.size() >= segmentBytes;
-        Bytes batch = Segment.batch(part, position, isLast);
+        Bytes batch = JournalSegment.batch(part, position, isLast);
         ObjectOp append = ObjectOps.write(segment.lengthBytes, batch);
         segment.lengthBytes += batch.size();
         if (isLast) {
-            segments.add(new Segment(segment.number + 1));
+            segments.add(new JournalSegment(segment.number + 1));
         }
         return done -> pool.write(pool.segment(segment.number), List.of(append), done);
     }
@@ -312,10 +312,10 @@ public final class Journal {
     }
 
     private void checkpoint() {
-        Segment oldest = segments.getFirst();
+        JournalSegment oldest = segments.getFirst();
         if (!checkpointing && oldest.number < incomplete) {
             checkpointing = true;
-            Checkpoint.run(pool, oldest, segmentBytes, () -> {
+            JournalCheckpoint.run(pool, oldest, segmentBytes, () -> {
                 checkpointing = false;
                 Invariant.check(segments.removeFirst() == oldest, "segments are trimmed in their order", oldest.number);
                 Invariant.check(!segments.isEmpty(), "the open segment is never trimmed", oldest.number);

@@ -17,7 +17,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** The objects of the metadata pool. Any error but a missing object stops the rank: its callback never runs. */
-public record MetadataPool(ObjectPools pools, long id, int rank, Failures failures) {
+public record MetadataPool(RadosIo pools, long id, int rank, Failures failures) {
     /** Handles the failures after which a rank cannot continue. */
     public interface Failures {
         /** Called if an OSD refuses a call, for example because this daemon is blocklisted. */
@@ -68,7 +68,7 @@ public record MetadataPool(ObjectPools pools, long id, int rank, Failures failur
     /** Passes on the pool as each rank above 0 sees it that has a journal or subtrees. */
     void higherRanks(Consumer<List<MetadataPool>> then) {
         list(
-                "journal-([1-9]\\d{0,3})\\..+|" + Pattern.quote(Table.Kind.SUBTREES.prefix())
+                "journal-([1-9]\\d{0,3})\\..+|" + Pattern.quote(OmapTable.Kind.SUBTREES.prefix())
                         + "([1-9a-f][0-9a-f]{0,2})",
                 name -> name.group(1) != null ? Long.parseLong(name.group(1)) : Long.parseLong(name.group(2), 16),
                 ranks -> then.accept(ranks.stream()
@@ -116,11 +116,11 @@ public record MetadataPool(ObjectPools pools, long id, int rank, Failures failur
         });
     }
 
-    private ObjectPools.Place place(String name) {
-        return new ObjectPools.Place(id, Bytes.EMPTY, name);
+    private RadosIo.Place place(String name) {
+        return new RadosIo.Place(id, Bytes.EMPTY, name);
     }
 
-    private boolean succeeded(String name, ObjectPools.Answer answer) {
+    private boolean succeeded(String name, RadosIo.Answer answer) {
         if (answer.hasFailed()) {
             failures.refused("cannot access the metadata object " + name + ": " + Errno.textOf(-answer.result()));
         }

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.common.message.cephfs.FileLock;
 import io.spirula.common.message.cephfs.RequestArgs;
-import io.spirula.mds.state.Account;
-import io.spirula.mds.state.Accounts;
-import io.spirula.mds.state.Limits;
+import io.spirula.mds.state.ResourceAccount;
+import io.spirula.mds.state.ResourceAccounts;
+import io.spirula.mds.state.MemoryLimits;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -17,7 +17,7 @@ class FileLocksTest {
     private static final int EDEADLK = 35;
     private static final int ENOLCK = 37;
 
-    private final Account account = new Accounts(new Limits(1 << 30)).of("client.a");
+    private final ResourceAccount account = new ResourceAccounts(new MemoryLimits(1 << 30)).of("client.a");
     private final FileLocks locks = new FileLocks(100_000, client -> account);
     private final List<Integer> answers = new ArrayList<>();
 

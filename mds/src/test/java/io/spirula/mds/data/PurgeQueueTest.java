@@ -17,7 +17,7 @@ import io.spirula.common.types.Errno;
 import io.spirula.mds.harness.TestClient;
 import io.spirula.mds.harness.TestFileSystem;
 import io.spirula.mds.state.Inode;
-import io.spirula.mds.store.Table;
+import io.spirula.mds.store.OmapTable;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -36,7 +36,7 @@ class PurgeQueueTest {
         assertThat(objects()).containsExactly(object(kept, 0));
         fs.tell("flush journal");
         assertThat(fs.pools.object(METADATA_POOL, Inode.tableOf(deleted).objectName()).omap)
-                .containsOnlyKeys(Table.key(kept));
+                .containsOnlyKeys(OmapTable.key(kept));
     }
 
     @Test

@@ -12,9 +12,9 @@ import io.spirula.common.message.op.ObjectOp;
 import io.spirula.common.message.op.ObjectOpArgs;
 import io.spirula.common.message.op.OsdOpCode;
 import io.spirula.common.types.Errno;
-import io.spirula.mds.store.ObjectPools;
-import io.spirula.mds.store.ObjectPools.Answer;
-import io.spirula.mds.store.ObjectPools.Place;
+import io.spirula.mds.store.RadosIo;
+import io.spirula.mds.store.RadosIo.Answer;
+import io.spirula.mds.store.RadosIo.Place;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -93,8 +93,8 @@ public final class MemoryPools {
     }
 
     /** Returns the pools as a daemon on a reactor uses them. */
-    public ObjectPools connect(Reactor reactor) {
-        return new ObjectPools() {
+    public RadosIo connect(Reactor reactor) {
+        return new RadosIo() {
             @Override
             public void read(Place object, ObjectOp op, Consumer<Answer> then) {
                 write(object, List.of(op), SnapContext.EMPTY, then);

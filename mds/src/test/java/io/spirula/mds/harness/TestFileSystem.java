@@ -35,11 +35,11 @@ import io.spirula.common.types.EntityAddr;
 import io.spirula.common.types.EntityName;
 import io.spirula.mds.rank.Rank;
 import io.spirula.mds.rank.RankCommands;
-import io.spirula.mds.state.Access;
-import io.spirula.mds.state.Cluster;
+import io.spirula.mds.state.ClientPermissions;
+import io.spirula.mds.state.ClusterServices;
 import io.spirula.mds.state.MdsSettings;
-import io.spirula.mds.state.Metadata;
-import io.spirula.mds.state.Session;
+import io.spirula.mds.state.RankContext;
+import io.spirula.mds.state.MdsSession;
 import io.spirula.mds.store.MetadataPool;
 import java.time.Duration;
 import java.time.Instant;
@@ -101,8 +101,8 @@ public final class TestFileSystem {
     }
 
     /** One process of an MDS, with the monitors' services for it. */
-    public final class Daemon implements Cluster, Rank.Beacon, MetadataPool.Failures {
-        public final Metadata state;
+    public final class Daemon implements ClusterServices, Rank.Beacon, MetadataPool.Failures {
+        public final RankContext state;
         public final Rank rank;
         private final ManualReactor.Scope scope = reactor.newScope();
         private final AuditLog audit = new AuditLog(reactor, auditLog::add);
@@ -112,7 +112,7 @@ public final class TestFileSystem {
         /** Starts a daemon that holds no rank yet. */
         @SuppressWarnings("NullAway") // The rank keeps this object, but does not call it before the constructor ends.
         private Daemon() {
-            state = Metadata.of(settings, scope, this, new MetadataPool(pools.connect(scope), METADATA_POOL, 0, this));
+            state = RankContext.of(settings, scope, this, new MetadataPool(pools.connect(scope), METADATA_POOL, 0, this));
             rank = new Rank(state, this, List.of(), new PerfRegistry());
             new RankCommands(commands, () -> rank).register();
             tick();
@@ -194,9 +194,9 @@ public final class TestFileSystem {
         }
 
         @Override
-        public Access accessOf(Connection peer) {
+        public ClientPermissions accessOf(Connection peer) {
             String caps = AuthCaps.decode(requireNonNull(peer.authenticated()).caps());
-            return new Access(MdsCaps.of(caps, mdsMap.name(), peer.socketAddr().ip()));
+            return new ClientPermissions(MdsCaps.of(caps, mdsMap.name(), peer.socketAddr().ip()));
         }
 
         @Override
@@ -268,7 +268,7 @@ public final class TestFileSystem {
     }
 
     /** Returns the oldest session of a key. */
-    public Session session(String key) {
+    public MdsSession session(String key) {
         return rank().sessions().stream()
                 .filter(each -> each.account.key.equals(key))
                 .findFirst()

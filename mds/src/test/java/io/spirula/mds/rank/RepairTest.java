@@ -18,9 +18,9 @@ import io.spirula.mds.harness.TestClient;
 import io.spirula.mds.harness.TestFileSystem;
 import io.spirula.mds.state.Directory;
 import io.spirula.mds.state.Inode;
-import io.spirula.mds.state.Metadata;
-import io.spirula.mds.state.Pin;
-import io.spirula.mds.store.Table;
+import io.spirula.mds.state.RankContext;
+import io.spirula.mds.state.ExportPin;
+import io.spirula.mds.store.OmapTable;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -48,7 +48,7 @@ class RepairTest {
     @Test
     void lostInodesComeBackWithTheSizesOfTheirObjects() {
         forget();
-        inodes().keySet().removeAll(List.of(Table.key(directory), Table.key(file)));
+        inodes().keySet().removeAll(List.of(OmapTable.key(directory), OmapTable.key(file)));
         assertThat(errnoOfStat("d/f")).isEqualTo(Errno.EIO);
         repair();
         assertThat(fs.stat("d/f").size().bytes()).isEqualTo((4 << 20) + 10);
@@ -58,7 +58,7 @@ class RepairTest {
     @Test
     void aDataScanPutsAFileWithoutABacktraceIntoLostAndFound() {
         forget();
-        inodes().remove(Table.key(file));
+        inodes().remove(OmapTable.key(file));
         fs.pools.remove(METADATA_POOL, Directory.tableOf(directory).objectName());
         fs.pools.object(DATA_POOL, FileLayout.objectName(file, 0)).xattrs.clear();
         assertThat(fs.tell("data scan").result()).isZero();
@@ -68,7 +68,7 @@ class RepairTest {
     @Test
     void aRepairRemovesNoNameWhileTheDataPoolCannotBeRead() {
         forget();
-        inodes().remove(Table.key(file));
+        inodes().remove(OmapTable.key(file));
         fs.pools.refuse(DATA_POOL, Errno.EPERM);
         repair();
         assertThat(errnoOfStat("d/f")).isEqualTo(Errno.EIO);
@@ -92,14 +92,14 @@ class RepairTest {
     @ParameterizedTest
     @ValueSource(strings = {"layout", "pin", "links"})
     void aRecordWithAnImpossibleValueIsDamageAndDoesNotStopTheDaemon(String field) {
-        Metadata state = fs.daemon().state;
+        RankContext state = fs.daemon().state;
         Inode root = requireNonNull(state.cache().cached(FilePath.ROOT_INO));
         Inode inode = requireNonNull(state.cache().cached(field.equals("layout") ? file : directory));
         fs.tell("flush journal");
         switch (field) {
             case "layout" -> state.namespace().update(inode, null, now -> now.setLayout(FileLayout.NONE));
             case "pin" ->
-                state.namespace().update(inode, null, now -> now.setPolicies(new TreeMap<>(Map.of(Pin.FIXED, "x"))));
+                state.namespace().update(inode, null, now -> now.setPolicies(new TreeMap<>(Map.of(ExportPin.FIXED, "x"))));
             default -> state.namespace().link(root, Bytes.of("second"), inode, Instant.EPOCH, null);
         }
         forget();

@@ -37,7 +37,7 @@ class SharedWorkTest {
     private long lastTid = 10_000;
 
     @Test
-    void filesThatGrowBeforeTheirChoresBeginDoNotHoldUpTheTruncationOfAnotherKey() {
+    void filesThatGrowBeforeTheirPurgesBeginDoNotHoldUpTheTruncationOfAnotherKey() {
         fs.make(fs.admin, MdsOp.MKNOD, "other", "666");
         resize(fs.admin, "other", 100);
         long[] files = new long[130];

@@ -22,7 +22,7 @@ import io.spirula.common.msgr.MessageRegistry;
 import io.spirula.common.types.Errno;
 import io.spirula.mds.harness.TestClient;
 import io.spirula.mds.harness.TestFileSystem;
-import io.spirula.mds.rank.MessageRule;
+import io.spirula.mds.rank.ClientMessageRule;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.IntStream;
@@ -272,7 +272,7 @@ class AuthorizationTest {
             if (type.toString().startsWith("MClient")) {
                 String name = type.toString().replaceAll("^MClient|\\W.*", "");
                 Class<?> message = Class.forName(ClientRequest.class.getPackageName() + ".Client" + name);
-                assertThat(MessageRule.existsFor(message)).as(name).isNotEqualTo(ofServers.contains(name));
+                assertThat(ClientMessageRule.existsFor(message)).as(name).isNotEqualTo(ofServers.contains(name));
             }
         }
     }

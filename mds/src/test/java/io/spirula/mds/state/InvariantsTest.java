@@ -14,11 +14,11 @@ import org.junit.jupiter.api.Test;
 /** Checks that the state refuses the changes that only a bug can make. */
 class InvariantsTest {
     private final TestFileSystem fs = new TestFileSystem();
-    private final Namespace namespace = fs.daemon().state.namespace();
+    private final FsNamespace namespace = fs.daemon().state.namespace();
     private final Inode directory =
             cached(TestFileSystem.target(fs.mkdir(fs.admin, "d")).ino());
     private final Inode file = cached(fs.writeFile("d/f", 1));
-    private final Session session = fs.session("client.admin");
+    private final MdsSession session = fs.session("client.admin");
 
     @Test
     void aChangeThatWouldMissTheJournalIsRefused() {

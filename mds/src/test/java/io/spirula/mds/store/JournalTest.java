@@ -22,8 +22,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 class JournalTest implements MetadataPool.Failures {
     private static final long POOL = 1;
     private static final int SEGMENT_BYTES = 256;
-    private static final Table FIRST = new Table(Table.Kind.DIRECTORY, 1);
-    private static final Table SECOND = new Table(Table.Kind.DIRECTORY, 2);
+    private static final OmapTable FIRST = new OmapTable(OmapTable.Kind.DIRECTORY, 1);
+    private static final OmapTable SECOND = new OmapTable(OmapTable.Kind.DIRECTORY, 2);
     private static final Bytes KEY = Bytes.of("key");
 
     private final ManualReactor reactor = new ManualReactor();
@@ -54,9 +54,9 @@ class JournalTest implements MetadataPool.Failures {
          */
         void writeRounds(int rounds, int paddingBytes) {
             if (durableRounds < rounds) {
-                journal.put(FIRST, KEY, Table.key(durableRounds + 1L));
+                journal.put(FIRST, KEY, OmapTable.key(durableRounds + 1L));
                 journal.put(FIRST, Bytes.of("padding"), Bytes.zeros(paddingBytes));
-                journal.put(SECOND, KEY, Table.key(durableRounds + 1L));
+                journal.put(SECOND, KEY, OmapTable.key(durableRounds + 1L));
                 journal.sync(() -> {
                     durableRounds++;
                     writeRounds(rounds, paddingBytes);
@@ -64,17 +64,17 @@ class JournalTest implements MetadataPool.Failures {
             }
         }
 
-        Map<Bytes, Bytes> read(Table table) {
+        Map<Bytes, Bytes> read(OmapTable table) {
             Map<Bytes, Bytes> all = new TreeMap<>();
-            await(done -> new Tables(pool, journal).readAll(table, entries -> {
+            await(done -> new OmapTableReader(pool, journal).readAll(table, entries -> {
                 all.putAll(entries);
                 done.run();
             }));
             return all;
         }
 
-        long round(Table table) {
-            return Table.number(read(table).getOrDefault(KEY, Table.key(0)));
+        long round(OmapTable table) {
+            return OmapTable.number(read(table).getOrDefault(KEY, OmapTable.key(0)));
         }
     }
 

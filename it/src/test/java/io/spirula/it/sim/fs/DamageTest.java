@@ -30,7 +30,7 @@ import io.spirula.it.sim.Simulation;
 import io.spirula.librados.AsyncIoCtx;
 import io.spirula.librados.WriteOperation;
 import io.spirula.mds.state.Inode;
-import io.spirula.mds.store.Table;
+import io.spirula.mds.store.OmapTable;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -91,7 +91,7 @@ class DamageTest {
         forget();
         for (long ino : List.of(directory, file, link)) {
             await(metadata.setOmap(
-                    Bytes.of(Inode.tableOf(ino).objectName()), Map.of(Table.key(ino), Bytes.of("junk"))));
+                    Bytes.of(Inode.tableOf(ino).objectName()), Map.of(OmapTable.key(ino), Bytes.of("junk"))));
         }
         assertThat(call(MdsOp.GETATTR, new RequestArgs.Getattr(0), "d", "").result())
                 .isEqualTo(-Errno.EIO);
@@ -427,7 +427,7 @@ class DamageTest {
 
     private void lose(long ino) {
         await(metadata.operate(
-                Bytes.of(Inode.tableOf(ino).objectName()), new WriteOperation().removeOmap(List.of(Table.key(ino)))));
+                Bytes.of(Inode.tableOf(ino).objectName()), new WriteOperation().removeOmap(List.of(OmapTable.key(ino)))));
     }
 
     private FileSize truncate(String path, long bytes) {

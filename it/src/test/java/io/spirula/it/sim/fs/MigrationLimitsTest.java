@@ -6,13 +6,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.spirula.common.message.cephfs.FilePath;
 import io.spirula.common.message.cephfs.MdsOp;
 import io.spirula.common.message.cephfs.RequestArgs;
-import io.spirula.mds.state.Limits;
+import io.spirula.mds.state.MemoryLimits;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Checks that migrations do not carry a key's memory past the limits of a rank. */
 class MigrationLimitsTest {
-    private static final Limits LIMITS = new Limits(24 << 20);
+    private static final MemoryLimits LIMITS = new MemoryLimits(24 << 20);
 
     private final Tenants fs = new Tenants(LIMITS.heapBytes());
     private final ModelClient tenant = fs.client("allow rwp path=/own");

@@ -27,7 +27,7 @@ import io.spirula.common.types.EntityAddr;
 import io.spirula.common.types.EntityAddrs;
 import io.spirula.common.types.EntityName;
 import io.spirula.mds.state.Cap;
-import io.spirula.mds.state.Session;
+import io.spirula.mds.state.MdsSession;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.time.Instant;
@@ -43,7 +43,7 @@ class SessionLimitsTest {
     private final Tenants fs = new Tenants(8 << 20);
     private final ModelClient tenant = fs.client(CAPS);
     private final long file = target(fs.make(tenant, MdsOp.MKNOD, "f", "666")).ino();
-    private final Session session = sessionOf(tenant);
+    private final MdsSession session = sessionOf(tenant);
 
     @Test
     void aRequestDoesNotKeepTheRestOfItsFrame() {
@@ -110,7 +110,7 @@ class SessionLimitsTest {
     void aKeyHasALimitedNumberOfReclaimsAlsoIfItClosesItsSessions() {
         session.account.setReclaimsRestoredAtNanos(
                 session.renewedAtNanos() + Duration.ofSeconds(305).toNanos());
-        List<Session> earlier = Stream.of("a", "b", "c", "d")
+        List<MdsSession> earlier = Stream.of("a", "b", "c", "d")
                 .map(uuid -> {
                     ModelClient client = fs.client(CAPS);
                     client.metadata.put("uuid", uuid);
@@ -283,7 +283,7 @@ class SessionLimitsTest {
         ModelClient client = fs.client(CAPS);
         client.metadata.put("root", "/own/below");
         target(fs.mkdir(client, "d"));
-        Session below = sessionOf(client);
+        MdsSession below = sessionOf(client);
         for (String directory : List.of("/ow", "/own")) {
             assertThat(below.isOpen()).isTrue();
             fs.await(fs.active()
@@ -351,7 +351,7 @@ class SessionLimitsTest {
                 (self, method, args) -> method.getName().equals(name) ? answer : method.invoke(own, args));
     }
 
-    private void deliver(Session sender, Message message) {
+    private void deliver(MdsSession sender, Message message) {
         fs.rank().dispatch(requireNonNull(sender.connection()), message);
     }
 
@@ -375,7 +375,7 @@ class SessionLimitsTest {
                 ClientRequest.Encryption.NONE);
     }
 
-    private Session sessionOf(ModelClient client) {
+    private MdsSession sessionOf(ModelClient client) {
         return fs.rank().sessions().stream()
                 .filter(each -> client.host.name().equals(each.metadata().get("hostname")))
                 .findFirst()

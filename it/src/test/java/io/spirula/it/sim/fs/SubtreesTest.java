@@ -22,8 +22,8 @@ import io.spirula.it.sim.SimCluster;
 import io.spirula.it.sim.Simulation;
 import io.spirula.librados.WriteOperation;
 import io.spirula.mds.state.Inode;
-import io.spirula.mds.state.InodeNumbers;
-import io.spirula.mds.store.Table;
+import io.spirula.mds.state.InodeAllocator;
+import io.spirula.mds.store.OmapTable;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -228,7 +228,7 @@ class SubtreesTest {
         }
         simulation.runFor(Duration.ofSeconds(5));
         assertThat(IntStream.range(0, 9)
-                        .map(i -> InodeNumbers.rankOf(target(client, MdsOp.MKNOD, MAKE, "home/" + i + "/f")
+                        .map(i -> InodeAllocator.rankOf(target(client, MdsOp.MKNOD, MAKE, "home/" + i + "/f")
                                 .ino())))
                 .contains(0, 1, 2);
         fs.set("max_mds", "1");
@@ -371,7 +371,7 @@ class SubtreesTest {
         tell(1, Json.object().put("prefix", "session evict").put("filters", List.of("auth_name=admin")));
         tell(1, Json.object().put("prefix", "flush journal"));
         tell(1, Json.object().put("prefix", "cache drop"));
-        removeKey(Inode.tableOf(directory).objectName(), Table.key(directory));
+        removeKey(Inode.tableOf(directory).objectName(), OmapTable.key(directory));
 
         CompletableFuture<ClientReply> found = new CompletableFuture<>();
         var byNumber = new RequestArgs.LookupIno(0, 0);

@@ -21,7 +21,7 @@ import io.spirula.common.types.EntityName;
 import io.spirula.it.sim.SimCluster;
 import io.spirula.it.sim.Simulation;
 import io.spirula.mds.rank.Rank;
-import io.spirula.mds.state.Session;
+import io.spirula.mds.state.MdsSession;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -134,7 +134,7 @@ final class Tenants {
     }
 
     /** Returns the oldest session of a key. */
-    Session session(String key) {
+    MdsSession session(String key) {
         return rank().sessions().stream()
                 .filter(each -> each.account.key.equals(key))
                 .findFirst()

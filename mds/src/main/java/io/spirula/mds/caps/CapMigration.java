@@ -1,0 +1,63 @@
+package io.spirula.mds.caps;
+
+import io.spirula.common.encoding.Bytes;
+import io.spirula.common.message.cephfs.Caller;
+import io.spirula.common.message.cephfs.CapBits;
+import io.spirula.common.message.cephfs.ClientCaps;
+import io.spirula.mds.state.Cap;
+import io.spirula.mds.state.Inode;
+import io.spirula.mds.state.RankContext;
+import io.spirula.mds.state.MdsSession;
+import java.util.Deque;
+
+/** Tells clients that their capabilities have moved between ranks. A capability that moves has no bits but the pin. */
+public record CapMigration(RankContext fs, CacheCoherence coherence) {
+    /** Takes the inodes off a list that nothing uses any more. Returns true if that is all, and else retries later. */
+    public static boolean awaitIdle(Deque<Inode> frozen, Runnable retry) {
+        for (; !frozen.isEmpty(); frozen.removeLast()) {
+            Inode inode = frozen.getLast();
+            if (inode.hasDataOperation() || inode.caps().stream().anyMatch(cap -> (cap.held() & ~CapBits.PIN) != 0)) {
+                if (!inode.hasWaiter(retry)) {
+                    inode.addWaiter(retry);
+                }
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /**
+     * Replaces a client's capability at another rank by a new one on a frozen inode. The new one has a bit that is
+     * revoked at once. The client's answer shows that it has the capability, and says whether the file is still open.
+     */
+    public void adopt(Cap cap, int formerRank, long formerId) {
+        cap.issueInReply(CapBits.PIN | CapBits.LINK_SHARED);
+        cap.makeAuthoritative();
+        cap.session.dependOn(fs.snapshots().changedIn());
+        Bytes realms = coherence.realms().encodedTrace(cap.session, cap.inode);
+        var move = new ClientCaps.Move(formerRank, formerId, (int) fs.subtrees().clock(), realms);
+        coherence.caps().send(cap, ClientCaps.IMPORT, move);
+        coherence.caps().settle(cap.inode);
+    }
+
+    /**
+     * Makes a client open a session with another rank. Clients do so only for a capability that moves there, so this
+     * moves one there and back. The inode is busy until the client has answered.
+     */
+    public void introduce(Cap cap, int rank) {
+        var move = new ClientCaps.Move(rank, cap.id, 0, Bytes.EMPTY);
+        cap.session.sendAfterMap(fs.cluster(), export(cap.inode.ino, cap.id, move));
+        adopt(cap, rank, cap.id);
+    }
+
+    /** Makes a client drop a capability on an inode that has left this rank, if it still has that capability. */
+    public static void end(MdsSession session, long ino, long id) {
+        session.send(export(ino, id, ClientCaps.Move.NONE));
+    }
+
+    private static ClientCaps export(long ino, long id, ClientCaps.Move move) {
+        var state = new ClientCaps.State(ino, 0, id, 0, 0, 0, 0, 0);
+        return new ClientCaps(
+                0, ClientCaps.EXPORT, state, 0, ClientCaps.Attributes.NONE, 0, 0, 0, Caller.ROOT, 0, move);
+    }
+}

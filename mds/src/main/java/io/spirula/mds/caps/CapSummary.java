@@ -1,0 +1,88 @@
+package io.spirula.mds.caps;
+
+import io.spirula.mds.state.Cap;
+import io.spirula.mds.state.Inode;
+import io.spirula.mds.state.MdsSession;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.ToIntFunction;
+
+/** A summary of an inode's capabilities, with which each one is compared to all others in constant time. */
+final class CapSummary {
+    /** The bits that at least one client has, and those that at least two have. */
+    private record Union(int once, int twice) {
+        static <T> Union of(Collection<T> clients, ToIntFunction<T> bitsOf) {
+            int once = 0;
+            int twice = 0;
+            for (T client : clients) {
+                int bits = bitsOf.applyAsInt(client);
+                twice |= once & bits;
+                once |= bits;
+            }
+            return new Union(once, twice);
+        }
+
+        int without(int own) {
+            return twice | once & ~own;
+        }
+    }
+
+    final boolean sharesInlineData;
+    final boolean mustWaitForData;
+
+    private final Union uses;
+    private final Union dues;
+    private final Union held;
+    private final Set<Long> withRanges;
+
+    /** The bits that the waiting requests of each session take from the other sessions. */
+    private final Map<MdsSession, Integer> holdsBySession;
+
+    private final Union holds;
+    private final int heldBackFromAll;
+
+    CapSummary(Inode inode) {
+        Union all = Union.of(inode.caps(), CapRules::use);
+        uses = all;
+        dues = all.once == 0 ? all : Union.of(inode.caps(), cap -> CapRules.due(cap, all.without(CapRules.use(cap))));
+        held = Union.of(inode.caps(), Cap::held);
+        // libcephfs reads its copy of inline data even without Fc, and would miss the writes of other clients.
+        sharesInlineData = inode.attributes().inline().isInline() && CapRules.isSharedWithWriter(inode);
+        mustWaitForData = inode.mustWaitForData();
+        withRanges = inode.ranges().isEmpty() ? Set.of() : new HashSet<>();
+        for (Inode.Range range : inode.ranges()) {
+            withRanges.add(range.client());
+        }
+        holdsBySession = inode.holds().isEmpty() ? Map.of() : new HashMap<>();
+        int fromAll = 0;
+        for (Inode.Hold hold : inode.holds()) {
+            holdsBySession.merge(hold.session(), hold.fromOthers(), (a, b) -> a | b);
+            fromAll |= hold.fromAll();
+        }
+        heldBackFromAll = fromAll;
+        holds = Union.of(holdsBySession.values(), bits -> bits);
+    }
+
+    boolean hasRange(Cap cap) {
+        return withRanges.contains(cap.session.id);
+    }
+
+    int forbiddenByRequests(Cap cap) {
+        return heldBackFromAll | holds.without(holdsBySession.getOrDefault(cap.session, 0));
+    }
+
+    int due(Cap cap) {
+        return CapRules.due(cap, uses.without(CapRules.use(cap)));
+    }
+
+    int dueToOthers(Cap cap) {
+        return dues.without(due(cap));
+    }
+
+    int heldByOthers(Cap cap) {
+        return held.without(cap.held());
+    }
+}

@@ -1,0 +1,62 @@
+package io.spirula.mds.caps;
+
+import io.spirula.common.message.cephfs.FileLayout;
+import io.spirula.mds.state.Cap;
+import io.spirula.mds.state.Inode;
+import io.spirula.mds.state.RankContext;
+import io.spirula.mds.state.MdsSession;
+import java.util.stream.Stream;
+
+/**
+ * Keeps the sizes up to which clients may write. A client learns its limit only when the limit cannot be lost, so the
+ * objects of a client that has failed can always be found.
+ */
+public record ClientWriteRanges(RankContext fs) {
+    private static final long MAX_STEP_BYTES = 1L << 30;
+    private static final long LARGE_BYTES = 1024;
+
+    /** Returns the range of a new file's creator. It is part of the creation, which the client would replay. */
+    public static Inode.Range initial(MdsSession creator, FileLayout layout) {
+        return new Inode.Range(creator.id, layout.periodBytes());
+    }
+
+    /** Raises a client's limit well above the file's size and {@code wanted}. Returns whether it has changed. */
+    boolean extend(Cap cap, long wanted) {
+        Inode inode = cap.inode;
+        if (!cap.isWritable() || !inode.attributes().isFile()) {
+            return false;
+        }
+        long size = Math.max(
+                inode.attributes().size().bytes(),
+                Math.clamp(wanted, 0, fs.map().maxFileSize()));
+        long period = inode.attributes().layout().periodBytes();
+        long limit = Math.ceilDiv(size + 1 + Math.min(size + 1, MAX_STEP_BYTES), period) * period;
+        if (limit <= inode.maxSizeOf(cap.session.id)) {
+            return false;
+        }
+        fs.namespace().change(inode, null);
+        inode.setLastWriter(cap.session.account);
+        inode.setRanges(Stream.concat(others(cap), Stream.of(new Inode.Range(cap.session.id, limit)))
+                .toList());
+        return true;
+    }
+
+    /** Returns whether the journal has no room for a file. One message can concern all files of a client. */
+    boolean mustWait(Inode file) {
+        return file.extraBytes() > LARGE_BYTES && fs.journal().isBehind();
+    }
+
+    /** Ends a range. One that stays in the stored record only makes its next reader recover the file's size. */
+    void clear(Cap cap) {
+        if (cap.inode.maxSizeOf(cap.session.id) != 0) {
+            if (!mustWait(cap.inode)) {
+                fs.namespace().save(cap.inode);
+            }
+            cap.inode.removeRange(cap.session.id);
+        }
+    }
+
+    private static Stream<Inode.Range> others(Cap cap) {
+        return cap.inode.ranges().stream().filter(range -> range.client() != cap.session.id);
+    }
+}

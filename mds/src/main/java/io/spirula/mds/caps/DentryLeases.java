@@ -1,0 +1,142 @@
+package io.spirula.mds.caps;
+
+import static java.util.Objects.requireNonNull;
+
+import io.spirula.common.message.cephfs.ClientLease;
+import io.spirula.common.message.cephfs.LeaseStat;
+import io.spirula.mds.state.Inode;
+import io.spirula.mds.state.RankContext;
+import io.spirula.mds.state.MdsSession;
+import io.spirula.mds.state.RetryException;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SequencedMap;
+import java.util.Set;
+
+/** The leases on single names, for clients that cannot cache a whole directory because others change it. */
+public final class DentryLeases {
+    private static final int DURATION_MS = 30_000;
+    private static final int MAX_NAMES = 200_000;
+
+    /** The leases on one name. */
+    private static final class Leased {
+        final Map<MdsSession, Integer> seqs = new LinkedHashMap<>(2);
+        final List<Runnable> waiters = new ArrayList<>(0);
+        long expiresAtNanos;
+
+        void dropClosed() {
+            for (Iterator<MdsSession> all = seqs.keySet().iterator(); all.hasNext(); ) {
+                MdsSession session = all.next();
+                if (session.state() == MdsSession.State.CLOSED) {
+                    session.account.addLeases(-1);
+                    all.remove();
+                }
+            }
+        }
+    }
+
+    private final RankContext fs;
+
+    /** The name whose leases expire first comes first. */
+    private final SequencedMap<Inode.Link, Leased> names = new LinkedHashMap<>();
+
+    private final Set<Inode.Link> revoking = new LinkedHashSet<>();
+    private int lastSeq;
+
+    public DentryLeases(RankContext fs) {
+        this.fs = fs;
+    }
+
+    public LeaseStat issue(MdsSession session, Inode.Link name) {
+        if (names.size() >= MAX_NAMES
+                || revoking.contains(name)
+                || session.account.leaseCount() >= fs.settings().limits().leasesPerKey()) {
+            return LeaseStat.NONE;
+        }
+        Leased leased = Objects.requireNonNullElseGet(names.get(name), Leased::new);
+        leased.expiresAtNanos = fs.nanoTime() + DURATION_MS * 1_000_000L;
+        if (leased.seqs.put(session, ++lastSeq) == null) {
+            session.account.addLeases(1);
+            leased.dropClosed();
+        }
+        names.putLast(name, leased);
+        return new LeaseStat(LeaseStat.VALID, DURATION_MS, lastSeq);
+    }
+
+    /** Ends the leases of other clients on a name that a client will change. Throws {@link RetryException}. */
+    public void revoke(MdsSession changer, Inode.Link name, Runnable retry) {
+        Leased leased = names.get(name);
+        if (leased == null
+                || leased.seqs.keySet().stream().allMatch(s -> s == changer || s.state() == MdsSession.State.CLOSED)) {
+            return;
+        }
+        startRevoking(name, leased);
+        leased.waiters.add(retry);
+        throw new RetryException();
+    }
+
+    /** Ends all leases on the names in some directories. Returns true if there are none, and else retries later. */
+    public boolean revokeAll(Set<Long> directories, Runnable retry) {
+        Leased last = null;
+        for (Map.Entry<Inode.Link, Leased> name : names.entrySet()) {
+            if (directories.contains(name.getKey().directory())) {
+                last = name.getValue();
+                startRevoking(name.getKey(), last);
+            }
+        }
+        if (last != null && !last.waiters.contains(retry)) {
+            last.waiters.add(retry);
+        }
+        return last == null;
+    }
+
+    /** Revokes the leases on a name that does not change, without waiting. */
+    public void invalidate(Inode.Link name) {
+        Leased leased = names.get(name);
+        if (leased != null) {
+            startRevoking(name, leased);
+        }
+    }
+
+    private void startRevoking(Inode.Link name, Leased leased) {
+        if (revoking.add(name)) {
+            leased.seqs.forEach((session, seq) ->
+                    session.send(new ClientLease(ClientLease.REVOKE, name.directory(), seq, 0, name.name())));
+        }
+    }
+
+    public void handle(MdsSession session, ClientLease message) {
+        var name = new Inode.Link(message.directory(), message.name());
+        Leased leased = names.get(name);
+        if (leased != null && message.action() != ClientLease.RENEW && leased.seqs.remove(session, message.seq())) {
+            session.account.addLeases(-1);
+            endIfUnused(name, leased);
+        }
+    }
+
+    /** Ends the leases that have expired, and the revoked ones of closed sessions. */
+    public void tick() {
+        while (!names.isEmpty() && names.firstEntry().getValue().expiresAtNanos <= fs.nanoTime()) {
+            end(names.firstEntry().getKey());
+        }
+        List.copyOf(revoking).forEach(name -> endIfUnused(name, requireNonNull(names.get(name))));
+    }
+
+    private void endIfUnused(Inode.Link name, Leased leased) {
+        if (leased.seqs.keySet().stream().allMatch(session -> session.state() == MdsSession.State.CLOSED)) {
+            end(name);
+        }
+    }
+
+    private void end(Inode.Link name) {
+        revoking.remove(name);
+        Leased leased = requireNonNull(names.remove(name));
+        leased.seqs.keySet().forEach(session -> session.account.addLeases(-1));
+        leased.waiters.forEach(fs.reactor()::execute);
+    }
+}

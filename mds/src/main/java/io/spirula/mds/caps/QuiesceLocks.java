@@ -1,0 +1,145 @@
+package io.spirula.mds.caps;
+
+import io.spirula.common.encoding.Bytes;
+import io.spirula.common.encoding.Encoder;
+import io.spirula.common.env.Reactor;
+import io.spirula.mds.state.Inode;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The directories below which nothing may change, because they are members of quiesce sets. Clients lose the
+ * capabilities for changes there, and requests for changes wait. The directories above keep their names meanwhile.
+ *
+ * <p>An inode lies below the directory of its oldest name only. So a pause also covers every file with several names in
+ * its scope: the subvolume around the directory, whose border no link crosses, or else the whole file system.
+ */
+public final class QuiesceLocks {
+    /** The pause of one directory. */
+    public static final class QuiesceLock {
+        private final List<Runnable> waiters = new ArrayList<>();
+        private final Inode root;
+        private final Inode scope;
+        private final List<Inode> path = new ArrayList<>();
+        private final Runnable violated;
+        private boolean isComplete;
+
+        private QuiesceLock(Inode root, Runnable violated) {
+            this.root = root;
+            this.violated = violated;
+            scope = scopeOf(root);
+            for (Inode at = root; at != null; at = at.parent()) {
+                path.add(at);
+            }
+        }
+
+        /** Adds a request that waits for the end. */
+        public void addWaiter(Runnable request) {
+            waiters.add(request);
+        }
+
+        public void wakeWaiters(Reactor reactor) {
+            waiters.forEach(reactor::execute);
+        }
+
+        /** Records that all clients have flushed, so that any further change is a violation. */
+        public void markComplete() {
+            isComplete = true;
+        }
+    }
+
+    private final Map<Inode, Set<QuiesceLock>> byRoot = new HashMap<>();
+    private final Map<Inode, Set<QuiesceLock>> byScope = new HashMap<>();
+    private final Map<Inode, Set<QuiesceLock>> byAncestor = new HashMap<>();
+
+    /** Returns the directory that contains all names of the files below a directory. */
+    public static Inode scopeOf(Inode directory) {
+        Inode at = directory;
+        while (at.parent() != null && !at.isSubvolume()) {
+            at = at.parent();
+        }
+        return at;
+    }
+
+    /**
+     * Begins a pause. This rank must serve the whole scope. The caller settles the inodes that the pause covers.
+     *
+     * @param violated is called if a client changes an inode although the pause is complete
+     */
+    public QuiesceLock begin(Inode root, Runnable violated) {
+        var pause = new QuiesceLock(root, violated);
+        root.pin();
+        add(byRoot, root, pause);
+        add(byScope, pause.scope, pause);
+        pause.path.forEach(directory -> add(byAncestor, directory, pause));
+        return pause;
+    }
+
+    /** Ends a pause. The caller settles the inodes and runs the waiters. */
+    public void end(QuiesceLock pause) {
+        pause.root.unpin();
+        remove(byRoot, pause.root, pause);
+        remove(byScope, pause.scope, pause);
+        pause.path.forEach(directory -> remove(byAncestor, directory, pause));
+    }
+
+    private static void add(Map<Inode, Set<QuiesceLock>> index, Inode directory, QuiesceLock pause) {
+        index.computeIfAbsent(directory, d -> new LinkedHashSet<>()).add(pause);
+    }
+
+    private static void remove(Map<Inode, Set<QuiesceLock>> index, Inode directory, QuiesceLock pause) {
+        index.computeIfPresent(directory, (d, pauses) -> pauses.remove(pause) && pauses.isEmpty() ? null : pauses);
+    }
+
+    public boolean isEmpty() {
+        return byRoot.isEmpty();
+    }
+
+    /** Returns the pauses that forbid changes of an inode. */
+    public Collection<QuiesceLock> of(@Nullable Inode inode) {
+        if (inode == null || isEmpty()) {
+            return List.of();
+        }
+        Map<Inode, Set<QuiesceLock>> index = inode.links().size() > 1 ? byScope : byRoot;
+        List<QuiesceLock> found = new ArrayList<>(0);
+        for (Inode at = inode; at != null; at = at.parent()) {
+            found.addAll(index.getOrDefault(at, Set.of()));
+        }
+        return found;
+    }
+
+    /** Returns the pauses of a directory and of the directories below it. */
+    public Collection<QuiesceLock> within(@Nullable Inode directory) {
+        return byAncestor.getOrDefault(directory, Set.of());
+    }
+
+    /** Returns whether the tree of a directory overlaps the scope of a pause, so that it must stay with this rank. */
+    public boolean overlap(Inode directory) {
+        return byAncestor.containsKey(directory) || Inode.nearest(directory, byScope::containsKey) != null;
+    }
+
+    /**
+     * Applies a flush, which cannot be refused or delayed. It violates the complete pauses of the inode, unless it only
+     * repeats an earlier one.
+     */
+    void watch(Inode inode, Runnable flush) {
+        Collection<QuiesceLock> covering = of(inode);
+        Bytes before = covering.isEmpty() ? null : attributesOf(inode);
+        flush.run();
+        if (before != null && !before.equals(attributesOf(inode))) {
+            covering.stream().filter(pause -> pause.isComplete).forEach(pause -> pause.violated.run());
+        }
+    }
+
+    private static Bytes attributesOf(Inode inode) {
+        Encoder out = new Encoder();
+        inode.attributes().encode(out, true);
+        return out.toBytes();
+    }
+}

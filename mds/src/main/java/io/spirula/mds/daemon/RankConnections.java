@@ -1,0 +1,64 @@
+package io.spirula.mds.daemon;
+
+import io.spirula.common.auth.AuthenticatedPeer;
+import io.spirula.common.encoding.Bytes;
+import io.spirula.common.env.Clock;
+import io.spirula.common.maps.fs.MdsInfo;
+import io.spirula.common.maps.fs.MdsMap;
+import io.spirula.common.message.cephfs.RankMessage;
+import io.spirula.common.msgr.Connection;
+import io.spirula.common.msgr.Messenger;
+import io.spirula.common.types.EntityType;
+import java.time.Duration;
+import java.util.Map;
+import java.util.TreeMap;
+
+/** The lossy connections to other ranks. Either side may have opened the one on which both send. */
+final class RankConnections {
+    /** The silence of a rank after which a connection is replaced, so that messages do not pile up in it. */
+    private static final long PATIENCE_NANOS = Duration.ofSeconds(10).toNanos();
+
+    private record Link(long gid, Connection connection, long heardAtNanos) {}
+
+    private final Messenger messenger;
+    private final Clock clock;
+    private final Map<Integer, Link> links = new TreeMap<>();
+
+    RankConnections(Messenger messenger, Clock clock) {
+        this.messenger = messenger;
+        this.clock = clock;
+    }
+
+    void send(MdsInfo holder, Bytes message) {
+        Link link = links.get(holder.rank());
+        if (link == null
+                || link.gid != holder.gid()
+                || link.connection.isClosed()
+                || clock.nanoTime() - link.heardAtNanos > PATIENCE_NANOS) {
+            if (link != null) {
+                link.connection.close();
+            }
+            link = new Link(holder.gid(), messenger.connect(EntityType.MDS, holder.addrs()), clock.nanoTime());
+            links.put(holder.rank(), link);
+        }
+        link.connection.send(new RankMessage(message));
+    }
+
+    /** Handles the arrival of a message. Returns its sender's rank, or {@link MdsInfo#NO_RANK} if that holds none. */
+    int received(Connection from, MdsMap map) {
+        AuthenticatedPeer peer = from.authenticated();
+        long gid = peer != null && peer.name().type() == EntityType.MDS
+                ? peer.globalId()
+                : links.values().stream()
+                        .filter(link -> peer == null && link.connection == from)
+                        .mapToLong(Link::gid)
+                        .findFirst()
+                        .orElse(0);
+        MdsInfo sender = map.daemons().get(gid);
+        if (sender == null || !sender.holdsRank()) {
+            return MdsInfo.NO_RANK;
+        }
+        links.computeIfPresent(sender.rank(), (rank, link) -> new Link(link.gid, link.connection, clock.nanoTime()));
+        return sender.rank();
+    }
+}

@@ -1,0 +1,136 @@
+package io.spirula.mds.data;
+
+import io.spirula.common.encoding.Bytes;
+import io.spirula.common.encoding.Decoder;
+import io.spirula.common.maps.pool.SnapContext;
+import io.spirula.common.message.cephfs.FileLayout;
+import io.spirula.common.message.cephfs.FileSize;
+import io.spirula.common.message.op.ObjectOp;
+import io.spirula.common.types.Errno;
+import io.spirula.mds.Invariant;
+import io.spirula.mds.state.Inode;
+import io.spirula.mds.state.SnapshotTable;
+import io.spirula.mds.store.ObjectOps;
+import io.spirula.mds.store.RadosIo;
+import io.spirula.mds.store.AsyncForEach;
+import java.time.Instant;
+import java.util.Collections;
+import java.util.List;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.ObjIntConsumer;
+import java.util.stream.LongStream;
+
+/**
+ * Carries out operations on the objects of files. Callbacks run in a later task, unless there is nothing to do.
+ *
+ * @param failed gets the errno of each call that an OSD refuses, before the operation ends
+ */
+record FileObjectOps(RadosIo pools, SnapshotTable snapshots, ObjIntConsumer<Inode> failed) {
+    private static final int OBJECTS_AT_ONCE = 8;
+
+    /** The size and the time of the last write that a file's objects show. */
+    static final class Probe {
+        long bytes;
+        Instant mtime = Instant.EPOCH;
+    }
+
+    void remove(Inode inode, Runnable then) {
+        Invariant.check(inode.isUnreachable(), "only a file without a name or a user loses all its objects", inode);
+
+        remove(inode, Math.max(1, inode.attributes().layout().objectCount(inode.extentBytes())), then);
+    }
+
+    /** Removes the first objects of a file. */
+    void remove(Inode inode, long count, Runnable then) {
+        SnapContext kept = inode.isInSnapshots() ? snapshots.context() : new SnapContext(snapshots.seq(), List.of());
+        BiConsumer<Long, Runnable> delete = (object, done) -> pools.write(
+                place(inode, object), List.of(ObjectOps.DELETE), kept, answer -> finish(inode, answer, done));
+        each(0, count, delete, then);
+    }
+
+    /** Removes the data behind the last truncation. The first object stays, because it has the backtrace. */
+    void truncate(Inode inode, Runnable then) {
+        Invariant.check(inode.truncateFrom() > 0, "only a pending truncation cuts objects", inode);
+
+        FileLayout layout = inode.attributes().layout();
+        FileSize size = inode.attributes().size();
+        BiConsumer<Long, Runnable> trim = (object, done) -> {
+            long keep = layout.objectBytes(object, size.truncateSize());
+            ObjectOp op = keep == 0 && object > 0 ? ObjectOps.DELETE : ObjectOps.truncate(keep, size.truncateSeq());
+            write(inode, object, List.of(op), done);
+        };
+        each(layout.firstObjectAt(size.truncateSize()), layout.objectCount(inode.truncateFrom()), trim, then);
+    }
+
+    void probe(Inode inode, Probe probe, Runnable then) {
+        FileLayout layout = inode.attributes().layout();
+        BiConsumer<Long, Runnable> stat = (object, done) -> pools.read(place(inode, object), ObjectOps.STAT, answer -> {
+            if (answer.result() >= 0) {
+                Decoder in = new Decoder(answer.output());
+                long end = layout.fileEnd(object, in.u64());
+                probe.bytes = Math.max(probe.bytes, end);
+                probe.mtime = end == 0 ? probe.mtime : Collections.max(List.of(probe.mtime, in.time()));
+            }
+            finish(inode, answer, done);
+        });
+        long first = layout.firstObjectAt(inode.attributes().size().bytes());
+        each(first, layout.objectCount(inode.extentBytes()), stat, then);
+    }
+
+    /** Writes the inline data to the first object, with the last truncation, which clients would otherwise repeat. */
+    void writeInlineData(Inode inode, Runnable then) {
+        Bytes data = inode.attributes().inline().data();
+        FileSize size = inode.attributes().size();
+        long kept = size.truncateSize() < 0
+                ? size.truncateSize()
+                : inode.attributes().layout().objectBytes(0, size.truncateSize());
+        if (data.isEmpty()) {
+            then.run();
+        } else {
+            write(inode, 0, List.of(ObjectOps.writeAfterTruncation(data, kept, size.truncateSeq())), then);
+        }
+    }
+
+    /** Writes the path and the layout to the first object. */
+    void writeBacktrace(Inode inode, long version, Runnable then) {
+        ObjectOp path = ObjectOps.setXattr(
+                Backtrace.ATTRIBUTE, Backtrace.of(inode, version).encode());
+        ObjectOp layout = ObjectOps.setXattr(
+                Backtrace.LAYOUT_ATTRIBUTE,
+                FileLayout.CODEC.toBytes(inode.attributes().layout()));
+        write(inode, 0, List.of(path, layout), then);
+    }
+
+    /** Finds out whether the first object has the file's current path. */
+    void checkBacktrace(Inode inode, Consumer<Boolean> then) {
+        pools.read(place(inode, 0), ObjectOps.xattr(Backtrace.ATTRIBUTE), answer -> {
+            Backtrace stored = Backtrace.decode(inode.ino, answer.output());
+            then.accept(stored != null
+                    && stored.links().equals(Backtrace.of(inode, 0).links()));
+        });
+    }
+
+    private static void each(long first, long end, BiConsumer<Long, Runnable> step, Runnable then) {
+        AsyncForEach.run(OBJECTS_AT_ONCE, LongStream.range(first, end).iterator(), step, then);
+    }
+
+    private void write(Inode inode, long object, List<ObjectOp> ops, Runnable done) {
+        pools.write(place(inode, object), ops, snapshots.context(), answer -> finish(inode, answer, done));
+    }
+
+    private void finish(Inode inode, RadosIo.Answer answer, Runnable done) {
+        if (answer.hasFailed() && answer.result() != -Errno.ENXIO) { // A pool that is gone has no objects.
+            failed.accept(inode, -answer.result());
+        }
+        done.run();
+    }
+
+    private static RadosIo.Place place(Inode inode, long object) {
+        return place(inode.ino, inode.attributes().layout(), object);
+    }
+
+    static RadosIo.Place place(long ino, FileLayout layout, long object) {
+        return new RadosIo.Place(layout.pool(), layout.namespace(), FileLayout.objectName(ino, object));
+    }
+}

@@ -1,0 +1,155 @@
+package io.spirula.mds.data;
+
+import io.spirula.common.encoding.Bytes;
+import io.spirula.common.encoding.MalformedInput;
+import io.spirula.common.message.cephfs.FileSize;
+import io.spirula.common.message.cephfs.InlineData;
+import io.spirula.common.message.op.CopyChunk;
+import io.spirula.mds.state.InodeAttributes;
+import io.spirula.mds.state.Inode;
+import io.spirula.mds.state.RankContext;
+import io.spirula.mds.store.RadosIo.Place;
+import io.spirula.mds.store.OmapTable;
+import java.time.Instant;
+import java.util.Collections;
+import java.util.List;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.IntConsumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Corrects the inodes that are older than their objects, because a journal was lost. Such an inode hides the end of its
+ * file, and the OSDs cut off all writes that name an outdated truncation. No client and no chore may work meanwhile.
+ *
+ * <p>One pass over the data pools finds these files, and a second one measures them, so other files take no memory.
+ */
+public final class FileSizeRepair {
+    private static final int INODES_AT_ONCE = 64;
+
+    /** The end, the last write and the last truncation of a file, as some of its objects show them. */
+    private record Evidence(Inode inode, long endBytes, Instant mtime, long truncateSeq) {
+        boolean showsTruncation() {
+            return truncateSeq
+                    > Integer.toUnsignedLong(inode.attributes().size().truncateSeq());
+        }
+
+        boolean isNewer() {
+            InodeAttributes known = inode.attributes();
+            return showsTruncation()
+                    || (known.inline().isInline()
+                            ? endBytes > 0 && !mtime.isBefore(known.times().ctime())
+                            : endBytes > known.size().bytes());
+        }
+
+        Evidence plus(Evidence other) {
+            return new Evidence(
+                    inode,
+                    Math.max(endBytes, other.endBytes),
+                    Collections.max(List.of(mtime, other.mtime)),
+                    Math.max(truncateSeq, other.truncateSeq));
+        }
+    }
+
+    private final RankContext fs;
+    private final DataScan scan;
+    private final SortedMap<Long, Evidence> outdated = new TreeMap<>();
+
+    public FileSizeRepair(RankContext fs) {
+        this.fs = fs;
+        scan = new DataScan(fs);
+    }
+
+    /** Corrects all outdated inodes. {@code then} gets 0, or an errno if the data pools cannot be read. */
+    public void correct(IntConsumer then) {
+        scan.visitAll(this::compare, () -> {
+            if (outdated.isEmpty()) {
+                then.accept(scan.errno());
+            } else {
+                scan.visitAll(this::measure, () -> store(then));
+            }
+        });
+    }
+
+    private void compare(Place object, long ino, long number, Runnable done) {
+        Bytes key = OmapTable.key(ino);
+        fs.tables().read(Inode.tableOf(ino), List.of(key), records -> {
+            Inode file = decodeFile(ino, records.getOrDefault(key, Bytes.EMPTY));
+            examine(file, object, number, done, found -> {
+                if (found.isNewer()) {
+                    outdated.put(ino, found);
+                }
+            });
+        });
+    }
+
+    private void measure(Place object, long ino, long number, Runnable done) {
+        Evidence known = outdated.get(ino);
+        Inode file = known == null ? null : known.inode;
+        examine(file, object, number, done, found -> outdated.merge(ino, found, Evidence::plus));
+    }
+
+    private static @Nullable Inode decodeFile(long ino, Bytes record) {
+        try {
+            Inode inode = Inode.decode(ino, record);
+            return inode.attributes().isFile() && !inode.isDeleted() ? inode : null;
+        } catch (MalformedInput e) {
+            return null; // A repair restores the inode.
+        }
+    }
+
+    /** Reads an object, if it lies in the pool and the namespace of its file. */
+    private void examine(@Nullable Inode file, Place object, long number, Runnable done, Consumer<Evidence> found) {
+        if (file == null
+                || !object.equals(FileObjectOps.place(file.ino, file.attributes().layout(), number))) {
+            fs.reactor().execute(done);
+            return;
+        }
+        // Asks for an empty part of a copy, because no other operation tells the truncation.
+        fs.pools().read(object, CopyChunk.Cursor.END.read(0), answer -> {
+            if (scan.succeeded(answer)) {
+                found.accept(evidence(file, number, CopyChunk.CODEC.fromBytes(answer.output())));
+            }
+            done.run();
+        });
+    }
+
+    private Evidence evidence(Inode file, long number, CopyChunk object) {
+        FileSize size = file.attributes().size();
+        boolean awaitsTruncation =
+                size.truncateSize() >= 0 && object.truncateSequence() < Integer.toUnsignedLong(size.truncateSeq());
+        long most = file.attributes()
+                .layout()
+                .objectBytes(
+                        number,
+                        awaitsTruncation ? size.truncateSize() : fs.map().maxFileSize());
+        long end = file.attributes().layout().fileEnd(number, Math.min(object.size(), most));
+        return new Evidence(file, end, object.mtime(), object.truncateSequence());
+    }
+
+    private void store(IntConsumer then) {
+        if (scan.errno() != 0) {
+            then.accept(scan.errno());
+            return;
+        }
+        fs.log().warn(outdated.size() + " files are newer than their inodes, and get the sizes of their objects");
+        fs.cache().visit(INODES_AT_ONCE, outdated.values(), e -> e.inode.ino, this::update, () -> then.accept(0));
+    }
+
+    /** @param cached null if a directory above the file is lost, whose repair will count the new size */
+    private void update(Evidence found, @Nullable Inode cached) {
+        Inode file = Objects.requireNonNullElse(cached, found.inode);
+        fs.namespace().update(file, null, now -> {
+            now.setSize(
+                    found.showsTruncation()
+                            ? new FileSize(found.endBytes, found.endBytes, (int) found.truncateSeq)
+                            : now.size().withBytes(Math.max(now.size().bytes(), found.endBytes)));
+            now.setInline(InlineData.NONE);
+            now.modified(found.mtime);
+        });
+        file.markHasObjects();
+        file.setTruncateFrom(0); // That truncation has ended, and its repetition would delete newer objects.
+    }
+}

@@ -1,0 +1,335 @@
+package io.spirula.mds.data;
+
+import io.spirula.common.message.cephfs.InlineData;
+import io.spirula.common.types.Errno;
+import io.spirula.mds.state.Inode;
+import io.spirula.mds.state.RankContext;
+import io.spirula.mds.state.FsNamespace;
+import io.spirula.mds.store.OmapTable;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.SequencedMap;
+import java.util.SequencedSet;
+import java.util.Set;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Does the work in the data pools that inodes' records call for. The work on an inode begins when its record is
+ * durable, and can be repeated, so the next daemon simply starts it again.
+ */
+public final class PurgeQueue {
+    /** The OSDs commit calls together that arrive together. Ceph: mds_max_purge_files. */
+    private static final int INODES_AT_ONCE = 64;
+
+    /** The age at which a file gets its backtrace. Files that are deleted before cost no write. */
+    private static final long BACKTRACE_DELAY_NANOS = Duration.ofSeconds(30).toNanos();
+
+    private static final Duration RETRY = Duration.ofSeconds(30);
+
+    /** A task that waits for the work on some inodes. */
+    private record Flush(Set<Long> left, Runnable then) {}
+
+    private final RankContext fs;
+    private final FileObjectOps objects;
+    private final Consumer<Inode> finished;
+
+    /** The inodes for which clients may be waiting. */
+    private final SequencedSet<Long> urgent = new LinkedHashSet<>();
+
+    private final SequencedSet<Long> deleted = new LinkedHashSet<>();
+    private final SequencedMap<Long, Long> backtraceDueNanos = new LinkedHashMap<>();
+    /** The inodes whose work an OSD has refused, and that wait for another try. */
+    private final Set<Long> postponed = new HashSet<>();
+
+    private final PurgeThrottle shares = new PurgeThrottle();
+    private final Set<Long> running = new HashSet<>();
+    private final List<Flush> flushes = new ArrayList<>();
+    private boolean started;
+    private boolean pumping;
+
+    /** @param finished is called after each piece of work on an inode */
+    public PurgeQueue(RankContext fs, Consumer<Inode> finished) {
+        this.fs = fs;
+        this.finished = finished;
+        objects = new FileObjectOps(fs.pools(), fs.snapshots(), this::postpone);
+    }
+
+    /** Begins to work, when it is known which inodes clients still use. Is called again when inodes have arrived. */
+    public void start() {
+        started = true;
+        fs.tables().readAll(OmapTable.of(OmapTable.Kind.CHORES), listed -> {
+            listed.keySet().forEach(key -> deleted.add(OmapTable.number(key)));
+            pump();
+        });
+    }
+
+    /** Schedules the work that an inode needs, if any. */
+    public void examine(Inode inode) {
+        if (!started || !mayWorkOn(inode)) {
+            return;
+        }
+        if (inode.isUnreachable()) {
+            backtraceDueNanos.remove(inode.ino);
+            if (!inode.hasObjects() && inode.ranges().isEmpty()) {
+                shares.refund(inode.ino);
+                fs.namespace().purge(inode);
+                return;
+            }
+            deleted.add(inode.ino);
+        } else if (inode.mustWaitForData()) {
+            urgent.add(inode.ino);
+        } else if (inode.needsBacktrace() && isAwaited(inode.ino)) {
+            deleted.add(inode.ino);
+        } else {
+            if (inode.needsBacktrace()) {
+                shares.charge(inode);
+                backtraceDueNanos.putIfAbsent(inode.ino, fs.nanoTime() + BACKTRACE_DELAY_NANOS);
+            }
+            return;
+        }
+        shares.charge(inode);
+        pump();
+    }
+
+    private boolean mayWorkOn(Inode inode) {
+        return !inode.hasDataOperation()
+                && !inode.isPurged()
+                && !postponed.contains(inode.ino)
+                && fs.subtrees().serves(inode);
+    }
+
+    private boolean isAwaited(long ino) {
+        return !flushes.isEmpty() && flushes.stream().anyMatch(flush -> flush.left.contains(ino));
+    }
+
+    /** Does the work on the inodes that need some now without delay, and then runs a task. */
+    public void flush(Runnable then) {
+        deleted.addAll(backtraceDueNanos.keySet());
+        backtraceDueNanos.clear();
+        Set<Long> left = new HashSet<>(deleted);
+        left.addAll(urgent);
+        left.addAll(running);
+        left.addAll(shares.inLanes());
+        flushes.add(new Flush(left, then));
+        pump();
+    }
+
+    public int backlog() {
+        return urgent.size() + deleted.size() + postponed.size() + running.size() + shares.parkedCount();
+    }
+
+    /** Starts the work that is due. */
+    public void pump() {
+        if (pumping) {
+            return;
+        }
+        pumping = true;
+        for (long ino = next(); ino != 0; ino = next()) {
+            long number = ino;
+            if (running.add(number)) {
+                fs.cache().find(number, inode -> begin(number, inode));
+            }
+        }
+        pumping = false;
+        while (!flushes.isEmpty() && flushes.getFirst().left.isEmpty()) {
+            flushes.removeFirst().then.run();
+        }
+    }
+
+    private long next() {
+        if (!urgent.isEmpty() && running.size() < 2 * INODES_AT_ONCE) {
+            return urgent.removeFirst();
+        }
+        if (running.size() >= INODES_AT_ONCE) {
+            return 0;
+        }
+        if (!deleted.isEmpty()) {
+            return deleted.removeFirst();
+        }
+        Map.Entry<Long, Long> oldest = backtraceDueNanos.firstEntry();
+        boolean due = oldest != null && oldest.getValue() <= fs.nanoTime();
+        return due ? backtraceDueNanos.pollFirstEntry().getKey() : 0;
+    }
+
+    private void begin(long ino, @Nullable Inode inode) {
+        if (inode == null || !mayWorkOn(inode) || !shares.admit(inode)) {
+            vacate(ino);
+            goOnAfter(ino);
+            return;
+        }
+        inode.beginDataOperation();
+        long batch = neededBatch(inode);
+        if (inode.truncateFrom() > 0 || inode.attributes().inline().isLeaving()) {
+            fs.journal().hurry(batch);
+        }
+        fs.journal().whenDurable(batch, () -> workOrYield(inode));
+    }
+
+    /** Includes the snapshots, because the OSDs must not learn an id that may be allocated again. */
+    private long neededBatch(Inode inode) {
+        return Math.max(inode.changedIn(), fs.snapshots().changedIn());
+    }
+
+    /** An inode that has changed or grown during its wait for the journal gives its place up, and queues again. */
+    private void workOrYield(Inode inode) {
+        Runnable done = () -> {
+            vacate(inode.ino);
+            end(inode);
+            goOnAfter(inode.ino);
+        };
+        if (fs.journal().isDurable(neededBatch(inode)) && shares.admit(inode)) {
+            work(inode, done);
+        } else {
+            done.run();
+        }
+    }
+
+    private void vacate(long ino) {
+        running.remove(ino);
+        long next = shares.leave(ino);
+        if (next != 0) {
+            urgent.add(next);
+        }
+    }
+
+    private void goOnAfter(long ino) {
+        if (!running.contains(ino)
+                && !urgent.contains(ino)
+                && !deleted.contains(ino)
+                && !shares.inLanes().contains(ino)) {
+            if (!postponed.contains(ino) && !backtraceDueNanos.containsKey(ino)) {
+                shares.refund(ino);
+            }
+            flushes.forEach(flush -> flush.left.remove(ino));
+        }
+        pump();
+    }
+
+    private void end(Inode inode) {
+        inode.endDataOperation();
+        long ino = inode.ino;
+        if (postponed.contains(ino)) {
+            fs.reactor().schedule(RETRY, () -> {
+                postponed.remove(ino);
+                deleted.add(ino);
+                pump();
+            });
+        }
+        finished.accept(inode);
+    }
+
+    private void postpone(Inode inode, int errno) {
+        if (postponed.isEmpty()) {
+            fs.log()
+                    .warn("cannot access the objects of inode " + inode + " in pool "
+                            + inode.attributes().layout().pool() + ", and will try again: " + Errno.textOf(errno));
+        }
+        postponed.add(inode.ino);
+    }
+
+    /** Returns the end of a piece of work. It records the result only if the OSDs have carried out all calls. */
+    private Runnable ifSucceeded(Inode inode, Runnable done, Runnable record) {
+        return () -> {
+            if (!postponed.contains(inode.ino)) {
+                record.run();
+            }
+            done.run();
+        };
+    }
+
+    private void work(Inode inode, Runnable done) {
+        FsNamespace namespace = fs.namespace();
+        if (inode.isUnreachable()) {
+            Runnable purge = ifSucceeded(inode, done, () -> namespace.purge(inode));
+            if (inode.attributes().isFile()) {
+                objects.remove(inode, purge);
+            } else {
+                purge.run();
+            }
+        } else if (inode.truncateFrom() > 0) {
+            objects.truncate(inode, ifSucceeded(inode, done, () -> {
+                namespace.change(inode, null);
+                inode.setTruncateFrom(0);
+            }));
+        } else if (inode.needsRecovery()) {
+            List<Inode.Range> abandoned =
+                    inode.ranges().stream().filter(inode::isAbandoned).toList();
+            var probe = new FileObjectOps.Probe();
+            objects.probe(inode, probe, ifSucceeded(inode, done, () -> recover(inode, probe, abandoned)));
+        } else if (inode.attributes().inline().isLeaving()) {
+            objects.writeInlineData(
+                    inode,
+                    ifSucceeded(
+                            inode, done, () -> namespace.update(inode, null, now -> now.setInline(InlineData.NONE))));
+        } else if (inode.needsBacktrace()) {
+            writeBacktrace(inode, done);
+        } else {
+            done.run();
+        }
+    }
+
+    private void recover(Inode inode, FileObjectOps.Probe probe, List<Inode.Range> abandoned) {
+        fs.namespace().update(inode, null, now -> {
+            if (probe.bytes > now.size().bytes()) {
+                now.setSize(now.size().withBytes(probe.bytes));
+                now.modified(Collections.max(
+                        List.of(fs.plausible(probe.mtime), now.times().mtime())));
+            }
+            if (probe.bytes > 0) {
+                now.setInline(InlineData.NONE); // The client has moved the data to the pool.
+            }
+        });
+        inode.markHasObjects();
+        inode.setRanges(inode.ranges().stream()
+                .filter(range -> !abandoned.contains(range))
+                .toList());
+    }
+
+    private void writeBacktrace(Inode inode, Runnable done) {
+        List<Inode.Link> written = inode.links();
+        // Only the time orders the backtraces that different ranks write in one epoch.
+        long version = (long) fs.map().epoch() << 32 | fs.now().getEpochSecond();
+        objects.writeBacktrace(inode, version, ifSucceeded(inode, done, () -> {
+            fs.namespace().save(inode);
+            inode.markHasObjects();
+            inode.setNeedsBacktrace(inode.needsBacktrace() && !inode.links().equals(written));
+        }));
+    }
+
+    /**
+     * Finds out whether a file's backtrace is current or about to be written. {@code repairs} schedules that if not.
+     */
+    public void checkBacktrace(Inode inode, boolean repairs, Consumer<Boolean> then) {
+        if (inode.needsBacktrace()) {
+            then.accept(true);
+            return;
+        }
+        inode.pin();
+        objects.checkBacktrace(inode, isCurrent -> {
+            inode.unpin();
+            boolean isGood = isCurrent || inode.needsBacktrace() || inode.isDeleted();
+            if (!isGood && repairs) {
+                fs.namespace().save(inode);
+                inode.setNeedsBacktrace(true);
+                examine(inode);
+            }
+            then.accept(isGood);
+        });
+    }
+
+    /** Removes the object with the backtrace of an empty file that is about to get another pool or namespace. */
+    public void leavePool(Inode inode) {
+        if (inode.hasObjects()) {
+            inode.beginDataOperation(); // The file must not return to this pool and get data before the removal.
+            objects.remove(inode, 1, () -> end(inode));
+        }
+        inode.setNeedsBacktrace(true);
+    }
+}

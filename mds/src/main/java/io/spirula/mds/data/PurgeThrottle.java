@@ -1,0 +1,110 @@
+package io.spirula.mds.data;
+
+import io.spirula.common.message.cephfs.FileLayout;
+import io.spirula.mds.state.ResourceAccount;
+import io.spirula.mds.state.Inode;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Counts the chores against the keys that have caused them. Long chores run in lanes, one for each key, kind and order
+ * of size, so that a key's huge files hold up neither other keys nor its own smaller files.
+ */
+final class PurgeThrottle {
+    private static final int ITEM_BYTES = 256;
+    private static final int SHORT_OBJECTS = 2;
+    private static final int LANE_WIDTH = 4;
+
+    private record Name(@Nullable ResourceAccount payer, boolean isPurge, int order) {}
+
+    private static final class Lane {
+        final Name name;
+        final Set<Long> admitted = new HashSet<>();
+        final Deque<Long> parked = new ArrayDeque<>();
+
+        Lane(Name name) {
+            this.name = name;
+        }
+    }
+
+    private final Map<Long, ResourceAccount> payers = new HashMap<>();
+    private final Map<Name, Lane> lanes = new HashMap<>();
+    private final Map<Long, Lane> laneOf = new HashMap<>();
+    private int parkedCount;
+
+    void charge(Inode inode) {
+        if (inode.lastWriter() != null && payers.putIfAbsent(inode.ino, inode.lastWriter()) == null) {
+            inode.lastWriter().charge(ITEM_BYTES);
+        }
+    }
+
+    void refund(long ino) {
+        ResourceAccount payer = payers.remove(ino);
+        if (payer != null) {
+            payer.charge(-ITEM_BYTES);
+        }
+    }
+
+    /** Returns whether the work on an inode may begin. If not, a later call of {@link #leave} returns its number. */
+    boolean admit(Inode inode) {
+        Lane lane = laneOf.get(inode.ino);
+        if (lane == null) {
+            long objects = objectsToVisit(inode);
+            if (objects <= SHORT_OBJECTS) {
+                return true;
+            }
+            int order = objects <= 256 ? 0 : 1;
+            lane = lanes.computeIfAbsent(new Name(payers.get(inode.ino), inode.isUnreachable(), order), Lane::new);
+            laneOf.put(inode.ino, lane);
+            if (lane.admitted.size() < (order == 0 ? LANE_WIDTH : LANE_WIDTH / 2)) {
+                lane.admitted.add(inode.ino);
+            } else {
+                lane.parked.add(inode.ino);
+                parkedCount++;
+            }
+        }
+        return lane.admitted.contains(inode.ino);
+    }
+
+    private static long objectsToVisit(Inode inode) {
+        if (!inode.attributes().isFile() || !inode.isUnreachable() && !inode.mustWaitForData()) {
+            return 0;
+        }
+        FileLayout layout = inode.attributes().layout();
+        return layout.objectCount(inode.extentBytes())
+                - (inode.isUnreachable()
+                        ? 0
+                        : layout.firstObjectAt(inode.attributes().size().bytes()));
+    }
+
+    /** Frees the place of an inode. Returns the inode that gets it, or 0. */
+    long leave(long ino) {
+        Lane lane = laneOf.get(ino);
+        if (lane == null || !lane.admitted.remove(ino)) {
+            return 0;
+        }
+        laneOf.remove(ino);
+        if (lane.parked.isEmpty()) {
+            if (lane.admitted.isEmpty()) {
+                lanes.remove(lane.name);
+            }
+            return 0;
+        }
+        parkedCount--;
+        lane.admitted.add(lane.parked.getFirst());
+        return lane.parked.removeFirst();
+    }
+
+    Set<Long> inLanes() {
+        return laneOf.keySet();
+    }
+
+    int parkedCount() {
+        return parkedCount;
+    }
+}

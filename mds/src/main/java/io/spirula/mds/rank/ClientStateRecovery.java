@@ -1,0 +1,179 @@
+package io.spirula.mds.rank;
+
+import io.spirula.common.message.Message;
+import io.spirula.common.message.cephfs.CapBits;
+import io.spirula.common.message.cephfs.ClientLease;
+import io.spirula.common.message.cephfs.ClientReconnect;
+import io.spirula.common.message.cephfs.ClientRequest;
+import io.spirula.common.message.cephfs.FileLock;
+import io.spirula.common.message.cephfs.MdsOp;
+import io.spirula.common.message.cephfs.RequestArgs;
+import io.spirula.mds.caps.CapMigration;
+import io.spirula.mds.caps.CacheCoherence;
+import io.spirula.mds.request.RequestServer;
+import io.spirula.mds.state.ResourceAccount;
+import io.spirula.mds.state.Cap;
+import io.spirula.mds.state.Inode;
+import io.spirula.mds.state.MessageSizes;
+import io.spirula.mds.state.RankContext;
+import io.spirula.mds.state.MdsSession;
+import io.spirula.mds.store.AsyncForEach;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Restores what clients held at the previous daemon. It first gathers their reports, then installs the capabilities,
+ * and then carries out the requests again that were answered but not durable. Such requests of different clients never
+ * depend on each other, because a client sees another one's change only when it is durable.
+ */
+final class ClientStateRecovery {
+    private record Claim(MdsSession session, ClientReconnect.Held held) {}
+
+    private record Replay(MdsSession session, ClientRequest request) {}
+
+    private final RankContext fs;
+    private final CacheCoherence coherence;
+    private final RequestServer server;
+    private final SessionMap sessions;
+    private final Map<ResourceAccount, Long> reportedBytes = new LinkedHashMap<>();
+    private final Map<Long, List<Claim>> claims = new LinkedHashMap<>();
+    private final List<Replay> replays = new ArrayList<>();
+
+    /** The inodes whose capabilities are not in force yet. */
+    private final Set<Long> claimed = new LinkedHashSet<>();
+
+    ClientStateRecovery(RankContext fs, CacheCoherence coherence, RequestServer server, SessionMap sessions) {
+        this.sessions = sessions;
+        this.fs = fs;
+        this.coherence = coherence;
+        this.server = server;
+    }
+
+    /** Counts a report against its key until it is restored. Returns false if the client is evicted for it. */
+    private boolean admit(MdsSession session, Message report) {
+        long bytes = MessageSizes.of(report);
+        session.account.charge(bytes);
+        reportedBytes.merge(session.account, bytes, Long::sum);
+        sessions.evictIfOverdrawn(session);
+        return session.state() != MdsSession.State.EVICTING;
+    }
+
+    void reconnect(MdsSession session, ClientReconnect message) {
+        if (!admit(session, message)) {
+            return;
+        }
+        for (ClientReconnect.Held held : message.caps()) {
+            claims.computeIfAbsent(held.ino(), ino -> new ArrayList<>(1)).add(new Claim(session, held));
+        }
+        if (!message.more()) {
+            session.open(fs.nanoTime());
+            session.send(SessionMap.opened(session));
+        }
+    }
+
+    /** Returns whether a request is a replay of a change. Reads wait until the limits of memory apply. */
+    static boolean takes(ClientRequest request) {
+        MdsOp op = request.op();
+        return request.isReplay() && op != null && op.isWrite();
+    }
+
+    void replay(MdsSession session, ClientRequest request) {
+        if (admit(session, request)) {
+            replays.add(new Replay(session, request));
+        }
+    }
+
+    /** Restores everything that was reported, and then runs a task. */
+    void restore(Runnable then) {
+        refundReports(); // Each restored capability is charged, and must not count twice.
+        installAll(false, () -> AsyncForEach.run(1, replays.iterator(), this::repeat, () -> installAll(true, then)));
+    }
+
+    /** A created inode gets its capability at once, because later requests may delete it. */
+    private void repeat(Replay replay, Runnable done) {
+        server.handle(replay.session, replay.request, () -> {
+            install(fs.cache().cached(replay.request.ino()), false);
+            fs.reactor().execute(done);
+        });
+    }
+
+    private void installAll(boolean isLastTry, Runnable then) {
+        fs.cache()
+                .visit(4096, List.copyOf(claims.keySet()), ino -> ino, (ino, inode) -> install(inode, isLastTry), then);
+    }
+
+    /** A claim that is denied gets another try, because a replay or another inode may yet open a path to it. */
+    private void install(@Nullable Inode inode, boolean isLastTry) {
+        if (inode == null || inode.isCopy()) {
+            return;
+        }
+        claimed.add(inode.ino);
+        for (Claim claim : Objects.requireNonNullElse(claims.remove(inode.ino), List.<Claim>of())) {
+            MdsSession session = claim.session;
+            if (!session.isOpen() || inode.isPurged() || session.caps().containsKey(inode.ino)) {
+                continue;
+            }
+            if (ClientMessageRule.mayRestore(session, inode, fs.cache())) {
+                install(session, inode, claim.held);
+                sessions.evictIfOverdrawn(session);
+            } else if (isLastTry) {
+                session.denied(() -> "reconnect of inode " + inode);
+                CapMigration.end(session, inode.ino, claim.held.capId()); // The client must not trust its cache.
+            } else {
+                claims.computeIfAbsent(inode.ino, ino -> new ArrayList<>(1)).add(claim);
+            }
+        }
+    }
+
+    private void install(MdsSession session, Inode inode, ClientReconnect.Held held) {
+        Cap cap = coherence.caps().add(session, inode, held.capId(), held.issued() | CapBits.PIN);
+        cap.setWanted(held.wanted());
+        cap.makeAuthoritative();
+        held.fcntl().forEach(lock -> relock(session, inode, RequestArgs.Lock.FCNTL, lock));
+        held.flock().forEach(lock -> relock(session, inode, RequestArgs.Lock.FLOCK, lock));
+        if (!held.path().path().isEmpty()) { // The previous daemon's lease on the name is unknown here.
+            session.send(new ClientLease(
+                    ClientLease.REVOKE, held.path().ino(), 0, 0, held.path().path()));
+        }
+    }
+
+    private void relock(MdsSession session, Inode inode, int rule, FileLock lock) {
+        var own = new FileLock(lock.start(), lock.length(), session.id, lock.owner(), lock.pid(), lock.type());
+        if (coherence.locks().hasRoom(session.id)) {
+            coherence.locks().restore(inode.ino, rule, own);
+        } else if (session.isOpen()) {
+            sessions.evict(session, "whose key reports too many locks", () -> {});
+        }
+    }
+
+    /** Brings the restored capabilities into force. */
+    void settle() {
+        claimed.stream().map(fs.cache()::cached).filter(Objects::nonNull).forEach(coherence.caps()::resume);
+        claimed.clear();
+        if (fs.subtrees().clock() > 0) {
+            // These inodes may have left. The capability of an open file stays until its new rank replaces it.
+            List<Claim> unused = claims.values().stream()
+                    .flatMap(List::stream)
+                    .filter(claim -> claim.held.wanted() == 0)
+                    .toList();
+            fs.journal()
+                    .sync(() -> unused.stream()
+                            .filter(claim -> !claim.session.caps().containsKey(claim.held.ino()))
+                            .forEach(claim -> CapMigration.end(claim.session, claim.held.ino(), claim.held.capId())));
+        }
+        claims.clear();
+        replays.clear();
+        refundReports();
+    }
+
+    private void refundReports() {
+        reportedBytes.forEach((account, bytes) -> account.charge(-bytes));
+        reportedBytes.clear();
+    }
+}

@@ -1,0 +1,122 @@
+package io.spirula.mds.rank;
+
+import io.spirula.common.command.Json;
+import io.spirula.common.command.Outcome;
+import io.spirula.common.command.Refusal;
+import io.spirula.common.encoding.Bytes;
+import io.spirula.common.env.Reactor;
+import io.spirula.common.types.Errno;
+import io.spirula.mds.state.RankContext;
+import io.spirula.mds.store.OmapTable;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs the quiesce sets on rank 0: it connects the {@link QuiesceDb} to the pauses, a timer and the journal.
+ *
+ * <p>Pauses exist only in this daemon's memory, and sets in the journal. An answer leaves when the state that it shows
+ * is durable. So a successor knows every set that was reported, and lets the active ones fail; and a daemon that has
+ * been replaced cannot confirm a release, because the OSDs refuse its writes. The end of a pause waits for nothing.
+ */
+final class QuiesceService {
+    private static final OmapTable TABLE = OmapTable.of(OmapTable.Kind.QUIESCE);
+
+    private static final int MAX_UNANSWERED_PER_KEY = 256;
+
+    /** The size of the answers that wait for the journal, beyond which each key may add only one. */
+    private static final long MAX_ANSWER_BYTES = 4 << 20;
+
+    final QuiesceAgent agent;
+
+    private final Rank rank;
+    private final RankContext fs;
+    private final QuiesceDb db = new QuiesceDb();
+    private final Map<String, Integer> unanswered = new HashMap<>();
+
+    /** Turns the monotonic time into one since 1970, in which a successor can state the ages of sets. */
+    private final long offsetNanos;
+
+    private long answerBytes;
+    private Reactor.@Nullable Timer timer;
+
+    QuiesceService(Rank rank) {
+        this.rank = rank;
+        fs = rank.fs;
+        agent = new QuiesceAgent(fs, rank.coherence.caps(), () -> advance(nowNanos()));
+        offsetNanos = Duration.between(Instant.EPOCH, fs.now()).toNanos() - fs.nanoTime();
+    }
+
+    private long nowNanos() {
+        return fs.nanoTime() + offsetNanos;
+    }
+
+    /** Reads the sets if this is rank 0, and then runs a task. */
+    void load(Runnable then) {
+        if (rank.number() != 0) {
+            then.run();
+            return;
+        }
+        fs.tables().readAll(TABLE, records -> {
+            db.load(records, nowNanos());
+            then.run();
+        });
+    }
+
+    /** @throws Refusal with EAGAIN if the journal does not keep up */
+    void submit(QuiesceRequest request, Consumer<Outcome> reply) {
+        String key = request.owner();
+        if (unanswered.getOrDefault(key, 0) >= (answerBytes > MAX_ANSWER_BYTES ? 1 : MAX_UNANSWERED_PER_KEY)) {
+            throw new Refusal(Errno.EAGAIN, "too many commands of this key wait for the journal, try again");
+        }
+        unanswered.merge(key, 1, Integer::sum);
+        long now = nowNanos();
+        advance(now);
+        db.submit(request, now, outcome -> {
+            unanswered.computeIfPresent(key, (k, count) -> count == 1 ? null : count - 1);
+            reply.accept(outcome);
+        });
+        advance(now);
+    }
+
+    private void advance(long nowNanos) {
+        if (!rank.isActive()) {
+            return;
+        }
+        Json header = Json.object()
+                .put("epoch", fs.map().epoch())
+                .put("leader", fs.map().up().getOrDefault(0, 0L));
+        QuiesceDb.Effects effects = db.advance(agent::stateOf, header, nowNanos);
+        agent.pauseOnly(db.roots());
+        effects.records().forEach((id, record) -> {
+            if (record.isEmpty()) {
+                fs.journal().remove(TABLE, Bytes.of(id));
+            } else {
+                fs.journal().put(TABLE, Bytes.of(id), record);
+            }
+        });
+        if (!effects.answers().isEmpty()) {
+            long bytes = effects.answers().stream()
+                    .mapToLong(answer -> answer.outcome().output().size())
+                    .sum();
+            answerBytes += bytes;
+            fs.journal().sync(() -> {
+                answerBytes -= bytes;
+                effects.answers().forEach(Runnable::run);
+            });
+        }
+        if (timer != null) {
+            timer.cancel();
+        }
+        long deadline = db.deadlineNanos();
+        timer = deadline == Long.MAX_VALUE
+                ? null
+                : fs.reactor()
+                        .schedule(
+                                Duration.ofNanos(Math.clamp(deadline - nowNanos, 0, QuiesceRequest.MAX_AWAIT_NANOS)),
+                                () -> advance(nowNanos()));
+    }
+}

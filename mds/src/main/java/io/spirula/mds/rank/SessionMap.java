@@ -1,0 +1,368 @@
+package io.spirula.mds.rank;
+
+import static java.util.Objects.requireNonNull;
+
+import io.spirula.common.auth.AuthenticatedPeer;
+import io.spirula.common.auth.caps.CapAuth;
+import io.spirula.common.command.CommandCall;
+import io.spirula.common.encoding.Bytes;
+import io.spirula.common.maps.OsdMap;
+import io.spirula.common.maps.fs.MdsMap;
+import io.spirula.common.message.Message;
+import io.spirula.common.message.cephfs.ClientReclaim;
+import io.spirula.common.message.cephfs.ClientReclaimReply;
+import io.spirula.common.message.cephfs.ClientReconnect;
+import io.spirula.common.message.cephfs.ClientSession;
+import io.spirula.common.msgr.Connection;
+import io.spirula.common.types.EntityAddr;
+import io.spirula.common.types.EntityAddrs;
+import io.spirula.common.types.Errno;
+import io.spirula.mds.caps.CacheCoherence;
+import io.spirula.mds.state.ClientPermissions;
+import io.spirula.mds.state.ResourceAccount;
+import io.spirula.mds.state.Cap;
+import io.spirula.mds.state.MessageSizes;
+import io.spirula.mds.state.RankContext;
+import io.spirula.mds.state.MdsSession;
+import io.spirula.mds.store.OmapTable;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.IntConsumer;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Opens, closes and evicts the sessions of clients. */
+final class SessionMap {
+    static final ClientSession CLOSED = ClientSession.of(ClientSession.CLOSE, 0);
+
+    private static final int MAX_METADATA_BYTES = 32_768;
+
+    /** Each eviction makes an OSD map. A key can cause one in this time, and can save some up. */
+    private static final long RECLAIM_NANOS = Duration.ofSeconds(10).toNanos();
+
+    private static final int RECLAIMS_AT_ONCE = 32;
+
+    private final RankContext fs;
+    private final CacheCoherence coherence;
+    private final SortedMap<Long, MdsSession> byId;
+
+    SessionMap(RankContext fs, CacheCoherence coherence, SortedMap<Long, MdsSession> byId) {
+        this.fs = fs;
+        this.coherence = coherence;
+        this.byId = byId;
+    }
+
+    /**
+     * Returns the confirmation of a session. The kernel may open a cached file for writing without a request, and
+     * libcephfs one that another of its users has open. Both get the rules with which they check that themselves.
+     */
+    static ClientSession opened(MdsSession session) {
+        ClientPermissions access = session.access();
+        List<CapAuth> rules = session.isKernel() || !access.ignoresUsers() ? access.capAuths() : List.of();
+        long features = ClientSession.FEATURES | ClientSession.NEW_SNAPREALM_INFO | ClientSession.BLOCKDIFF;
+        return new ClientSession(ClientSession.OPEN, 0, Instant.EPOCH, 0, Map.of(), features, rules);
+    }
+
+    List<MdsSession> all() {
+        return List.copyOf(byId.values());
+    }
+
+    /** Returns whether a session uses a connection. One ticket can open any number of others. */
+    boolean uses(Connection client) {
+        MdsSession session = find(client);
+        return session != null && session.connection() == client;
+    }
+
+    /** Monitors with {@code auth_allow_insecure_global_id_reclaim} give any key the global id that it asks for. */
+    private @Nullable MdsSession find(Connection client) {
+        AuthenticatedPeer peer = client.authenticated();
+        if (peer == null) {
+            return null;
+        }
+        MdsSession session = byId.get(peer.globalId());
+        return session != null && session.account.key.equals(peer.name().toString()) ? session : null;
+    }
+
+    /** Returns the open session of a client, or null. */
+    @Nullable
+    MdsSession open(long id) {
+        MdsSession session = byId.get(id);
+        return session != null && session.isOpen() ? session : null;
+    }
+
+    void load(Map<Bytes, Bytes> records) {
+        records.forEach((key, record) -> byId.put(OmapTable.number(key), MdsSession.decode(fs, key, record)));
+    }
+
+    /** Returns the session of the client at the other end of a connection, or null if it has none. */
+    @Nullable
+    MdsSession of(Connection client) {
+        MdsSession session = find(client);
+        if (session != null && session.connection() != client && session.state() != MdsSession.State.EVICTING) {
+            attach(session, client);
+        }
+        return session;
+    }
+
+    void renewAccess(Connection client) {
+        MdsSession session = find(client);
+        if (session != null && (session.connection() == client || session.connection() == null)) {
+            attach(session, client);
+        }
+    }
+
+    /** Takes the permissions from a connection's ticket. The kernel replaces its rules with each confirmation. */
+    private void attach(MdsSession session, Connection client) {
+        ClientSession told = session.isOpen() && session.isKernel() ? opened(session) : null;
+        session.attach(client, fs.cluster().accessOf(client));
+        if (told != null && !told.equals(opened(session))) {
+            session.send(opened(session));
+        }
+    }
+
+    ResourceAccount accountOf(Connection client) {
+        AuthenticatedPeer peer = requireNonNull(client.authenticated());
+        MdsSession session = find(client);
+        return session != null ? session.account : fs.accounts().of(peer.name().toString());
+    }
+
+    /** Evicts a client whose message has taken memory, if its key is far beyond its share. */
+    void evictIfOverdrawn(MdsSession session) {
+        if (session.account.isOverdrawn() && session.state() != MdsSession.State.EVICTING) {
+            evict(session, "whose key " + session.account.key + " uses too much memory", () -> {});
+        }
+    }
+
+    void open(Connection client, ClientSession request) {
+        AuthenticatedPeer peer = requireNonNull(client.authenticated());
+        ClientPermissions access = fs.cluster().accessOf(client);
+        MdsSession earlier = byId.get(peer.globalId());
+        String refusal = earlier != null && earlier.state() == MdsSession.State.EVICTING
+                ? "blocklisted"
+                : refusal(client, request, access);
+        if (refusal != null) {
+            fs.cluster().audit().denied(client, () -> "session: " + refusal);
+            fs.logLimit()
+                    .log(
+                            peer.name().toString(),
+                            fs.log()::warn,
+                            () -> "client session of " + peer.name() + " denied: " + CommandCall.shown(refusal));
+            accountOf(client)
+                    .send(
+                            client,
+                            new ClientSession(
+                                    ClientSession.REJECT, 0, Instant.EPOCH, 0, Map.of("error_string", refusal), 0));
+            return;
+        }
+        if (earlier != null) {
+            end(List.of(earlier)); // The client has forgotten it.
+        }
+        Map<String, String> metadata = new TreeMap<>(request.metadata());
+        metadata.put(MdsSession.ENTITY, peer.name().toString());
+        MdsSession session = new MdsSession(fs, peer.globalId(), client.peerAddrs().front(), metadata, request.features());
+        session.attach(client, access);
+        session.open(fs.nanoTime());
+        byId.put(session.id, session);
+        fs.numbers().replenish(session);
+        session.changed();
+        session.dependOn(fs.journal().openBatch());
+        session.send(opened(session));
+    }
+
+    private @Nullable String refusal(Connection client, ClientSession request, ClientPermissions access) {
+        Map<String, String> metadata = request.metadata();
+        String root = metadata.getOrDefault("root", "/");
+        long missing = (fs.map().requiredClientFeatures() | ClientSession.REPLY_ENCODING) & ~request.features();
+        if (fs.map().has(MdsMap.REFUSE_CLIENT_SESSION)) {
+            return "new sessions are not permitted, enable again via"
+                    + " `ceph fs set <fs_name> refuse_client_session false`";
+        } else if (isBlocklisted(client)) {
+            return "blocklisted (blacklisted)";
+        } else if (find(client)
+                != byId.get(requireNonNull(client.authenticated()).globalId())) {
+            return "the global id belongs to a session of another key";
+        } else if (!hasOwnAddress(client)) {
+            return "the address " + client.peerAddrs() + " does not name this client alone";
+        } else if (!isAtStatedHost(client, access)) {
+            return "the client states the address " + client.peerAddrs() + ", but connects from "
+                    + client.socketAddr().host() + ": see mds_allow_translated_addresses";
+        } else if (missing != 0) {
+            return "missing required features '0x" + Long.toHexString(missing) + "'";
+        } else if (MessageSizes.of(metadata) > MAX_METADATA_BYTES) {
+            return "the client's metadata is too large";
+        } else if (accountOf(client).sessions().size() >= fs.settings().limits().sessionsPerKey()) {
+            return "the key has too many sessions";
+        }
+        return access.mayMount(root) ? null : "non-allowable root '" + root + "'";
+    }
+
+    /**
+     * Checks the address that a client states, and that its eviction blocklists. It must not stand for a host, a daemon
+     * or another key's client.
+     */
+    private boolean hasOwnAddress(Connection client) {
+        EntityAddr stated = client.peerAddrs().front();
+        ResourceAccount account = accountOf(client);
+        Stream<EntityAddr> others = Stream.concat(
+                fs.map().daemons().values().stream().flatMap(daemon -> daemon.addrs().list().stream()),
+                byId.values().stream().filter(other -> other.account != account).map(other -> other.address));
+        return stated.nonce() != 0
+                && stated.ip() != null
+                && others.noneMatch(other -> other.nonce() == stated.nonce()
+                        && other.port() == stated.port()
+                        && other.host().equals(stated.host()));
+    }
+
+    /** Checks that an eviction cannot hit a process on another host. An address with a port may be a daemon's. */
+    private boolean isAtStatedHost(Connection client, ClientPermissions access) {
+        EntityAddr stated = client.peerAddrs().front();
+        return stated.host().equals(client.socketAddr().host())
+                || stated.port() == 0 && (access.allowsAll() || fs.settings().allowsTranslatedAddresses());
+    }
+
+    /** Closes the session of a client that has flushed everything. */
+    void close(MdsSession session) {
+        List.copyOf(session.caps().values()).forEach(coherence.caps()::release);
+        dismiss(session);
+    }
+
+    /** Closes a session and tells the client. */
+    void dismiss(MdsSession session) {
+        end(List.of(session));
+        session.dependOn(fs.journal().openBatch());
+        session.send(CLOSED);
+    }
+
+    /** Ends the session of a client that may still be running. Others get its capabilities once it is blocklisted. */
+    void evict(MdsSession session, String why, Runnable then) {
+        if (session.state() == MdsSession.State.CLOSED) {
+            fs.reactor().execute(then);
+            return;
+        }
+        if (session.state() != MdsSession.State.EVICTING) {
+            fs.log().warn("evicting client " + session + ", " + why);
+            session.beginEviction();
+        }
+        fs.cluster().blocklist(session.address, () -> {
+            if (session.state() != MdsSession.State.CLOSED) {
+                endBlocklisted(session);
+            }
+            fs.journal().sync(then);
+        });
+    }
+
+    /**
+     * Answers a reconnect outside a recovery. The kernel sends it after a reset of its connection, when messages may be
+     * lost. If the key has no eviction left, the client is only told to drop its state, as in Ceph; its capabilities
+     * last until it opens a new session or is evicted for its silence.
+     */
+    void refuseReconnect(MdsSession session) {
+        if (takeReclaim(session.account)) {
+            evict(session, "which reconnects outside a recovery", () -> {});
+        } else {
+            session.send(CLOSED);
+        }
+    }
+
+    /** Ends the sessions of the clients that the OSD map blocklists. */
+    void endBlocklisted() {
+        endBlocklisted(null);
+    }
+
+    /** @param evicted ends even if its entry has left the blocklist again */
+    private void endBlocklisted(@Nullable MdsSession evicted) {
+        OsdMap map = fs.cluster().osdMap();
+        List<MdsSession> fenced = byId.values().stream()
+                .filter(session -> session == evicted || map.isBlocklisted(session.address, session.socket()))
+                .toList();
+        if (!fenced.isEmpty()) {
+            coherence.caps().raiseEpochBarrier(map.epoch());
+            end(fenced);
+            // The reset makes a client read the OSD map, and fail with ESHUTDOWN. After a CLOSE it would ask for a new
+            // session, and fail with EPERM.
+            fenced.stream().map(MdsSession::connection).filter(Objects::nonNull).forEach(Connection::close);
+        }
+    }
+
+    /** Answers a client that has no session. A blocklisted one learns that from the OSD map, unless it asks. */
+    void answerUnknown(Connection client, Message message) {
+        boolean asks = message instanceof ClientReconnect
+                || message instanceof ClientSession m && m.op() == ClientSession.REQUEST_CLOSE;
+        if (asks || !isBlocklisted(client)) {
+            accountOf(client).send(client, CLOSED);
+        }
+    }
+
+    private boolean isBlocklisted(Connection client) {
+        OsdMap map = fs.cluster().osdMap();
+        return client.peerAddrs().list().stream().anyMatch(stated -> map.isBlocklisted(stated, client.socketAddr()));
+    }
+
+    /** Ends sessions together, so that the inodes and locks which they share are settled only once. */
+    private void end(List<MdsSession> sessions) {
+        List<Cap> caps = new ArrayList<>();
+        Set<Long> ids = new HashSet<>();
+        for (MdsSession session : sessions) {
+            if (session.state() != MdsSession.State.CLOSED) {
+                session.close();
+                byId.remove(session.id);
+                fs.journal().remove(MdsSession.tableOf(fs.journal()), OmapTable.key(session.id));
+                caps.addAll(session.caps().values());
+                ids.add(session.id);
+            }
+        }
+        coherence.caps().remove(caps);
+        coherence.locks().removeClients(ids);
+    }
+
+    /** Evicts the earlier instance of a client that restarts, so that its locks are free at once. */
+    void reclaim(MdsSession session, ClientReclaim request) {
+        if (request.flags() == ClientReclaim.FINISH) {
+            return;
+        }
+        MdsSession earlier = byId.values().stream()
+                .filter(other -> other != session
+                        && request.uuid().equals(other.metadata().get("uuid")))
+                .min(Comparator.comparing(other -> other.account != session.account))
+                .orElse(null);
+        // Without the address, libcephfs reports that there was no such session.
+        IntConsumer reply = errno -> session.send(new ClientReclaimReply(
+                -errno,
+                fs.cluster().osdMap().epoch(),
+                errno == 0 && earlier != null ? EntityAddrs.of(earlier.address) : EntityAddrs.NONE));
+        if (request.flags() != ClientReclaim.RESET) {
+            reply.accept(Errno.EOPNOTSUPP);
+        } else if (earlier != null && !ClientMessageRule.mayReclaim(session, earlier)) {
+            reply.accept(Errno.EPERM);
+        } else if (earlier != null && !takeReclaim(session.account)) {
+            reply.accept(Errno.EBUSY);
+        } else {
+            session.setUuid(CommandCall.shown(request.uuid()));
+            if (earlier == null) {
+                reply.accept(0);
+            } else {
+                evict(earlier, "because it has been restarted", () -> reply.accept(0));
+            }
+        }
+    }
+
+    private boolean takeReclaim(ResourceAccount account) {
+        long restoredAt = Math.max(account.reclaimsRestoredAtNanos(), fs.nanoTime()) + RECLAIM_NANOS;
+        boolean granted = restoredAt - fs.nanoTime() <= RECLAIMS_AT_ONCE * RECLAIM_NANOS;
+        if (granted) {
+            account.setReclaimsRestoredAtNanos(restoredAt);
+            account.charge(1); // An account that uses nothing is forgotten.
+            fs.reactor().schedule(Duration.ofNanos(restoredAt - fs.nanoTime()), () -> account.charge(-1));
+        }
+        return granted;
+    }
+}

@@ -1,0 +1,134 @@
+package io.spirula.mds.rank;
+
+import io.spirula.mds.caps.CapMigration;
+import io.spirula.mds.state.Cap;
+import io.spirula.mds.state.Inode;
+import io.spirula.mds.state.RankContext;
+import io.spirula.mds.state.FsNamespace;
+import io.spirula.mds.state.MdsSession;
+import io.spirula.mds.state.Subtree;
+import io.spirula.mds.store.OmapTable;
+import io.spirula.mds.store.AsyncForEach;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Takes the subtrees of a {@link SubtreeHandover}. They stay frozen until the clients have confirmed their new capabilities,
+ * and the completion is durable. If the daemon fails before that, its successor gets the handover again.
+ */
+final class SubtreeImport implements Runnable {
+    private static final int INODES_AT_ONCE = 256;
+
+    private final Rank rank;
+    private final RankContext fs;
+    private final PeerRank peer;
+    private final SubtreeHandover handover;
+    private final boolean isReturn;
+    private final List<Subtree> subtrees;
+    private final Deque<Inode> busy = new ArrayDeque<>();
+
+    SubtreeImport(Rank rank, PeerRank peer, SubtreeHandover handover) {
+        this.rank = rank;
+        this.peer = peer;
+        this.handover = handover;
+        fs = rank.fs;
+        isReturn = fs.subtrees().self == 0;
+        subtrees = isReturn
+                ? handover.subtrees().stream()
+                        .map(s -> fs.subtrees().get(s.id))
+                        .filter(Objects::nonNull)
+                        .toList()
+                : handover.subtrees();
+    }
+
+    void start() {
+        if (fs.cluster().osdMap().epoch() < handover.osdMapEpoch()) {
+            fs.cluster().withNewestOsdMap(this::start);
+        } else {
+            fs.tables().readAll(OmapTable.GLOBALS, globals -> {
+                fs.reads().load(globals);
+                if (!isReturn) { // Rank 0 changes the snapshots only while it has all subtrees.
+                    fs.snapshots().load(globals);
+                }
+                load();
+            });
+        }
+    }
+
+    private void load() {
+        rank.coherence.caps().raiseEpochBarrier(handover.osdMapEpoch());
+        rank.server.continueVersions(handover.version());
+        fs.subtrees().advanceClock(handover.number());
+        fs.subtrees().put(subtrees, Subtree.Phase.ARRIVING);
+        fs.cache()
+                .migrated(subtrees.stream()
+                        .map(s -> fs.cache().cached(s.root))
+                        .filter(Objects::nonNull)
+                        .toList());
+        // A flush may change the statistics, so the roots come first.
+        fs.cache().visit(INODES_AT_ONCE, subtrees, subtree -> subtree.root, this::take, this::loadClaims);
+    }
+
+    private void loadClaims() {
+        AsyncForEach.run(INODES_AT_ONCE, handover.claims().iterator(), this::loadClaim, this);
+    }
+
+    /** Leaves out the claims of a key that is overdrawn here. Its share at the other rank is free again. */
+    private void loadClaim(SubtreeHandover.Claim claim, Runnable done) {
+        MdsSession session = rank.sessions.open(claim.client());
+        if (session == null || session.account.isOverdrawn()) {
+            fs.reactor().execute(done);
+            return;
+        }
+        fs.cache().find(claim.ino(), inode -> {
+            take(claim, inode);
+            fs.reactor().execute(done);
+        });
+    }
+
+    private void take(Subtree subtree, @Nullable Inode root) {
+        if (root == null) {
+            subtree.markRecalled(); // Rank 0 deals with the damage.
+        } else if (isReturn && root.parent() != null) {
+            FsNamespace.weighBranch(root);
+            rank.migrator.count(subtree, root.parent(), root.attributes().tree());
+        }
+    }
+
+    private void take(SubtreeHandover.Claim claim, @Nullable Inode inode) {
+        MdsSession session = rank.sessions.open(claim.client());
+        if (inode != null
+                && session != null
+                && !session.account.isOverdrawn()
+                && fs.subtrees().isMoving(inode)) {
+            Cap cap = rank.coherence.caps().capOf(session, inode);
+            cap.setWanted(claim.wanted());
+            if (claim.writable()) {
+                cap.permitWrites();
+            }
+            rank.capMigration.adopt(cap, peer.rank, claim.capId());
+            busy.add(inode);
+        }
+    }
+
+    /** Completes the import, if all clients have answered. */
+    @Override
+    public void run() {
+        if (!CapMigration.awaitIdle(busy, this)) {
+            return;
+        }
+        handover.locks().stream()
+                .filter(held -> rank.sessions.open(held.lock().client()) != null)
+                .filter(held -> rank.coherence.locks().hasRoom(held.lock().client()))
+                .forEach(held -> rank.coherence.locks().restore(held.ino(), held.rule(), held.lock()));
+        subtrees.forEach(isReturn ? fs.subtrees()::erase : fs.subtrees()::store);
+        peer.take(handover.number());
+        fs.journal().sync(() -> {
+            rank.migrator.thaw(subtrees);
+            peer.imported();
+        });
+    }
+}

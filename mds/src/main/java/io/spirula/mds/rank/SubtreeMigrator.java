@@ -1,0 +1,343 @@
+package io.spirula.mds.rank;
+
+import static java.util.Objects.requireNonNull;
+
+import io.spirula.common.encoding.Bytes;
+import io.spirula.common.encoding.Decoder;
+import io.spirula.common.encoding.Encoder;
+import io.spirula.common.message.cephfs.TreeStats;
+import io.spirula.mds.request.FsHookRunner;
+import io.spirula.mds.state.InodeAttributes;
+import io.spirula.mds.state.Cap;
+import io.spirula.mds.state.Inode;
+import io.spirula.mds.state.RankContext;
+import io.spirula.mds.state.ExportPin;
+import io.spirula.mds.state.Subtree;
+import io.spirula.mds.state.SubtreeMap;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides when subtrees move, and keeps the statistics over their borders current. Subtrees move only between rank 0
+ * and another rank: there when a pinned directory is used, and back when a request or the end of the rank calls for it.
+ */
+final class SubtreeMigrator {
+    /** The number of ticks after which the attributes of a subtree's root are sent again, in case they were lost. */
+    private static final int REPORT_PERIOD = 16;
+
+    private static final int MAX_DOUBLINGS = 6;
+
+    /** The number of roots and ancestors that end a return. Rank 0 keeps all of them in its cache meanwhile. */
+    private static final int RETURNED_DIRECTORIES = 1024;
+
+    /** The time for which a directory stays with rank 0. It doubles if the subtree returns soon after it has left. */
+    private record ExportDelay(long untilNanos, long lengthNanos) {
+        boolean isRemembered(long nowNanos) {
+            return nowNanos < untilNanos + lengthNanos;
+        }
+    }
+
+    private final Rank rank;
+    private final RankContext fs;
+    private final SubtreeMap subtrees;
+    private final SortedMap<Integer, PeerRank> peers = new TreeMap<>();
+    private final Map<Long, ExportDelay> delays = new HashMap<>();
+    /** The subtrees whose return has been given up, each with an inode that a client has yet to give back. */
+    private final Map<Subtree, Inode> heldUp = new HashMap<>();
+
+    /** The last time at which no return was waiting for repeated requests. */
+    private long unhinderedAtNanos;
+
+    private Map<Bytes, Bytes> records = Map.of();
+
+    private long ticks;
+    private long reportedBatch;
+    private boolean stopping;
+
+    SubtreeMigrator(Rank rank) {
+        this.rank = rank;
+        fs = rank.fs;
+        subtrees = fs.subtrees();
+    }
+
+    void load(Map<Bytes, Bytes> stored) {
+        records = stored;
+        subtrees.load(stored);
+        subtrees.whenRecalled(this::advance);
+        subtrees.all().stream()
+                .map(subtree -> subtree.rank)
+                .distinct()
+                .filter(other -> !fs.map().in().contains(other))
+                .forEach(other -> fs.log()
+                        .error("rank " + other + " holds subtrees, but does not exist: set max_mds to " + (other + 1)));
+    }
+
+    private PeerRank peer(int number) {
+        return peers.computeIfAbsent(number, n -> new PeerRank(rank, n, records));
+    }
+
+    private List<PeerRank> peers() {
+        return subtrees.self != 0
+                ? List.of(peer(0))
+                : fs.map().in().tailSet(1).stream().map(this::peer).toList();
+    }
+
+    boolean isHandingOverTo(int other) {
+        return peer(other).isHandingOver();
+    }
+
+    boolean isIdle() {
+        return peers.values().stream().allMatch(PeerRank::isIdle);
+    }
+
+    /** Returns all subtrees to rank 0, and takes no more. */
+    void stop() {
+        stopping = true;
+        advance();
+    }
+
+    boolean hasStopped() {
+        return stopping && subtrees.all().isEmpty() && peer(0).allowsStop();
+    }
+
+    /** Runs a scrub on rank 0 when it has the whole tree. */
+    void withWholeTree(Runnable task) {
+        if (subtrees.recall(subtree -> true, "a scrub")) {
+            subtrees.await(() -> withWholeTree(task));
+        } else {
+            task.run();
+        }
+    }
+
+    void handle(int from, Bytes message) {
+        if ((from == 0) != (subtrees.self == 0)) {
+            RankStatusMessage status = RankStatusMessage.CODEC.fromBytes(message);
+            PeerRank peer = peer(from);
+            ticks = peer.isHeard() ? ticks : 0;
+            peer.handle(status);
+            status.directories().forEach((id, encoded) -> take(id, InodeAttributes.decode(new Decoder(encoded))));
+            peer.advance();
+            returnRecalled();
+        }
+    }
+
+    void tick() {
+        if (subtrees.self == 0) {
+            int ranks = fs.map().maxMds();
+            subtrees.recall(subtree -> subtree.spread != 0 && subtree.spread != ranks, "a change of max_mds");
+            delays.values().removeIf(delay -> !delay.isRemembered(fs.nanoTime()));
+            exportUsedPins(ranks);
+            subtrees.all().forEach(this::reportQuotas);
+        } else {
+            List.copyOf(subtrees.all()).forEach(this::reportRoot);
+            reportedBatch = fs.journal().openBatch();
+        }
+        ticks++;
+        advance();
+    }
+
+    /** Continues all migrations, and tells the other ranks the state of this one. */
+    void advance() {
+        peers.values().forEach(PeerRank::advance);
+        returnRecalled();
+        peers().forEach(PeerRank::send);
+    }
+
+    private void returnRecalled() {
+        if (subtrees.self != 0 && peer(0).mayExport()) {
+            heldUp.values().removeIf(inode -> inode.caps().stream().noneMatch(Cap::isRevoking));
+            List<Subtree> recalled = subtrees.all().stream()
+                    .filter(subtree -> (subtree.isRecalled() || stopping) && subtree.phase() == Subtree.Phase.HERE)
+                    .filter(subtree -> !heldUp.containsKey(subtree))
+                    .toList();
+            if (!recalled.isEmpty()) {
+                long patienceNanos =
+                        Duration.ofSeconds(fs.map().sessionTimeoutSeconds()).toNanos();
+                if (rank.server.holdsExportsUp() && fs.nanoTime() - unhinderedAtNanos < patienceNanos) {
+                    return;
+                }
+                peer(0).export(firstOf(recalled));
+            }
+        }
+        unhinderedAtNanos = fs.nanoTime();
+    }
+
+    /** Keeps a subtree from returning until the clients have given the revoked capabilities on an inode back. */
+    void postponeReturn(Inode held) {
+        heldUp.put(requireNonNull(subtrees.of(held)), held);
+        fs.log().warn("rank " + subtrees.self + " keeps a subtree until a client gives back inode " + held);
+    }
+
+    /** Returns the subtrees for the next handover to rank 0. */
+    private static List<Subtree> firstOf(List<Subtree> recalled) {
+        Set<Long> directories = new HashSet<>();
+        int count = 0;
+        while (count < recalled.size() && directories.size() < RETURNED_DIRECTORIES) {
+            Subtree subtree = recalled.get(count++);
+            directories.add(subtree.root);
+            subtree.path().forEach(link -> directories.add(link.directory()));
+        }
+        return recalled.subList(0, count);
+    }
+
+    private void exportUsedPins(int ranks) {
+        if (rank.server.usedPins().isEmpty() || rank.isScrubbing || rank.server.holdsExportsUp()) {
+            return;
+        }
+        SortedMap<Integer, List<Subtree>> chosen = new TreeMap<>();
+        long freeLevels = fs.settings().limits().subtreeLevels()
+                - subtrees.all().stream()
+                        .mapToLong(subtree -> subtree.path().size())
+                        .sum();
+        for (long ino : List.copyOf(rank.server.usedPins())) {
+            ExportPin pin = pinOf(ino, ranks);
+            if (pin == null) {
+                rank.server.usedPins().remove(ino);
+            } else if (subtrees.isAncestor(ino)) {
+                subtrees.recall(subtree -> subtree.isIn(ino), "a pin above");
+            } else if (peer(pin.rank()).mayExport() && !isDelayed(ino)) {
+                rank.server.usedPins().remove(ino);
+                List<Inode.Link> path = pathOf(pin.directory());
+                if (path.size() <= freeLevels) {
+                    freeLevels -= path.size();
+                    chosen.computeIfAbsent(pin.rank(), r -> new ArrayList<>())
+                            .add(new Subtree(subtrees.advanceClock(0), ino, pin.rank(), pin.spread(), path));
+                } else {
+                    reportFull(pin.directory());
+                }
+            }
+        }
+        chosen.forEach((other, leaving) -> peer(other).export(leaving));
+    }
+
+    /** Returns the pin of a directory that is to be the root of a subtree, or null. */
+    private @Nullable ExportPin pinOf(long ino, int ranks) {
+        Inode directory = fs.cache().cached(ino);
+        if (directory == null || !subtrees.serves(directory) || FsHookRunner.keepsEvents(directory)) {
+            return null;
+        }
+        ExportPin pin = ExportPin.above(directory, ranks);
+        return pin != null && pin.directory() == directory && !rank.quiescer.agent.keeps(directory) ? pin : null;
+    }
+
+    private boolean isDelayed(long directory) {
+        ExportDelay delay = delays.get(directory);
+        return delay != null && fs.nanoTime() < delay.untilNanos;
+    }
+
+    private void reportFull(Inode pinned) {
+        fs.logLimit()
+                .log(
+                        "",
+                        fs.log()::warn,
+                        () -> "rank 0 keeps the pinned directory " + pinned
+                                + ", because its heap has no room for more subtrees");
+    }
+
+    private static List<Inode.Link> pathOf(Inode directory) {
+        List<Inode.Link> path = new ArrayList<>();
+        for (Inode at = directory; at.parent() != null; at = at.parent()) {
+            path.add(at.links().getFirst());
+        }
+        return path;
+    }
+
+    /** Returns the cached inodes of some subtrees. */
+    List<Inode> inodesOf(List<Subtree> some) {
+        Set<Subtree> wanted = new HashSet<>(some);
+        return fs.cache().select(inode -> wanted.contains(subtrees.of(inode)));
+    }
+
+    /** Resumes the work on subtrees that were frozen, and that this rank serves now. */
+    void thaw(List<Subtree> served) {
+        List<Inode> cached = inodesOf(served);
+        if (subtrees.self == 0) {
+            subtrees.remove(served);
+            long least = fs.settings().exportPause().toNanos();
+            for (Subtree subtree : served) {
+                ExportDelay last = delays.get(subtree.root);
+                long length = last == null ? least : Math.min(2 * last.lengthNanos, least << MAX_DOUBLINGS);
+                delays.put(subtree.root, new ExportDelay(fs.nanoTime() + length, length));
+            }
+        } else {
+            subtrees.put(served, Subtree.Phase.HERE);
+        }
+        fs.cache().migrated(List.of());
+        cached.forEach(rank.coherence.caps()::settle);
+        rank.coherence.caps().purgeQueue().start();
+    }
+
+    /** Keeps subtrees at rank 0 until a client that has held their export up has answered or is evicted. */
+    void postpone(List<Subtree> kept) {
+        long length = fs.settings().revokeTimeout().toNanos();
+        kept.forEach(subtree -> delays.put(subtree.root, new ExportDelay(fs.nanoTime() + length, length)));
+        fs.log()
+                .warn("rank 0 keeps " + kept.size() + " pinned directories for another "
+                        + fs.settings().revokeTimeout().toSeconds()
+                        + " seconds, because a client or an OSD holds their export up");
+    }
+
+    private void reportRoot(Subtree subtree) {
+        Inode cached = fs.cache().cached(subtree.root);
+        if (ticks == 0
+                || (ticks + subtree.id) % REPORT_PERIOD == 0
+                || cached != null && cached.savedIn() >= reportedBatch) {
+            fs.cache().find(subtree.root, root -> {
+                if (root != null) {
+                    peer(0).directories.put(subtree.id, encode(root));
+                }
+            });
+        }
+    }
+
+    private void reportQuotas(Subtree subtree) {
+        for (Inode.Link link : subtree.path()) {
+            Inode above = fs.cache().cached(link.directory());
+            if (above != null && above.attributes().quota().isSet()) {
+                peer(subtree.rank).directories.put(above.ino, encode(above));
+            }
+        }
+    }
+
+    /** Leaves out the extended attributes, because one status may describe all subtrees. */
+    private static Bytes encode(Inode directory) {
+        Encoder out = new Encoder();
+        directory.attributes().encode(out, false);
+        return out.toBytes();
+    }
+
+    /** Takes the attributes of a directory that another rank serves. */
+    private void take(long id, InodeAttributes attributes) {
+        Subtree subtree = subtrees.self == 0 ? subtrees.get(id) : null;
+        Inode copy = subtrees.self != 0
+                ? fs.cache().cached(id)
+                : subtree == null ? null : fs.cache().cached(subtree.root);
+        if (copy != null && copy.isCopy() && subtree == null) {
+            copy.refreshCopy(attributes.tree());
+        } else if (copy != null && copy.isCopy()) {
+            copy.refreshCopy(attributes);
+        }
+        if (subtree != null && !attributes.tree().equals(subtree.counted())) {
+            fs.cache().find(subtree.path().getFirst().directory(), parent -> {
+                if (parent != null && subtree.phase() == Subtree.Phase.AWAY) {
+                    count(subtree, parent, attributes.tree());
+                }
+            });
+        }
+    }
+
+    /** Corrects the statistics of the directories above a subtree. */
+    void count(Subtree subtree, Inode parent, TreeStats tree) {
+        fs.namespace().count(parent, tree.minus(subtree.counted()));
+        subtree.setCounted(tree);
+        subtrees.store(subtree);
+    }
+}

@@ -1,0 +1,46 @@
+package io.spirula.mds.rank;
+
+import io.spirula.common.encoding.Bytes;
+import io.spirula.common.message.cephfs.FilePath;
+import io.spirula.mds.state.DamageTable;
+import io.spirula.mds.state.RankContext;
+import io.spirula.mds.store.OmapTable;
+import java.util.Map;
+
+/** The durable note that a repair has inodes left to restore. The tree may look intact without them. */
+final class UnfinishedRepairFlag {
+    private static final Bytes KEY = Bytes.of("unfinished_repair");
+
+    private final RankContext fs;
+    private boolean isSet;
+
+    UnfinishedRepairFlag(RankContext fs) {
+        this.fs = fs;
+    }
+
+    void load(Map<Bytes, Bytes> globals) {
+        isSet = fs.subtrees().self == 0 && globals.containsKey(KEY);
+        report();
+    }
+
+    boolean isSet() {
+        return isSet;
+    }
+
+    /** Sets or clears the mark with the open batch. */
+    void set(boolean value) {
+        isSet = value;
+        if (value) {
+            fs.journal().put(OmapTable.GLOBALS, KEY, Bytes.EMPTY);
+        } else {
+            fs.journal().remove(OmapTable.GLOBALS, KEY);
+        }
+    }
+
+    /** Reports the mark as damage of the root, if it is set. */
+    void report() {
+        if (isSet) {
+            fs.damage().report(FilePath.ROOT_INO, DamageTable.Kind.DIRECTORY, "a repair is unfinished: run it again");
+        }
+    }
+}

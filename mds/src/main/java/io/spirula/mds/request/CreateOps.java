@@ -1,0 +1,180 @@
+package io.spirula.mds.request;
+
+import io.spirula.common.encoding.Bytes;
+import io.spirula.common.encoding.Encoder;
+import io.spirula.common.message.cephfs.Caller;
+import io.spirula.common.message.cephfs.CapBits;
+import io.spirula.common.message.cephfs.FileTimes;
+import io.spirula.common.message.cephfs.InlineData;
+import io.spirula.common.message.cephfs.Ownership;
+import io.spirula.common.message.cephfs.RequestArgs;
+import io.spirula.common.types.Errno;
+import io.spirula.mds.caps.ClientWriteRanges;
+import io.spirula.mds.state.InodeAttributes;
+import io.spirula.mds.state.ErrnoException;
+import io.spirula.mds.state.Inode;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** Handles the requests that create inodes. */
+final class CreateOps {
+    private static final int PERMISSIONS = 0xfff;
+    private static final int ALL_MAY_ACCESS = 0x1ff;
+    private static final int MAX_SYMLINK_BYTES = 4096;
+
+    /** The types that mknod creates: files, named pipes, devices and sockets. */
+    private static final Set<Integer> NODE_TYPES = Set.of(Ownership.FILE, 0x1000, 0x2000, 0x6000, 0xc000);
+
+    private CreateOps() {}
+
+    static boolean opensExisting(MdsRequest request) {
+        var args = (RequestArgs.Open) request.message.args();
+        return request.createdBefore != null
+                || request.target().inode() != null && !args.has(RequestArgs.Open.EXCLUSIVE);
+    }
+
+    static RequestResult create(MdsRequest request) {
+        var args = (RequestArgs.Open) request.message.args();
+        ResolvedPath target = request.target();
+        if (opensExisting(request)) {
+            return OpenOps.open(request);
+        }
+        InodeAttributes file = prepare(request, target, Ownership.FILE | args.mode() & PERMISSIONS);
+        file.setLayout(LayoutOps.forNewFile(request, target.directory(), args.layout()));
+        // Files from mknod are never inline, because the manager writes the objects of a clone's files directly.
+        if (request.fs.map().inlineData()) {
+            file.setInline(new InlineData(1, Bytes.EMPTY));
+        }
+        Inode inode = add(request, target, file);
+        if (args.writes()) {
+            inode.setRanges(List.of(ClientWriteRanges.initial(request.session, file.layout())));
+        }
+        return created(target, inode)
+                .offering(OpenOps.want(request, inode, args))
+                .withExtra(new Encoder(8).u64(inode.ino).toBytes());
+    }
+
+    static RequestResult mknod(MdsRequest request) {
+        var args = (RequestArgs.Make) request.message.args();
+        int type = (args.mode() & Ownership.TYPE) == 0 ? Ownership.FILE : args.mode() & Ownership.TYPE;
+        ErrnoException.unless(NODE_TYPES.contains(type), Errno.EINVAL);
+        ResolvedPath target = request.target();
+        InodeAttributes node = prepare(request, target, type | args.mode() & PERMISSIONS);
+        node.setRdev(args.rdev());
+        node.setLayout(LayoutOps.inherited(target.directory()));
+        return created(target, add(request, target, node));
+    }
+
+    static RequestResult mkdir(MdsRequest request) {
+        ResolvedPath target = request.target();
+        ErrnoException.unless(fitsBelow(request, target.directory(), 0), Errno.ENAMETOOLONG);
+        int mode = Ownership.DIRECTORY | ((RequestArgs.Make) request.message.args()).mode() & PERMISSIONS;
+        return created(target, add(request, target, prepare(request, target, mode)))
+                .offering(CapBits.FILE_EXCL);
+    }
+
+    static RequestResult symlink(MdsRequest request) {
+        Bytes text = request.message.path2().path();
+        ErrnoException.unless(text.size() <= MAX_SYMLINK_BYTES, Errno.ENAMETOOLONG);
+        ResolvedPath target = request.target();
+        InodeAttributes link = prepare(request, target, Ownership.SYMLINK | ALL_MAY_ACCESS);
+        link.setSymlink(text);
+        link.setSize(link.size().withBytes(text.size()));
+        link.setLayout(LayoutOps.inherited(target.directory()));
+        return created(target, add(request, target, link));
+    }
+
+    /** Returns whether a path may get heavier. An administrator can always move a tree, for example to the trash. */
+    static boolean fitsBelow(MdsRequest request, @Nullable Inode directory, long branchBytes) {
+        long bytes = branchBytes;
+        for (Inode at = directory; at != null; at = at.parent()) {
+            bytes += at.levelBytes();
+        }
+        return bytes <= Inode.MAX_PATH_WEIGHT_BYTES || request.session.access().allowsAll();
+    }
+
+    static boolean isDots(Bytes name) {
+        return name.size() <= 2 && (name.equals(Bytes.of(".")) || name.equals(Bytes.of("..")));
+    }
+
+    /** Refuses the names that a path cannot express. */
+    static void checkName(Bytes name) {
+        boolean dots = isDots(name);
+        for (int i = 0; i < name.size(); i++) {
+            ErrnoException.unless(name.get(i) != 0 && !dots, Errno.EINVAL);
+        }
+    }
+
+    /** Checks that a name is valid and that its directory has room for it, and locks it. */
+    static void lockNewName(MdsRequest request, ResolvedPath target) {
+        Bytes name = target.name();
+        checkName(name);
+        InodeAttributes directory = target.directory().attributes();
+        boolean hasRoom = directory.files() + directory.subdirectories()
+                < request.fs.settings().directoryEntries();
+        long mostBytes = request.fs.settings().limits().directoryBytes();
+        if (target.directory().entryBytes() >= mostBytes) {
+            request.entries(target.directory());
+            request.fs.namespace().prune(target.directory());
+        }
+        // A name can be replaced in a full directory, but snapshots keep its older inodes.
+        long bytes = target.directory().entryBytes();
+        ErrnoException.unless(target.inode() != null ? bytes < mostBytes * 9 / 8 : hasRoom && bytes < mostBytes, Errno.ENOSPC);
+        request.lockName(target);
+    }
+
+    private static InodeAttributes prepare(MdsRequest request, ResolvedPath target, int mode) {
+        ErrnoException.unless(target.inode() == null && !isDots(target.name()), Errno.EEXIST);
+        lockNewName(request, target);
+        for (Inode at = target.directory(); at != null && !request.isReplay(); at = at.parent()) {
+            long most = at.attributes().quota().maxFiles();
+            ErrnoException.unless(
+                    most == 0
+                            || at.attributes().tree().files()
+                                            + at.attributes().tree().directories()
+                                    < most,
+                    Errno.EDQUOT);
+        }
+        Ownership owner = owner(request, target.directory(), mode);
+        InodeAttributes attributes = new InodeAttributes(owner, FileTimes.at(request.time()));
+        attributes.setXattrs(XattrOps.initial(request));
+        return attributes;
+    }
+
+    /** Returns the owner of a new inode. */
+    static Ownership owner(MdsRequest request, Inode directory, int mode) {
+        Ownership parent = directory.attributes().owner();
+        Caller caller = request.message.caller();
+        boolean inheritsGroup = (parent.mode() & Ownership.SET_GID) != 0;
+        int inherited = inheritsGroup && (mode & Ownership.TYPE) == Ownership.DIRECTORY ? Ownership.SET_GID : 0;
+        return new Ownership(mode | inherited, caller.uid(), inheritsGroup ? parent.gid() : caller.gid());
+    }
+
+    private static Inode add(MdsRequest request, ResolvedPath target, InodeAttributes attributes) {
+        long ino = request.isReplay()
+                ? replayedNumber(request)
+                : request.fs.numbers().allocate(request.session, request);
+        request.announce(target, null);
+        Inode inode = request.fs.namespace().create(ino, attributes, request.session);
+        request.fs.namespace().link(target.directory(), target.name(), inode, request.time(), request.session);
+        request.settleLater(inode);
+        return inode;
+    }
+
+    private static long replayedNumber(MdsRequest request) {
+        long ino = request.message.ino();
+        ErrnoException.unless(request.fs.numbers().isFromEarlierDaemon(ino) && request.session.hasReserved(ino), Errno.EINVAL);
+        try {
+            request.fs.cache().get(ino, request);
+        } catch (ErrnoException e) {
+            ErrnoException.unless(e.errno() == Errno.ESTALE, Errno.EIO);
+            return ino;
+        }
+        throw new ErrnoException(Errno.EINVAL);
+    }
+
+    private static RequestResult created(ResolvedPath target, Inode inode) {
+        return RequestResult.of(RequestResult.Effect.REPLAYABLE, target.with(inode)).asCreation();
+    }
+}

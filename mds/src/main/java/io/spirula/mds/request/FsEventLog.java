@@ -1,0 +1,67 @@
+package io.spirula.mds.request;
+
+import io.spirula.common.encoding.Bytes;
+import io.spirula.mds.hook.FsEvent;
+import io.spirula.mds.state.RankContext;
+import io.spirula.mds.store.OmapTable;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.stream.LongStream;
+
+/** The ordered events of a file system. An event is durable together with its change. The newest million are kept. */
+public final class FsEventLog {
+    private static final Bytes KEY = Bytes.of("last_event");
+    private static final int PER_TABLE = 4096;
+    private static final int TABLES = 256;
+    private static final int READ_AT_ONCE = 64;
+    private static final int PAGE_BYTES = 1 << 20;
+
+    private final RankContext fs;
+    private long last;
+
+    public FsEventLog(RankContext fs) {
+        this.fs = fs;
+    }
+
+    public void load(Map<Bytes, Bytes> globals) {
+        last = OmapTable.number(globals.getOrDefault(KEY, OmapTable.key(0)));
+    }
+
+    FsEvent append(FsEvent change) {
+        FsEvent event = change.withSeq(++last);
+        fs.journal().put(new OmapTable(OmapTable.Kind.EVENTS, last / PER_TABLE), OmapTable.key(last), FsEvent.CODEC.toBytes(event));
+        fs.journal().put(OmapTable.GLOBALS, KEY, OmapTable.key(last));
+        if (last % PER_TABLE == 0 && last / PER_TABLE >= TABLES) {
+            fs.journal().drop(new OmapTable(OmapTable.Kind.EVENTS, last / PER_TABLE - TABLES));
+        }
+        return event;
+    }
+
+    /** Reads some of the durable events after a position; none if there are no more. */
+    public void read(long after, Consumer<List<FsEvent>> then) {
+        long end = last;
+        long first = Math.max(Math.min(after, end) + 1, (end / PER_TABLE - TABLES + 1) * PER_TABLE);
+        long lastOfPage = Math.min(end, (first / PER_TABLE + 1) * PER_TABLE - 1);
+        fs.journal().sync(() -> read(first, lastOfPage, new ArrayList<>(), PAGE_BYTES, then));
+    }
+
+    /** Adds events of one table to a page, a few at a time, because clients choose the lengths of the paths. */
+    private void read(long first, long end, List<FsEvent> page, long roomBytes, Consumer<List<FsEvent>> then) {
+        if (first > end || roomBytes <= 0) {
+            then.accept(page);
+            return;
+        }
+        List<Bytes> keys = LongStream.rangeClosed(first, end)
+                .limit(READ_AT_ONCE)
+                .mapToObj(OmapTable::key)
+                .toList();
+        fs.tables().read(new OmapTable(OmapTable.Kind.EVENTS, first / PER_TABLE), keys, records -> {
+            new TreeMap<>(records).values().forEach(record -> page.add(FsEvent.CODEC.fromBytes(record)));
+            long bytes = records.values().stream().mapToLong(Bytes::size).sum();
+            read(first + keys.size(), end, page, roomBytes - bytes, then);
+        });
+    }
+}

@@ -1,0 +1,162 @@
+package io.spirula.mds.request;
+
+import io.spirula.common.message.cephfs.Caller;
+import io.spirula.common.types.Errno;
+import io.spirula.mds.hook.FsEvent;
+import io.spirula.mds.hook.FsHook;
+import io.spirula.mds.state.ErrnoException;
+import io.spirula.mds.state.Inode;
+import io.spirula.mds.state.RankContext;
+import io.spirula.mds.state.MdsSession;
+import io.spirula.mds.state.RetryException;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.StringJoiner;
+import java.util.function.IntConsumer;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Asks the hooks of a directory tree before a change, and reports the change to them and to the event log. */
+public final class FsHookRunner {
+    static final String HOOKS = "ceph.dir.hooks";
+    static final String EVENTS = "ceph.dir.events";
+
+    private static final Logger LOG = LoggerFactory.getLogger(FsHookRunner.class);
+    private static final Caller UNKNOWN = new Caller(-1, -1, List.of());
+    private static final Duration TIMEOUT = Duration.ofSeconds(1);
+
+    private final RankContext fs;
+    private final FsEventLog events;
+    private final Map<String, FsHook> installed = new HashMap<>();
+
+    public FsHookRunner(RankContext fs, FsEventLog events, List<FsHook> hooks) {
+        this.fs = fs;
+        this.events = events;
+        hooks.forEach(hook -> installed.put(hook.name(), hook));
+    }
+
+    boolean areInstalled(String names) {
+        return installed.keySet().containsAll(split(names));
+    }
+
+    private static List<String> split(String names) {
+        return Stream.of(names.split("[, ]+")).filter(name -> !name.isEmpty()).toList();
+    }
+
+    /** Handles a change that follows at once if this method returns. Throws {@link RetryException} or {@link ErrnoException}. */
+    void announce(MdsRequest request, ResolvedPath target, @Nullable ResolvedPath source) {
+        String names = policy(target, HOOKS) + "," + policy(source, HOOKS);
+        boolean logged = (policy(target, EVENTS) + policy(source, EVENTS)).contains("1");
+        if (!logged && split(names).isEmpty()) {
+            return;
+        }
+        ErrnoException.unless(request.isReplay() || areInstalled(names), Errno.EIO);
+        List<FsHook> hooks = named(names);
+        FsEvent change =
+                describe(request.session, request.message.caller(), String.valueOf(request.op), target, source);
+        for (FsHook hook : request.isReplay() ? List.<FsHook>of() : hooks) {
+            Integer errno = request.verdicts.get(hook.name());
+            if (errno == null) {
+                ask(hook, change, request);
+                throw new RetryException();
+            }
+            ErrnoException.unless(errno == 0, errno);
+        }
+        report(change, logged, hooks);
+    }
+
+    /** Reports that a client has flushed what it has written to a file. That cannot be refused any more. */
+    public void written(MdsSession session, Inode file) {
+        ResolvedPath target = ResolvedPath.of(file);
+        if (mayApply(target)) {
+            // Another rank gets such a flush only as a repetition, and must not write to the log.
+            report(
+                    describe(session, UNKNOWN, "write", target, null),
+                    fs.subtrees().self == 0 && policy(target, EVENTS).contains("1"),
+                    named(policy(target, HOOKS)));
+        }
+    }
+
+    private List<FsHook> named(String names) {
+        return split(names).stream()
+                .distinct()
+                .map(installed::get)
+                .filter(Objects::nonNull)
+                .toList();
+    }
+
+    private FsEvent describe(MdsSession session, Caller caller, String operation, ResolvedPath target, @Nullable ResolvedPath source) {
+        return new FsEvent(
+                0,
+                fs.now(),
+                operation,
+                Inode.shortened(target.path()),
+                source == null ? "" : Inode.shortened(source.path()),
+                session.metadata().getOrDefault(MdsSession.ENTITY, ""),
+                Integer.toUnsignedLong(caller.uid()),
+                Integer.toUnsignedLong(caller.gid()));
+    }
+
+    private void report(FsEvent change, boolean logged, List<FsHook> hooks) {
+        FsEvent event = logged ? events.append(change) : change;
+        fs.journal().whenDurable(fs.journal().openBatch(), () -> hooks.forEach(hook -> tell(hook, event)));
+    }
+
+    /** Returns whether a directory above an inode has hooks or keeps events. */
+    public static boolean watch(Inode inode) {
+        ResolvedPath target = ResolvedPath.of(inode);
+        return mayApply(target)
+                && !split(policy(target, HOOKS) + policy(target, EVENTS)).isEmpty();
+    }
+
+    /** Returns whether an inode's changes make events. Rank 0 keeps those, so that they have one order. */
+    public static boolean keepsEvents(Inode inode) {
+        return Inode.nearest(inode, at -> at.attributes().policies().containsKey(EVENTS)) != null;
+    }
+
+    /** Returns whether a directory above a name has any policy, which is rare. */
+    static boolean mayApply(@Nullable ResolvedPath target) {
+        return target != null
+                && Inode.nearest(
+                                target.nearest(),
+                                at -> !at.attributes().policies().isEmpty())
+                        != null;
+    }
+
+    /** Returns the values of a policy in all directories above a name, with commas between them. */
+    private static String policy(@Nullable ResolvedPath target, String name) {
+        StringJoiner values = new StringJoiner(",");
+        for (Inode at = target == null ? null : target.nearest(); at != null; at = at.parent()) {
+            values.add(at.attributes().policies().getOrDefault(name, ""));
+        }
+        return values.toString();
+    }
+
+    private void ask(FsHook hook, FsEvent change, MdsRequest request) {
+        IntConsumer answer = errno -> fs.reactor().execute(() -> {
+            if (request.verdicts.putIfAbsent(hook.name(), errno < 0 ? Errno.EIO : errno) == null) {
+                request.run();
+            }
+        });
+        fs.reactor().schedule(TIMEOUT, () -> answer.accept(Errno.ETIMEDOUT));
+        try {
+            hook.before(change, answer);
+        } catch (RuntimeException | LinkageError | AssertionError | StackOverflowError e) {
+            LOG.warn("the hook {} has failed", hook.name(), e);
+            answer.accept(Errno.EIO);
+        }
+    }
+
+    private static void tell(FsHook hook, FsEvent event) {
+        try {
+            hook.committed(event);
+        } catch (RuntimeException | LinkageError | AssertionError | StackOverflowError e) {
+            LOG.warn("the hook {} has failed", hook.name(), e);
+        }
+    }
+}

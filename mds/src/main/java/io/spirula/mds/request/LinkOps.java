@@ -1,0 +1,137 @@
+package io.spirula.mds.request;
+
+import io.spirula.common.message.cephfs.CapBits;
+import io.spirula.common.message.cephfs.MdsOp;
+import io.spirula.common.types.Errno;
+import io.spirula.mds.caps.SnapRealms;
+import io.spirula.mds.state.ErrnoException;
+import io.spirula.mds.state.Inode;
+
+/** Handles the requests that add, remove and move the names of existing inodes. */
+final class LinkOps {
+    /** The limit of an inode's names, which its record lists. */
+    private static final int MAX_LINKS = 32_000;
+
+    private LinkOps() {}
+
+    static RequestResult link(MdsRequest request) {
+        ResolvedPath target = request.target();
+        ResolvedPath source = request.source();
+        Inode inode = source.changeable();
+        ErrnoException.unless(!CreateOps.isDots(target.name()), Errno.ENOTEMPTY);
+        ErrnoException.unless(target.inode() == null, Errno.EEXIST);
+        ErrnoException.unless(!inode.attributes().isDirectory(), Errno.EPERM);
+        ErrnoException.unless(!inode.isDeleted(), Errno.ENOENT);
+        ErrnoException.unless(inode.links().size() < MAX_LINKS, Errno.EMLINK);
+        ErrnoException.unless(VirtualXattrs.subvolumeOf(inode) == VirtualXattrs.subvolumeOf(target.directory()), Errno.EXDEV);
+        request.awaitThaw(target.directory());
+        CreateOps.lockNewName(request, target);
+        request.acquire(inode, CapBits.LINK_SHARED, 0);
+        request.announce(target, source);
+        request.fs.namespace().link(target.directory(), target.name(), inode, request.time(), request.session);
+        return RequestResult.of(RequestResult.Effect.REPLAYABLE, target.with(inode));
+    }
+
+    static RequestResult unlink(MdsRequest request) {
+        ResolvedPath target = request.target();
+        ErrnoException.unless(!CreateOps.isDots(target.name()), Errno.ENOTEMPTY);
+        boolean isDirectory = target.changeable().attributes().isDirectory();
+        ErrnoException.unless(target.parent() != null, Errno.EINVAL);
+        ErrnoException.unless(isDirectory == (request.op == MdsOp.RMDIR), isDirectory ? Errno.EISDIR : Errno.ENOTDIR);
+        prepareRemoval(request, target);
+        request.lockName(target);
+        request.announce(target, null);
+        remove(request, target);
+        return RequestResult.of(RequestResult.Effect.REPLAYABLE, target.with(null));
+    }
+
+    static RequestResult rename(MdsRequest request) {
+        ResolvedPath source = request.source();
+        ResolvedPath target = request.target();
+        ErrnoException.unless(!CreateOps.isDots(source.name()) && !CreateOps.isDots(target.name()), Errno.EBUSY);
+        Inode inode = source.changeable();
+        Inode from = source.directory();
+        Inode to = target.directory();
+        Inode replaced = target.inode();
+        if (replaced == inode) {
+            correctNames(request, inode);
+            return RequestResult.EMPTY;
+        }
+        ErrnoException.unless(!to.isIn(inode), Errno.EINVAL);
+        if (inode.attributes().isDirectory() && !from.isIn(to)) {
+            ErrnoException.unless(CreateOps.fitsBelow(request, to, inode.branchBytes()), Errno.ENAMETOOLONG);
+        }
+
+        ErrnoException.unless(VirtualXattrs.subvolumeOf(from) == VirtualXattrs.subvolumeOf(to), Errno.EXDEV);
+        ErrnoException.unless(inode.links().contains(source.link()), Errno.EIO);
+        if (from != to) {
+            request.awaitThaw(to);
+        }
+        if (replaced != null) {
+            boolean isDirectory = replaced.attributes().isDirectory();
+            ErrnoException.unless(
+                    replaced.attributes().files() + replaced.attributes().subdirectories() == 0, Errno.ENOTEMPTY);
+            ErrnoException.unless(isDirectory == inode.attributes().isDirectory(), isDirectory ? Errno.EISDIR : Errno.ENOTDIR);
+            prepareRemoval(request, target);
+        }
+        request.recallBelow(inode);
+        if (from != to && request.fs.snapshots().isScatteredBy(from, to)) {
+            request.requireRankZero();
+        }
+        request.acquire(inode, CapBits.LINK_SHARED, 0); // Other clients must see the new ctime.
+        request.lockName(source);
+        CreateOps.lockNewName(request, target);
+        request.announce(target, source);
+        if (replaced != null) {
+            remove(request, target);
+            correctNames(request, replaced);
+        }
+        request.fs.namespace().rename(from, source.name(), to, target.name(), inode, request.time(), request.session);
+        request.settleLater(inode);
+        if (from != to) {
+            request.coherence.caps().refresh(request.session, from);
+        }
+        if (SnapRealms.of(from) != SnapRealms.of(to)) { // Clients refuse this themselves, but the manager does it.
+            request.coherence.realms().regroup(inode);
+        }
+        // Whether the move of a directory makes a cycle depends on other clients' moves, whose order a replay loses.
+        // A name in the path of a client's key decides whether the replays of that client are permitted.
+        boolean replayable = !inode.attributes().isDirectory()
+                || from == to && !request.server.isInGrants(source) && !request.server.isInGrants(target);
+        if (!replayable) {
+            request.fs.namespace().changeInheritance();
+        }
+        // libcephfs forgets the other names with the last reply, so it must not look them up again before that one.
+        boolean early = replayable && (replaced == null || replaced.isDeleted());
+        return RequestResult.of(early ? RequestResult.Effect.REPLAYABLE : RequestResult.Effect.FINAL, target.with(inode));
+    }
+
+    /** Makes the client look a file's names up again. After a rename onto one, libcephfs caches all as missing. */
+    private static void correctNames(MdsRequest request, Inode replaced) {
+        replaced.links().forEach(request.coherence.leases()::invalidate);
+        replaced.links().stream()
+                .mapToLong(Inode.Link::directory)
+                .distinct()
+                .forEach(directory -> request.coherence.caps().correct(request.session, directory));
+    }
+
+    private static void prepareRemoval(MdsRequest request, ResolvedPath target) {
+        Inode inode = request.use(target.existing());
+        ErrnoException.unless(inode.links().contains(target.link()), Errno.EIO);
+        if (inode.attributes().isDirectory()) {
+            boolean empty = inode.attributes().files() + inode.attributes().subdirectories() == 0;
+            ErrnoException.unless(empty && request.fs.snapshots().of(inode.ino).isEmpty(), Errno.ENOTEMPTY);
+        }
+        if (inode.links().size() > 1) {
+            request.use(request.entry(inode.links().get(1).directory()));
+        }
+        request.acquire(inode, CapBits.LINK_SHARED, 0);
+    }
+
+    private static void remove(MdsRequest request, ResolvedPath target) {
+        Inode inode = target.existing();
+        request.fs.namespace().unlink(target.directory(), target.name(), inode, request.time(), request.session);
+        request.coherence.caps().announceLinks(inode, request.session);
+        request.settleLater(inode);
+    }
+}

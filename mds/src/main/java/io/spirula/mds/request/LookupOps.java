@@ -1,0 +1,194 @@
+package io.spirula.mds.request;
+
+import io.spirula.common.encoding.Bytes;
+import io.spirula.common.encoding.Encoder;
+import io.spirula.common.message.cephfs.CapBits;
+import io.spirula.common.message.cephfs.InodeStat;
+import io.spirula.common.message.cephfs.LeaseStat;
+import io.spirula.common.message.cephfs.Listing;
+import io.spirula.common.message.cephfs.MdsOp;
+import io.spirula.common.message.cephfs.RequestArgs;
+import io.spirula.common.types.Errno;
+import io.spirula.mds.state.InodeAttributes;
+import io.spirula.mds.state.DamageTable;
+import io.spirula.mds.state.Directory;
+import io.spirula.mds.state.ErrnoException;
+import io.spirula.mds.state.Inode;
+import io.spirula.mds.state.InodeCache;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+
+/** Handles the requests that read inodes and directories. */
+final class LookupOps {
+    private static final int PAGE_ENTRIES = 1024;
+    static final int PAGE_BYTES = 512 << 10;
+
+    /** The size of the inodes that one page may read, usually and while many others are being read. */
+    private static final long READ_BYTES = 5 << 20;
+
+    private static final long BUSY_READ_BYTES = 64 << 10;
+    private static final int PATIENT_READS = 32;
+
+    /** An upper bound for the encoding of an entry, without its parts of variable length. */
+    private static final int ENTRY_BYTES = 360;
+
+    record Named(Bytes key, long ino) {}
+
+    private LookupOps() {}
+
+    static RequestResult lookup(MdsRequest request) {
+        ResolvedPath target = request.target();
+        Inode inode = target.inode();
+        if (inode == null) {
+            return RequestResult.missing(target);
+        }
+        read(request, target, ((RequestArgs.Getattr) request.message.args()).mask());
+        // The reply has the inline data. With these bits the client opens and reads the file without another request.
+        boolean hasData =
+                inode.attributes().isFile() && inode.attributes().inline().isInline();
+        return RequestResult.of(RequestResult.Effect.NONE, target).offering(hasData ? CapBits.FILE_CACHE | CapBits.FILE_READ : 0);
+    }
+
+    static RequestResult getattr(MdsRequest request) {
+        ResolvedPath target = request.target();
+        read(request, target, ((RequestArgs.Getattr) request.message.args()).mask());
+        return RequestResult.read(target.existing(), target.snapshot());
+    }
+
+    private static void read(MdsRequest request, ResolvedPath target, int mask) {
+
+        if (target.snapshot() == InodeStat.HEAD) {
+            request.readAttributes(target.existing(), mask);
+        }
+    }
+
+    /** Handles the lookups with which an NFS server resolves file handles. */
+    static RequestResult byNumber(MdsRequest request) {
+        var args = (RequestArgs.LookupIno) request.message.args();
+        Inode inode = request.base();
+        long snapshot = request.op == MdsOp.LOOKUPINO && args.snap() > 0 ? args.snap() : InodeStat.HEAD;
+        boolean exists = snapshot == InodeStat.HEAD
+                ? !inode.isUnreachable()
+                : request.fs.snapshots().get(snapshot) != null && inode.at(snapshot) != null;
+        ErrnoException.unless(exists, Errno.ESTALE);
+        if (request.op == MdsOp.LOOKUPINO || request.op == MdsOp.LOOKUPHASH) {
+            return RequestResult.read(inode, snapshot);
+        }
+        Inode parent = ErrnoException.ifNull(inode.parent(), inode.isRoot() ? Errno.EINVAL : Errno.ESTALE);
+        if (request.op == MdsOp.LOOKUPPARENT) {
+            return RequestResult.read(parent, InodeStat.HEAD);
+        }
+        long expected = request.message.path2().ino();
+        ErrnoException.unless(expected == 0 || expected == parent.ino, Errno.ENOENT);
+        return RequestResult.of(
+                RequestResult.Effect.NONE, new ResolvedPath(parent, inode.links().getFirst().name(), inode, InodeStat.HEAD));
+    }
+
+    static RequestResult readdir(MdsRequest request) {
+        var args = (RequestArgs.Readdir) request.message.args();
+        ResolvedPath target = request.target();
+        Inode directory = target.existing();
+        ErrnoException.unless(directory.attributes().isDirectory(), Errno.ENOTDIR);
+        read(request, target, CapBits.FILE_SHARED);
+        Bytes last = request.message.path2().path();
+        Bytes after = last.isEmpty() ? Directory.keyOf(args.offsetHash(), last) : Directory.keyOf(last);
+        int most = args.maxEntries() > 0 ? Math.min(args.maxEntries(), PAGE_ENTRIES) : PAGE_ENTRIES;
+        ErrnoException.unless(last.size() <= ResolvedPath.MAX_NAME_BYTES, Errno.ENAMETOOLONG);
+        List<Named> following = page(request.entries(directory), after, target.snapshot(), most + 1);
+        List<Named> page = affordable(request, following);
+        awaitInodes(request, page);
+        if (!request.fs.subtrees().servesAll()) {
+            page.forEach(entry -> use(request, entry.ino, target.snapshot()));
+        }
+        List<Listing.Entry> entries = new ArrayList<>(page.size());
+        long room = pageRoom(args);
+        int seen = 0;
+        for (; seen < page.size() && entries.size() < most; seen++) {
+            Inode inode = request.fs.cache().cached(page.get(seen).ino);
+            if (inode != null) { // The entry of a damaged inode is left out.
+                InodeAttributes a = inode.atOrNow(target.snapshot());
+                Bytes name = Directory.nameOf(page.get(seen).key);
+                room -= entryBytes(name, a);
+                if (room < 0 && !entries.isEmpty()) {
+                    break;
+                }
+                InodeStat stat = request.server.replies.entry(request.session, directory, inode, target.snapshot());
+                entries.add(new Listing.Entry(name, LeaseStat.NONE, stat));
+            } else if (target.snapshot() == InodeStat.HEAD) {
+                request.fs.damage().report(page.get(seen).ino, DamageTable.Kind.INODE, "a listing has left it out");
+            }
+        }
+        boolean fromStart = last.isEmpty() && args.offsetHash() == 0;
+        int flags = Listing.HASH_ORDER
+                | (seen < following.size() ? 0 : fromStart ? Listing.END | Listing.COMPLETE : Listing.END);
+        var listing = new Listing(request.server.replies.place(directory), flags, entries);
+        Encoder out = new Encoder((entries.size() + 1) * ENTRY_BYTES).put(Listing.CODEC, listing);
+        return RequestResult.read(directory, target.snapshot()).withExtra(out.toBytes());
+    }
+
+    /** Returns the number of bytes for the entries of a page. */
+    static long pageRoom(RequestArgs.Readdir args) {
+        return (args.maxBytes() > 0 ? Math.min(args.maxBytes(), PAGE_BYTES) : PAGE_BYTES) - 4096L;
+    }
+
+    static int entryBytes(Bytes name, InodeAttributes a) {
+        return ENTRY_BYTES
+                + name.size()
+                + a.xattrs().size()
+                + a.symlink().size()
+                + a.inline().data().size();
+    }
+
+    /** Returns the entries that follow a key. A stream would count the whole rest of the directory for each page. */
+    private static List<Named> page(Directory directory, Bytes after, long snapshot, int most) {
+        List<Named> page = new ArrayList<>();
+        for (Map.Entry<Bytes, Directory.Entry> entry :
+                directory.entries().tailMap(after, false).entrySet()) {
+            if (page.size() == most) {
+                break;
+            }
+            long ino = entry.getValue().at(snapshot);
+            if (ino != 0) {
+                page.add(new Named(entry.getKey(), ino));
+            }
+        }
+        return page;
+    }
+
+    /** Returns the size of the inodes that a page may read. It shrinks if a full cache keeps dropping them too soon. */
+    static long readRoom(MdsRequest request) {
+        return request.fs.cache().isReadingMany() || request.reads > PATIENT_READS ? BUSY_READ_BYTES : READ_BYTES;
+    }
+
+    private static List<Named> affordable(MdsRequest request, List<Named> entries) {
+        InodeCache cache = request.fs.cache();
+        long room = readRoom(request);
+        int count = 0;
+        while (count < entries.size() && room > 0) {
+            room -= cache.expectedBytes(entries.get(count++).ino);
+        }
+        return entries.subList(0, count);
+    }
+
+    /** Checks that this rank can list an inode that has been read. It lists the root of a subtree from a copy. */
+    private static void use(MdsRequest request, long ino, long snapshot) {
+        Inode inode = request.fs.cache().cached(ino);
+        if (inode == null) {
+            request.fs.cache().checkPlace(ino);
+        } else if (snapshot != InodeStat.HEAD || !request.fs.subtrees().isRoot(ino)) {
+            request.fs.subtrees().check(inode);
+        }
+    }
+
+    static void awaitInodes(MdsRequest request, List<Named> page) {
+        long missing = 0;
+        for (Named entry : page) {
+            missing = request.fs.cache().prefetch(entry.ino) ? missing : entry.ino;
+        }
+        if (missing != 0) {
+            request.reads++;
+            request.inode(missing);
+        }
+    }
+}

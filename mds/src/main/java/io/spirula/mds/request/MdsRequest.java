@@ -1,0 +1,408 @@
+package io.spirula.mds.request;
+
+import io.spirula.common.encoding.Bytes;
+import io.spirula.common.message.cephfs.Caller;
+import io.spirula.common.message.cephfs.CapBits;
+import io.spirula.common.message.cephfs.ClientRequest;
+import io.spirula.common.message.cephfs.InodeStat;
+import io.spirula.common.message.cephfs.MdsOp;
+import io.spirula.common.types.Errno;
+import io.spirula.mds.Invariant;
+import io.spirula.mds.caps.CapRules;
+import io.spirula.mds.caps.CapIssuer;
+import io.spirula.mds.caps.CacheCoherence;
+import io.spirula.mds.state.AncestorSearch;
+import io.spirula.mds.state.InodeMemoryCharge;
+import io.spirula.mds.state.DamageTable;
+import io.spirula.mds.state.Directory;
+import io.spirula.mds.state.WrongRankException;
+import io.spirula.mds.state.ErrnoException;
+import io.spirula.mds.state.Inode;
+import io.spirula.mds.state.RankContext;
+import io.spirula.mds.state.MdsSession;
+import io.spirula.mds.state.Subtree;
+import io.spirula.mds.state.SubtreeMap;
+import io.spirula.mds.state.RetryException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A request that is under way. Each of its methods that needs something may throw {@link RetryException}, {@link WrongRankException} or
+ * {@link ErrnoException}.
+ */
+final class MdsRequest implements Runnable {
+    /** The time that a snapshot gets beyond two evictions: one for the return of subtrees, and one for the writers. */
+    private static final Duration SNAPSHOT_SLACK = Duration.ofMinutes(5);
+
+    private record Held(Inode inode, Inode.Hold hold) {}
+
+    final RequestServer server;
+    final RankContext fs;
+    final CacheCoherence coherence;
+    final MdsSession session;
+    final ClientRequest message;
+    final Caller caller;
+    final @Nullable MdsOp op;
+    final long startNanos;
+
+    /** The answers of hooks by their names. */
+    final Map<String, Integer> verdicts = new HashMap<>(0);
+
+    /** Is called when the request has ended. */
+    final Runnable ended;
+
+    /** The inode that an earlier daemon created for this request, or 0; null unless it has carried the request out. */
+    @Nullable
+    Long createdBefore;
+
+    boolean hasNewestOsdMap;
+
+    /** The number of times that a listing has waited for inodes. */
+    int reads;
+
+    /** The key of the entry up to which a diff of snapshots has found no difference. */
+    @Nullable
+    Bytes comparedKey;
+
+    /** The diff of a file for which objects have been read. */
+    @Nullable
+    BlockDiff blockDiff;
+
+    /** An inode of this rank without which the request cannot be carried out, so that no other rank can do that. */
+    @Nullable
+    Inode home;
+
+    /** Whether the request needs subtrees that have to stay with rank 0 until it ends. */
+    boolean crossesBorder;
+
+    private final List<Held> held = new ArrayList<>(0);
+    private final List<Inode> unsettled = new ArrayList<>(2);
+    private Set<Inode> charged = Set.of();
+    private CapIssuer.@Nullable Freeze frozen;
+    private boolean hasDeadline;
+
+    /** The namespace's count of changes at the start of this attempt, plus the changes that are not the request's. */
+    private long expectedChangeCount;
+
+    /** Whether this attempt has passed {@link #announce}, after which it may neither wait nor fail. */
+    private boolean isChanging;
+
+    private @Nullable ResolvedPath target;
+    private @Nullable ResolvedPath source;
+
+    MdsRequest(RequestServer server, MdsSession session, ClientRequest message, Runnable ended) {
+        this.server = server;
+        this.session = session;
+        this.message = message;
+        this.ended = ended;
+        fs = server.fs;
+        coherence = server.coherence;
+        op = message.op();
+        caller = session.access().reduce(message.caller());
+        startNanos = fs.nanoTime();
+    }
+
+    @Override
+    public void run() {
+        fs.scheduler().submit(session.account, 0, () -> server.run(this));
+    }
+
+    /** Returns whether an earlier daemon has carried the request out. Clients cannot pretend that later. */
+    boolean isReplay() {
+        return !coherence.caps().isActive();
+    }
+
+    Instant time() {
+        return fs.plausible(message.stamp());
+    }
+
+    ResolvedPath target() {
+        target = target == null ? ResolvedPath.resolve(this, message.path()) : target;
+        return target;
+    }
+
+    /** Returns the end of the second path. */
+    ResolvedPath source() {
+        source = source == null ? ResolvedPath.resolve(this, message.path2()) : source;
+        return source;
+    }
+
+    /**
+     * Runs one attempt, and checks that a request changes nothing before its last wait. An attempt that has waited runs
+     * again from its start, and resolves the paths again, so an earlier change would be repeated or left half done.
+     */
+    @Nullable
+    RequestResult attempt(Function<MdsRequest, @Nullable RequestResult> handler) {
+        expectedChangeCount = fs.namespace().changeCount();
+        try {
+            RequestResult result = handler.apply(this);
+            boolean hasEffect = result != null && result.effect() != RequestResult.Effect.NONE;
+            Invariant.check(
+                    hasEffect == isChanging, "a request has an effect exactly if it has announced a change", this);
+            return result;
+        } catch (RetryException | WrongRankException | ErrnoException e) {
+            Invariant.check(
+                    !isChanging && fs.namespace().changeCount() == expectedChangeCount,
+                    "a request changes nothing before its last wait or check",
+                    this);
+            throw e;
+        } finally {
+            target = null;
+            source = null;
+        }
+    }
+
+    /** Runs work on capabilities or data objects. Its changes are complete in themselves, whatever the request does. */
+    private void independently(Runnable work) {
+        long before = fs.namespace().changeCount();
+        work.run();
+        expectedChangeCount += fs.namespace().changeCount() - before;
+    }
+
+    /** Returns the inode at which the path begins. */
+    Inode base() {
+        return inode(message.path().ino());
+    }
+
+    /** Returns the inode that an earlier daemon has created for this request, or 0. */
+    long createdIno() {
+        return createdBefore == null ? 0 : createdBefore;
+    }
+
+    Inode inode(long ino) {
+        return use(inodeOrCopy(ino));
+    }
+
+    Inode inodeOrCopy(long ino) {
+        Inode inode = fs.cache().get(ino, this);
+        session.observe(inode);
+        return inode;
+    }
+
+    /** Checks that this rank serves an inode that the request needs, and returns the inode. */
+    Inode use(Inode inode) {
+        fs.subtrees().check(inode);
+        home = home == null ? inode : home;
+        if (fs.subtrees().self != 0 && FsHookRunner.keepsEvents(inode)) {
+            requireRankZero();
+        }
+        return inode;
+    }
+
+    /** Makes the subtree of the inodes that the request uses return to rank 0, for a change that only it can make. */
+    void requireRankZero() {
+        if (fs.subtrees().self != 0) {
+            throw WrongRankException.rankZero();
+        }
+    }
+
+    /** Brings the subtrees at and below a directory back to rank 0, before a change of what they inherit. */
+    void recallBelow(Inode directory) {
+        SubtreeMap subtrees = fs.subtrees();
+        if (subtrees.self == 0 && (subtrees.isRoot(directory.ino) || subtrees.isAncestor(directory.ino))) {
+            recall(subtree -> subtree.isIn(directory.ino));
+        }
+    }
+
+    /** Brings all subtrees back to rank 0, for a change of the snapshots. From now on the request has a deadline. */
+    void recallAll() {
+        hasDeadline = true;
+        ErrnoException.unless(!isOverdue(), Errno.ETIMEDOUT);
+        requireRankZero();
+        recall(subtree -> true);
+    }
+
+    private boolean isOverdue() {
+        Duration limit = fs.settings().revokeTimeout().multipliedBy(2).plus(SNAPSHOT_SLACK);
+        return hasDeadline && fs.nanoTime() - startNanos > limit.toNanos();
+    }
+
+    /** Ends the waits for subtrees and capabilities if the deadline has passed, so that the next attempt fails. */
+    void wakeIfOverdue() {
+        if (isOverdue()) {
+            fs.subtrees().wake();
+            List.copyOf(held).forEach(each -> coherence.caps().settle(each.inode));
+        }
+    }
+
+    private void recall(Predicate<Subtree> which) {
+        crossesBorder = true;
+        if (fs.subtrees().recall(which, cause())) {
+            ErrnoException.unless(!isReplay(), Errno.EINVAL);
+            fs.subtrees().await(this);
+            throw new RetryException();
+        }
+    }
+
+    /** Describes this request as the cause of a subtree's return. */
+    String cause() {
+        return op + " by client " + session;
+    }
+
+    /** Returns the inode of a directory entry, or a copy. */
+    Inode entry(long ino) {
+        try {
+            return inodeOrCopy(ino);
+        } catch (ErrnoException e) {
+            fs.damage().report(ino, DamageTable.Kind.INODE, "it is part of the tree, but cannot be read");
+            throw new ErrnoException(Errno.EIO);
+        }
+    }
+
+    Directory entries(Inode directory) {
+        return fs.cache().entries(directory, this);
+    }
+
+    /** Makes the attributes current that the shared capabilities in a mask cover. */
+    void readAttributes(Inode inode, int mask) {
+        int file = (mask & (CapBits.FILE_SHARED | CapBits.FILE_READ)) != 0 ? CapBits.FILE_SHARED : 0;
+        acquire(inode, CapRules.conflicts(mask & CapBits.AUTH_SHARED | file), 0);
+        if (file != 0 && inode.needsRecovery()) {
+            await(inode);
+        }
+    }
+
+    /** Takes capabilities away from the other clients, and from all clients, until the request ends. */
+    void acquire(Inode inode, int fromOthers, int fromAll) {
+        if (!revoke(inode, fromOthers, fromAll)) {
+            await(inode);
+        }
+    }
+
+    /** Starts what {@link #acquire} does, without waiting. Returns whether it is complete. */
+    boolean revoke(Inode inode, int fromOthers, int fromAll) {
+        var hold = new Inode.Hold(session, fromOthers, fromAll);
+        if (isReplay() || CapIssuer.isClear(inode, hold)) {
+            return true;
+        }
+        // A freeze asks once for each of its many inodes.
+        if (frozen != null || !held.contains(new Held(inode, hold))) {
+            held.add(new Held(inode, hold));
+            inode.addHold(hold);
+            charge(inode);
+            independently(() -> coherence.caps().settle(inode));
+        }
+        return CapIssuer.isClear(inode, hold);
+    }
+
+    /** Waits for the next event on an inode. */
+    void await(Inode inode) {
+        ErrnoException.unless(!isReplay(), Errno.EINVAL); // No event comes before the recovery has ended.
+        inode.addWaiter(this);
+        charge(inode);
+        independently(() -> coherence.caps().purgeQueue().examine(inode)); // This may be the event already.
+        throw new RetryException();
+    }
+
+    /** Counts an inode that the request keeps in the cache. An administrator can freeze a tree of any size. */
+    private void charge(Inode inode) {
+        charged = charged.isEmpty() ? new LinkedHashSet<>() : charged;
+        if ((frozen == null || !session.access().allowsAll()) && charged.add(inode)) {
+            InodeMemoryCharge.retain(session.account, inode);
+        }
+    }
+
+    /** Makes all clients flush what they have written below a directory, and stop writing until the request ends. */
+    void freeze(Inode directory) {
+        if (frozen == null) {
+            frozen = new CapIssuer.Freeze(directory, directory.isSubvolume());
+            charge(directory);
+            directory.pin();
+            coherence.caps().freeze(frozen);
+        }
+        awaitHeld();
+        // This runs again after each wait, because the cache may have dropped the directory of a further link.
+        var below = new AncestorSearch(at -> at == directory);
+        var subvolumes = new AncestorSearch(Inode::isSubvolume);
+        server.inodesWith(cap -> (cap.held() & CapBits.ANY_WRITE) != 0).stream()
+                .filter(inode -> inode.links().size() > 1
+                                && !directory.isSubvolume()
+                                && subvolumes.nearest(inode) == null
+                                && coherence.caps().mayBeLinkedIn(inode, at -> below.nearest(at) != null)
+                        || below.nearest(inode) != null)
+                .forEach(inode -> revoke(inode, 0, CapBits.ANY_WRITE));
+        awaitHeld();
+    }
+
+    /** Waits until no snapshot of a directory is being taken. Each file that arrived there could prolong that. */
+    void awaitThaw(Inode directory) {
+        Inode frozenAbove = coherence.caps().frozenAbove(directory);
+        if (frozenAbove != null) {
+            await(frozenAbove);
+        }
+    }
+
+    private void awaitHeld() {
+        for (Held each : held) {
+            if (!CapIssuer.isClear(each.inode, each.hold) || each.inode.needsRecovery()) {
+                await(each.inode);
+            }
+        }
+    }
+
+    /** Prepares the change of a name in a directory: checks it, and ends the other clients' caching of it. */
+    void lockName(ResolvedPath target) {
+        ErrnoException.unless(target.snapshot() == InodeStat.HEAD, Errno.EROFS);
+        Inode directory = target.directory();
+
+        ErrnoException.unless(!directory.isDeleted(), Errno.ENOENT);
+        ErrnoException.unless(!entries(directory).isDamaged(), Errno.EROFS);
+        acquire(directory, CapBits.FILE_SHARED | CapBits.FILE_EXCL, 0);
+        coherence.leases().revoke(session, target.link(), this);
+    }
+
+    /**
+     * Waits for the end of pauses, asks the hooks and records the event. The change must follow without another wait or
+     * check.
+     */
+    void announce(ResolvedPath target, @Nullable ResolvedPath source) {
+        QuiesceCheck.await(this, target, source);
+        if (FsHookRunner.mayApply(target) || FsHookRunner.mayApply(source)) {
+            server.hooks.announce(this, target, source);
+        }
+        isChanging = true;
+    }
+
+    /** Schedules a check of an inode's capabilities and chores for after the reply. */
+    void settleLater(Inode inode) {
+        inode.setLastWriter(session.account);
+        unsettled.add(inode);
+    }
+
+    /** Gives up what the request holds. */
+    void release() {
+        for (Held each : held) {
+            each.inode.removeHold(each.hold);
+            unsettled.add(each.inode);
+        }
+        held.clear();
+        charged.forEach(inode -> InodeMemoryCharge.release(session.account, inode));
+        charged = Set.of();
+        if (frozen != null) {
+            frozen.directory().unpin();
+            coherence.caps().thaw(frozen);
+            unsettled.add(frozen.directory());
+            unsettled.addAll(server.inodesWith(cap -> (cap.wanted() & ~cap.issued() & CapBits.FILE_WRITE) != 0));
+            frozen = null;
+        }
+    }
+
+    void settle() {
+        independently(() -> unsettled.forEach(coherence.caps()::settle));
+        unsettled.clear();
+    }
+
+    @Override
+    public String toString() {
+        return "client_request(client." + session.id + ":" + message.tid() + " " + op + " " + message.path() + ")";
+    }
+}

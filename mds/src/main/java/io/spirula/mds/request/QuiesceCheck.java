@@ -1,0 +1,45 @@
+package io.spirula.mds.request;
+
+import io.spirula.common.message.cephfs.ClientSession;
+import io.spirula.common.message.cephfs.MdsOp;
+import io.spirula.common.types.Errno;
+import io.spirula.mds.caps.QuiesceLocks;
+import io.spirula.mds.state.ErrnoException;
+import io.spirula.mds.state.RetryException;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** Delays the requests that would change the members of quiesce sets. */
+final class QuiesceCheck {
+    /** Snapshots are the purpose of a pause, and change nothing below their directory. */
+    private static final Set<MdsOp> EXEMPT = EnumSet.of(MdsOp.MKSNAP, MdsOp.RMSNAP, MdsOp.RENAMESNAP);
+
+    private QuiesceCheck() {}
+
+    /** Throws {@link RetryException} if a pause covers a directory or an inode at the ends of a request's paths. */
+    static void await(MdsRequest request, ResolvedPath target, @Nullable ResolvedPath source) {
+        QuiesceLocks pauses = request.coherence.caps().quiesceLocks();
+        if (pauses.isEmpty() || EXEMPT.contains(request.op)) {
+            return;
+        }
+        List<QuiesceLocks.QuiesceLock> found = new ArrayList<>(pauses.of(target.parent()));
+        found.addAll(pauses.of(target.inode()));
+        if (source != null) {
+            found.addAll(pauses.of(source.parent()));
+            found.addAll(pauses.of(source.inode()));
+            found.addAll(pauses.within(source.inode()));
+        }
+        if (!found.isEmpty()) {
+            ErrnoException.unless(!request.session.metadata().containsKey(ClientSession.NO_QUIESCE_WAIT), Errno.EAGAIN);
+            // The request must not keep readers from their capabilities, or other subtrees from their ranks.
+            request.release();
+            request.settle();
+            request.crossesBorder = false;
+            found.getFirst().addWaiter(request);
+            throw new RetryException();
+        }
+    }
+}

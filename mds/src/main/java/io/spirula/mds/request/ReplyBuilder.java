@@ -1,0 +1,171 @@
+package io.spirula.mds.request;
+
+import static io.spirula.common.message.cephfs.CapBits.*;
+
+import io.spirula.common.encoding.Bytes;
+import io.spirula.common.message.cephfs.ClientReply;
+import io.spirula.common.message.cephfs.ClientRequest;
+import io.spirula.common.message.cephfs.DirStat;
+import io.spirula.common.message.cephfs.InodeStat;
+import io.spirula.common.message.cephfs.LeaseStat;
+import io.spirula.mds.caps.CacheCoherence;
+import io.spirula.mds.caps.SnapRealms;
+import io.spirula.mds.state.InodeAttributes;
+import io.spirula.mds.state.Cap;
+import io.spirula.mds.state.Inode;
+import io.spirula.mds.state.RankContext;
+import io.spirula.mds.state.ExportPin;
+import io.spirula.mds.state.MdsSession;
+import io.spirula.mds.state.SnapshotTable;
+import java.time.Instant;
+import java.util.Map;
+
+/** Builds replies, and issues the capabilities and leases that they carry. */
+final class ReplyBuilder {
+    private static final int SHARED = PIN | ANY_SHARED;
+
+    private final RankContext fs;
+    private final CacheCoherence coherence;
+
+    /** Rises with each inode that is sent, also across daemons, so that a client always takes the latest one. */
+    long version;
+
+    ReplyBuilder(RankContext fs, CacheCoherence coherence) {
+        this.fs = fs;
+        this.coherence = coherence;
+    }
+
+    ClientReply build(MdsRequest request, RequestResult result, boolean safe) {
+        ResolvedPath target = result.target();
+        if (target == null || request.isReplay() || target.inode() == null && !showsParent(request.session, target)) {
+            return bare(request.message, result.errno(), result.extra());
+        }
+        MdsSession session = request.session;
+        Inode inode = target.inode();
+        Cap held = inode == null ? null : session.capOn(inode.ino);
+        if (held != null && result.effect() != RequestResult.Effect.NONE) {
+            held.makeAuthoritative(); // The client must take the attributes that it has changed.
+        }
+        session.dependOn(Math.max(fs.snapshots().changedIn(), fs.namespace().inheritanceChangedIn()));
+        return new ClientReply(
+                request.message.tid(),
+                request.message.code(),
+                -result.errno(),
+                fs.map().epoch(),
+                safe,
+                !showsParent(session, target) ? null : dentry(session, target, result.effect() != RequestResult.Effect.NONE),
+                inode == null ? null : stat(session, inode, target.snapshot(), SHARED | result.offered()),
+                result.extra(),
+                coherence.realms().encodedTrace(session, inode != null ? inode : target.directory()));
+    }
+
+    /** The root of a key's tree is described without its directory. */
+    private static boolean showsParent(MdsSession session, ResolvedPath target) {
+        return target.parent() != null
+                && (target.snapshot() != InodeStat.HEAD || session.access().mayRead(target.directory()));
+    }
+
+    /** Returns a final reply that describes no inode. */
+    ClientReply bare(ClientRequest request, int errno, Bytes extra) {
+        int epoch = fs.map().epoch();
+        return new ClientReply(request.tid(), request.code(), -errno, epoch, true, null, null, extra, Bytes.EMPTY);
+    }
+
+    /** A client caches a whole directory unless several clients change it; then it gets leases on single names. */
+    private ClientReply.Dentry dentry(MdsSession session, ResolvedPath target, boolean changed) {
+        Inode directory = target.directory();
+        boolean contended = fs.nanoTime() < directory.contendedUntilNanos();
+        int offered = contended ? SHARED & ~FILE_SHARED : changed ? SHARED | FILE_EXCL : SHARED;
+        InodeStat stat = stat(session, directory, target.snapshot(), offered);
+        boolean leased = (stat.cap().caps() & FILE_SHARED) == 0 && target.inode() != null && !directory.isCopy();
+        LeaseStat lease = leased ? coherence.leases().issue(session, target.link()) : LeaseStat.NONE;
+        return new ClientReply.Dentry(stat, place(directory), target.name(), lease);
+    }
+
+    /** Returns the rank to which clients should send their requests on the names in a directory. */
+    DirStat place(Inode directory) {
+        return new DirStat(0, directory.isCopy() ? 0 : fs.subtrees().self);
+    }
+
+    /** Describes an inode that exists in a snapshot or in the head, with those of the offered bits that are free. */
+    InodeStat stat(MdsSession session, Inode inode, long snapshot, int offered) {
+        return stat(session, inode, snapshot, offered, inode);
+    }
+
+    /**
+     * Describes an entry of a listing, whose reply describes only the realms of the directory. In a realm that it does
+     * not know, libcephfs would write without snapshots, and the kernel warns. So a file gets the directory's realm
+     * instead of that of its first link, and a directory with a realm of its own gets no capability.
+     */
+    InodeStat entry(MdsSession session, Inode directory, Inode inode, long snapshot) {
+        return stat(session, inode, snapshot, SHARED, directory);
+    }
+
+    /**
+     * With an authoritative capability the kernel opens a file for writing without a request. It would wait for ever
+     * for bits that its key cannot get, and its user would not be checked. With another capability it takes only the
+     * attributes whose bits a reply gives it. Source: ceph_open and ceph_fill_inode in Linux's fs/ceph.
+     */
+    private static boolean mustAskToWrite(Cap cap) {
+        return !(cap.isWritable() && cap.session.access().ignoresUsers())
+                && cap.inode.attributes().isFile()
+                && cap.session.isKernel()
+                && (cap.issued() & SHARED) == SHARED;
+    }
+
+    private InodeStat stat(MdsSession session, Inode inode, long snapshot, int offered, Inode inRealm) {
+        InodeAttributes a = inode.atOrNow(snapshot);
+        InodeStat.Grant grant = new InodeStat.Grant(SHARED | FILE_CACHE | FILE_READ, 0, 0, 0, 0, 0, true);
+        SnapshotTable.Snapshot taken = null;
+        boolean hasOtherRealm =
+                inode != inRealm && snapshot == InodeStat.HEAD && a.quota().isSet();
+        boolean served = fs.subtrees().serves(inode) && !hasOtherRealm;
+        if (!served) {
+            grant = InodeStat.Grant.NONE; // The client asks the inode's rank before it relies on the attributes.
+        } else if (snapshot == InodeStat.HEAD) {
+            Cap cap = coherence.caps().capOf(session, inode);
+            coherence.caps().issueInReply(cap, offered);
+            int migrateSeq = (int) fs.subtrees().clock();
+            if (!mustAskToWrite(cap)) {
+                cap.makeAuthoritative();
+            }
+            grant = new InodeStat.Grant(
+                    cap.issued(),
+                    cap.wanted(),
+                    cap.id,
+                    cap.seq(),
+                    migrateSeq,
+                    SnapRealms.of(inRealm),
+                    cap.isAuthoritative());
+        } else if (inode.at(snapshot) != null) {
+            taken = fs.snapshots().get(snapshot);
+        }
+        session.observe(inode);
+        version = Math.max(version + 2, (long) fs.map().epoch() << 40);
+        String pin = a.policies().get(ExportPin.FIXED);
+        return new InodeStat(
+                inode.ino,
+                snapshot,
+                a.rdev(),
+                served ? version : 0,
+                a.xattrVersion(),
+                grant,
+                a.layout(),
+                a.times(),
+                a.size(),
+                inode.maxSizeOf(session.id),
+                a.owner(),
+                a.linkCount(),
+                a.files(),
+                a.subdirectories(),
+                a.share(),
+                a.symlink(),
+                a.xattrs(),
+                session.inlineDataOf(inode, a),
+                a.quota(),
+                a.changeAttr(),
+                pin == null ? -1 : Integer.parseInt(pin),
+                taken == null ? Instant.EPOCH : taken.time(),
+                taken == null ? Map.of() : taken.metadata());
+    }
+}

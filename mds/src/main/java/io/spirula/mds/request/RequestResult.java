@@ -1,0 +1,55 @@
+package io.spirula.mds.request;
+
+import io.spirula.common.encoding.Bytes;
+import io.spirula.common.types.Errno;
+import io.spirula.mds.state.Inode;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The outcome of a request.
+ *
+ * @param target the inode that the reply describes, with its directory entry if it has a parent
+ * @param offered the capabilities on the inode that the client gets beyond the shared ones, if they are free
+ * @param created whether the request has created the inode
+ */
+record RequestResult(Effect effect, int errno, @Nullable ResolvedPath target, int offered, Bytes extra, boolean created) {
+    static final RequestResult EMPTY = of(Effect.NONE, null);
+
+    /** The effect of a request, which decides when its reply may leave. */
+    enum Effect {
+        NONE,
+        /** A change that the client can replay. Its reply does not wait for the journal. */
+        REPLAYABLE,
+        /** A change whose reply waits until it is durable. */
+        FINAL
+    }
+
+    static RequestResult error(int errno) {
+        return new RequestResult(Effect.NONE, errno, null, 0, Bytes.EMPTY, false);
+    }
+
+    /** Says that the last name of a path does not exist, which the client may cache. */
+    static RequestResult missing(ResolvedPath target) {
+        return new RequestResult(Effect.NONE, Errno.ENOENT, target, 0, Bytes.EMPTY, false);
+    }
+
+    static RequestResult of(Effect effect, @Nullable ResolvedPath target) {
+        return new RequestResult(effect, 0, target, 0, Bytes.EMPTY, false);
+    }
+
+    static RequestResult read(Inode inode, long snapshot) {
+        return of(Effect.NONE, new ResolvedPath(null, Bytes.EMPTY, inode, snapshot));
+    }
+
+    RequestResult withExtra(Bytes bytes) {
+        return new RequestResult(effect, errno, target, offered, bytes, created);
+    }
+
+    RequestResult offering(int bits) {
+        return new RequestResult(effect, errno, target, bits, extra, created);
+    }
+
+    RequestResult asCreation() {
+        return new RequestResult(effect, errno, target, offered, extra, true);
+    }
+}

@@ -1,0 +1,351 @@
+package io.spirula.mds.request;
+
+import io.spirula.common.command.CommandCall;
+import io.spirula.common.command.Json;
+import io.spirula.common.encoding.Bytes;
+import io.spirula.common.encoding.EscapedUtf8;
+import io.spirula.common.message.cephfs.ClientReply;
+import io.spirula.common.message.cephfs.ClientRequest;
+import io.spirula.common.message.cephfs.ClientRequestForward;
+import io.spirula.common.message.cephfs.FileLock;
+import io.spirula.common.message.cephfs.FilePath;
+import io.spirula.common.message.cephfs.MdsOp;
+import io.spirula.common.message.cephfs.RequestArgs;
+import io.spirula.common.metrics.Counter;
+import io.spirula.common.metrics.Latency;
+import io.spirula.common.metrics.PerfCounters;
+import io.spirula.common.types.Errno;
+import io.spirula.mds.caps.CacheCoherence;
+import io.spirula.mds.state.ResourceAccount;
+import io.spirula.mds.state.Cap;
+import io.spirula.mds.state.WrongRankException;
+import io.spirula.mds.state.ErrnoException;
+import io.spirula.mds.state.Inode;
+import io.spirula.mds.state.MessageSizes;
+import io.spirula.mds.state.RankContext;
+import io.spirula.mds.state.ExportPin;
+import io.spirula.mds.state.MdsSession;
+import io.spirula.mds.state.Subtree;
+import io.spirula.mds.state.SubtreeMap;
+import io.spirula.mds.state.RetryException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.IntPredicate;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Runs clients' requests, at most once each, and sends their replies. */
+public final class RequestServer {
+    private static final Logger LOG = LoggerFactory.getLogger(RequestServer.class);
+    private static final long MEMORY_WAIT_NANOS = Duration.ofSeconds(30).toNanos();
+    private static final int MAX_USED_PINS = 1024;
+
+    /** The number of forwards after which the ranks may disagree, until they read their tables again. */
+    private static final int QUICK_FORWARDS = 6;
+
+    /** The number of forwards after which rank 0 takes the subtree back. Ranks never agree on a damaged tree. */
+    private static final int MAX_FORWARDS = 12;
+
+    final RankContext fs;
+    final CacheCoherence coherence;
+    final FsHookRunner hooks;
+    final ReplyBuilder replies;
+
+    private final Collection<MdsSession> sessions;
+    private final Set<MdsRequest> waiting = new LinkedHashSet<>();
+    private final List<MdsRequest> awaitingMemory = new ArrayList<>();
+    private final Set<Long> usedPins = new LinkedHashSet<>();
+    private final IntPredicate isHandingOverTo;
+    private final Counter forwards;
+    private final Counter requests;
+    private final Latency replyLatency;
+
+    /**
+     * @param sessions a view of all sessions
+     * @param isHandingOverTo tells whether a rank has yet to confirm subtrees that this one has given up
+     */
+    public RequestServer(
+            RankContext fs,
+            CacheCoherence coherence,
+            FsHookRunner hooks,
+            Collection<MdsSession> sessions,
+            IntPredicate isHandingOverTo,
+            PerfCounters counters) {
+        this.isHandingOverTo = isHandingOverTo;
+        this.fs = fs;
+        this.coherence = coherence;
+        this.hooks = hooks;
+        this.sessions = sessions;
+        replies = new ReplyBuilder(fs, coherence);
+        requests = counters.counter("request", PerfCounters.Description.shown("Requests", "req", 10));
+        forwards = counters.counter("forward", PerfCounters.Description.shown("Forwarding request", "fwd", 8));
+        replyLatency = counters.latency("reply_latency", PerfCounters.Description.shown("Reply latency", "rlat", 10));
+    }
+
+    /** Handles a request. {@code ended} runs when it is carried out, which may be before it is durable. */
+    public void handle(MdsSession session, ClientRequest message, Runnable ended) {
+        requests.increment();
+        coherence.updates().handle(session, message.releases());
+        Long created = session.completedRequest(message.tid());
+        session.trimCompletedRequests(Math.min(message.oldestTid(), message.tid()));
+        // A client that never got the reply to an opening needs its capabilities, so that one runs again.
+        boolean opens = !message.isReplay() && (message.op() == MdsOp.OPEN || message.op() == MdsOp.CREATE);
+        if (created != null && !opens) {
+            coherence.caps().correct(session, message.path().ino());
+            if (message.op() == MdsOp.RENAME) {
+                coherence.caps().correct(session, message.path2().ino());
+            }
+            session.dependOn(fs.journal().newestBatch());
+            // The kernel rejects the number of the new inode in the reply to a mkdir, mknod or symlink.
+            session.send(replies.bare(message, 0, Bytes.EMPTY));
+            ended.run();
+        } else if (!message.encryption().equals(ClientRequest.Encryption.NONE)) {
+            session.send(replies.bare(message, Errno.EOPNOTSUPP, Bytes.EMPTY));
+            ended.run();
+        } else if (!admits(session.account, message)) {
+            session.send(replies.bare(message, Errno.EBUSY, Bytes.EMPTY));
+            ended.run();
+        } else if (session.beginRequest(message.tid())) {
+            MdsRequest request = new MdsRequest(this, session, message, ended);
+            request.createdBefore = created;
+            session.account.addRequestBytes(MessageSizes.of(message));
+            run(request);
+        } else {
+            ended.run();
+        }
+    }
+
+    /** Requests that end locks, or the wait for them, get some more room, because they make others end. */
+    private boolean admits(ResourceAccount account, ClientRequest message) {
+        boolean frees =
+                message.args() instanceof RequestArgs.Lock args && args.lock().type() == FileLock.UNLOCK;
+        long most = fs.settings().limits().requestBytesPerKey();
+        return account.requestBytes() + MessageSizes.of(message) <= (frees ? most * 9 / 8 : most);
+    }
+
+    private void forget(MdsRequest request) {
+        waiting.remove(request);
+        request.session.endRequest(request.message.tid());
+        request.session.account.addRequestBytes(-MessageSizes.of(request.message));
+    }
+
+    /** Makes a request wait until the clients of its key have released inodes. Locks have a limit of their own. */
+    private void awaitMemory(MdsRequest request) {
+        MdsSession session = request.session;
+        if (session.account.hasRoomFor(session) || request.op == MdsOp.SETFILELOCK || request.isReplay()) {
+            return;
+        }
+        ErrnoException.unless(fs.nanoTime() - request.startNanos < MEMORY_WAIT_NANOS, Errno.ENOMEM);
+        request.release();
+        request.settle();
+        awaitingMemory.add(request);
+        throw new RetryException();
+    }
+
+    /** Retries the requests that wait for memory, and those whose deadline has passed. */
+    public void tick() {
+        awaitingMemory.forEach(fs.reactor()::execute);
+        awaitingMemory.clear();
+        List.copyOf(waiting).forEach(MdsRequest::wakeIfOverdue);
+    }
+
+    void run(MdsRequest request) {
+        attempt(request);
+        request.home = null; // The cache may drop the inode while the request waits.
+    }
+
+    private void attempt(MdsRequest request) {
+        RequestResult result;
+        try {
+            result = request.session.isOpen() ? dispatch(request) : RequestResult.error(Errno.ESHUTDOWN);
+        } catch (RetryException e) {
+            waiting.add(request);
+            return;
+        } catch (WrongRankException e) {
+            redirect(request, e);
+            return;
+        } catch (ErrnoException e) {
+            result = RequestResult.error(e.errno());
+        }
+        if (result != null) {
+            finish(request, result);
+        } else {
+            waiting.remove(request); // The wait for an advisory lock may take any time.
+        }
+    }
+
+    /** Sends a request on to its rank. If it needs inodes of two ranks, both subtrees return to rank 0 first. */
+    private void redirect(MdsRequest request, WrongRankException place) {
+        if (request.isReplay()) {
+            finish(request, RequestResult.error(Errno.ESTALE));
+            return;
+        }
+        SubtreeMap subtrees = fs.subtrees();
+        Subtree own = request.home == null ? null : subtrees.of(request.home);
+        boolean circles = subtrees.self == 0 && request.message.forwards() >= MAX_FORWARDS;
+        boolean crosses = request.home != null || place.rank == WrongRankException.UNKNOWN || circles;
+        request.release();
+        request.settle();
+        if (crosses && (subtrees.self == 0 || place.rank != subtrees.self)) {
+            request.crossesBorder = true;
+            subtrees.recall(subtree -> subtrees.self == 0 ? place.mayBeIn(subtree) : subtree == own, request.cause());
+        } else if (place.rank != subtrees.self && !isHandingOverTo.test(place.rank)) {
+            forward(request, place.rank);
+            return;
+        }
+        waiting.add(request);
+        subtrees.await(request);
+    }
+
+    private void forward(MdsRequest request, int rank) {
+        forget(request);
+        forwards.increment();
+        var message = new ClientRequestForward(request.message.tid(), rank, request.message.forwards() + 1);
+        Runnable send = () -> request.session.sendAfterMap(fs.cluster(), message);
+        if (message.forwards() <= QUICK_FORWARDS) {
+            send.run();
+        } else {
+            fs.reactor().schedule(Duration.ofSeconds(1), send);
+        }
+        request.ended.run();
+    }
+
+    /** Returns whether a request waits that an export would starve, or make run twice. */
+    public boolean holdsExportsUp() {
+        return waiting.stream()
+                .anyMatch(request -> request.crossesBorder ? fs.subtrees().self == 0 : request.createdBefore != null);
+    }
+
+    /** Returns the pinned directories in which rank 0 has served requests. The caller removes those that it handles. */
+    public Set<Long> usedPins() {
+        return usedPins;
+    }
+
+    private void notePin(@Nullable Inode used) {
+        int ranks = fs.subtrees().self == 0 ? fs.map().maxMds() : 0;
+        ExportPin pin = used != null && ranks > 1 ? ExportPin.above(used, ranks) : null;
+        if (pin != null && usedPins.size() < MAX_USED_PINS) {
+            usedPins.add(pin.directory().ino);
+        }
+    }
+
+    /** Returns a number that the versions in all replies so far are not above. */
+    public long version() {
+        return replies.version;
+    }
+
+    /** Makes the versions in replies continue after those of another rank. */
+    public void continueVersions(long version) {
+        replies.version = Math.max(replies.version, version);
+    }
+
+    private @Nullable RequestResult dispatch(MdsRequest request) {
+        awaitMemory(request);
+        if (request.op != null && request.op.isWrite() && fs.journal().isBehind()) {
+            fs.journal().whenAdvanced(request);
+            throw new RetryException();
+        }
+        return request.attempt(RequestHandler::run);
+    }
+
+    void finish(MdsRequest request, RequestResult result) {
+        if (LOG.isDebugEnabled()) {
+            LOG.debug("{} = {}", CommandCall.shown(request.toString()), -result.errno());
+        }
+        MdsSession session = request.session;
+        forget(request);
+        request.release();
+        if (result.errno() == Errno.EACCES && !probesAncestor(request)) {
+            session.denied(request::toString);
+        }
+        if (request.isReplay() && result.errno() != 0 && session.isOpen()) {
+            fs.logLimit()
+                    .log(
+                            session.account.key,
+                            fs.log()::warn,
+                            () -> "a change of client " + session + " is lost, because its replay fails: " + request.op
+                                    + ": " + Errno.textOf(result.errno()));
+        }
+        if (session.isOpen()) {
+            reply(request, result);
+        }
+        request.settle();
+        notePin(request.home);
+        replyLatency.add(fs.nanoTime() - request.startNanos);
+        request.ended.run();
+    }
+
+    /** Each mount of a directory asks for the attributes of the directories above it, to find quotas. */
+    private boolean probesAncestor(MdsRequest request) {
+        FilePath path = request.message.path();
+        if (request.op == MdsOp.LOOKUPINO) { // The kernel asks for the roots of the realms.
+            Inode inode = fs.cache().cached(path.ino());
+            return inode != null
+                    && (inode.isRoot()
+                            || inode.attributes().quota().isSet()
+                                    && request.session.access().dependsOn(EscapedUtf8.encode(inode.path())));
+        }
+        return request.op == MdsOp.GETATTR
+                && path.ino() == FilePath.ROOT_INO
+                && (path.path().isEmpty() || request.session.access().dependsOn(path.path()));
+    }
+
+    private void reply(MdsRequest request, RequestResult result) {
+        MdsSession session = request.session;
+        boolean early = false;
+        if (result.effect() != RequestResult.Effect.NONE) {
+            ResolvedPath target = result.target();
+            session.completeRequest(
+                    request.message.tid(), result.created() && target != null ? target.existing().ino : 0);
+
+            early = result.effect() == RequestResult.Effect.REPLAYABLE
+                    && fs.settings().earlyReply()
+                    && !request.isReplay()
+                    && !session.isHeldBack();
+            if (!early) {
+                session.dependOn(fs.journal().openBatch());
+            }
+        }
+        session.send(replies.build(request, result, !early));
+        if (early) {
+            ClientReply safe = replies.bare(request.message, 0, Bytes.EMPTY);
+            fs.journal().whenDurable(fs.journal().openBatch(), () -> session.send(safe));
+        }
+    }
+
+    public long requestCount() {
+        return requests.value();
+    }
+
+    /** Returns whether the permissions of some client depend on the name of a directory. */
+    boolean isInGrants(ResolvedPath directory) {
+        Bytes path = EscapedUtf8.encode(directory.path());
+        return sessions.stream()
+                .anyMatch(session -> session.isOpen() && session.access().dependsOn(path));
+    }
+
+    List<Inode> inodesWith(Predicate<Cap> test) {
+        return sessions.stream()
+                .flatMap(s -> s.caps().values().stream())
+                .filter(test)
+                .map(cap -> cap.inode)
+                .distinct()
+                .toList();
+    }
+
+    /** Describes the requests that have been waiting for at least a while, the oldest first. */
+    public List<Json> waitingFor(Duration least) {
+        return waiting.stream()
+                .filter(request -> fs.nanoTime() - request.startNanos >= least.toNanos())
+                .map(request -> Json.object()
+                        .put("description", request.toString())
+                        .put("age", (fs.nanoTime() - request.startNanos) / 1e9))
+                .toList();
+    }
+}

@@ -1,0 +1,144 @@
+package io.spirula.mds.request;
+
+import static io.spirula.common.message.cephfs.InodeStat.HEAD;
+
+import io.spirula.common.encoding.Bytes;
+import io.spirula.common.encoding.EscapedUtf8;
+import io.spirula.common.message.cephfs.FilePath;
+import io.spirula.common.message.cephfs.InodeStat;
+import io.spirula.common.message.cephfs.MdsOp;
+import io.spirula.common.types.Errno;
+import io.spirula.mds.state.ClientPermissions;
+import io.spirula.mds.state.WrongRankException;
+import io.spirula.mds.state.ErrnoException;
+import io.spirula.mds.state.Inode;
+import io.spirula.mds.state.RetryException;
+import java.util.EnumSet;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The end of a path.
+ *
+ * @param parent the directory with the last name; null if the path has no name, or ends with that of a snapshot
+ * @param inode null if the last name does not exist
+ * @param snapshot the snapshot that the path leads into, or {@link InodeStat#HEAD}
+ */
+record ResolvedPath(@Nullable Inode parent, Bytes name, @Nullable Inode inode, long snapshot) {
+    static final int MAX_NAME_BYTES = 255;
+    static final int MAX_PATH_BYTES = 4096;
+
+    /** The operations on the last name of a path. The rank of its directory carries them out. */
+    private static final Set<MdsOp> ON_NAMES = EnumSet.of(
+            MdsOp.LOOKUP,
+            MdsOp.CREATE,
+            MdsOp.MKNOD,
+            MdsOp.MKDIR,
+            MdsOp.SYMLINK,
+            MdsOp.LINK,
+            MdsOp.UNLINK,
+            MdsOp.RMDIR,
+            MdsOp.RENAME);
+
+    static ResolvedPath of(Inode inode) {
+        return new ResolvedPath(null, Bytes.EMPTY, inode, HEAD);
+    }
+
+    /**
+     * Follows a path. Throws {@link RetryException}, {@link WrongRankException} or {@link ErrnoException}. A directory that the path merely
+     * passes does not bind the request to this rank.
+     */
+    static ResolvedPath resolve(MdsRequest request, FilePath path) {
+        ErrnoException.unless(path.path().size() <= MAX_PATH_BYTES, Errno.ENAMETOOLONG);
+        boolean fromRoot = path.ino() == 0 || path.ino() == FilePath.ROOT_INO;
+        Inode earlier = request.home;
+        ResolvedPath at = of(fromRoot ? request.entry(FilePath.ROOT_INO) : request.inodeOrCopy(path.ino()));
+        if (at.existing().isUnreachable()) {
+            request.use(at.existing()); // Its capabilities may be on their way to this rank.
+            throw new ErrnoException(Errno.ESTALE);
+        }
+        ErrnoException.unless(RequiredAccess.maySkipTo(request, at.existing()), Errno.EACCES);
+        boolean inSnapshots = false;
+        boolean passesAll = false; // A check takes time for each level above.
+        for (Bytes name : path.components()) {
+            Inode directory = at.existing();
+            ClientPermissions access = request.session.access();
+            passesAll = passesAll || access.ignoresUsers() && (at.snapshot != HEAD || access.mayRead(directory));
+            ErrnoException.unless(passesAll || RequiredAccess.mayPass(request, directory, name), Errno.EACCES);
+            ErrnoException.unless(directory.attributes().isDirectory(), Errno.ENOTDIR);
+            ErrnoException.unless(name.size() <= MAX_NAME_BYTES, Errno.ENAMETOOLONG);
+            long step = directory.isCopy() && at.snapshot == HEAD
+                    ? request.fs.subtrees().step(new Inode.Link(directory.ino, name))
+                    : 0;
+            request.home = at.snapshot == HEAD ? earlier : request.home;
+            if (step != 0) {
+                at = new ResolvedPath(directory, name, request.inodeOrCopy(step), HEAD);
+                continue;
+            }
+            request.use(directory);
+            if (name.isEmpty()) {
+                ErrnoException.unless(at.snapshot == HEAD, Errno.EINVAL);
+            } else if (inSnapshots) {
+                long id = SnapshotOps.find(request, directory, name).id();
+                at = new ResolvedPath(null, name, directory, id);
+            } else {
+                long ino = request.entries(directory).find(name, at.snapshot);
+                // A directory that was moved below a snapshot later may name inodes that were not kept for it.
+                Inode inode = ino == 0 ? null : at.snapshot == HEAD ? request.entry(ino) : request.inode(ino);
+                at = new ResolvedPath(directory, name, inode, at.snapshot);
+            }
+            inSnapshots = name.isEmpty();
+        }
+        return at.snapshot == HEAD ? at.usedBy(request, earlier) : at;
+    }
+
+    /** Binds a request to the end of its path. Only an operation on the name can do without the root of a subtree. */
+    private ResolvedPath usedBy(MdsRequest request, @Nullable Inode earlier) {
+        if (parent != null && ON_NAMES.contains(request.op)) {
+            request.use(parent);
+            if (inode != null && !request.fs.subtrees().isRoot(inode.ino)) {
+                request.use(inode);
+            }
+        } else if (inode != null) {
+            request.home = inode.attributes().isDirectory() ? earlier : request.home;
+            request.use(inode);
+            return parent != null && parent.isCopy() && !request.message.wantsDentry() ? of(inode) : this;
+        }
+        return this;
+    }
+
+    /** Returns the inode. Throws {@link ErrnoException} if there is none. */
+    Inode existing() {
+        return ErrnoException.ifNull(inode, Errno.ENOENT);
+    }
+
+    /** Returns the inode for a change. Throws {@link ErrnoException} if there is none, or if it is in a snapshot. */
+    Inode changeable() {
+        ErrnoException.unless(snapshot == HEAD, Errno.EROFS);
+        return existing();
+    }
+
+    /** Returns the directory of the last name. Throws {@link ErrnoException} if there is none. */
+    Inode directory() {
+        return ErrnoException.ifNull(parent, Errno.EINVAL);
+    }
+
+    Inode nearest() {
+        return parent != null ? parent : existing();
+    }
+
+    Inode.Link link() {
+        return new Inode.Link(directory().ino, name);
+    }
+
+    String path() {
+        String base = nearest().path();
+        String last =
+                parent == null && !name.isEmpty() ? ".snap/" + EscapedUtf8.decode(name) : EscapedUtf8.decode(name);
+        return last.isEmpty() ? base : (base.equals("/") ? "" : base) + "/" + last;
+    }
+
+    ResolvedPath with(@Nullable Inode other) {
+        return new ResolvedPath(parent, name, other, snapshot);
+    }
+}

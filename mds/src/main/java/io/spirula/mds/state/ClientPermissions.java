@@ -1,0 +1,142 @@
+package io.spirula.mds.state;
+
+import io.spirula.common.auth.caps.CapAuth;
+import io.spirula.common.auth.caps.MdsCaps;
+import io.spirula.common.encoding.Bytes;
+import io.spirula.common.encoding.EscapedUtf8;
+import io.spirula.common.message.cephfs.Caller;
+import io.spirula.common.message.cephfs.Ownership;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** The permissions of a client in this file system. Builds an inode's path only if the capabilities name one. */
+public final class ClientPermissions {
+    private static final int SEARCH_BY_ALL = 0b001_001_001;
+
+    private final MdsCaps caps;
+    private final boolean allowsAll;
+    private final boolean readsAll;
+    private final boolean dependsOnPath;
+    private final boolean dependsOnUser;
+    private final int longestPath;
+
+    public ClientPermissions(MdsCaps caps) {
+        this.caps = caps;
+        readsAll = caps.allowsMount(Bytes.EMPTY);
+        longestPath = caps.longestPath();
+        allowsAll = caps.allowsAll();
+        dependsOnPath = caps.dependsOnPath();
+        dependsOnUser = caps.dependsOnUser();
+    }
+
+    public boolean allowsAll() {
+        return allowsAll;
+    }
+
+    /** Returns whether the permissions are the same for all users, so that the client may change owners by itself. */
+    public boolean ignoresUsers() {
+        return !dependsOnUser;
+    }
+
+    public List<CapAuth> capAuths() {
+        return caps.capAuths();
+    }
+
+    /** Returns a caller with only the groups that matter. A request may list many, and is checked at each level. */
+    public Caller reduce(Caller caller) {
+        return dependsOnUser ? new Caller(caller.uid(), caller.gid(), caps.relevantGroups(caller.groups())) : caller;
+    }
+
+    public boolean mayMount(String path) {
+        return caps.allowsMount(Bytes.of(path));
+    }
+
+    /** Returns whether the permissions can change if a directory gets or loses a path. */
+    public boolean dependsOn(Bytes directory) {
+        return dependsOnPath && caps.hasGrantIn(directory);
+    }
+
+    /** Returns whether some user may read an inode. */
+    public boolean mayRead(Inode inode) {
+        return readsAll || caps.allowsMount(pathOf(inode));
+    }
+
+    /** Returns whether some user may search a directory and all above it, as far as they are in the key's trees. */
+    public boolean maySearch(@Nullable Inode directory) {
+        return !dependsOnUser || Inode.nearest(directory, this::isClosed) == null;
+    }
+
+    private boolean isClosed(Inode directory) {
+        Ownership owner = directory.attributes().owner();
+        return (owner.mode() & SEARCH_BY_ALL) != SEARCH_BY_ALL
+                && mayRead(directory)
+                && !caps.allowsAnyUser(pathOf(directory), owner(owner), owner.mode(), MdsCaps.EXECUTE);
+    }
+
+    /** Returns whether some user may read the contents of a file, by its owner and mode. */
+    boolean mayReadData(Inode inode) {
+        return !dependsOnUser
+                || caps.allowsAnyUser(
+                        pathOf(inode),
+                        owner(inode.attributes().owner()),
+                        inode.attributes().owner().mode(),
+                        MdsCaps.READ);
+    }
+
+    /** Returns whether a name in a directory is the tree of a grant, or lies above one. */
+    public boolean leadsToGrant(Inode directory, Bytes name) {
+        return !name.isEmpty() && dependsOn(Bytes.concat(List.of(pathOf(directory), Bytes.of("/"), name)));
+    }
+
+    /**
+     * Returns whether the key may write at an inode's path as a user who is an owner, whatever the mode is.
+     *
+     * @param role {@link MdsCaps#CHOWN} for the user; {@link MdsCaps#CHGRP} for the user and the group
+     */
+    public boolean actsAs(Inode place, Caller caller, Ownership owner, int role) {
+        return allowsAll
+                || caps.allows(pathOf(place), owner(owner), -1, user(caller), MdsCaps.WRITE | role, owner(owner));
+    }
+
+    /** Returns whether some user may write to an inode. */
+    public boolean mayWrite(Inode inode) {
+        return allowsAll
+                || caps.allowsWriter(
+                        pathOf(inode),
+                        owner(inode.attributes().owner()),
+                        inode.attributes().owner().mode());
+    }
+
+    /**
+     * Returns whether a user may access an inode.
+     *
+     * @param access the constants of {@link MdsCaps}
+     * @param wanted the owner after the request
+     */
+    public boolean allows(Inode inode, Caller caller, int access, Ownership wanted) {
+        if (allowsAll) {
+            return true;
+        }
+
+        return caps.allows(
+                pathOf(inode),
+                owner(inode.attributes().owner()),
+                inode.attributes().owner().mode(),
+                user(caller),
+                access,
+                owner(wanted));
+    }
+
+    private Bytes pathOf(Inode inode) {
+        return dependsOnPath ? EscapedUtf8.encode(inode.path(longestPath)) : Bytes.EMPTY;
+    }
+
+    private static MdsCaps.Owner owner(Ownership owner) {
+        return new MdsCaps.Owner(Integer.toUnsignedLong(owner.uid()), Integer.toUnsignedLong(owner.gid()));
+    }
+
+    private static MdsCaps.Caller user(Caller caller) {
+        return new MdsCaps.Caller(
+                Integer.toUnsignedLong(caller.uid()), Integer.toUnsignedLong(caller.gid()), caller.groups());
+    }
+}

@@ -1,0 +1,42 @@
+package io.spirula.mds.state;
+
+import io.spirula.common.command.CommandCall;
+import io.spirula.common.monclient.ClusterLog;
+import java.util.Collections;
+import java.util.Locale;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/** The damaged metadata that this daemon has come across. Ceph: DamageTable. */
+public final class DamageTable {
+    private static final int MAX_ENTRIES = 10_000;
+
+    /** The kind of the damaged metadata. */
+    public enum Kind {
+        INODE,
+        DIRECTORY
+    }
+
+    private final ClusterLog log;
+    private final SortedMap<Long, Kind> byInode = new TreeMap<>();
+
+    public DamageTable(ClusterLog log) {
+        this.log = log;
+    }
+
+    public void report(long ino, Kind kind, @Nullable String detail) {
+        if (byInode.size() < MAX_ENTRIES && byInode.put(ino, kind) == null) {
+            log.error("damaged " + kind.name().toLowerCase(Locale.ROOT) + " 0x" + Long.toHexString(ino) + ": "
+                    + CommandCall.shown(String.valueOf(detail)));
+        }
+    }
+
+    public void clear(long ino) {
+        byInode.remove(ino);
+    }
+
+    public SortedMap<Long, Kind> all() {
+        return Collections.unmodifiableSortedMap(byInode);
+    }
+}

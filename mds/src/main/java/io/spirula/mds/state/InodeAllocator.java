@@ -1,0 +1,141 @@
+package io.spirula.mds.state;
+
+import io.spirula.common.encoding.Bytes;
+import io.spirula.common.encoding.Decoder;
+import io.spirula.common.encoding.Encoder;
+import io.spirula.common.encoding.MalformedInput;
+import io.spirula.mds.store.Journal;
+import io.spirula.mds.store.OmapTable;
+import java.util.Map;
+
+/**
+ * Allocates inode numbers. A limit is made durable before the numbers below it are used, and the next daemon starts at
+ * the limit. So it never allocates the number of a creation that a client will replay. Each rank has its own range.
+ */
+public final class InodeAllocator {
+    public static final long FIRST = 0x100_0000_0000L;
+
+    /** The key of the count of numbers in each range that an earlier file system may have used. */
+    private static final Bytes FLOOR = Bytes.of("inode_floor");
+
+    private static final long STEP = 1 << 16;
+
+    private final Journal journal;
+    private final Bytes key;
+    private final long first;
+    private long start;
+    private long next;
+    private long limit;
+    private long durableLimit;
+
+    /** The number below which the reservations of sessions have ended. */
+    private long closedBelow;
+
+    public InodeAllocator(Journal journal) {
+        this.journal = journal;
+        key = keyOf(journal.rank());
+        first = FIRST * (journal.rank() + 1);
+    }
+
+    private static Bytes keyOf(int rank) {
+        return Bytes.of(rank == 0 ? "inode_limit" : "inode_limit." + rank);
+    }
+
+    /** Returns the stored number below which a rank's inodes lie. */
+    public static long limitOf(int rank, Map<Bytes, Bytes> globals) {
+        Bytes limit = globals.get(keyOf(rank));
+        long floor = FIRST * (rank + 1) + OmapTable.number(globals.getOrDefault(FLOOR, OmapTable.key(0)));
+        return limit == null ? floor : Math.max(floor, new Decoder(limit).u64());
+    }
+
+    /** Returns the number of rank 0 that has the same position in its range as another. */
+    public static long inFirstRange(long ino) {
+        return FIRST + ino % FIRST;
+    }
+
+    /** Returns the rank that allocates a number. */
+    public static int rankOf(long ino) {
+        return (int) Math.max(0, ino / FIRST - 1);
+    }
+
+    /** Throws MalformedInput if the limit is lost, because new files would then get the objects of existing ones. */
+    public void load(Map<Bytes, Bytes> globals, boolean isNewRank) {
+        Bytes record = globals.get(key);
+        if (record == null && !isNewRank) {
+            throw new MalformedInput("the limit of inode numbers is missing");
+        }
+        start = limitOf(journal.rank(), globals);
+        next = start;
+        limit = start;
+        durableLimit = start;
+        reserve();
+    }
+
+    /** Returns whether a file or a directory other than the root can have a number. */
+    public static boolean isPossible(long ino) {
+        return FIRST <= ino && ino < 1L << 52;
+    }
+
+    /** Leaves out the numbers up to one of rank 0, and as many of each new rank. The journal has to be flushed next. */
+    public void skipPast(long ino) {
+        journal.put(OmapTable.GLOBALS, FLOOR, OmapTable.key(ino + 1 - FIRST));
+        if (ino >= next) {
+            start = ino + 1;
+            next = start;
+            limit = start;
+            reserve();
+        }
+    }
+
+    /** Returns a new number. Throws {@link RetryException} if none is reserved. */
+    public long allocate(Runnable retry) {
+        if (next >= durableLimit) {
+            journal.sync(retry);
+            throw new RetryException();
+        }
+        if (limit - next < STEP / 2) {
+            reserve();
+        }
+        return next++;
+    }
+
+    /** Returns a new number of a session. Throws {@link RetryException} if its stored record has none. */
+    public long allocate(MdsSession session, Runnable retry) {
+        replenish(session);
+        if (!journal.isDurable(session.numbers.neededBatch())) {
+            journal.sync(retry);
+            throw new RetryException();
+        }
+        return session.numbers.take();
+    }
+
+    /** Reserves numbers for a session with the open batch, unless it has enough. */
+    public void replenish(MdsSession session) {
+        session.numbers.dropBelow(Math.max(start, closedBelow));
+        if (session.numbers.areRunningOut()) {
+            if (limit - next < STEP / 2) {
+                reserve();
+            }
+            next = session.numbers.add(next, journal.openBatch());
+            session.changed();
+        }
+    }
+
+    /** Returns whether an earlier daemon may have allocated a number. */
+    public boolean isFromEarlierDaemon(long ino) {
+        return first <= ino && ino < start;
+    }
+
+    /** Returns a number that all allocated ones are below, and that no later one will be below. */
+    public long closeReservations() {
+        closedBelow = next;
+        return next;
+    }
+
+    private void reserve() {
+        long reserved = limit + STEP;
+        limit = reserved;
+        journal.put(OmapTable.GLOBALS, key, new Encoder().u64(reserved).toBytes());
+        journal.whenDurable(journal.openBatch(), () -> durableLimit = reserved);
+    }
+}

@@ -1,0 +1,333 @@
+package io.spirula.mds.state;
+
+import io.spirula.common.encoding.Bytes;
+import io.spirula.common.encoding.Decoder;
+import io.spirula.common.encoding.Encoder;
+import io.spirula.common.message.cephfs.FileLayout;
+import io.spirula.common.message.cephfs.FileSize;
+import io.spirula.common.message.cephfs.FileTimes;
+import io.spirula.common.message.cephfs.InlineData;
+import io.spirula.common.message.cephfs.Ownership;
+import io.spirula.common.message.cephfs.Quota;
+import io.spirula.common.message.cephfs.TreeStats;
+import io.spirula.mds.Invariant;
+import java.time.Instant;
+import java.util.Collections;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+
+/**
+ * The part of an inode that snapshots preserve. Once the attributes belong to an inode, their setters may be called
+ * only within {@link FsNamespace#update}, so that no change misses the snapshots, the statistics or the journal.
+ */
+public final class InodeAttributes {
+    public static final Bytes NO_XATTRS = Bytes.zeros(4);
+
+    private Ownership owner;
+    private FileTimes times;
+    private FileSize size = FileSize.EMPTY;
+    private FileLayout layout = FileLayout.NONE;
+    private int rdev;
+    private int linkCount = 1;
+    private long changeAttr;
+    private Bytes symlink = Bytes.EMPTY;
+
+    private Bytes xattrs = NO_XATTRS;
+
+    private long xattrVersion = 1;
+    private InlineData inline = InlineData.NONE;
+
+    // The other fields concern directories only.
+    private long files;
+    private long subdirectories;
+    private TreeStats tree = TreeStats.ZERO;
+    private Quota quota = Quota.NONE;
+
+    private SortedMap<String, String> policies = Collections.emptySortedMap();
+
+    private boolean isReadOnly;
+
+    public InodeAttributes(Ownership owner, FileTimes times) {
+        this.owner = owner;
+        this.times = times;
+    }
+
+    public Ownership owner() {
+        return owner;
+    }
+
+    public void setOwner(Ownership owner) {
+        checkWritable();
+        this.owner = owner;
+    }
+
+    public FileTimes times() {
+        return times;
+    }
+
+    public void setTimes(FileTimes times) {
+        checkWritable();
+        this.times = times;
+    }
+
+    public FileSize size() {
+        return size;
+    }
+
+    public void setSize(FileSize size) {
+        checkWritable();
+        this.size = size;
+    }
+
+    public FileLayout layout() {
+        return layout;
+    }
+
+    public void setLayout(FileLayout layout) {
+        checkWritable();
+        this.layout = layout;
+    }
+
+    public int rdev() {
+        return rdev;
+    }
+
+    public void setRdev(int rdev) {
+        checkWritable();
+        this.rdev = rdev;
+    }
+
+    public int linkCount() {
+        return linkCount;
+    }
+
+    void setLinkCount(int linkCount) {
+        checkWritable();
+        this.linkCount = linkCount;
+    }
+
+    public Bytes symlink() {
+        return symlink;
+    }
+
+    public void setSymlink(Bytes symlink) {
+        checkWritable();
+        this.symlink = symlink;
+    }
+
+    /** Returns the extended attributes as an encoded map, as clients get them. */
+    public Bytes xattrs() {
+        return xattrs;
+    }
+
+    public void setXattrs(Bytes xattrs) {
+        checkWritable();
+        this.xattrs = xattrs;
+    }
+
+    public InlineData inline() {
+        return inline;
+    }
+
+    public void setInline(InlineData inline) {
+        checkWritable();
+        this.inline = inline;
+    }
+
+    /** Returns the recursive statistics of a directory. Ceph: rstat. */
+    public TreeStats tree() {
+        return tree;
+    }
+
+    public void setTree(TreeStats tree) {
+        checkWritable();
+        this.tree = tree;
+    }
+
+    public Quota quota() {
+        return quota;
+    }
+
+    public void setQuota(Quota quota) {
+        checkWritable();
+        this.quota = quota;
+    }
+
+    /** Returns the virtual attributes that have no field of their own, by their full names. The map is immutable. */
+    public SortedMap<String, String> policies() {
+        return policies;
+    }
+
+    public void setPolicies(SortedMap<String, String> policies) {
+        checkWritable();
+        this.policies = Collections.unmodifiableSortedMap(new TreeMap<>(policies));
+    }
+
+    /** Replaces the extended attributes of an existing inode, and raises their version. */
+    public void changeXattrs(Bytes encoded) {
+        setXattrs(encoded);
+        xattrVersion++;
+    }
+
+    public long xattrVersion() {
+        return xattrVersion;
+    }
+
+    public long changeAttr() {
+        return changeAttr;
+    }
+
+    /** Takes the change counter that a client has flushed, unless it is lower than the current one. */
+    public void raiseChangeAttr(long flushed) {
+        checkWritable();
+        changeAttr = Math.max(changeAttr, flushed);
+    }
+
+    /** Returns the number of entries in a directory that are not directories. */
+    public long files() {
+        return files;
+    }
+
+    public long subdirectories() {
+        return subdirectories;
+    }
+
+    /** Adds to {@link #files}. A negative number subtracts. */
+    public void addFiles(long added) {
+        checkWritable();
+        files += added;
+    }
+
+    /** Adds to {@link #subdirectories}. A negative number subtracts. */
+    public void addSubdirectories(long added) {
+        checkWritable();
+        subdirectories += added;
+    }
+
+    private void checkWritable() {
+        Invariant.check(!isReadOnly, "the attributes of an inode change only within an update", owner);
+    }
+
+    void makeReadOnly() {
+        isReadOnly = true;
+    }
+
+    /** Permits the setters while a mutation runs. */
+    void update(Consumer<InodeAttributes> mutation) {
+        isReadOnly = false;
+        mutation.accept(this);
+        isReadOnly = true;
+    }
+
+    /** Takes the extended attributes of an older copy, because ranks send each other attributes without them. */
+    void keepXattrsOf(InodeAttributes older) {
+        xattrs = older.xattrs;
+        xattrVersion = older.xattrVersion;
+    }
+
+    /** Replaces the recursive statistics without an update. Each change does so in all its ancestors. */
+    void replaceTree(TreeStats sum) {
+        tree = sum;
+    }
+
+    public boolean isDirectory() {
+        return owner.type() == Ownership.DIRECTORY;
+    }
+
+    public boolean isFile() {
+        return owner.type() == Ownership.FILE;
+    }
+
+    /** Returns the inode's share of its ancestors' statistics. */
+    public TreeStats share() {
+        return isDirectory() ? tree : new TreeStats(size.bytes(), 1, 0, 0, times.ctime());
+    }
+
+    /** Records a change of the inode. */
+    public void changed(Instant time) {
+        setTimes(times.changed(time));
+        changeAttr++;
+    }
+
+    /** Records a change of the contents. */
+    public void modified(Instant time) {
+        setTimes(times.modified(time));
+        changeAttr++;
+    }
+
+    /** Returns the size of the parts that can be large. */
+    int bulkBytes() {
+        return symlink.size() + xattrs.size() - NO_XATTRS.size() + inline.data().size();
+    }
+
+    Bytes encodeBulk() {
+        if (bulkBytes() == 0) {
+            return Bytes.EMPTY;
+        }
+        Encoder out = new Encoder().bytes(symlink).bytes(xattrs).bytes(inline.data());
+        return out.toBytes().compact();
+    }
+
+    static InodeAttributes decode(SnapshotHistory.Version version) {
+        InodeAttributes a = decode(new Decoder(version.value()));
+        if (!version.bulk().isEmpty()) {
+            Decoder in = new Decoder(version.bulk());
+            a.symlink = in.name();
+            a.xattrs = in.name();
+            a.inline = new InlineData(a.inline.version(), in.name());
+        }
+        return a;
+    }
+
+    public void encode(Encoder whole, boolean withBulk) {
+        whole.struct(1, 1, out -> {
+            out.u32(owner.mode()).u32(owner.uid()).u32(owner.gid());
+            out.time(times.ctime())
+                    .time(times.mtime())
+                    .time(times.atime())
+                    .time(times.btime())
+                    .u32(times.warpSeq());
+            out.u64(size.bytes())
+                    .u64(size.truncateSize())
+                    .u32(size.truncateSeq())
+                    .put(FileLayout.CODEC, layout);
+            out.u32(rdev)
+                    .u32(linkCount)
+                    .u64(changeAttr)
+                    .bytes(withBulk ? symlink : Bytes.EMPTY)
+                    .bytes(withBulk ? xattrs : NO_XATTRS)
+                    .u64(xattrVersion);
+            out.put(InlineData.CODEC, withBulk ? inline : new InlineData(inline.version(), Bytes.EMPTY));
+            if (isDirectory()) {
+                out.u64(files).u64(subdirectories).put(TreeStats.CODEC, tree).put(Quota.CODEC, quota);
+                out.map(policies, (k, o) -> o.string(k), (v, o) -> o.string(v));
+            }
+        });
+    }
+
+    public static InodeAttributes decode(Decoder whole) {
+        return whole.struct(1, (in, version) -> {
+            InodeAttributes a = new InodeAttributes(
+                    new Ownership(in.i32(), in.i32(), in.i32()),
+                    new FileTimes(in.time(), in.time(), in.time(), in.time(), in.i32()));
+            a.size = new FileSize(in.u64(), in.u64(), in.i32());
+            a.layout = in.get(FileLayout.CODEC);
+            a.rdev = in.i32();
+            a.linkCount = in.i32();
+            a.changeAttr = in.u64();
+            a.symlink = in.name();
+            a.xattrs = in.name();
+            a.xattrVersion = in.u64();
+            a.inline = in.get(InlineData.CODEC);
+            if (a.isDirectory()) {
+                a.files = in.u64();
+                a.subdirectories = in.u64();
+                a.tree = in.get(TreeStats.CODEC);
+                a.quota = in.get(Quota.CODEC);
+                a.setPolicies(new TreeMap<>(in.map(Decoder::string, Decoder::string)));
+            }
+            return a;
+        });
+    }
+}

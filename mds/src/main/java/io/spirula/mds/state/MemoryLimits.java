@@ -1,0 +1,38 @@
+package io.spirula.mds.state;
+
+/** The shares of the heap, which docs/mds.md lists. All sizes are estimates of memory. */
+public record MemoryLimits(long heapBytes) {
+    public MemoryLimits {
+        heapBytes = Math.min(heapBytes, 1L << 40);
+    }
+
+    /** Returns the memory for the cache and for the {@link ResourceAccount}s of all keys. */
+    public long poolBytes() {
+        return heapBytes / 3;
+    }
+
+    public long directoryBytes() {
+        return heapBytes / 12;
+    }
+
+    public long requestBytesPerKey() {
+        return heapBytes / 32;
+    }
+
+    public long sessionsPerKey() {
+        return heapBytes >> 19;
+    }
+
+    public long locksPerKey() {
+        return heapBytes >> 13;
+    }
+
+    /** Returns the number of levels in the paths of all exported subtrees. Each subtree stores its whole path. */
+    public long subtreeLevels() {
+        return heapBytes >> 14;
+    }
+
+    public long leasesPerKey() {
+        return heapBytes >> 14;
+    }
+}

@@ -1,0 +1,145 @@
+package io.spirula.mds.state;
+
+import io.spirula.common.encoding.Bytes;
+import io.spirula.common.encoding.Decoder;
+import io.spirula.common.encoding.Encoder;
+import io.spirula.mds.store.OmapTable;
+import io.spirula.mds.store.OmapTableReader;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads inodes and directories for the cache, a bounded number of bytes at a time. Large reads have a queue of their
+ * own, so that ordinary ones never wait for them. To know the size of a read beforehand, a rank stores an upper bound
+ * for each table to which it has written a large inode.
+ */
+public final class MetadataFetcher {
+    static final long ORDINARY_RECORD_BYTES = 4096;
+
+    private static final long BATCH_BYTES = 1 << 20;
+    private static final Bytes BOUND = Bytes.of("record_bound.");
+
+    /** A read costs a key this many times less than a write of the same size. */
+    private static final int DISCOUNT = 8;
+
+    private record Read(long bytes, Consumer<Runnable> start) {}
+
+    private static final class Lane {
+        private final Deque<Read> waiting = new ArrayDeque<>();
+        private long freeBytes;
+
+        Lane(long bytes) {
+            freeBytes = bytes;
+        }
+
+        void add(Read read) {
+            waiting.add(read);
+            pump();
+        }
+
+        private void pump() {
+            while (freeBytes > 0 && !waiting.isEmpty()) {
+                Read read = waiting.removeFirst();
+                freeBytes -= read.bytes;
+                read.start.accept(() -> {
+                    freeBytes += read.bytes;
+                    pump();
+                });
+            }
+        }
+    }
+
+    private final OmapTableReader tables;
+    private final FairScheduler scheduler;
+    private final Map<Long, Long> bounds = new HashMap<>();
+    private final Map<Long, LongConsumer> debtors = new HashMap<>();
+    private final Lane ordinary = new Lane(16 << 20);
+    private final Lane largeInodes = new Lane(4 << 20);
+    private final Lane largeDirectories = new Lane(4 << 20);
+
+    MetadataFetcher(OmapTableReader tables, FairScheduler scheduler) {
+        this.tables = tables;
+        this.scheduler = scheduler;
+    }
+
+    /** Takes the bounds that all ranks have stored. */
+    public void load(Map<Bytes, Bytes> globals) {
+        globals.forEach((key, value) -> {
+            if (key.startsWith(BOUND)) {
+                bounds.merge(new Decoder(key).skip(BOUND.size()).u64(), OmapTable.number(value), Math::max);
+            }
+        });
+    }
+
+    /** Returns a size that the large parts of an inode's record do not exceed. */
+    long bound(long ino) {
+        return bounds.getOrDefault(Inode.tableOf(ino).id(), ORDINARY_RECORD_BYTES);
+    }
+
+    /** Raises the bound of an inode that has changed. */
+    void cover(Inode inode) {
+        long bytes = inode.extraBytes();
+        if (bytes > ORDINARY_RECORD_BYTES && bytes > bound(inode.ino)) {
+            long table = Inode.tableOf(inode.ino).id();
+            long bound = Long.highestOneBit(bytes) * 2;
+            bounds.put(table, bound);
+            Bytes key = new Encoder()
+                    .raw(BOUND)
+                    .u64(table)
+                    .u32(tables.journal().rank())
+                    .toBytes();
+            tables.journal().put(OmapTable.GLOBALS, key, OmapTable.key(bound));
+        }
+    }
+
+    /** Counts an inode that will be read against the running key, by its own size: other keys raise the bound. */
+    void expect(long ino) {
+        if (bound(ino) > ORDINARY_RECORD_BYTES) {
+            debtors.put(ino, scheduler.debtor());
+        }
+    }
+
+    /** Reads inodes of one table. {@code each} gets a number and its record, or null if there is none. */
+    void inodes(OmapTable table, List<Bytes> keys, BiConsumer<Long, @Nullable Bytes> each) {
+        long bound = bounds.getOrDefault(table.id(), ORDINARY_RECORD_BYTES);
+        Lane lane = bound == ORDINARY_RECORD_BYTES ? ordinary : largeInodes;
+        int width = (int) Math.max(1, BATCH_BYTES / bound);
+        for (int from = 0; from < keys.size(); from += width) {
+            List<Bytes> batch = keys.subList(from, Math.min(keys.size(), from + width));
+            lane.add(new Read(
+                    bound * batch.size(),
+                    done -> tables.read(table, batch, records -> {
+                        done.run();
+                        batch.forEach(key -> bill(OmapTable.number(key), records.getOrDefault(key, Bytes.EMPTY)));
+                        batch.forEach(key -> each.accept(OmapTable.number(key), records.get(key)));
+                    })));
+        }
+    }
+
+    private void bill(long ino, Bytes record) {
+        LongConsumer debtor = debtors.remove(ino);
+        if (debtor != null) {
+            debtor.accept(Math.max(0, record.size() - ORDINARY_RECORD_BYTES) / DISCOUNT);
+        }
+    }
+
+    void entries(Inode directory, Consumer<NavigableMap<Bytes, Bytes>> then) {
+        long bytes = ORDINARY_RECORD_BYTES + directory.entryBytes();
+        scheduler.spend(bytes / DISCOUNT);
+        Lane lane = bytes > BATCH_BYTES ? largeDirectories : ordinary;
+        lane.add(new Read(
+                bytes,
+                done -> tables.readAll(Directory.tableOf(directory.ino), records -> {
+                    done.run();
+                    then.accept(records);
+                })));
+    }
+}

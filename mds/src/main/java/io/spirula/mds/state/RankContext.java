@@ -1,0 +1,109 @@
+package io.spirula.mds.state;
+
+import io.spirula.common.env.LogLimit;
+import io.spirula.common.env.Reactor;
+import io.spirula.common.maps.fs.MdsMap;
+import io.spirula.common.maps.pool.PgPool;
+import io.spirula.common.maps.pool.PoolFlag;
+import io.spirula.common.message.cephfs.FileLayout;
+import io.spirula.common.message.cephfs.FilePath;
+import io.spirula.common.message.cephfs.FileTimes;
+import io.spirula.common.message.cephfs.Ownership;
+import io.spirula.common.monclient.ClusterLog;
+import io.spirula.mds.store.Journal;
+import io.spirula.mds.store.MetadataPool;
+import io.spirula.mds.store.RadosIo;
+import io.spirula.mds.store.OmapTableReader;
+import java.time.Instant;
+
+/** The parts of a rank that all its services use. */
+public record RankContext(
+        MdsSettings settings,
+        Reactor reactor,
+        ClusterServices cluster,
+        RadosIo pools,
+        long poolId,
+        Journal journal,
+        OmapTableReader tables,
+        InodeCache cache,
+        FsNamespace namespace,
+        SnapshotTable snapshots,
+        InodeAllocator numbers,
+        DamageTable damage,
+        SubtreeMap subtrees,
+        ResourceAccounts accounts,
+        FairScheduler scheduler,
+        MetadataFetcher reads,
+        LogLimit logLimit) {
+    private static final int ROOT_MODE = Ownership.DIRECTORY | 0x1ed;
+
+    /** Returns whether the metadata pool is full. */
+    public boolean isFull() {
+        PgPool pool = cluster.osdMap().pool(poolId);
+        return pool != null && pool.has(PoolFlag.FULL);
+    }
+
+    public static RankContext of(MdsSettings settings, Reactor reactor, ClusterServices cluster, MetadataPool pool) {
+        var journal = new Journal(reactor, pool, settings.segmentBytes());
+        var tables = new OmapTableReader(pool, journal);
+        var damage = new DamageTable(cluster.log());
+        var subtrees = new SubtreeMap(reactor, journal);
+        var accounts = new ResourceAccounts(settings.limits());
+        var scheduler = new FairScheduler(reactor, settings.limits().poolBytes() / 2, journal::isBehind);
+        var reads = new MetadataFetcher(tables, scheduler);
+        var cache = new InodeCache(reactor, tables, reads, accounts, damage, subtrees);
+        var snapshots = new SnapshotTable(journal, scheduler);
+        return new RankContext(
+                settings,
+                reactor,
+                cluster,
+                pool.pools(),
+                pool.id(),
+                journal,
+                tables,
+                cache,
+                new FsNamespace(journal, cache, snapshots, subtrees, scheduler),
+                snapshots,
+                new InodeAllocator(journal),
+                damage,
+                subtrees,
+                accounts,
+                scheduler,
+                reads,
+                new LogLimit(reactor.clock()));
+    }
+
+    public long nanoTime() {
+        return reactor.clock().nanoTime();
+    }
+
+    public Instant now() {
+        return reactor.clock().now();
+    }
+
+    /** Limits a client's time for a change to a day ahead, because the rctime of all ancestors keeps it. */
+    public Instant plausible(Instant stated) {
+        Instant now = now();
+        return stated.getEpochSecond() - now.getEpochSecond() > 86_400 ? now : stated;
+    }
+
+    public ClusterLog log() {
+        return cluster.log();
+    }
+
+    public MdsMap map() {
+        return cluster.mdsMap();
+    }
+
+    /** Returns the layout of files for which no directory has another one. */
+    public FileLayout defaultLayout() {
+        return FileLayout.defaultIn(map().dataPools().getFirst());
+    }
+
+    /** Creates an empty root directory. */
+    public Inode createRoot() {
+        var root = new InodeAttributes(new Ownership(ROOT_MODE, 0, 0), FileTimes.at(now()));
+        root.setLayout(defaultLayout());
+        return namespace.create(FilePath.ROOT_INO, root, null);
+    }
+}

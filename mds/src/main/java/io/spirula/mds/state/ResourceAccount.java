@@ -1,0 +1,155 @@
+package io.spirula.mds.state;
+
+import io.spirula.common.message.Message;
+import io.spirula.common.msgr.Connection;
+import io.spirula.mds.Invariant;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+
+/**
+ * The resources that all sessions of one key use. Its memory consists of the inodes that its capabilities keep in the
+ * cache, its sessions with their unsent messages, and the work that it has left to do in the data pools.
+ */
+public final class ResourceAccount {
+    /** The number of capabilities below which a session is not to blame for a full account. */
+    private static final int FEW_CAPS = 1000;
+
+    /** The size of the undelivered messages up to which a connection does not count. */
+    public static final int FREE_UNDELIVERED_BYTES = 32 << 10;
+
+    public final String key;
+    final Set<MdsSession> sessions = new LinkedHashSet<>();
+    final ResourceAccounts accounts;
+    final FairScheduler.Queue queue = new FairScheduler.Queue();
+    long usedBytes;
+
+    private final Map<Connection, Long> undelivered = new LinkedHashMap<>();
+    private long undeliveredBytes;
+    private long requestBytes;
+    private int leaseCount;
+    private int lockCount;
+    private long reclaimsRestoredAtNanos = Long.MIN_VALUE;
+
+    ResourceAccount(ResourceAccounts accounts, String key) {
+        this.accounts = accounts;
+        this.key = key;
+    }
+
+    /** Returns a read-only view of the key's sessions. */
+    public Set<MdsSession> sessions() {
+        return Collections.unmodifiableSet(sessions);
+    }
+
+    /** Returns the size of the requests that are in flight. */
+    public long requestBytes() {
+        return requestBytes;
+    }
+
+    public void addRequestBytes(long added) {
+        requestBytes += added;
+        Invariant.check(requestBytes >= 0, "a request is refunded once", key);
+    }
+
+    public int leaseCount() {
+        return leaseCount;
+    }
+
+    public void addLeases(int added) {
+        leaseCount += added;
+        Invariant.check(leaseCount >= 0, "a lease ends once", key);
+    }
+
+    public int lockCount() {
+        return lockCount;
+    }
+
+    public void addLocks(int added) {
+        lockCount += added;
+        Invariant.check(lockCount >= 0, "a file lock ends once", key);
+    }
+
+    /** Returns the time from which the key has its full allowance of session reclaims again. */
+    public long reclaimsRestoredAtNanos() {
+        return reclaimsRestoredAtNanos;
+    }
+
+    public void setReclaimsRestoredAtNanos(long nanos) {
+        reclaimsRestoredAtNanos = nanos;
+    }
+
+    /** Counts memory other than that of inodes. A negative size gives it back. */
+    public void charge(long bytes) {
+        usedBytes += bytes;
+        accounts.otherBytes += bytes;
+    }
+
+    /** Sends a message, which counts until the client has acknowledged it, even after the end of its session. */
+    public void send(Connection client, Message message) {
+        client.send(message);
+        weigh(client);
+    }
+
+    /** Notices acknowledgements. Closes a connection that lacks them if the key is overdrawn, or all keys are. */
+    private void weigh(Connection client) {
+        long bytes = client.undeliveredBytes();
+        if (bytes > FREE_UNDELIVERED_BYTES) {
+            countUndelivered(bytes - Objects.requireNonNullElse(undelivered.put(client, bytes), 0L));
+            boolean endangersHeap =
+                    accounts.usedBytes() > accounts.poolBytes * 3 / 2 && undeliveredBytes > accounts.poolBytes / 64;
+            if (!isOverdrawn() && !endangersHeap) {
+                return;
+            }
+            client.close();
+        }
+        countUndelivered(-Objects.requireNonNullElse(undelivered.remove(client), 0L));
+    }
+
+    private void countUndelivered(long bytes) {
+        undeliveredBytes += bytes;
+        charge(bytes);
+    }
+
+    void tick() {
+        List.copyOf(undelivered.keySet()).forEach(this::weigh);
+    }
+
+    public long usedBytes() {
+        return usedBytes;
+    }
+
+    /** Returns two thirds of the memory that the other keys leave, or else a small reserve. */
+    private long shareBytes() {
+        long pool = accounts.poolBytes;
+        long all = accounts.usedBytes();
+        long reserve = all < pool * 5 / 4 ? pool / 16 : pool / 1024;
+        return Math.max(reserve, (pool - (all - usedBytes)) * 2 / 3);
+    }
+
+    /** Returns the part of their capabilities that the clients should release, well before the account is full. */
+    public double excess() {
+        return Math.max(0, 1 - 0.75 * shareBytes() / Math.max(1, usedBytes));
+    }
+
+    public boolean isFull() {
+        return usedBytes > shareBytes();
+    }
+
+    /** Returns whether a session may start requests. One client that fills the account does not stop small ones. */
+    public boolean hasRoomFor(MdsSession session) {
+        return !isFull() || session.caps().size() < FEW_CAPS && usedBytes < shareBytes() * 9 / 8;
+    }
+
+    /** Returns whether messages that cannot be refused have taken the key beyond what requests can reach. */
+    public boolean isOverdrawn() {
+        return isFull() && accounts.usedBytes() > accounts.poolBytes * 9 / 8 && usedBytes > accounts.poolBytes / 2;
+    }
+
+    boolean isIdle() {
+        return sessions.isEmpty() && usedBytes == 0 && requestBytes == 0 && leaseCount == 0 && queue.isIdle();
+    }
+}

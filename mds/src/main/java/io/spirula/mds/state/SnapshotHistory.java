@@ -1,0 +1,111 @@
+package io.spirula.mds.state;
+
+import io.spirula.common.encoding.Bytes;
+import io.spirula.common.encoding.Decoder;
+import io.spirula.common.encoding.Encoder;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The earlier values of a record that snapshots contain.
+ *
+ * @param first the oldest snapshot that contains the record's current value
+ */
+public record SnapshotHistory(long first, List<Version> versions) {
+    /**
+     * An encoded value, for the snapshots from {@code first} to {@code last}.
+     *
+     * @param bulk the large parts of the value, which are kept once for successive versions that agree in them
+     */
+    record Version(long first, long last, Bytes value, Bytes bulk) {}
+
+    /** Returns the history of a record that no snapshot contains. */
+    static SnapshotHistory begin(SnapshotTable snapshots) {
+        return new SnapshotHistory(snapshots.seq() + 1, List.of());
+    }
+
+    /** Returns the history before a change of the current value, without the versions of removed snapshots. */
+    SnapshotHistory preserving(SnapshotTable snapshots, Supplier<Bytes> current, Supplier<Bytes> currentBulk) {
+        if (first > snapshots.seq()) {
+            return this;
+        }
+        List<Version> all = new ArrayList<>(versions);
+        if (snapshots.anyIn(first, snapshots.seq())) {
+            Bytes bulk = currentBulk.get();
+            boolean shared = !all.isEmpty() && all.getLast().bulk.equals(bulk);
+            all.add(new Version(first, snapshots.seq(), current.get(), shared ? all.getLast().bulk : bulk));
+        }
+        all.removeIf(version -> version.value.isEmpty() || !snapshots.anyIn(version.first, version.last));
+        return new SnapshotHistory(snapshots.seq() + 1, List.copyOf(all));
+    }
+
+    /** Returns the history in which the last version but one also stands for the last, if their large parts agree. */
+    SnapshotHistory withLastMerged() {
+        int last = versions.size() - 1;
+        if (last < 1 || !sharesBulk(last)) {
+            return this;
+        }
+        List<Version> all = new ArrayList<>(versions.subList(0, last));
+        Version kept = all.removeLast();
+        all.add(new Version(kept.first, versions.get(last).last, kept.value, kept.bulk));
+        return new SnapshotHistory(first, List.copyOf(all));
+    }
+
+    /** Returns whether a snapshot that still exists contains an earlier value. */
+    boolean isNeeded(SnapshotTable snapshots) {
+        return versions.stream().anyMatch(version -> snapshots.anyIn(version.first, version.last));
+    }
+
+    /** Returns the value in a snapshot before {@link #first}, or null if the record did not exist then. */
+    @Nullable
+    Version at(long snapshot) {
+        return versions.stream()
+                .filter(version -> version.first <= snapshot && snapshot <= version.last)
+                .findFirst()
+                .orElse(null);
+    }
+
+    void encode(Encoder out) {
+        out.u64(first).list(versions, (v, o) -> o.u64(v.first).u64(v.last).bytes(v.value));
+    }
+
+    static SnapshotHistory decode(Decoder in) {
+        return new SnapshotHistory(in.u64(), in.list(20, d -> new Version(d.u64(), d.u64(), d.name(), Bytes.EMPTY)));
+    }
+
+    /** Returns the size of the encoded versions. */
+    long sizeBytes() {
+        long bytes = 0;
+        for (int i = 0; i < versions.size(); i++) {
+            bytes += 21L
+                    + versions.get(i).value.size()
+                    + (sharesBulk(i) ? 0 : versions.get(i).bulk.size());
+        }
+        return bytes;
+    }
+
+    private boolean sharesBulk(int index) {
+        return versions.get(index).bulk.equals(index == 0 ? Bytes.EMPTY : versions.get(index - 1).bulk);
+    }
+
+    void encodeBulk(Encoder out) {
+        for (int i = 0; i < versions.size(); i++) {
+            out.bool(sharesBulk(i));
+            if (!sharesBulk(i)) {
+                out.bytes(versions.get(i).bulk);
+            }
+        }
+    }
+
+    SnapshotHistory withBulk(Decoder in) {
+        List<Version> all = new ArrayList<>();
+        Bytes bulk = Bytes.EMPTY;
+        for (Version version : versions) {
+            bulk = in.bool() ? bulk : in.name();
+            all.add(new Version(version.first, version.last, version.value, bulk));
+        }
+        return new SnapshotHistory(first, List.copyOf(all));
+    }
+}

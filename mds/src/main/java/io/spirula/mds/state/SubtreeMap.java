@@ -1,0 +1,260 @@
+package io.spirula.mds.state;
+
+import io.spirula.common.command.CommandCall;
+import io.spirula.common.encoding.Bytes;
+import io.spirula.common.env.Reactor;
+import io.spirula.mds.store.Journal;
+import io.spirula.mds.store.OmapTable;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Decides which inodes this rank serves. Rank 0 serves all but the subtrees that it has exported; another rank serves
+ * the subtrees that it has imported. Subtrees never nest.
+ *
+ * <p>The tables show other ranks' inodes as they were some time ago. That suffices to tell whose they are, because an
+ * inode changes its rank only after its record has been written to its table.
+ */
+public final class SubtreeMap {
+    private static final Logger LOG = LoggerFactory.getLogger(SubtreeMap.class);
+    private static final Bytes CLOCK = Bytes.of("clock");
+    private static final Bytes SUBTREE = Bytes.of("subtree.");
+
+    /** The number of this rank. */
+    public final int self;
+
+    /** The table of this rank's records. */
+    public final OmapTable table;
+
+    private final Reactor reactor;
+    private final Journal journal;
+    private final SortedMap<Long, Subtree> byId = new TreeMap<>();
+    private final Map<Long, Subtree> byRoot = new HashMap<>();
+
+    /** The directories above the subtrees, and their entries that lead to the subtrees. */
+    private final Set<Long> ancestors = new HashSet<>();
+
+    private final Map<Inode.Link, Long> steps = new HashMap<>();
+    private final List<Runnable> waiters = new ArrayList<>();
+    private Runnable whenRecalled = () -> {};
+    private boolean anyMoving;
+    private long clock;
+
+    public SubtreeMap(Reactor reactor, Journal journal) {
+        this.reactor = reactor;
+        this.journal = journal;
+        self = journal.rank();
+        table = new OmapTable(OmapTable.Kind.SUBTREES, self);
+    }
+
+    public void load(Map<Bytes, Bytes> records) {
+        clock = OmapTable.number(records.getOrDefault(CLOCK, OmapTable.key(0)));
+        List<Subtree> stored = records.entrySet().stream()
+                .filter(record -> record.getKey().startsWith(SUBTREE))
+                .map(record -> Subtree.CODEC.fromBytes(record.getValue()))
+                .toList();
+        put(stored, self == 0 ? Subtree.Phase.AWAY : Subtree.Phase.HERE);
+    }
+
+    /** Returns the logical time, which is above that at which any other rank has served one of this rank's inodes. */
+    public long clock() {
+        return clock;
+    }
+
+    /** Returns a new logical time, which is after {@code seen}, too. */
+    public long advanceClock(long seen) {
+        clock = Math.max(clock, seen) + 1;
+        journal.put(table, CLOCK, OmapTable.key(clock));
+        return clock;
+    }
+
+    public Collection<Subtree> all() {
+        return Collections.unmodifiableCollection(byId.values());
+    }
+
+    public @Nullable Subtree get(long id) {
+        return byId.get(id);
+    }
+
+    /** Adds subtrees in memory, or changes their phase. */
+    public void put(List<Subtree> changed, Subtree.Phase phase) {
+        for (Subtree subtree : changed) {
+            subtree.phase = phase;
+            byId.put(subtree.id, subtree);
+        }
+        index();
+    }
+
+    /** Removes subtrees from memory. */
+    public void remove(List<Subtree> ended) {
+        ended.forEach(subtree -> byId.remove(subtree.id));
+        index();
+    }
+
+    private void index() {
+        byRoot.clear();
+        ancestors.clear();
+        steps.clear();
+        anyMoving = false;
+        for (Subtree subtree : byId.values()) {
+            byRoot.put(subtree.root, subtree);
+            anyMoving |= subtree.isMoving();
+            long child = subtree.root;
+            for (Inode.Link link : subtree.path()) {
+                steps.put(link, child);
+                child = link.directory();
+                ancestors.add(child);
+            }
+        }
+        wake();
+    }
+
+    public void store(Subtree subtree) {
+        journal.put(table, keyOf(subtree), Subtree.CODEC.toBytes(subtree));
+    }
+
+    public void erase(Subtree subtree) {
+        journal.remove(table, keyOf(subtree));
+    }
+
+    private static Bytes keyOf(Subtree subtree) {
+        return Bytes.concat(List.of(SUBTREE, OmapTable.key(subtree.id)));
+    }
+
+    /** Runs a task after the next step of a migration. */
+    public void await(Runnable task) {
+        waiters.add(task);
+    }
+
+    public void wake() {
+        waiters.forEach(reactor::execute);
+        waiters.clear();
+    }
+
+    public void whenRecalled(Runnable listener) {
+        whenRecalled = listener;
+    }
+
+    /** Makes some subtrees return to rank 0, and logs the cause. Returns whether there are any. */
+    public boolean recall(Predicate<Subtree> which, String cause) {
+        List<Subtree> chosen = byId.values().stream().filter(which).toList();
+        List<Subtree> added =
+                chosen.stream().filter(subtree -> !subtree.isRecalled()).toList();
+        if (!added.isEmpty()) {
+            String others = added.size() == 1 ? "" : " and " + (added.size() - 1) + " more";
+            LOG.info(
+                    "returning the subtree {}{} to rank 0, for {}",
+                    CommandCall.shown(added.getFirst().pathText()),
+                    others,
+                    cause);
+            added.forEach(Subtree::markRecalled);
+            reactor.execute(whenRecalled);
+        }
+        return !chosen.isEmpty();
+    }
+
+    /** Returns whether this is rank 0 with the whole tree. */
+    public boolean servesAll() {
+        return self == 0 && byId.isEmpty();
+    }
+
+    boolean servesNothing() {
+        return self != 0 && byId.isEmpty();
+    }
+
+    /** Returns whether requests may use a cached inode: it is neither a copy nor frozen. */
+    public boolean serves(Inode inode) {
+        return !inode.isCopy() && !isMoving(inode);
+    }
+
+    public boolean isMoving(Inode inode) {
+        Subtree subtree = anyMoving ? of(inode) : null;
+        return subtree != null && subtree.isMoving();
+    }
+
+    /** Throws {@link WrongRankException} unless this rank {@linkplain #serves serves} an inode. */
+    public void check(Inode inode) {
+        if (!serves(inode)) {
+            Subtree subtree = of(inode);
+            throw subtree == null ? WrongRankException.rankZero() : placeOf(subtree);
+        }
+    }
+
+    private WrongRankException placeOf(Subtree subtree) {
+        return new WrongRankException(subtree.isMoving() ? self : subtree.rank, subtree.id);
+    }
+
+    /** Returns the subtree of a cached inode, or null if it lies in none that this rank knows. */
+    public @Nullable Subtree of(Inode inode) {
+        Inode at = inode;
+        while (at.parent() != null && !isRoot(at.ino)) {
+            at = at.parent();
+        }
+        return isRoot(at.ino) ? byRoot.get(at.ino) : byId.get(at.deletedIn);
+    }
+
+    public boolean isRoot(long ino) {
+        return !byRoot.isEmpty() && byRoot.containsKey(ino);
+    }
+
+    /** Returns whether a directory lies above a subtree. */
+    public boolean isAncestor(long ino) {
+        return ancestors.contains(ino);
+    }
+
+    /** Returns the inode of an entry that leads to a subtree, or else 0. */
+    public long step(Inode.Link entry) {
+        return steps.getOrDefault(entry, 0L);
+    }
+
+    /** Returns whether this rank may cache a copy of another's directory: an exported root, or an import's ancestor. */
+    public boolean keepsCopyOf(long ino) {
+        Subtree subtree = byRoot.get(ino);
+        return self == 0 ? subtree != null && subtree.phase == Subtree.Phase.AWAY : ancestors.contains(ino);
+    }
+
+    /** Returns the place of an inode that has been read, or null if it belongs into this rank's cache. */
+    @Nullable
+    WrongRankException placeOf(Inode inode, @Nullable Inode parent) {
+        if (self != 0) {
+            boolean own = parent == null ? byId.containsKey(inode.deletedIn) : !parent.isCopy() || isRoot(inode.ino);
+            return own || keepsCopyOf(inode.ino) ? null : WrongRankException.rankZero();
+        }
+        Subtree subtree = parent == null ? byId.get(inode.deletedIn) : byRoot.get(parent.ino);
+        return subtree != null && subtree.phase == Subtree.Phase.AWAY ? placeOf(subtree) : null;
+    }
+
+    /** Returns the rank whose journal alone may have an inode that its table lacks, or null if it does not exist. */
+    @Nullable
+    WrongRankException placeOfMissing(long ino) {
+        int creator = InodeAllocator.rankOf(ino);
+        if (creator == self) {
+            return null;
+        } else if (self != 0) {
+            return WrongRankException.rankZero();
+        }
+        boolean works = all().stream().anyMatch(s -> s.rank == creator && s.phase == Subtree.Phase.AWAY);
+        return works ? new WrongRankException(creator, 0) : null;
+    }
+
+    /**
+     * Returns the place of an inode whose ancestors do not lead to the root, or null if that is damage. Another rank's
+     * records can look so during a checkpoint.
+     */
+    @Nullable
+    WrongRankException placeOfOrphan() {
+        return servesAll() ? null : new WrongRankException(self == 0 ? WrongRankException.UNKNOWN : 0, 0);
+    }
+}

@@ -1,0 +1,30 @@
+package io.spirula.mds.state;
+
+/** Ends a task that has changed nothing yet, and that needs an inode which this rank does not serve now. */
+public final class WrongRankException extends RuntimeException {
+    /** The rank of an inode whose place cannot be told. */
+    public static final int UNKNOWN = -1;
+
+    private static final long serialVersionUID = 1;
+
+    /** The rank to ask. It is this rank if the inode's subtree is moving. */
+    public final int rank;
+
+    private final long subtree;
+
+    /** @param subtree the id of the inode's subtree, or 0 if that is unknown */
+    WrongRankException(int rank, long subtree) {
+        super(null, null, false, false);
+        this.rank = rank;
+        this.subtree = subtree;
+    }
+
+    public static WrongRankException rankZero() {
+        return new WrongRankException(0, 0);
+    }
+
+    /** Returns whether the inode may lie in a subtree. */
+    public boolean mayBeIn(Subtree candidate) {
+        return subtree != 0 ? candidate.id == subtree : rank == UNKNOWN || candidate.rank == rank;
+    }
+}

@@ -1,0 +1,54 @@
+package io.spirula.mds.store;
+
+import io.spirula.common.encoding.Bytes;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The parts of a batch that a reader of the journal has seen so far. A batch that is larger than a segment is written
+ * in parts, one to a segment. It counts only if its last part is there, and belongs to the segment of its first one.
+ */
+final class JournalBatchAssembler {
+    static final int FIRST = 1;
+    static final int LAST = 2;
+    static final int WHOLE = FIRST | LAST;
+
+    private final List<Bytes> parts = new ArrayList<>();
+    private @Nullable JournalSegment home;
+    private long applied;
+
+    /** Returns the number of batches that were applied. */
+    long applied() {
+        return applied;
+    }
+
+    /** Takes a part, and applies the batch if it is complete. A first part ends a batch whose writer has failed. */
+    void add(JournalSegment segment, int position, Bytes part) {
+        if ((position & FIRST) != 0) {
+            parts.clear();
+            home = segment;
+        }
+        if (home == null) {
+            return; // The tables have the batch already.
+        }
+        parts.add(part);
+        if ((position & LAST) != 0) {
+            home.applyAll(parts.size() == 1 ? part : Bytes.concat(parts));
+            applied++;
+            forget();
+        }
+    }
+
+    /** Handles the removal of the segments before a number from the journal. */
+    void trim(long firstSegment) {
+        if (home != null && home.number < firstSegment) {
+            forget();
+        }
+    }
+
+    void forget() {
+        parts.clear();
+        home = null;
+    }
+}

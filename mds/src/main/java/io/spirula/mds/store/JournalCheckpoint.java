@@ -1,0 +1,65 @@
+package io.spirula.mds.store;
+
+import io.spirula.common.encoding.Bytes;
+import io.spirula.common.message.op.ObjectOp;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/** Writes the changes of a complete segment to the tables' objects, and removes the segment from the journal. */
+final class JournalCheckpoint {
+    private static final int WRITES_AT_ONCE = 8;
+
+    /** The weight that an OSD adds to each pair. It refuses a request that is too heavy for its heap. */
+    private static final long PAIR_BYTES = 128;
+
+    private JournalCheckpoint() {}
+
+    /** @param writeBytes the size of a write, which only a single value may exceed */
+    static void run(MetadataPool pool, JournalSegment segment, long writeBytes, Runnable then) {
+        Runnable delete = () -> pool.write(pool.segment(segment.number), List.of(ObjectOps.DELETE), then);
+        AsyncForEach.run(
+                WRITES_AT_ONCE,
+                segment.tables.entrySet().iterator(),
+                (table, done) -> write(pool, table.getKey().objectName(), table.getValue(), writeBytes, done),
+                () -> pool.writeHead(segment.number + 1, delete));
+    }
+
+    private static void write(
+            MetadataPool pool, String object, JournalSegment.Changes changes, long writeBytes, Runnable then) {
+        List<List<ObjectOp>> writes = new ArrayList<>();
+        if (changes.dropped) {
+            writes.add(List.of(ObjectOps.DELETE));
+        }
+        Map<Bytes, Bytes> set = new TreeMap<>();
+        List<Bytes> removed = new ArrayList<>();
+        Runnable endWrite = () -> {
+            if (!set.isEmpty()) {
+                writes.add(List.of(ObjectOps.set(set), ObjectOps.remove(removed)));
+            } else if (!removed.isEmpty() && !changes.dropped) {
+                writes.add(List.of(ObjectOps.remove(removed)));
+            }
+            set.clear();
+            removed.clear();
+        };
+        long bytes = 0;
+        for (Map.Entry<Bytes, @Nullable Bytes> change : changes.values.entrySet()) {
+            Bytes value = change.getValue();
+            long weight = PAIR_BYTES + change.getKey().size() + (value == null ? 0 : value.size());
+            if (bytes + weight > writeBytes) {
+                endWrite.run();
+                bytes = 0;
+            }
+            if (value == null) {
+                removed.add(change.getKey());
+            } else {
+                set.put(change.getKey(), value);
+            }
+            bytes += weight;
+        }
+        endWrite.run();
+        AsyncForEach.run(1, writes.iterator(), (ops, done) -> pool.write(object, ops, done), then);
+    }
+}

@@ -1,0 +1,79 @@
+package io.spirula.mds.store;
+
+import io.spirula.common.encoding.Bytes;
+import io.spirula.common.encoding.Decoder;
+import io.spirula.common.encoding.Encoder;
+import io.spirula.common.encoding.MalformedInput;
+import java.util.List;
+import java.util.Locale;
+
+/** A sorted map of keys and values, which is the omap of one object in the metadata pool. */
+public record OmapTable(Kind kind, long id) {
+    public static final OmapTable GLOBALS = of(Kind.GLOBALS);
+
+    /** The contents of a table. The journal stores the code. */
+    public enum Kind {
+        /** The counters and snapshots of the file system. */
+        GLOBALS(0),
+        /** The inodes of a range of numbers. */
+        INODES(1),
+        /** The entries of one directory. */
+        DIRECTORY(2),
+        SESSIONS(3),
+        /** The inodes that wait for work in the data pool. */
+        CHORES(4),
+        /** The deleted inodes that snapshots still contain. */
+        RETAINED(5),
+        EVENTS(6),
+        /** The subtrees that a rank has exported or imported, and its unfinished handovers. */
+        SUBTREES(7),
+        /** The quiesce sets. */
+        QUIESCE(8);
+
+        private static final List<Kind> ALL = List.of(values());
+
+        final int code;
+
+        Kind(int code) {
+            this.code = code;
+        }
+
+        String prefix() {
+            return name().toLowerCase(Locale.ROOT) + ".";
+        }
+
+        static Kind of(int code) {
+            if (code >= ALL.size()) {
+                throw new MalformedInput("a table of unknown kind " + code);
+            }
+            return ALL.get(code);
+        }
+    }
+
+    public static OmapTable of(Kind kind) {
+        return new OmapTable(kind, 0);
+    }
+
+    /** Returns a key that sorts as its number does. */
+    public static Bytes key(long number) {
+        return new Encoder(8).u64(Long.reverseBytes(number)).toBytes();
+    }
+
+    public static long number(Bytes key) {
+        return Long.reverseBytes(new Decoder(key).u64());
+    }
+
+    public String objectName() {
+        return kind.prefix() + Long.toHexString(id);
+    }
+
+    @Override
+    public int hashCode() {
+        return Long.hashCode(id) * 7 + kind.code;
+    }
+
+    @Override
+    public boolean equals(Object other) {
+        return other instanceof OmapTable table && kind == table.kind && id == table.id;
+    }
+}

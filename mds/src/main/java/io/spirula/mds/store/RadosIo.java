@@ -1,0 +1,45 @@
+package io.spirula.mds.store;
+
+import io.spirula.common.encoding.Bytes;
+import io.spirula.common.maps.pool.SnapContext;
+import io.spirula.common.message.op.ObjectOp;
+import io.spirula.common.types.Errno;
+import java.util.List;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.IntConsumer;
+
+/** The objects of the cluster. A call is repeated until an OSD answers it; callbacks run later, on the reactor. */
+public interface RadosIo {
+    /** The location of an object. */
+    record Place(long pool, Bytes namespace, String name) {}
+
+    /**
+     * The answer of an OSD.
+     *
+     * @param result a negative errno, or 0
+     * @param output the output of the last operation
+     */
+    record Answer(int result, Bytes output) {
+        public boolean isMissing() {
+            return result == -Errno.ENOENT;
+        }
+
+        /** Returns whether the call has failed for another reason than a missing object. */
+        public boolean hasFailed() {
+            return result < 0 && !isMissing();
+        }
+    }
+
+    void read(Place object, ObjectOp op, Consumer<Answer> then);
+
+    void write(Place object, List<ObjectOp> ops, SnapContext snaps, Consumer<Answer> then);
+
+    /**
+     * Lists the objects of a pool in all namespaces.
+     *
+     * @param page gets some objects, and a task that it runs to get the next ones
+     * @param then gets a negative errno, or 0 at the end of the pool
+     */
+    void list(long pool, BiConsumer<List<Place>, Runnable> page, IntConsumer then);
+}
