@@ -3,15 +3,17 @@ package io.spirula.mds.caps;
 import static java.util.Objects.requireNonNull;
 
 import io.spirula.mds.state.Inode;
-import io.spirula.mds.state.RankContext;
 import io.spirula.mds.state.MdsSession;
+import io.spirula.mds.state.RankContext;
 import java.util.Map;
 import java.util.function.BiConsumer;
 
 /** The services that keep the caches of clients coherent. */
-public record CacheCoherence(CapIssuer caps, CapMessageHandler updates, DentryLeases leases, SnapRealms realms, FileLocks locks) {
+public record CacheCoherence(
+        CapIssuer caps, CapMessageHandler updates, DentryLeases leases, SnapRealms realms, FileLocks locks) {
     /** @param sessions a view of all sessions */
-    public static CacheCoherence of(RankContext fs, Map<Long, MdsSession> sessions, BiConsumer<MdsSession, Inode> written) {
+    public static CacheCoherence of(
+            RankContext fs, Map<Long, MdsSession> sessions, BiConsumer<MdsSession, Inode> written) {
         var caps = new CapIssuer(fs);
         return new CacheCoherence(
                 caps,

@@ -8,11 +8,11 @@ import io.spirula.common.message.cephfs.Caller;
 import io.spirula.common.message.cephfs.ClientCaps;
 import io.spirula.mds.Invariant;
 import io.spirula.mds.data.PurgeQueue;
-import io.spirula.mds.state.InodeAttributes;
 import io.spirula.mds.state.Cap;
 import io.spirula.mds.state.Inode;
-import io.spirula.mds.state.RankContext;
+import io.spirula.mds.state.InodeAttributes;
 import io.spirula.mds.state.MdsSession;
+import io.spirula.mds.state.RankContext;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -24,7 +24,7 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Issues and revokes capabilities.
+ * Issues and revokes the clients' capabilities on inodes. Ceph: Locker.
  *
  * <p>There are no lock states. After each event on an inode, {@link #settle} derives from the clients' open files and
  * the waiting requests what each client must lose and what it can get. Bits are revoked only if someone else needs
@@ -178,7 +178,10 @@ public final class CapIssuer {
         return frozenAbove(inode) != null;
     }
 
-    /** Adds the bits to a capability that a reply can carry: those that are due, and the offered ones. */
+    /**
+     * Issues the bits for a reply: those that the open files call for, and the offered ones that conflict with no other
+     * client.
+     */
     public void issueInReply(Cap cap, int offered) {
         int bits = cap.issued() | PIN;
         if (!cap.isRevoking()) {
@@ -201,7 +204,10 @@ public final class CapIssuer {
         }
     }
 
-    /** Revokes and grants what an inode's state calls for, and wakes the requests that wait for it. */
+    /**
+     * Revokes and grants capabilities until they match the open files and waiting requests of an inode, and wakes its
+     * waiters.
+     */
     public void settle(Inode inode) {
         if (!active || inode.isCopy()) {
             return;
@@ -234,7 +240,7 @@ public final class CapIssuer {
         inode.wakeWaiters(fs.reactor());
     }
 
-    /** Makes the chores write a file's inline data to the pool, if no client can read or change it any more. */
+    /** Makes the purge queue write a file's inline data to the pool, if no client can read or change it any more. */
     private void moveInlineData(Inode file) {
         if (!file.mustWaitForData()
                 && fs.subtrees().serves(file)

@@ -9,11 +9,11 @@ import io.spirula.common.message.cephfs.ClientRequest;
 import io.spirula.common.message.cephfs.FileTimes;
 import io.spirula.common.message.cephfs.InlineData;
 import io.spirula.common.message.cephfs.Ownership;
-import io.spirula.mds.state.InodeAttributes;
 import io.spirula.mds.state.Cap;
 import io.spirula.mds.state.Inode;
-import io.spirula.mds.state.RankContext;
+import io.spirula.mds.state.InodeAttributes;
 import io.spirula.mds.state.MdsSession;
+import io.spirula.mds.state.RankContext;
 import java.time.Instant;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -23,9 +23,9 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Handles what clients say about their capabilities: flushed attributes, wishes and releases.
+ * Handles the clients' messages about capabilities: flushes of attributes, changes of the wanted bits, and releases.
  *
- * @param written is told of each flush of writes to a file
+ * @param written is called for each flush of writes to a file
  */
 public record CapMessageHandler(RankContext fs, CapIssuer caps, BiConsumer<MdsSession, Inode> written) {
     private static final int MAX_INLINE_BYTES = 65536;

@@ -6,13 +6,16 @@ import io.spirula.common.message.cephfs.CapBits;
 import io.spirula.common.message.cephfs.ClientCaps;
 import io.spirula.mds.state.Cap;
 import io.spirula.mds.state.Inode;
-import io.spirula.mds.state.RankContext;
 import io.spirula.mds.state.MdsSession;
+import io.spirula.mds.state.RankContext;
 import java.util.Deque;
 
 /** Tells clients that their capabilities have moved between ranks. A capability that moves has no bits but the pin. */
 public record CapMigration(RankContext fs, CacheCoherence coherence) {
-    /** Takes the inodes off a list that nothing uses any more. Returns true if that is all, and else retries later. */
+    /**
+     * Removes the inodes from a list that no client and no data operation uses any more. Returns true if the list is
+     * then empty; otherwise {@code retry} runs after the next event on a busy inode.
+     */
     public static boolean awaitIdle(Deque<Inode> frozen, Runnable retry) {
         for (; !frozen.isEmpty(); frozen.removeLast()) {
             Inode inode = frozen.getLast();

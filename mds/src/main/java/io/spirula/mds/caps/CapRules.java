@@ -38,7 +38,8 @@ public final class CapRules {
     }
 
     /**
-     * Returns the bits that a client is due, for which others lose theirs. The dues of two clients never conflict.
+     * Returns the bits that a client's open files call for, and that other clients lose for it. These bits never
+     * conflict between two clients.
      *
      * @param others the {@link #use} of the other clients
      */

@@ -3,8 +3,8 @@ package io.spirula.mds.caps;
 import io.spirula.common.message.cephfs.FileLayout;
 import io.spirula.mds.state.Cap;
 import io.spirula.mds.state.Inode;
-import io.spirula.mds.state.RankContext;
 import io.spirula.mds.state.MdsSession;
+import io.spirula.mds.state.RankContext;
 import java.util.stream.Stream;
 
 /**

@@ -5,8 +5,8 @@ import static java.util.Objects.requireNonNull;
 import io.spirula.common.message.cephfs.ClientLease;
 import io.spirula.common.message.cephfs.LeaseStat;
 import io.spirula.mds.state.Inode;
-import io.spirula.mds.state.RankContext;
 import io.spirula.mds.state.MdsSession;
+import io.spirula.mds.state.RankContext;
 import io.spirula.mds.state.RetryException;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -18,7 +18,10 @@ import java.util.Objects;
 import java.util.SequencedMap;
 import java.util.Set;
 
-/** The leases on single names, for clients that cannot cache a whole directory because others change it. */
+/**
+ * Issues and revokes dentry leases. A client gets one for a single name if it cannot cache the whole directory, because
+ * other clients change it.
+ */
 public final class DentryLeases {
     private static final int DURATION_MS = 30_000;
     private static final int MAX_NAMES = 200_000;
@@ -68,7 +71,11 @@ public final class DentryLeases {
         return new LeaseStat(LeaseStat.VALID, DURATION_MS, lastSeq);
     }
 
-    /** Ends the leases of other clients on a name that a client will change. Throws {@link RetryException}. */
+    /**
+     * Revokes the other clients' leases on a name that a client will change.
+     *
+     * @throws RetryException if a client has yet to release its lease
+     */
     public void revoke(MdsSession changer, Inode.Link name, Runnable retry) {
         Leased leased = names.get(name);
         if (leased == null

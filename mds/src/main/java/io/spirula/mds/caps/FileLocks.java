@@ -244,7 +244,8 @@ public final class FileLocks {
     /** Returns whether the owner of {@code from} waits, directly or through others, for the owner of {@code to}. */
     private boolean waitsFor(FileLock from, FileLock to, int depth) {
         FileLock next = waiters.stream()
-                .filter(waiter -> waiter.key.rule == RequestArgs.Lock.FCNTL && FileLockTable.sameOwner(waiter.lock, from))
+                .filter(waiter ->
+                        waiter.key.rule == RequestArgs.Lock.FCNTL && FileLockTable.sameOwner(waiter.lock, from))
                 .findFirst()
                 .map(this::obstacle)
                 .orElse(null);

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * its scope: the subvolume around the directory, whose border no link crosses, or else the whole file system.
  */
 public final class QuiesceLocks {
-    /** The pause of one directory. */
+    /** The lock that pauses the changes below one directory. Ceph: quiescelock. */
     public static final class QuiesceLock {
         private final List<Runnable> waiters = new ArrayList<>();
         private final Inode root;

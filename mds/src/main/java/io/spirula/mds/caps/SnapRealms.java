@@ -9,8 +9,8 @@ import io.spirula.common.message.cephfs.FilePath;
 import io.spirula.common.message.cephfs.SnapRealm;
 import io.spirula.mds.state.AncestorSearch;
 import io.spirula.mds.state.Inode;
-import io.spirula.mds.state.RankContext;
 import io.spirula.mds.state.MdsSession;
+import io.spirula.mds.state.RankContext;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -82,7 +82,8 @@ public final class SnapRealms {
     public void regroup(Inode directory) {
         long realm = of(directory);
         var below = new AncestorSearch(at -> at == directory);
-        var quotas = new AncestorSearch(at -> at.isRoot() || at.attributes().quota().isSet());
+        var quotas =
+                new AncestorSearch(at -> at.isRoot() || at.attributes().quota().isSet());
         for (MdsSession session : sessions) {
             List<Long> inodes = new ArrayList<>();
             List<Long> children = new ArrayList<>();

@@ -1,2 +1,2 @@
-/** The coherence of clients' caches: capabilities, leases on names, quota realms and advisory locks. */
+/** The coherence of clients' caches: capabilities, dentry leases, snap realms, file locks and quiesce locks. */
 package io.spirula.mds.caps;

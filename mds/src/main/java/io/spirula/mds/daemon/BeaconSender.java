@@ -14,7 +14,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
 
-/** Tells the monitors regularly that the daemon is alive, which state it wants, and what ails it. Ceph: Beacon. */
+/**
+ * Sends the monitors a beacon at regular intervals, with the state that the daemon wants and its health metrics. Ceph:
+ * Beacon.
+ */
 final class BeaconSender implements Rank.Beacon {
     private final MdsDaemon.Env env;
     private final Reactor reactor;
@@ -37,7 +40,10 @@ final class BeaconSender implements Rank.Beacon {
         reactor.schedule(env.settings().beaconInterval(), this::start);
     }
 
-    /** Handles a map. Repeats a wish that the monitors have ignored because the daemon had not seen this map. */
+    /**
+     * Handles an MDS map. Repeats a state request that the monitors have ignored because the daemon had not seen this
+     * map.
+     */
     void mapIs(int epoch, MdsState state, boolean isNewState) {
         epochSeen = epoch;
         if (isNewState && !isEnding()) {

@@ -48,10 +48,10 @@ import io.spirula.common.types.Errno;
 import io.spirula.mds.hook.FsHook;
 import io.spirula.mds.rank.Rank;
 import io.spirula.mds.rank.RankCommands;
-import io.spirula.mds.state.ResourceAccount;
-import io.spirula.mds.state.MemoryLimits;
 import io.spirula.mds.state.MdsSettings;
+import io.spirula.mds.state.MemoryLimits;
 import io.spirula.mds.state.RankContext;
+import io.spirula.mds.state.ResourceAccount;
 import io.spirula.mds.store.MetadataPool;
 import java.time.Duration;
 import java.util.LinkedHashSet;
@@ -66,8 +66,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One life of a metadata server, from standby to the loss of its rank. All its code runs in tasks of its reactor. If it
- * cannot continue, it closes everything and calls the handler in its {@link Env}.
+ * A metadata server, from its start as a standby to the loss of its rank. All its code runs in tasks of its reactor. If
+ * it cannot continue, it closes everything and calls the handler in its {@link Env}.
  */
 public final class MdsDaemon implements Dispatcher, MonClientListener, MetadataPool.Failures {
     private static final Logger LOG = LoggerFactory.getLogger(MdsDaemon.class);
@@ -138,7 +138,11 @@ public final class MdsDaemon implements Dispatcher, MonClientListener, MetadataP
         new RankCommands(commands, this::rank).register();
     }
 
-    /** Listens, and joins the cluster in the background. Throws UncheckedIOException if the address is taken. */
+    /**
+     * Listens, and joins the cluster in the background.
+     *
+     * @throws java.io.UncheckedIOException if the address is taken
+     */
     public void start() {
         messenger.setDispatcher(this);
         messenger.bind(env.address().withNonce(env.random().nextInt(1, Integer.MAX_VALUE)));

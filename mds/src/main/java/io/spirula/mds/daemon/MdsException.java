@@ -11,7 +11,7 @@ public final class MdsException extends RuntimeException {
         this.restarts = restarts;
     }
 
-    /** Returns a failure that the operator has to mend. */
+    /** Returns a failure that the operator has to fix. */
     static MdsException fatal(String message) {
         return new MdsException(message, false);
     }

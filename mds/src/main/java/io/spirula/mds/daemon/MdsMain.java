@@ -40,7 +40,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The program {@code ceph-mds}. It runs in the foreground until SIGTERM, and starts anew when it loses its rank. */
+/** The program {@code ceph-mds}. It runs in the foreground until SIGTERM, and respawns when it loses its rank. */
 public final class MdsMain {
     private static final Logger LOG = LoggerFactory.getLogger(MdsMain.class);
     private static final Duration LOOKUP_PATIENCE = Duration.ofSeconds(30);

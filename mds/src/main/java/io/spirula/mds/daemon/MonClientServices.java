@@ -139,7 +139,8 @@ final class MonClientServices implements ClusterServices, MapSource {
         AuthenticatedPeer known = peer.authenticated();
         String text = known == null ? "" : AuthCaps.decode(known.caps());
         String fileSystem = mdsMap.epoch() == 0 ? "" : mdsMap.name();
-        return new ClientPermissions(MdsCaps.of(text, fileSystem, peer.socketAddr().ip()));
+        return new ClientPermissions(
+                MdsCaps.of(text, fileSystem, peer.socketAddr().ip()));
     }
 
     @Override

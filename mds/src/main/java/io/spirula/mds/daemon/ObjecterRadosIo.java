@@ -28,7 +28,10 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
 
-/** The objects of the cluster, through the daemon's own messenger, so that its blocklisting fences these calls. */
+/**
+ * Reads and writes RADOS objects with the Objecter. It uses the daemon's own messenger, so that blocklisting the daemon
+ * fences these calls.
+ */
 final class ObjecterRadosIo implements RadosIo {
     /** A call must not end while it can still take effect. Requests that wait for it are reported as slow. */
     private static final Duration TIMEOUT = Duration.ofDays(365);

@@ -7,10 +7,10 @@ import io.spirula.common.types.Errno;
 import io.spirula.mds.state.Inode;
 import io.spirula.mds.state.InodeAllocator;
 import io.spirula.mds.state.RankContext;
+import io.spirula.mds.store.AsyncForEach;
 import io.spirula.mds.store.ObjectOps;
 import io.spirula.mds.store.RadosIo;
 import io.spirula.mds.store.RadosIo.Place;
-import io.spirula.mds.store.AsyncForEach;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -142,7 +142,9 @@ public final class DataScan {
         BiConsumer<Map.Entry<Group, File>, Runnable> examine =
                 (group, done) -> examine(group.getKey().ino, group.getValue(), wanted, done);
         Runnable end = () -> then.accept(errno);
-        visitAll(visitor, () -> AsyncForEach.run(OBJECTS_AT_ONCE, groups.entrySet().iterator(), examine, end));
+        visitAll(
+                visitor,
+                () -> AsyncForEach.run(OBJECTS_AT_ONCE, groups.entrySet().iterator(), examine, end));
     }
 
     /** Returns the last error of the OSDs, or 0. */

@@ -10,9 +10,9 @@ import io.spirula.common.types.Errno;
 import io.spirula.mds.Invariant;
 import io.spirula.mds.state.Inode;
 import io.spirula.mds.state.SnapshotTable;
+import io.spirula.mds.store.AsyncForEach;
 import io.spirula.mds.store.ObjectOps;
 import io.spirula.mds.store.RadosIo;
-import io.spirula.mds.store.AsyncForEach;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
@@ -22,7 +22,8 @@ import java.util.function.ObjIntConsumer;
 import java.util.stream.LongStream;
 
 /**
- * Carries out operations on the objects of files. Callbacks run in a later task, unless there is nothing to do.
+ * Removes, truncates and probes the RADOS objects of a file. Callbacks run in a later task, unless there is nothing to
+ * do. Ceph: Filer.
  *
  * @param failed gets the errno of each call that an OSD refuses, before the operation ends
  */

@@ -5,11 +5,11 @@ import io.spirula.common.encoding.MalformedInput;
 import io.spirula.common.message.cephfs.FileSize;
 import io.spirula.common.message.cephfs.InlineData;
 import io.spirula.common.message.op.CopyChunk;
-import io.spirula.mds.state.InodeAttributes;
 import io.spirula.mds.state.Inode;
+import io.spirula.mds.state.InodeAttributes;
 import io.spirula.mds.state.RankContext;
-import io.spirula.mds.store.RadosIo.Place;
 import io.spirula.mds.store.OmapTable;
+import io.spirula.mds.store.RadosIo.Place;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
@@ -22,7 +22,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Corrects the inodes that are older than their objects, because a journal was lost. Such an inode hides the end of its
- * file, and the OSDs cut off all writes that name an outdated truncation. No client and no chore may work meanwhile.
+ * file, and the OSDs cut off all writes that name an outdated truncation. Neither clients nor the purge queue may work
+ * meanwhile.
  *
  * <p>One pass over the data pools finds these files, and a second one measures them, so other files take no memory.
  */
@@ -103,7 +104,8 @@ public final class FileSizeRepair {
     /** Reads an object, if it lies in the pool and the namespace of its file. */
     private void examine(@Nullable Inode file, Place object, long number, Runnable done, Consumer<Evidence> found) {
         if (file == null
-                || !object.equals(FileObjectOps.place(file.ino, file.attributes().layout(), number))) {
+                || !object.equals(
+                        FileObjectOps.place(file.ino, file.attributes().layout(), number))) {
             fs.reactor().execute(done);
             return;
         }

@@ -2,9 +2,9 @@ package io.spirula.mds.data;
 
 import io.spirula.common.message.cephfs.InlineData;
 import io.spirula.common.types.Errno;
+import io.spirula.mds.state.FsNamespace;
 import io.spirula.mds.state.Inode;
 import io.spirula.mds.state.RankContext;
-import io.spirula.mds.state.FsNamespace;
 import io.spirula.mds.store.OmapTable;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -21,11 +21,17 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Does the work in the data pools that inodes' records call for. The work on an inode begins when its record is
- * durable, and can be repeated, so the next daemon simply starts it again.
+ * Carries out the pending operations on files' objects: purges deleted files, completes truncations, recovers the sizes
+ * of files whose writers have failed, moves inline data to the pool, and writes backtraces.
+ *
+ * <p>An operation begins when the inode's record that calls for it is durable. It can be repeated, so the next daemon
+ * simply starts it again. Ceph: PurgeQueue and RecoveryQueue.
  */
 public final class PurgeQueue {
-    /** The OSDs commit calls together that arrive together. Ceph: mds_max_purge_files. */
+    /**
+     * The number of inodes in flight. Many at once are faster, because OSDs commit writes in batches. Ceph:
+     * mds_max_purge_files.
+     */
     private static final int INODES_AT_ONCE = 64;
 
     /** The age at which a file gets its backtrace. Files that are deleted before cost no write. */
@@ -61,7 +67,7 @@ public final class PurgeQueue {
         objects = new FileObjectOps(fs.pools(), fs.snapshots(), this::postpone);
     }
 
-    /** Begins to work, when it is known which inodes clients still use. Is called again when inodes have arrived. */
+    /** Loads the stored queue, once the clients have reported their open files. Is called again after an import. */
     public void start() {
         started = true;
         fs.tables().readAll(OmapTable.of(OmapTable.Kind.CHORES), listed -> {
@@ -172,12 +178,15 @@ public final class PurgeQueue {
         fs.journal().whenDurable(batch, () -> workOrYield(inode));
     }
 
-    /** Includes the snapshots, because the OSDs must not learn an id that may be allocated again. */
+    /**
+     * Returns the journal batch that must be durable before an operation. It includes the snapshot table, because the
+     * OSDs must not learn a snapshot id that may be allocated again.
+     */
     private long neededBatch(Inode inode) {
         return Math.max(inode.changedIn(), fs.snapshots().changedIn());
     }
 
-    /** An inode that has changed or grown during its wait for the journal gives its place up, and queues again. */
+    /** Starts the operation, or queues the inode again if it has changed or grown during its wait for the journal. */
     private void workOrYield(Inode inode) {
         Runnable done = () -> {
             vacate(inode.ino);
@@ -234,7 +243,7 @@ public final class PurgeQueue {
         postponed.add(inode.ino);
     }
 
-    /** Returns the end of a piece of work. It records the result only if the OSDs have carried out all calls. */
+    /** Returns the callback of an operation, which records the result only if all calls to the OSDs have succeeded. */
     private Runnable ifSucceeded(Inode inode, Runnable done, Runnable record) {
         return () -> {
             if (!postponed.contains(inode.ino)) {
@@ -304,7 +313,10 @@ public final class PurgeQueue {
     }
 
     /**
-     * Finds out whether a file's backtrace is current or about to be written. {@code repairs} schedules that if not.
+     * Checks a file's backtrace for a scrub.
+     *
+     * @param repairs whether to schedule a write if the backtrace is outdated
+     * @param then gets whether the backtrace is current or about to be written
      */
     public void checkBacktrace(Inode inode, boolean repairs, Consumer<Boolean> then) {
         if (inode.needsBacktrace()) {

@@ -1,8 +1,8 @@
 package io.spirula.mds.data;
 
 import io.spirula.common.message.cephfs.FileLayout;
-import io.spirula.mds.state.ResourceAccount;
 import io.spirula.mds.state.Inode;
+import io.spirula.mds.state.ResourceAccount;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
@@ -12,8 +12,9 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Counts the chores against the keys that have caused them. Long chores run in lanes, one for each key, kind and order
- * of size, so that a key's huge files hold up neither other keys nor its own smaller files.
+ * Charges the items of the {@link PurgeQueue} to the cephx keys that have caused them, and limits how many large ones
+ * run at once. Large items queue in lanes, one for each key, kind and order of size, so that a key's huge files delay
+ * neither other keys nor its own smaller files.
  */
 final class PurgeThrottle {
     private static final int ITEM_BYTES = 256;

@@ -1,10 +1,10 @@
 package io.spirula.mds.data;
 
 import io.spirula.common.encoding.Bytes;
-import io.spirula.mds.state.RankContext;
 import io.spirula.mds.state.FsNamespace;
-import io.spirula.mds.store.OmapTable;
+import io.spirula.mds.state.RankContext;
 import io.spirula.mds.store.AsyncForEach;
+import io.spirula.mds.store.OmapTable;
 import java.util.List;
 
 /** Frees what only removed snapshots contained: clones in the data pools, and the records of deleted inodes. */

@@ -8,15 +8,15 @@ import io.spirula.common.message.cephfs.ClientRequest;
 import io.spirula.common.message.cephfs.FileLock;
 import io.spirula.common.message.cephfs.MdsOp;
 import io.spirula.common.message.cephfs.RequestArgs;
-import io.spirula.mds.caps.CapMigration;
 import io.spirula.mds.caps.CacheCoherence;
+import io.spirula.mds.caps.CapMigration;
 import io.spirula.mds.request.RequestServer;
-import io.spirula.mds.state.ResourceAccount;
 import io.spirula.mds.state.Cap;
 import io.spirula.mds.state.Inode;
+import io.spirula.mds.state.MdsSession;
 import io.spirula.mds.state.MessageSizes;
 import io.spirula.mds.state.RankContext;
-import io.spirula.mds.state.MdsSession;
+import io.spirula.mds.state.ResourceAccount;
 import io.spirula.mds.store.AsyncForEach;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -28,9 +28,10 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Restores what clients held at the previous daemon. It first gathers their reports, then installs the capabilities,
- * and then carries out the requests again that were answered but not durable. Such requests of different clients never
- * depend on each other, because a client sees another one's change only when it is durable.
+ * Restores the capabilities, locks and unsafe requests that clients had at the previous daemon. It first gathers their
+ * reports, then installs the capabilities, and then carries out the requests again that were answered but not durable.
+ * Such requests of different clients never depend on each other, because a client sees another one's change only when
+ * it is durable.
  */
 final class ClientStateRecovery {
     private record Claim(MdsSession session, ClientReconnect.Held held) {}

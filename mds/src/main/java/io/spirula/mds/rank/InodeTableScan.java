@@ -7,8 +7,8 @@ import io.spirula.mds.state.Directory;
 import io.spirula.mds.state.Inode;
 import io.spirula.mds.state.InodeAllocator;
 import io.spirula.mds.state.RankContext;
-import io.spirula.mds.store.OmapTable;
 import io.spirula.mds.store.AsyncForEach;
+import io.spirula.mds.store.OmapTable;
 import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
@@ -22,8 +22,8 @@ import java.util.function.Consumer;
 /**
  * Reads all inode tables, to learn which inodes exist and which ones claim a name in a damaged or missing directory.
  *
- * <p>Clients go on working meanwhile. An inode that is older than the census and missing in its first pass is deleted
- * for good, or lost. So whatever refers to it later shows that it is lost. The names in lost and in damaged directories
+ * <p>Clients go on working meanwhile. An inode that is older than the scan and missing in its first pass is deleted for
+ * good, or lost. So whatever refers to it later shows that it is lost. The names in lost and in damaged directories
  * cannot change, so the second pass finds all of them.
  */
 final class InodeTableScan {
@@ -45,7 +45,7 @@ final class InodeTableScan {
         end = fs.numbers().closeReservations();
     }
 
-    /** Takes the census. No other rank has subtrees meanwhile, so the tables have their limits of inode numbers. */
+    /** Runs the scan. No other rank has subtrees meanwhile, so the tables have their limits of inode numbers. */
     void take(Runnable then) {
         fs.tables().readAll(OmapTable.GLOBALS, stored -> {
             globals = stored;

@@ -11,13 +11,13 @@ import io.spirula.common.message.cephfs.InodeStat;
 import io.spirula.common.message.cephfs.Ownership;
 import io.spirula.mds.caps.CapIssuer;
 import io.spirula.mds.data.DataScan;
-import io.spirula.mds.state.InodeAttributes;
 import io.spirula.mds.state.Directory;
 import io.spirula.mds.state.Inode;
+import io.spirula.mds.state.InodeAttributes;
 import io.spirula.mds.state.RankContext;
 import io.spirula.mds.state.RetryException;
-import io.spirula.mds.store.OmapTable;
 import io.spirula.mds.store.AsyncForEach;
+import io.spirula.mds.store.OmapTable;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -61,7 +61,7 @@ final class LostInodeRecovery {
     /** The inodes whose names lead nowhere. */
     private final Set<Long> homeless = new HashSet<>();
 
-    private InodeTableScan census;
+    private InodeTableScan tableScan;
     private boolean scanned;
     long restored;
     long dropped;
@@ -72,7 +72,7 @@ final class LostInodeRecovery {
         this.caps = caps;
         this.scrub = scrub;
         data = new DataScan(fs);
-        census = new InodeTableScan(fs, Set.of());
+        tableScan = new InodeTableScan(fs, Set.of());
     }
 
     /**
@@ -83,10 +83,10 @@ final class LostInodeRecovery {
      */
     void round(boolean scansData, IntConsumer then) {
         List<Inode> damaged = List.copyOf(scrub.damaged.values());
-        census = new InodeTableScan(fs, Set.copyOf(scrub.damaged.keySet()));
-        census.take(() -> {
+        tableScan = new InodeTableScan(fs, Set.copyOf(scrub.damaged.keySet()));
+        tableScan.take(() -> {
             damaged.forEach(inode -> takeNames(inode.ino, requireNonNull(inode.directory())));
-            directories.addAll(census.claims.keySet());
+            directories.addAll(tableScan.claims.keySet());
             boolean lacksInodes = damaged.stream()
                     .anyMatch(inode -> claimsIn(inode.ino).size()
                             < inode.attributes().files() + inode.attributes().subdirectories());
@@ -112,12 +112,12 @@ final class LostInodeRecovery {
     }
 
     private Map<Bytes, Inode> claimsIn(long directory) {
-        return census.claims.getOrDefault(directory, Map.of());
+        return tableScan.claims.getOrDefault(directory, Map.of());
     }
 
     private void takeNames(long directory, Directory entries) {
         entries.entries().forEach((key, entry) -> {
-            if (census.isMissing(entry.ino())) {
+            if (tableScan.isMissing(entry.ino())) {
                 names.putIfAbsent(entry.ino(), new Inode.Link(directory, Directory.nameOf(key)));
             }
         });
@@ -126,7 +126,7 @@ final class LostInodeRecovery {
     /** Reads the entries of the directories that have lost their inodes. */
     private void findLostDirectories(Runnable then) {
         fs.tables().ids(OmapTable.Kind.DIRECTORY, ids -> {
-            AsyncForEach.run(4, ids.stream().filter(census::isMissing).iterator(), this::readLostDirectory, () -> {
+            AsyncForEach.run(4, ids.stream().filter(tableScan::isMissing).iterator(), this::readLostDirectory, () -> {
                 ids.stream().filter(names::containsKey).forEach(directories::add);
                 then.run();
             });
@@ -146,12 +146,12 @@ final class LostInodeRecovery {
     }
 
     private void scan(boolean always, IntConsumer then) {
-        boolean anyLost = !names.isEmpty() || directories.stream().anyMatch(census::isMissing);
+        boolean anyLost = !names.isEmpty() || directories.stream().anyMatch(tableScan::isMissing);
         if (scanned || !always && !anyLost) {
             then.accept(0);
         } else {
             scanned = true;
-            data.findFiles(census::isMissing, then);
+            data.findFiles(tableScan::isMissing, then);
         }
     }
 
@@ -177,13 +177,13 @@ final class LostInodeRecovery {
         });
         names.keySet().retainAll(pending);
         directories.retainAll(pending);
-        if (census.isMissing(FilePath.ROOT_INO)) {
+        if (tableScan.isMissing(FilePath.ROOT_INO)) {
             finish(fs.createRoot());
         }
     }
 
     private void addWithAncestors(long lost) {
-        for (long ino = lost; census.isMissing(ino) && pending.add(ino); ) {
+        for (long ino = lost; tableScan.isMissing(ino) && pending.add(ino); ) {
             Inode.Link name = nameOf(ino);
             if (name == null) {
                 return;
@@ -193,7 +193,7 @@ final class LostInodeRecovery {
         }
     }
 
-    /** Restores the inodes whose directories are there, again and again. */
+    /** Restores the inodes whose directories exist, and repeats that until no further inode can be restored. */
     private void sweep(Runnable then) {
         int before = pending.size();
         List<Long> ready = pending.stream()
@@ -238,7 +238,7 @@ final class LostInodeRecovery {
         };
         fs.cache().find(ino, present -> {
             if (present != null) {
-                pending.remove(ino); // It has been stored again during the census.
+                pending.remove(ino); // It has been stored again during the scan of the tables.
                 names.remove(ino);
                 done.run();
             } else if (link == null) {
@@ -327,7 +327,7 @@ final class LostInodeRecovery {
         names.remove(inode.ino);
         data.files().remove(inode.ino);
         directories.remove(inode.ino);
-        census.mark(inode);
+        tableScan.mark(inode);
         fs.damage().clear(inode.ino);
         if (inode.attributes().isDirectory()) {
             Directory survived = orphanedEntries.remove(inode.ino);

@@ -12,9 +12,9 @@ import io.spirula.common.types.Errno;
 import io.spirula.mds.caps.CapIssuer;
 import io.spirula.mds.state.DamageTable;
 import io.spirula.mds.state.Directory;
+import io.spirula.mds.state.FsNamespace;
 import io.spirula.mds.state.Inode;
 import io.spirula.mds.state.RankContext;
-import io.spirula.mds.state.FsNamespace;
 import io.spirula.mds.store.AsyncForEach;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -28,8 +28,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads a directory tree to find damage, and has it repaired. Each inode's record lists its names, so a directory's
- * entries are restored from the inode tables. {@link LostInodeRecovery} restores lost inodes.
+ * Walks a directory tree to find damaged metadata, and repairs it on request. Each inode's record lists its names, so a
+ * directory's entries are restored from the inode tables. {@link LostInodeRecovery} restores lost inodes. Ceph:
+ * ScrubStack.
  */
 final class MetadataScrub {
     /** The option that has the data pools searched for files even if no damage is found. */
@@ -128,7 +129,9 @@ final class MetadataScrub {
         }
     }
 
-    /** Passes a directory on with its entries, or null if there is none with the number. */
+    /**
+     * Reads a directory with its entries, and calls {@code then} with it, or with null if no directory has the number.
+     */
     void withDirectory(long ino, Consumer<@Nullable Inode> then) {
         fs.cache().find(ino, inode -> {
             boolean exists = inode != null && inode.attributes().isDirectory() && !inode.isDeleted();
@@ -196,7 +199,8 @@ final class MetadataScrub {
                 }
             });
         };
-        AsyncForEach.run(INODES_AT_ONCE, List.copyOf(directory.entries().keySet()).iterator(), checkEntry, then);
+        AsyncForEach.run(
+                INODES_AT_ONCE, List.copyOf(directory.entries().keySet()).iterator(), checkEntry, then);
     }
 
     private void check(Inode parent, Bytes name, @Nullable Inode child, Runnable then) {

@@ -3,8 +3,8 @@ package io.spirula.mds.rank;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.maps.fs.MdsInfo;
 import io.spirula.common.maps.fs.MdsState;
-import io.spirula.mds.state.RankContext;
 import io.spirula.mds.state.MdsSession;
+import io.spirula.mds.state.RankContext;
 import io.spirula.mds.state.Subtree;
 import io.spirula.mds.store.OmapTable;
 import java.time.Duration;
@@ -15,7 +15,10 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** This rank's side of its exchange with another one. At most one handover in each direction is under way. */
+/**
+ * This rank's connection to another rank: the last status from it, and the migrations to and from it. At most one
+ * handover in each direction is in flight.
+ */
 final class PeerRank {
     /** The time without a status after which the other rank counts as cut off. */
     private static final long SILENCE_NANOS = Duration.ofSeconds(5).toNanos();
@@ -52,8 +55,9 @@ final class PeerRank {
         takenKey = Bytes.of("taken." + rank);
         taken = OmapTable.number(records.getOrDefault(takenKey, OmapTable.key(0)));
         handover = records.getOrDefault(handoverKey, Bytes.EMPTY);
-        handoverNumber =
-                handover.isEmpty() ? 0 : SubtreeHandover.CODEC.fromBytes(handover).number();
+        handoverNumber = handover.isEmpty()
+                ? 0
+                : SubtreeHandover.CODEC.fromBytes(handover).number();
     }
 
     private MdsState state() {

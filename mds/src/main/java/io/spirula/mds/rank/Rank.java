@@ -19,17 +19,17 @@ import io.spirula.common.metrics.PerfCounters;
 import io.spirula.common.metrics.PerfRegistry;
 import io.spirula.common.msgr.Connection;
 import io.spirula.mds.Invariant;
-import io.spirula.mds.caps.CapMigration;
 import io.spirula.mds.caps.CacheCoherence;
+import io.spirula.mds.caps.CapMigration;
 import io.spirula.mds.data.SnapshotPurge;
 import io.spirula.mds.hook.FsHook;
 import io.spirula.mds.request.FsEventLog;
 import io.spirula.mds.request.FsHookRunner;
 import io.spirula.mds.request.RequestServer;
-import io.spirula.mds.state.ResourceAccount;
+import io.spirula.mds.state.MdsSession;
 import io.spirula.mds.state.MessageSizes;
 import io.spirula.mds.state.RankContext;
-import io.spirula.mds.state.MdsSession;
+import io.spirula.mds.state.ResourceAccount;
 import io.spirula.mds.state.Subtree;
 import io.spirula.mds.store.OmapTable;
 import java.time.Duration;
@@ -324,7 +324,10 @@ public final class Rank {
         } else if (session != null && returns && message instanceof ClientReconnect reconnect) {
             recovery.reconnect(session, reconnect);
             awaitClients();
-        } else if (session != null && returns && message instanceof ClientRequest request && ClientStateRecovery.takes(request)) {
+        } else if (session != null
+                && returns
+                && message instanceof ClientRequest request
+                && ClientStateRecovery.takes(request)) {
             recovery.replay(session, request);
         } else if (message instanceof ClientSession m && m.op() == ClientSession.REQUEST_RENEWCAPS && !isSuspect) {
             serve(client, message);

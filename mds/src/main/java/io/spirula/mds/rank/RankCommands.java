@@ -72,7 +72,8 @@ public record RankCommands(CommandTable table, Supplier<@Nullable Rank> current)
         add(
                 "data scan",
                 "restore the files that only the data pools have, and reply when that is done",
-                (rank, call, done) -> scrub(rank, "/", List.of("recursive", "repair", MetadataScrub.SCAN_DATA), call, done));
+                (rank, call, done) ->
+                        scrub(rank, "/", List.of("recursive", "repair", MetadataScrub.SCAN_DATA), call, done));
         add("damage rm name=damage_id,type=CephInt", "Remove a damage table entry", (rank, call, done) -> {
             rank.fs.damage().clear(call.integer("damage_id", 0));
             done.accept(Outcome.text(""));

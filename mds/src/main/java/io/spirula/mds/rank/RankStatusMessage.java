@@ -26,7 +26,8 @@ record RankStatusMessage(
         List<Long> recalled,
         boolean mayStop,
         Map<Long, Bytes> directories) {
-    static final Codec<RankStatusMessage> CODEC = Codec.struct(1, 1, RankStatusMessage::encode, RankStatusMessage::decode);
+    static final Codec<RankStatusMessage> CODEC =
+            Codec.struct(1, 1, RankStatusMessage::encode, RankStatusMessage::decode);
 
     private void encode(Encoder out) {
         out.list(sessions, (id, o) -> o.u64(id)).u64(taken).bytes(handover);

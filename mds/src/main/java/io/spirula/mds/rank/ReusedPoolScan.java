@@ -10,8 +10,8 @@ import io.spirula.mds.store.OmapTable;
 import java.time.Duration;
 
 /**
- * Keeps a new file system from using the numbers of the inodes and snapshots that its pools have from an earlier one.
- * Also corrects the earlier inodes that have missed changes of their files.
+ * Scans the pools of a new file system for the objects of an earlier one. Keeps the inode numbers and snapshot ids of
+ * the earlier one from being used again, and corrects its inodes that are older than their objects.
  */
 final class ReusedPoolScan {
     private static final Duration RETRY = Duration.ofSeconds(30);

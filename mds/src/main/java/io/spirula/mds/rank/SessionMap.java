@@ -18,12 +18,12 @@ import io.spirula.common.types.EntityAddr;
 import io.spirula.common.types.EntityAddrs;
 import io.spirula.common.types.Errno;
 import io.spirula.mds.caps.CacheCoherence;
-import io.spirula.mds.state.ClientPermissions;
-import io.spirula.mds.state.ResourceAccount;
 import io.spirula.mds.state.Cap;
+import io.spirula.mds.state.ClientPermissions;
+import io.spirula.mds.state.MdsSession;
 import io.spirula.mds.state.MessageSizes;
 import io.spirula.mds.state.RankContext;
-import io.spirula.mds.state.MdsSession;
+import io.spirula.mds.state.ResourceAccount;
 import io.spirula.mds.store.OmapTable;
 import java.time.Duration;
 import java.time.Instant;
@@ -40,7 +40,7 @@ import java.util.function.IntConsumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Opens, closes and evicts the sessions of clients. */
+/** The sessions of all clients of a rank. Opens, closes and evicts them. Ceph: SessionMap. */
 final class SessionMap {
     static final ClientSession CLOSED = ClientSession.of(ClientSession.CLOSE, 0);
 
@@ -168,7 +168,8 @@ final class SessionMap {
         }
         Map<String, String> metadata = new TreeMap<>(request.metadata());
         metadata.put(MdsSession.ENTITY, peer.name().toString());
-        MdsSession session = new MdsSession(fs, peer.globalId(), client.peerAddrs().front(), metadata, request.features());
+        MdsSession session =
+                new MdsSession(fs, peer.globalId(), client.peerAddrs().front(), metadata, request.features());
         session.attach(client, access);
         session.open(fs.nanoTime());
         byId.put(session.id, session);

@@ -8,10 +8,10 @@ import io.spirula.common.message.cephfs.ClientSession;
 import io.spirula.common.message.mon.MdsHealthMetric;
 import io.spirula.mds.caps.CacheCoherence;
 import io.spirula.mds.request.RequestServer;
-import io.spirula.mds.state.ResourceAccount;
 import io.spirula.mds.state.Cap;
-import io.spirula.mds.state.RankContext;
 import io.spirula.mds.state.MdsSession;
+import io.spirula.mds.state.RankContext;
+import io.spirula.mds.state.ResourceAccount;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -21,7 +21,10 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.IntStream;
 
-/** Keeps the cache within its limit, evicts the clients that hold others up, and reports both. */
+/**
+ * Evicts the clients that are silent or keep revoked capabilities, recalls capabilities while the cache is too large,
+ * and reports both as health metrics.
+ */
 final class SessionWatchdog {
     private static final Duration SLOW = Duration.ofSeconds(30);
     private static final int MIN_CAPS_PER_CLIENT = 100;

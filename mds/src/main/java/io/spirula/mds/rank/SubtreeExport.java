@@ -7,8 +7,8 @@ import io.spirula.mds.caps.FileLocks;
 import io.spirula.mds.request.FsHookRunner;
 import io.spirula.mds.state.Cap;
 import io.spirula.mds.state.Inode;
-import io.spirula.mds.state.RankContext;
 import io.spirula.mds.state.MdsSession;
+import io.spirula.mds.state.RankContext;
 import io.spirula.mds.state.Subtree;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -23,8 +23,8 @@ import java.util.Set;
 
 /**
  * Gives subtrees to another rank. It freezes them, takes all bits of capabilities back, drops the inodes from the
- * cache, writes the journal to the tables, and then commits the {@link SubtreeHandover}. If the daemon fails before that
- * record is durable, its successor still has the subtrees, and the clients' reports give it their capabilities.
+ * cache, writes the journal to the tables, and then commits the {@link SubtreeHandover}. If the daemon fails before
+ * that record is durable, its successor still has the subtrees, and the clients' reports give it their capabilities.
  */
 final class SubtreeExport implements Runnable {
     /** The limit of the capabilities and of the locks that move. Clients open the other files again by themselves. */
@@ -165,7 +165,8 @@ final class SubtreeExport implements Runnable {
                 .filter(SubtreeExport::moves)
                 .sorted(Comparator.comparing(cap -> cap.wanted() == 0))
                 .limit(MAX_MOVED)
-                .map(cap -> new SubtreeHandover.Claim(cap.session.id, cap.inode.ino, cap.id, cap.wanted(), cap.isWritable()))
+                .map(cap -> new SubtreeHandover.Claim(
+                        cap.session.id, cap.inode.ino, cap.id, cap.wanted(), cap.isWritable()))
                 .toList();
         caps.forEach(rank.coherence.caps()::forget);
         List<Inode> inodes = rank.migrator.inodesOf(subtrees);

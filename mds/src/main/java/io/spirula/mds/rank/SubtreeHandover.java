@@ -10,7 +10,7 @@ import java.util.List;
 
 /**
  * The record with which a rank gives subtrees up. It holds all that the tables do not. The rank keeps it, and sends it
- * again and again, until the other rank has confirmed it.
+ * repeatedly, until the other rank has confirmed it.
  *
  * @param number the logical time of the record
  * @param version the newest version of an inode that clients have got

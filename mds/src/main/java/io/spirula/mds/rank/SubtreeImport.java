@@ -2,13 +2,13 @@ package io.spirula.mds.rank;
 
 import io.spirula.mds.caps.CapMigration;
 import io.spirula.mds.state.Cap;
-import io.spirula.mds.state.Inode;
-import io.spirula.mds.state.RankContext;
 import io.spirula.mds.state.FsNamespace;
+import io.spirula.mds.state.Inode;
 import io.spirula.mds.state.MdsSession;
+import io.spirula.mds.state.RankContext;
 import io.spirula.mds.state.Subtree;
-import io.spirula.mds.store.OmapTable;
 import io.spirula.mds.store.AsyncForEach;
+import io.spirula.mds.store.OmapTable;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
@@ -16,8 +16,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes the subtrees of a {@link SubtreeHandover}. They stay frozen until the clients have confirmed their new capabilities,
- * and the completion is durable. If the daemon fails before that, its successor gets the handover again.
+ * Takes the subtrees of a {@link SubtreeHandover}. They stay frozen until the clients have confirmed their new
+ * capabilities, and the completion is durable. If the daemon fails before that, its successor gets the handover again.
  */
 final class SubtreeImport implements Runnable {
     private static final int INODES_AT_ONCE = 256;

@@ -7,11 +7,11 @@ import io.spirula.common.encoding.Decoder;
 import io.spirula.common.encoding.Encoder;
 import io.spirula.common.message.cephfs.TreeStats;
 import io.spirula.mds.request.FsHookRunner;
-import io.spirula.mds.state.InodeAttributes;
 import io.spirula.mds.state.Cap;
-import io.spirula.mds.state.Inode;
-import io.spirula.mds.state.RankContext;
 import io.spirula.mds.state.ExportPin;
+import io.spirula.mds.state.Inode;
+import io.spirula.mds.state.InodeAttributes;
+import io.spirula.mds.state.RankContext;
 import io.spirula.mds.state.Subtree;
 import io.spirula.mds.state.SubtreeMap;
 import java.time.Duration;
@@ -170,7 +170,9 @@ final class SubtreeMigrator {
         unhinderedAtNanos = fs.nanoTime();
     }
 
-    /** Keeps a subtree from returning until the clients have given the revoked capabilities on an inode back. */
+    /**
+     * Delays the return of a subtree to rank 0 until the clients have released the revoked capabilities on an inode.
+     */
     void postponeReturn(Inode held) {
         heldUp.put(requireNonNull(subtrees.of(held)), held);
         fs.log().warn("rank " + subtrees.self + " keeps a subtree until a client gives back inode " + held);

@@ -7,7 +7,7 @@ import io.spirula.mds.state.RankContext;
 import io.spirula.mds.store.OmapTable;
 import java.util.Map;
 
-/** The durable note that a repair has inodes left to restore. The tree may look intact without them. */
+/** A durable flag that a repair has inodes left to restore. Without it, the tree might look intact after a failover. */
 final class UnfinishedRepairFlag {
     private static final Bytes KEY = Bytes.of("unfinished_repair");
 

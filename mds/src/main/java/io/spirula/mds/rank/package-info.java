@@ -1,2 +1,2 @@
-/** The life of a rank: its recovery, its clients' sessions, its migrations, its periodic work and its commands. */
+/** A rank: its states, its recovery, its clients' sessions, its migrations, its periodic work and its commands. */
 package io.spirula.mds.rank;

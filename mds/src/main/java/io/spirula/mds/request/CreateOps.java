@@ -10,14 +10,14 @@ import io.spirula.common.message.cephfs.Ownership;
 import io.spirula.common.message.cephfs.RequestArgs;
 import io.spirula.common.types.Errno;
 import io.spirula.mds.caps.ClientWriteRanges;
-import io.spirula.mds.state.InodeAttributes;
 import io.spirula.mds.state.ErrnoException;
 import io.spirula.mds.state.Inode;
+import io.spirula.mds.state.InodeAttributes;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Handles the requests that create inodes. */
+/** Handles create, mknod, mkdir and symlink. */
 final class CreateOps {
     private static final int PERMISSIONS = 0xfff;
     private static final int ALL_MAY_ACCESS = 0x1ff;
@@ -120,7 +120,8 @@ final class CreateOps {
         }
         // A name can be replaced in a full directory, but snapshots keep its older inodes.
         long bytes = target.directory().entryBytes();
-        ErrnoException.unless(target.inode() != null ? bytes < mostBytes * 9 / 8 : hasRoom && bytes < mostBytes, Errno.ENOSPC);
+        ErrnoException.unless(
+                target.inode() != null ? bytes < mostBytes * 9 / 8 : hasRoom && bytes < mostBytes, Errno.ENOSPC);
         request.lockName(target);
     }
 
@@ -164,7 +165,8 @@ final class CreateOps {
 
     private static long replayedNumber(MdsRequest request) {
         long ino = request.message.ino();
-        ErrnoException.unless(request.fs.numbers().isFromEarlierDaemon(ino) && request.session.hasReserved(ino), Errno.EINVAL);
+        ErrnoException.unless(
+                request.fs.numbers().isFromEarlierDaemon(ino) && request.session.hasReserved(ino), Errno.EINVAL);
         try {
             request.fs.cache().get(ino, request);
         } catch (ErrnoException e) {
@@ -175,6 +177,7 @@ final class CreateOps {
     }
 
     private static RequestResult created(ResolvedPath target, Inode inode) {
-        return RequestResult.of(RequestResult.Effect.REPLAYABLE, target.with(inode)).asCreation();
+        return RequestResult.of(RequestResult.Effect.REPLAYABLE, target.with(inode))
+                .asCreation();
     }
 }

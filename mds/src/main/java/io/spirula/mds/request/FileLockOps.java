@@ -8,7 +8,7 @@ import io.spirula.mds.state.ErrnoException;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Handles the requests for advisory locks. */
+/** Handles the requests for fcntl and flock locks. */
 final class FileLockOps {
     private FileLockOps() {}
 

@@ -32,7 +32,11 @@ public final class FsEventLog {
 
     FsEvent append(FsEvent change) {
         FsEvent event = change.withSeq(++last);
-        fs.journal().put(new OmapTable(OmapTable.Kind.EVENTS, last / PER_TABLE), OmapTable.key(last), FsEvent.CODEC.toBytes(event));
+        fs.journal()
+                .put(
+                        new OmapTable(OmapTable.Kind.EVENTS, last / PER_TABLE),
+                        OmapTable.key(last),
+                        FsEvent.CODEC.toBytes(event));
         fs.journal().put(OmapTable.GLOBALS, KEY, OmapTable.key(last));
         if (last % PER_TABLE == 0 && last / PER_TABLE >= TABLES) {
             fs.journal().drop(new OmapTable(OmapTable.Kind.EVENTS, last / PER_TABLE - TABLES));

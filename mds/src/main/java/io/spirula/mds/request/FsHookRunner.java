@@ -6,8 +6,8 @@ import io.spirula.mds.hook.FsEvent;
 import io.spirula.mds.hook.FsHook;
 import io.spirula.mds.state.ErrnoException;
 import io.spirula.mds.state.Inode;
-import io.spirula.mds.state.RankContext;
 import io.spirula.mds.state.MdsSession;
+import io.spirula.mds.state.RankContext;
 import io.spirula.mds.state.RetryException;
 import java.time.Duration;
 import java.util.HashMap;
@@ -48,7 +48,12 @@ public final class FsHookRunner {
         return Stream.of(names.split("[, ]+")).filter(name -> !name.isEmpty()).toList();
     }
 
-    /** Handles a change that follows at once if this method returns. Throws {@link RetryException} or {@link ErrnoException}. */
+    /**
+     * Asks the hooks about a change, and records its event. The change must follow at once if this method returns.
+     *
+     * @throws RetryException if a hook has yet to answer
+     * @throws ErrnoException if a hook refuses the change or is not installed
+     */
     void announce(MdsRequest request, ResolvedPath target, @Nullable ResolvedPath source) {
         String names = policy(target, HOOKS) + "," + policy(source, HOOKS);
         boolean logged = (policy(target, EVENTS) + policy(source, EVENTS)).contains("1");
@@ -90,7 +95,8 @@ public final class FsHookRunner {
                 .toList();
     }
 
-    private FsEvent describe(MdsSession session, Caller caller, String operation, ResolvedPath target, @Nullable ResolvedPath source) {
+    private FsEvent describe(
+            MdsSession session, Caller caller, String operation, ResolvedPath target, @Nullable ResolvedPath source) {
         return new FsEvent(
                 0,
                 fs.now(),

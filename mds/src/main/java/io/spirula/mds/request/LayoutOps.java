@@ -11,10 +11,10 @@ import io.spirula.common.message.cephfs.InodeStat;
 import io.spirula.common.message.cephfs.MdsOp;
 import io.spirula.common.message.cephfs.RequestArgs;
 import io.spirula.common.types.Errno;
-import io.spirula.mds.state.InodeAttributes;
 import io.spirula.mds.state.ClusterServices;
 import io.spirula.mds.state.ErrnoException;
 import io.spirula.mds.state.Inode;
+import io.spirula.mds.state.InodeAttributes;
 import io.spirula.mds.state.RetryException;
 import java.io.IOException;
 import java.util.LinkedHashMap;
@@ -117,7 +117,8 @@ final class LayoutOps {
             ErrnoException.unless(json.nextToken() == JsonToken.START_OBJECT, Errno.EINVAL);
             for (String field = json.nextFieldName(); field != null; field = json.nextFieldName()) {
                 JsonToken value = json.nextToken();
-                ErrnoException.unless(value == JsonToken.VALUE_STRING || value == JsonToken.VALUE_NUMBER_INT, Errno.EINVAL);
+                ErrnoException.unless(
+                        value == JsonToken.VALUE_STRING || value == JsonToken.VALUE_NUMBER_INT, Errno.EINVAL);
                 ErrnoException.unless(JSON_FIELDS.contains(field), Errno.EINVAL);
                 fields.put("." + field, json.getText());
             }

@@ -7,7 +7,7 @@ import io.spirula.mds.caps.SnapRealms;
 import io.spirula.mds.state.ErrnoException;
 import io.spirula.mds.state.Inode;
 
-/** Handles the requests that add, remove and move the names of existing inodes. */
+/** Handles link, unlink, rmdir and rename. */
 final class LinkOps {
     /** The limit of an inode's names, which its record lists. */
     private static final int MAX_LINKS = 32_000;
@@ -23,7 +23,8 @@ final class LinkOps {
         ErrnoException.unless(!inode.attributes().isDirectory(), Errno.EPERM);
         ErrnoException.unless(!inode.isDeleted(), Errno.ENOENT);
         ErrnoException.unless(inode.links().size() < MAX_LINKS, Errno.EMLINK);
-        ErrnoException.unless(VirtualXattrs.subvolumeOf(inode) == VirtualXattrs.subvolumeOf(target.directory()), Errno.EXDEV);
+        ErrnoException.unless(
+                VirtualXattrs.subvolumeOf(inode) == VirtualXattrs.subvolumeOf(target.directory()), Errno.EXDEV);
         request.awaitThaw(target.directory());
         CreateOps.lockNewName(request, target);
         request.acquire(inode, CapBits.LINK_SHARED, 0);
@@ -71,7 +72,8 @@ final class LinkOps {
             boolean isDirectory = replaced.attributes().isDirectory();
             ErrnoException.unless(
                     replaced.attributes().files() + replaced.attributes().subdirectories() == 0, Errno.ENOTEMPTY);
-            ErrnoException.unless(isDirectory == inode.attributes().isDirectory(), isDirectory ? Errno.EISDIR : Errno.ENOTDIR);
+            ErrnoException.unless(
+                    isDirectory == inode.attributes().isDirectory(), isDirectory ? Errno.EISDIR : Errno.ENOTDIR);
             prepareRemoval(request, target);
         }
         request.recallBelow(inode);
@@ -103,7 +105,8 @@ final class LinkOps {
         }
         // libcephfs forgets the other names with the last reply, so it must not look them up again before that one.
         boolean early = replayable && (replaced == null || replaced.isDeleted());
-        return RequestResult.of(early ? RequestResult.Effect.REPLAYABLE : RequestResult.Effect.FINAL, target.with(inode));
+        return RequestResult.of(
+                early ? RequestResult.Effect.REPLAYABLE : RequestResult.Effect.FINAL, target.with(inode));
     }
 
     /** Makes the client look a file's names up again. After a rename onto one, libcephfs caches all as missing. */

@@ -9,17 +9,17 @@ import io.spirula.common.message.cephfs.Listing;
 import io.spirula.common.message.cephfs.MdsOp;
 import io.spirula.common.message.cephfs.RequestArgs;
 import io.spirula.common.types.Errno;
-import io.spirula.mds.state.InodeAttributes;
 import io.spirula.mds.state.DamageTable;
 import io.spirula.mds.state.Directory;
 import io.spirula.mds.state.ErrnoException;
 import io.spirula.mds.state.Inode;
+import io.spirula.mds.state.InodeAttributes;
 import io.spirula.mds.state.InodeCache;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/** Handles the requests that read inodes and directories. */
+/** Handles lookup, getattr, readdir and the lookups by inode number. */
 final class LookupOps {
     private static final int PAGE_ENTRIES = 1024;
     static final int PAGE_BYTES = 512 << 10;
@@ -47,7 +47,8 @@ final class LookupOps {
         // The reply has the inline data. With these bits the client opens and reads the file without another request.
         boolean hasData =
                 inode.attributes().isFile() && inode.attributes().inline().isInline();
-        return RequestResult.of(RequestResult.Effect.NONE, target).offering(hasData ? CapBits.FILE_CACHE | CapBits.FILE_READ : 0);
+        return RequestResult.of(RequestResult.Effect.NONE, target)
+                .offering(hasData ? CapBits.FILE_CACHE | CapBits.FILE_READ : 0);
     }
 
     static RequestResult getattr(MdsRequest request) {
@@ -82,7 +83,8 @@ final class LookupOps {
         long expected = request.message.path2().ino();
         ErrnoException.unless(expected == 0 || expected == parent.ino, Errno.ENOENT);
         return RequestResult.of(
-                RequestResult.Effect.NONE, new ResolvedPath(parent, inode.links().getFirst().name(), inode, InodeStat.HEAD));
+                RequestResult.Effect.NONE,
+                new ResolvedPath(parent, inode.links().getFirst().name(), inode, InodeStat.HEAD));
     }
 
     static RequestResult readdir(MdsRequest request) {

@@ -8,21 +8,21 @@ import io.spirula.common.message.cephfs.InodeStat;
 import io.spirula.common.message.cephfs.MdsOp;
 import io.spirula.common.types.Errno;
 import io.spirula.mds.Invariant;
-import io.spirula.mds.caps.CapRules;
-import io.spirula.mds.caps.CapIssuer;
 import io.spirula.mds.caps.CacheCoherence;
+import io.spirula.mds.caps.CapIssuer;
+import io.spirula.mds.caps.CapRules;
 import io.spirula.mds.state.AncestorSearch;
-import io.spirula.mds.state.InodeMemoryCharge;
 import io.spirula.mds.state.DamageTable;
 import io.spirula.mds.state.Directory;
-import io.spirula.mds.state.WrongRankException;
 import io.spirula.mds.state.ErrnoException;
 import io.spirula.mds.state.Inode;
-import io.spirula.mds.state.RankContext;
+import io.spirula.mds.state.InodeMemoryCharge;
 import io.spirula.mds.state.MdsSession;
+import io.spirula.mds.state.RankContext;
+import io.spirula.mds.state.RetryException;
 import io.spirula.mds.state.Subtree;
 import io.spirula.mds.state.SubtreeMap;
-import io.spirula.mds.state.RetryException;
+import io.spirula.mds.state.WrongRankException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -36,8 +36,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A request that is under way. Each of its methods that needs something may throw {@link RetryException}, {@link WrongRankException} or
- * {@link ErrnoException}.
+ * A client request in flight, with the capabilities that it holds back. Each method that needs an inode, a directory or
+ * a revocation may throw {@link RetryException}, {@link WrongRankException} or {@link ErrnoException}. Ceph: MDRequest.
  */
 final class MdsRequest implements Runnable {
     /** The time that a snapshot gets beyond two evictions: one for the return of subtrees, and one for the writers. */
@@ -333,7 +333,10 @@ final class MdsRequest implements Runnable {
         awaitHeld();
     }
 
-    /** Waits until no snapshot of a directory is being taken. Each file that arrived there could prolong that. */
+    /**
+     * Waits until no snapshot is being taken of a directory or its ancestors. A file that moved there could prolong
+     * that snapshot.
+     */
     void awaitThaw(Inode directory) {
         Inode frozenAbove = coherence.caps().frozenAbove(directory);
         if (frozenAbove != null) {
@@ -361,8 +364,8 @@ final class MdsRequest implements Runnable {
     }
 
     /**
-     * Waits for the end of pauses, asks the hooks and records the event. The change must follow without another wait or
-     * check.
+     * Ends the checks of a change: waits for quiesce locks, asks the hooks and records the event. The change must
+     * follow without another wait or error.
      */
     void announce(ResolvedPath target, @Nullable ResolvedPath source) {
         QuiesceCheck.await(this, target, source);
@@ -372,7 +375,7 @@ final class MdsRequest implements Runnable {
         isChanging = true;
     }
 
-    /** Schedules a check of an inode's capabilities and chores for after the reply. */
+    /** Schedules a check of an inode's capabilities and pending data operations for after the reply. */
     void settleLater(Inode inode) {
         inode.setLastWriter(session.account);
         unsettled.add(inode);

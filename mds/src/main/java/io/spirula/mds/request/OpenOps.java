@@ -9,10 +9,10 @@ import io.spirula.common.message.cephfs.Ownership;
 import io.spirula.common.message.cephfs.RequestArgs;
 import io.spirula.common.types.Errno;
 import io.spirula.mds.caps.CapRules;
-import io.spirula.mds.state.InodeAttributes;
 import io.spirula.mds.state.Cap;
 import io.spirula.mds.state.ErrnoException;
 import io.spirula.mds.state.Inode;
+import io.spirula.mds.state.InodeAttributes;
 import io.spirula.mds.state.MdsSession;
 import java.util.regex.Pattern;
 
@@ -32,8 +32,9 @@ final class OpenOps {
         }
         Inode inode = own == 0 ? target.existing() : request.inode(own);
         boolean showsName = request.op == MdsOp.CREATE || request.message.wantsDentry();
-        ResolvedPath described =
-                showsName && target.inode() == inode ? target : new ResolvedPath(null, Bytes.EMPTY, inode, target.snapshot());
+        ResolvedPath described = showsName && target.inode() == inode
+                ? target
+                : new ResolvedPath(null, Bytes.EMPTY, inode, target.snapshot());
         InodeAttributes now = inode.attributes();
         boolean truncates = args.has(RequestArgs.Open.TRUNCATE) && created == null;
         boolean writes = args.writes() || truncates;

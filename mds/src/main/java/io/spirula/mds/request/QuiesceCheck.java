@@ -12,14 +12,19 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Delays the requests that would change the members of quiesce sets. */
+/** Delays the requests that would change something below a quiesced directory. */
 final class QuiesceCheck {
     /** Snapshots are the purpose of a pause, and change nothing below their directory. */
     private static final Set<MdsOp> EXEMPT = EnumSet.of(MdsOp.MKSNAP, MdsOp.RMSNAP, MdsOp.RENAMESNAP);
 
     private QuiesceCheck() {}
 
-    /** Throws {@link RetryException} if a pause covers a directory or an inode at the ends of a request's paths. */
+    /**
+     * Checks the directories and inodes at the ends of a request's paths.
+     *
+     * @throws RetryException if a quiesce lock covers one of them
+     * @throws ErrnoException with EAGAIN instead, if the client has asked not to wait
+     */
     static void await(MdsRequest request, ResolvedPath target, @Nullable ResolvedPath source) {
         QuiesceLocks pauses = request.coherence.caps().quiesceLocks();
         if (pauses.isEmpty() || EXEMPT.contains(request.op)) {

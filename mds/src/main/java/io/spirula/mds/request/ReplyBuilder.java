@@ -10,12 +10,12 @@ import io.spirula.common.message.cephfs.InodeStat;
 import io.spirula.common.message.cephfs.LeaseStat;
 import io.spirula.mds.caps.CacheCoherence;
 import io.spirula.mds.caps.SnapRealms;
-import io.spirula.mds.state.InodeAttributes;
 import io.spirula.mds.state.Cap;
-import io.spirula.mds.state.Inode;
-import io.spirula.mds.state.RankContext;
 import io.spirula.mds.state.ExportPin;
+import io.spirula.mds.state.Inode;
+import io.spirula.mds.state.InodeAttributes;
 import io.spirula.mds.state.MdsSession;
+import io.spirula.mds.state.RankContext;
 import io.spirula.mds.state.SnapshotTable;
 import java.time.Instant;
 import java.util.Map;
@@ -53,7 +53,9 @@ final class ReplyBuilder {
                 -result.errno(),
                 fs.map().epoch(),
                 safe,
-                !showsParent(session, target) ? null : dentry(session, target, result.effect() != RequestResult.Effect.NONE),
+                !showsParent(session, target)
+                        ? null
+                        : dentry(session, target, result.effect() != RequestResult.Effect.NONE),
                 inode == null ? null : stat(session, inode, target.snapshot(), SHARED | result.offered()),
                 result.extra(),
                 coherence.realms().encodedTrace(session, inode != null ? inode : target.directory()));

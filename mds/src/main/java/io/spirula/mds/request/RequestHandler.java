@@ -56,12 +56,13 @@ record RequestHandler(Function<MdsRequest, @Nullable RequestResult> handler, Lis
         };
     }
 
-    private static RequestHandler of(Function<MdsRequest, @Nullable RequestResult> handler, RequiredAccess first, RequiredAccess... more) {
+    private static RequestHandler of(
+            Function<MdsRequest, @Nullable RequestResult> handler, RequiredAccess first, RequiredAccess... more) {
         return new RequestHandler(
                 handler, Stream.concat(Stream.of(first), Stream.of(more)).toList());
     }
 
-    /** Authorizes a request and runs its handler. Both happen anew after each wait. */
+    /** Authorizes a request and runs its handler. Both happen again after each wait. */
     static @Nullable RequestResult run(MdsRequest request) {
         RequestHandler operation = ErrnoException.ifNull(ALL.get(request.op), Errno.EOPNOTSUPP);
         for (RequiredAccess right : operation.rights) {

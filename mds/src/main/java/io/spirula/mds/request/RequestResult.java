@@ -12,7 +12,8 @@ import org.jspecify.annotations.Nullable;
  * @param offered the capabilities on the inode that the client gets beyond the shared ones, if they are free
  * @param created whether the request has created the inode
  */
-record RequestResult(Effect effect, int errno, @Nullable ResolvedPath target, int offered, Bytes extra, boolean created) {
+record RequestResult(
+        Effect effect, int errno, @Nullable ResolvedPath target, int offered, Bytes extra, boolean created) {
     static final RequestResult EMPTY = of(Effect.NONE, null);
 
     /** The effect of a request, which decides when its reply may leave. */

@@ -16,18 +16,18 @@ import io.spirula.common.metrics.Latency;
 import io.spirula.common.metrics.PerfCounters;
 import io.spirula.common.types.Errno;
 import io.spirula.mds.caps.CacheCoherence;
-import io.spirula.mds.state.ResourceAccount;
 import io.spirula.mds.state.Cap;
-import io.spirula.mds.state.WrongRankException;
 import io.spirula.mds.state.ErrnoException;
+import io.spirula.mds.state.ExportPin;
 import io.spirula.mds.state.Inode;
+import io.spirula.mds.state.MdsSession;
 import io.spirula.mds.state.MessageSizes;
 import io.spirula.mds.state.RankContext;
-import io.spirula.mds.state.ExportPin;
-import io.spirula.mds.state.MdsSession;
+import io.spirula.mds.state.ResourceAccount;
+import io.spirula.mds.state.RetryException;
 import io.spirula.mds.state.Subtree;
 import io.spirula.mds.state.SubtreeMap;
-import io.spirula.mds.state.RetryException;
+import io.spirula.mds.state.WrongRankException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -40,7 +40,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Runs clients' requests, at most once each, and sends their replies. */
+/** Runs the clients' requests, at most once each, and sends their replies. Ceph: Server. */
 public final class RequestServer {
     private static final Logger LOG = LoggerFactory.getLogger(RequestServer.class);
     private static final long MEMORY_WAIT_NANOS = Duration.ofSeconds(30).toNanos();

@@ -12,14 +12,14 @@ import io.spirula.common.message.cephfs.InodeStat;
 import io.spirula.common.message.cephfs.MdsOp;
 import io.spirula.common.message.cephfs.Ownership;
 import io.spirula.common.message.cephfs.RequestArgs;
-import io.spirula.mds.state.ClientPermissions;
 import io.spirula.mds.state.Cap;
+import io.spirula.mds.state.ClientPermissions;
 import io.spirula.mds.state.Inode;
 import java.util.List;
 
 /**
- * An access that an {@link RequestHandler} declares. It is judged before the handler runs, in the same task and on the same
- * resolved paths.
+ * An access that an {@link RequestHandler} declares. It is judged before the handler runs, in the same task and on the
+ * same resolved paths.
  */
 enum RequiredAccess {
     /** Reads the inode at the end of the path, or learns that there is none. */
@@ -61,7 +61,10 @@ enum RequiredAccess {
     private static final int STICKY = 0x200;
     private static final int SET_IDS = Ownership.SET_UID | Ownership.SET_GID;
 
-    /** Throws what {@link ResolvedPath#resolve} throws. */
+    /**
+     * Returns whether the client has this access. Resolves paths, and so may throw as {@link ResolvedPath#resolve}
+     * does.
+     */
     boolean isHeldBy(MdsRequest request) {
         return switch (this) {
             case SEARCH_TARGET -> maySearch(request, request.target().existing());

@@ -9,22 +9,23 @@ import io.spirula.common.message.cephfs.InodeStat;
 import io.spirula.common.message.cephfs.MdsOp;
 import io.spirula.common.types.Errno;
 import io.spirula.mds.state.ClientPermissions;
-import io.spirula.mds.state.WrongRankException;
 import io.spirula.mds.state.ErrnoException;
 import io.spirula.mds.state.Inode;
 import io.spirula.mds.state.RetryException;
+import io.spirula.mds.state.WrongRankException;
 import java.util.EnumSet;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The end of a path.
+ * The inode, and the directory entry, at which the path of a request ends.
  *
  * @param parent the directory with the last name; null if the path has no name, or ends with that of a snapshot
  * @param inode null if the last name does not exist
  * @param snapshot the snapshot that the path leads into, or {@link InodeStat#HEAD}
  */
-record ResolvedPath(@Nullable Inode parent, Bytes name, @Nullable Inode inode, long snapshot) {
+record ResolvedPath(
+        @Nullable Inode parent, Bytes name, @Nullable Inode inode, long snapshot) {
     static final int MAX_NAME_BYTES = 255;
     static final int MAX_PATH_BYTES = 4096;
 
@@ -45,8 +46,11 @@ record ResolvedPath(@Nullable Inode parent, Bytes name, @Nullable Inode inode, l
     }
 
     /**
-     * Follows a path. Throws {@link RetryException}, {@link WrongRankException} or {@link ErrnoException}. A directory that the path merely
-     * passes does not bind the request to this rank.
+     * Follows a path. A directory that the path merely passes does not bind the request to this rank.
+     *
+     * @throws RetryException if an inode or a directory has to be read first
+     * @throws WrongRankException if the path leads into a subtree that this rank does not serve now
+     * @throws ErrnoException if the path is invalid, or the client may not follow it
      */
     static ResolvedPath resolve(MdsRequest request, FilePath path) {
         ErrnoException.unless(path.path().size() <= MAX_PATH_BYTES, Errno.ENAMETOOLONG);
@@ -107,18 +111,30 @@ record ResolvedPath(@Nullable Inode parent, Bytes name, @Nullable Inode inode, l
         return this;
     }
 
-    /** Returns the inode. Throws {@link ErrnoException} if there is none. */
+    /**
+     * Returns the inode.
+     *
+     * @throws ErrnoException with ENOENT if there is none
+     */
     Inode existing() {
         return ErrnoException.ifNull(inode, Errno.ENOENT);
     }
 
-    /** Returns the inode for a change. Throws {@link ErrnoException} if there is none, or if it is in a snapshot. */
+    /**
+     * Returns the inode for a change.
+     *
+     * @throws ErrnoException with ENOENT if there is none, or with EROFS if it is in a snapshot
+     */
     Inode changeable() {
         ErrnoException.unless(snapshot == HEAD, Errno.EROFS);
         return existing();
     }
 
-    /** Returns the directory of the last name. Throws {@link ErrnoException} if there is none. */
+    /**
+     * Returns the directory of the last name.
+     *
+     * @throws ErrnoException with EINVAL if the path has no name
+     */
     Inode directory() {
         return ErrnoException.ifNull(parent, Errno.EINVAL);
     }

@@ -8,9 +8,9 @@ import io.spirula.common.message.cephfs.InlineData;
 import io.spirula.common.message.cephfs.Ownership;
 import io.spirula.common.message.cephfs.RequestArgs;
 import io.spirula.common.types.Errno;
-import io.spirula.mds.state.InodeAttributes;
 import io.spirula.mds.state.ErrnoException;
 import io.spirula.mds.state.Inode;
+import io.spirula.mds.state.InodeAttributes;
 
 /** Handles changes of an inode's owner, mode, times and size. */
 final class SetattrOps {
@@ -28,8 +28,10 @@ final class SetattrOps {
         Ownership wanted = owner(inode.attributes(), args);
         ErrnoException.unless(!args.has(FSCRYPT), Errno.EOPNOTSUPP);
         if (args.has(LENGTH)) {
-            ErrnoException.unless(inode.attributes().isFile(), inode.attributes().isDirectory() ? Errno.EISDIR : Errno.EINVAL);
-            ErrnoException.unless(args.size() >= 0 && args.size() <= request.fs.map().maxFileSize(), Errno.EFBIG);
+            ErrnoException.unless(
+                    inode.attributes().isFile(), inode.attributes().isDirectory() ? Errno.EISDIR : Errno.EINVAL);
+            ErrnoException.unless(
+                    args.size() >= 0 && args.size() <= request.fs.map().maxFileSize(), Errno.EFBIG);
             boolean cutsInline = args.size() > 0
                     && args.size() < inode.attributes().inline().data().size();
             ErrnoException.unless(!cutsInline || request.fs.namespace().hasRoom(inode), Errno.ENOSPC);
@@ -50,7 +52,9 @@ final class SetattrOps {
             now.setTimes(times(now.times(), args));
             now.changed(request.time());
         });
-        return RequestResult.of(args.has(LENGTH) ? RequestResult.Effect.FINAL : RequestResult.Effect.REPLAYABLE, ResolvedPath.of(inode));
+        return RequestResult.of(
+                args.has(LENGTH) ? RequestResult.Effect.FINAL : RequestResult.Effect.REPLAYABLE,
+                ResolvedPath.of(inode));
     }
 
     /** Returns a file's owner without setuid and setgid, unless root asks. Clients leave that to an opening. */

@@ -6,12 +6,12 @@ import io.spirula.common.message.cephfs.LeaseStat;
 import io.spirula.common.message.cephfs.Listing;
 import io.spirula.common.message.cephfs.RequestArgs;
 import io.spirula.common.types.Errno;
-import io.spirula.mds.state.InodeAttributes;
 import io.spirula.mds.state.Directory;
 import io.spirula.mds.state.ErrnoException;
 import io.spirula.mds.state.Inode;
-import io.spirula.mds.state.SnapshotTable.Snapshot;
+import io.spirula.mds.state.InodeAttributes;
 import io.spirula.mds.state.RetryException;
+import io.spirula.mds.state.SnapshotTable.Snapshot;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -39,7 +39,8 @@ record SnapshotDiff(MdsRequest request, Inode directory, long older, long newer)
         Inode directory = target.existing();
         ErrnoException.unless(directory.attributes().isDirectory(), Errno.ENOTDIR);
         long own = target.snapshot();
-        ErrnoException.unless(own != InodeStat.HEAD && args.other() != InodeStat.HEAD && own != args.other(), Errno.EINVAL);
+        ErrnoException.unless(
+                own != InodeStat.HEAD && args.other() != InodeStat.HEAD && own != args.other(), Errno.EINVAL);
         // The histories also cover the snapshots of unrelated directories, which the client must not read here.
         Snapshot other = ErrnoException.ifNull(request.fs.snapshots().get(args.other()), Errno.ENOENT);
         Inode base = request.inodeOrCopy(request.message.path().ino());

@@ -26,7 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** Handles the requests on the directory {@code .snap}. */
+/** Handles the requests on the directory {@code .snap}: mksnap, rmsnap, renamesnap and lssnap. */
 final class SnapshotOps {
     private static final int MAX_NAME_BYTES = 240;
     private static final int MAX_METADATA_BYTES = 4096;
@@ -130,7 +130,8 @@ final class SnapshotOps {
     }
 
     static RequestResult rename(MdsRequest request) {
-        ErrnoException.unless(request.message.path().ino() == request.message.path2().ino(), Errno.EINVAL);
+        ErrnoException.unless(
+                request.message.path().ino() == request.message.path2().ino(), Errno.EINVAL);
         Inode directory = directory(request);
         Snapshot old = find(request, directory, name(request.message.path2()));
         Bytes name = newName(request, directory);

@@ -8,8 +8,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Parses the values of virtual attributes. Each method throws {@link ErrnoException} with EINVAL for a text that Ceph 20
- * refuses. Source: mds/Server.cc, common/strtol.cc.
+ * Parses the values of virtual attributes. Each method throws {@link ErrnoException} with EINVAL for a text that Ceph
+ * 20 refuses. Source: mds/Server.cc, common/strtol.cc.
  */
 final class VirtualXattrParser {
     private static final Pattern SIZE = Pattern.compile("([+-]?\\d+)(?:([KMGTPE])i?B?|BB?)?");

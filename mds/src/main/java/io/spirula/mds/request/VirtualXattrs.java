@@ -4,10 +4,10 @@ import io.spirula.common.command.CommandCall;
 import io.spirula.common.encoding.Encoder;
 import io.spirula.common.message.cephfs.Quota;
 import io.spirula.common.types.Errno;
-import io.spirula.mds.state.InodeAttributes;
 import io.spirula.mds.state.ErrnoException;
-import io.spirula.mds.state.Inode;
 import io.spirula.mds.state.ExportPin;
+import io.spirula.mds.state.Inode;
+import io.spirula.mds.state.InodeAttributes;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.SortedMap;
@@ -19,7 +19,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Handles the attributes below {@code ceph.}, which set policies. Clients derive the statistics among them themselves.
+ * Handles the virtual extended attributes below {@code ceph.} that set layouts, quotas, pins and other policies.
+ * Clients compute the read-only statistics, such as {@code ceph.dir.rbytes}, themselves.
  */
 final class VirtualXattrs {
     private static final String PIN = ExportPin.FIXED;
@@ -31,7 +32,18 @@ final class VirtualXattrs {
 
     /** The values of the policies that a directory has not set. */
     private static final Map<String, String> DEFAULTS = Map.of(
-            PIN, "-1", PIN + ".random", "0", ExportPin.DISTRIBUTED, "0", SUBVOLUME, "0", FsHookRunner.EVENTS, "0", FsHookRunner.HOOKS, "");
+            PIN,
+            "-1",
+            PIN + ".random",
+            "0",
+            ExportPin.DISTRIBUTED,
+            "0",
+            SUBVOLUME,
+            "0",
+            FsHookRunner.EVENTS,
+            "0",
+            FsHookRunner.HOOKS,
+            "");
 
     /** The attributes of newer releases of Ceph whose features do not exist here. */
     private static final Pattern UNSUPPORTED = Pattern.compile(
@@ -73,7 +85,9 @@ final class VirtualXattrs {
         if (name.startsWith(QUOTA)) {
             Quota old = inode.attributes().quota();
             boolean keeps = value == null ? !old.isSet() : value.isEmpty() && name.equals(QUOTA);
-            return keeps ? RequestResult.EMPTY : setQuota(request, inode, quota(old, name, value == null ? "0" : value));
+            return keeps
+                    ? RequestResult.EMPTY
+                    : setQuota(request, inode, quota(old, name, value == null ? "0" : value));
         }
         String usual = ErrnoException.ifNull(DEFAULTS.get(name), Errno.EINVAL);
         ErrnoException.unless(!name.startsWith(PIN) || !inode.isRoot(), Errno.EINVAL);
@@ -103,12 +117,14 @@ final class VirtualXattrs {
                 yield share == 0 ? "0" : value;
             }
             case FsHookRunner.HOOKS -> {
-                ErrnoException.unless(value.length() < 1024 && request.server.hooks.areInstalled(value.strip()), Errno.EINVAL);
+                ErrnoException.unless(
+                        value.length() < 1024 && request.server.hooks.areInstalled(value.strip()), Errno.EINVAL);
                 yield value.strip();
             }
             default -> {
                 boolean on = VirtualXattrParser.bool(value);
-                ErrnoException.unless(!on || !name.equals(SUBVOLUME) || subvolumeOf(inode.parent()) == null, Errno.EINVAL);
+                ErrnoException.unless(
+                        !on || !name.equals(SUBVOLUME) || subvolumeOf(inode.parent()) == null, Errno.EINVAL);
                 yield on ? "1" : "0";
             }
         };

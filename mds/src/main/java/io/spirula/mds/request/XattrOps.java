@@ -8,9 +8,9 @@ import io.spirula.common.message.cephfs.CapBits;
 import io.spirula.common.message.cephfs.MdsOp;
 import io.spirula.common.message.cephfs.RequestArgs;
 import io.spirula.common.types.Errno;
-import io.spirula.mds.state.InodeAttributes;
 import io.spirula.mds.state.ErrnoException;
 import io.spirula.mds.state.Inode;
+import io.spirula.mds.state.InodeAttributes;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
@@ -64,7 +64,8 @@ final class XattrOps {
                 (removes || fits(request, xattrs)) && request.fs.namespace().hasRoom(inode), Errno.ENOSPC);
         int grown = encoded.size() - inode.attributes().xattrs().size();
         if (inode.attributes().isDirectory() && grown > 0) {
-            ErrnoException.unless(CreateOps.fitsBelow(request, inode.parent(), inode.branchBytes() + grown), Errno.ENOSPC);
+            ErrnoException.unless(
+                    CreateOps.fitsBelow(request, inode.parent(), inode.branchBytes() + grown), Errno.ENOSPC);
         }
         request.acquire(inode, CapBits.XATTR_SHARED, 0);
         request.announce(ResolvedPath.of(inode), null);

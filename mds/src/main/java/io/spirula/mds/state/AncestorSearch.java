@@ -6,7 +6,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Does what {@link Inode#nearest} does for many inodes of a tree that does not change, and visits each directory once.
+ * Finds the nearest ancestor that passes a test, as {@link Inode#nearest} does, and remembers the result for each
+ * directory. The tree must not change between calls.
  */
 public final class AncestorSearch {
     private final Predicate<Inode> test;

@@ -3,7 +3,7 @@ package io.spirula.mds.state;
 import io.spirula.common.types.Errno;
 import org.jspecify.annotations.Nullable;
 
-/** Ends a request that has changed nothing with an error for the client. */
+/** Ends a request that has changed nothing with an errno for the client. */
 public final class ErrnoException extends RuntimeException {
     private static final long serialVersionUID = 1;
 
@@ -24,7 +24,11 @@ public final class ErrnoException extends RuntimeException {
         }
     }
 
-    /** Returns a value, or throws if it is null. */
+    /**
+     * Returns a value.
+     *
+     * @throws ErrnoException if the value is null
+     */
     public static <T> T ifNull(@Nullable T value, int errno) {
         if (value == null) {
             throw new ErrnoException(errno);

@@ -9,9 +9,9 @@ import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Shares the reactor and the metadata pool among keys. The tasks of a key run in their order, and at once while no
- * other key is active. Otherwise a key yields after each slice of time, and pauses for its expensive tasks: they get an
- * eighth of the time, and 8 MB/s of the journal. A key may be ahead of these rates by a burst.
+ * Shares the reactor and the metadata pool among cephx keys. The tasks of a key run in their order, and at once while
+ * no other key is active. Otherwise a key yields after each slice of time, and pauses for its expensive tasks: they get
+ * an eighth of the time, and 8 MB/s of the journal. A key may be ahead of these rates by a burst.
  */
 public final class FairScheduler {
     private static final long SLICE_NANOS = 500_000;
@@ -92,7 +92,10 @@ public final class FairScheduler {
         spentBytes += bytes;
     }
 
-    /** Returns a way to {@link #spend} later for the running key. Its next task pays. */
+    /**
+     * Returns a callback that does what {@link #spend} does, later, for the key that runs now. The next task of that
+     * key pays.
+     */
     public LongConsumer debtor() {
         Queue queue = running && last != null ? last.queue : new Queue();
         return bytes -> queue.owedBytes += bytes;

@@ -38,7 +38,8 @@ public final class FsNamespace {
     private long inheritanceChangedIn;
     private long changeCount;
 
-    public FsNamespace(Journal journal, InodeCache cache, SnapshotTable snapshots, SubtreeMap subtrees, FairScheduler scheduler) {
+    public FsNamespace(
+            Journal journal, InodeCache cache, SnapshotTable snapshots, SubtreeMap subtrees, FairScheduler scheduler) {
         this.scheduler = scheduler;
         this.subtrees = subtrees;
         this.journal = journal;
@@ -107,7 +108,8 @@ public final class FsNamespace {
         Invariant.check(!inode.isCopy(), "a rank does not change a copy", inode);
         inode.isDirty = true;
         if (inode.history.first() <= snapshots.seq()) {
-            SnapshotHistory history = inode.history.preserving(snapshots, inode::encodeVersion, inode.attributes()::encodeBulk);
+            SnapshotHistory history =
+                    inode.history.preserving(snapshots, inode::encodeVersion, inode.attributes()::encodeBulk);
             // A flush adds a version to each directory above its file, and cannot be refused.
             boolean grows = history.versions().size() > inode.history.versions().size();
             setHistory(inode, grows && inode.isOverweight() ? history.withLastMerged() : history);
@@ -274,7 +276,8 @@ public final class FsNamespace {
                 putEntry(
                         inode,
                         key,
-                        new Directory.Entry(old.ino(), new SnapshotHistory(old.history().first(), List.of())));
+                        new Directory.Entry(
+                                old.ino(), new SnapshotHistory(old.history().first(), List.of())));
             }
 
             directory.prunedAt = unneeded.size() < PRUNED_AT_ONCE ? snapshots.seq() : 0;
@@ -319,7 +322,7 @@ public final class FsNamespace {
         cache.countEntries(directory, entries.size() - before, grown);
     }
 
-    /** Writes a loaded directory's object anew, from the entries that could be read. */
+    /** Writes a loaded directory's object again, from the entries that could be read. */
     public void rewrite(Inode directory) {
         OmapTable table = Directory.tableOf(directory.ino);
         journal.drop(table);

@@ -568,7 +568,11 @@ public final class Inode implements Journal.Saved {
         out.u64(deletedIn).u64(entryBytes).u64(belowBytes);
     }
 
-    /** Decodes a record. Throws MalformedInput. */
+    /**
+     * Decodes a record of the inode table.
+     *
+     * @throws MalformedInput if the record is damaged
+     */
     public static Inode decode(long ino, Bytes record) {
         return new Decoder(record).struct(4, (in, version) -> {
             Inode inode = new Inode(ino, InodeAttributes.decode(in), SnapshotHistory.decode(in));

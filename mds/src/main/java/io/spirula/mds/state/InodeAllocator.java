@@ -58,7 +58,11 @@ public final class InodeAllocator {
         return (int) Math.max(0, ino / FIRST - 1);
     }
 
-    /** Throws MalformedInput if the limit is lost, because new files would then get the objects of existing ones. */
+    /**
+     * Loads the limit of the numbers in use.
+     *
+     * @throws MalformedInput if the limit is lost, because new files would then get the objects of existing ones
+     */
     public void load(Map<Bytes, Bytes> globals, boolean isNewRank) {
         Bytes record = globals.get(key);
         if (record == null && !isNewRank) {
@@ -87,7 +91,11 @@ public final class InodeAllocator {
         }
     }
 
-    /** Returns a new number. Throws {@link RetryException} if none is reserved. */
+    /**
+     * Returns a new number.
+     *
+     * @throws RetryException if the limit has to become durable first
+     */
     public long allocate(Runnable retry) {
         if (next >= durableLimit) {
             journal.sync(retry);
@@ -99,7 +107,11 @@ public final class InodeAllocator {
         return next++;
     }
 
-    /** Returns a new number of a session. Throws {@link RetryException} if its stored record has none. */
+    /**
+     * Returns one of a session's preallocated numbers.
+     *
+     * @throws RetryException if they have to become durable first
+     */
     public long allocate(MdsSession session, Runnable retry) {
         replenish(session);
         if (!journal.isDurable(session.numbers.neededBatch())) {

@@ -6,10 +6,10 @@ import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.MalformedInput;
 import io.spirula.common.env.Reactor;
 import io.spirula.common.types.Errno;
+import io.spirula.mds.store.AsyncForEach;
 import io.spirula.mds.store.Journal;
 import io.spirula.mds.store.OmapTable;
 import io.spirula.mds.store.OmapTableReader;
-import io.spirula.mds.store.AsyncForEach;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -78,7 +78,13 @@ public final class InodeCache {
     /** The size that the last trimming has left, or the highest number while one is scheduled. */
     private long trimmedTo;
 
-    InodeCache(Reactor reactor, OmapTableReader tables, MetadataFetcher reads, ResourceAccounts accounts, DamageTable damage, SubtreeMap subtrees) {
+    InodeCache(
+            Reactor reactor,
+            OmapTableReader tables,
+            MetadataFetcher reads,
+            ResourceAccounts accounts,
+            DamageTable damage,
+            SubtreeMap subtrees) {
         this.subtrees = subtrees;
         this.reactor = reactor;
         this.journal = tables.journal();
@@ -92,7 +98,13 @@ public final class InodeCache {
         return inodes.get(ino);
     }
 
-    /** Returns an inode or a copy. Throws {@link RetryException}, {@link WrongRankException}, or {@link ErrnoException} with ESTALE or EIO. */
+    /**
+     * Returns an inode or a copy.
+     *
+     * @throws RetryException if the inode has to be read first; {@code retry} runs afterwards
+     * @throws WrongRankException if the inode is another rank's
+     * @throws ErrnoException with ESTALE if the inode does not exist, or with EIO if it is damaged
+     */
     public Inode get(long ino, Runnable retry) {
         Inode inode = inodes.get(ino);
         if (inode != null) {
@@ -107,7 +119,11 @@ public final class InodeCache {
         throw new RetryException();
     }
 
-    /** Throws {@link WrongRankException} if an inode is known to be another rank's, and there is no copy of it. */
+    /**
+     * Checks that an inode which is not cached may be this rank's.
+     *
+     * @throws WrongRankException if it is known to be another rank's
+     */
     public void checkPlace(long ino) {
         WrongRankException place = subtrees.servesNothing() ? WrongRankException.rankZero() : elsewhere.get(ino);
         if (place != null) {
@@ -115,7 +131,10 @@ public final class InodeCache {
         }
     }
 
-    /** Passes an inode on, at once or later; null if it does not exist, is damaged or is another rank's. */
+    /**
+     * Reads an inode unless it is cached, and calls {@code then} with it; or with null if it does not exist, is damaged
+     * or is another rank's.
+     */
     public void find(long ino, Consumer<@Nullable Inode> then) {
         findWithCopies(ino, inode -> then.accept(inode == null || inode.isCopy() ? null : inode));
     }
@@ -276,7 +295,11 @@ public final class InodeCache {
         }
     }
 
-    /** Returns the entries of a directory. Throws {@link RetryException}. */
+    /**
+     * Returns the entries of a directory.
+     *
+     * @throws RetryException if they have to be read first; {@code retry} runs afterwards
+     */
     public Directory entries(Inode inode, Runnable retry) {
         if (inode.directory() != null) {
             return inode.directory();

@@ -1,6 +1,8 @@
 package io.spirula.mds.state;
 
-/** The shares of the heap, which docs/mds.md lists. All sizes are estimates of memory. */
+/**
+ * The limits that the MDS derives from the size of its heap; docs/mds.md lists them. All sizes are estimates of memory.
+ */
 public record MemoryLimits(long heapBytes) {
     public MemoryLimits {
         heapBytes = Math.min(heapBytes, 1L << 40);

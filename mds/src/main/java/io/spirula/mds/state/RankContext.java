@@ -12,11 +12,11 @@ import io.spirula.common.message.cephfs.Ownership;
 import io.spirula.common.monclient.ClusterLog;
 import io.spirula.mds.store.Journal;
 import io.spirula.mds.store.MetadataPool;
-import io.spirula.mds.store.RadosIo;
 import io.spirula.mds.store.OmapTableReader;
+import io.spirula.mds.store.RadosIo;
 import java.time.Instant;
 
-/** The parts of a rank that all its services use. */
+/** The state of a rank and its interfaces to the cluster, which all services of the rank share. */
 public record RankContext(
         MdsSettings settings,
         Reactor reactor,

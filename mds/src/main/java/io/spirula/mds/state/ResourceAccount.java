@@ -12,8 +12,8 @@ import java.util.Objects;
 import java.util.Set;
 
 /**
- * The resources that all sessions of one key use. Its memory consists of the inodes that its capabilities keep in the
- * cache, its sessions with their unsent messages, and the work that it has left to do in the data pools.
+ * The resources that all sessions of one cephx key use. Its memory consists of the inodes that its capabilities keep in
+ * the cache, its sessions with their unsent messages, and its items in the purge queue.
  */
 public final class ResourceAccount {
     /** The number of capabilities below which a session is not to blame for a full account. */

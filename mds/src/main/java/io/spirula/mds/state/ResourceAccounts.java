@@ -4,7 +4,7 @@ import java.util.Collection;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** The accounts of all keys, and the pool of memory that they share. */
+/** The {@link ResourceAccount}s of all cephx keys, and the pool of memory that they share. */
 public final class ResourceAccounts {
     final long poolBytes;
 

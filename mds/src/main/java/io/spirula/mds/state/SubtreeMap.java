@@ -184,7 +184,11 @@ public final class SubtreeMap {
         return subtree != null && subtree.isMoving();
     }
 
-    /** Throws {@link WrongRankException} unless this rank {@linkplain #serves serves} an inode. */
+    /**
+     * Checks that requests may use a cached inode.
+     *
+     * @throws WrongRankException unless this rank {@linkplain #serves serves} it
+     */
     public void check(Inode inode) {
         if (!serves(inode)) {
             Subtree subtree = of(inode);

@@ -1,6 +1,9 @@
 package io.spirula.mds.state;
 
-/** Ends a task that has changed nothing yet, and that needs an inode which this rank does not serve now. */
+/**
+ * Ends an attempt that needs an inode which this rank does not serve now. The attempt has changed nothing; its request
+ * is forwarded, or waits for a migration.
+ */
 public final class WrongRankException extends RuntimeException {
     /** The rank of an inode whose place cannot be told. */
     public static final int UNKNOWN = -1;

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * The write-ahead log of all tables.
  *
  * <p>Changes gather in the open batch, which is written atomically, so the changes of one task of the reactor are
- * durable together. One batch is under way at a time. Batches have rising numbers, by which callers wait for them. A
+ * durable together. One batch is in flight at a time. Batches have rising numbers, by which callers wait for them. A
  * batch is written at once if someone {@linkplain #hurry hurries} it, and otherwise after a short delay.
  */
 public final class Journal {
@@ -276,7 +276,8 @@ public final class Journal {
         int at = 0;
         do {
             int length = (int) Math.min(all.size() - at, segmentBytes);
-            int position = (at == 0 ? JournalBatchAssembler.FIRST : 0) | (at + length == all.size() ? JournalBatchAssembler.LAST : 0);
+            int position = (at == 0 ? JournalBatchAssembler.FIRST : 0)
+                    | (at + length == all.size() ? JournalBatchAssembler.LAST : 0);
             writes.add(append(all.slice(at, length), position));
             at += length;
         } while (at < all.size());

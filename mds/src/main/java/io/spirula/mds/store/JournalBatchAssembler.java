@@ -6,8 +6,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The parts of a batch that a reader of the journal has seen so far. A batch that is larger than a segment is written
- * in parts, one to a segment. It counts only if its last part is there, and belongs to the segment of its first one.
+ * Joins the parts of a journal batch during replay. A batch that is larger than a segment is written in parts, one to a
+ * segment. It counts only if its last part is there, and belongs to the segment of its first one.
  */
 final class JournalBatchAssembler {
     static final int FIRST = 1;

@@ -46,7 +46,7 @@ final class JournalSegment {
     final long number;
     final Map<OmapTable, Changes> tables = new LinkedHashMap<>();
 
-    /** The length of the object, with the write that is under way. */
+    /** The length of the object, with the write that is in flight. */
     long lengthBytes;
 
     JournalSegment(long number) {
@@ -77,9 +77,10 @@ final class JournalSegment {
      * @param isLast whether the segment is complete afterwards
      */
     static Bytes batch(Bytes changes, int position, boolean isLast) {
-        Encoder batch = new Encoder(changes.size() + 17).struct(2, position == JournalBatchAssembler.WHOLE ? 1 : 2, out -> {
-            out.bool(isLast).u32(changes.crc32c(-1)).bytes(changes).u8(position);
-        });
+        Encoder batch = new Encoder(changes.size() + 17)
+                .struct(2, position == JournalBatchAssembler.WHOLE ? 1 : 2, out -> {
+                    out.bool(isLast).u32(changes.crc32c(-1)).bytes(changes).u8(position);
+                });
         return batch.toBytes();
     }
 

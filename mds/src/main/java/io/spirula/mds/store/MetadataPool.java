@@ -16,7 +16,10 @@ import java.util.function.LongConsumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** The objects of the metadata pool. Any error but a missing object stops the rank: its callback never runs. */
+/**
+ * Reads and writes the objects of the metadata pool for one rank. Any error but a missing object stops the rank, and
+ * the call's callback never runs.
+ */
 public record MetadataPool(RadosIo pools, long id, int rank, Failures failures) {
     /** Handles the failures after which a rank cannot continue. */
     public interface Failures {

@@ -27,7 +27,8 @@ public record OmapTableReader(MetadataPool pool, Journal journal) {
 
     public void readAll(OmapTable table, Consumer<NavigableMap<Bytes, Bytes>> then) {
         // The changes are copied now, because a checkpoint may drop them after the object has been read.
-        List<JournalSegment.Changes> newer = changes(table).map(JournalSegment.Changes::copy).toList();
+        List<JournalSegment.Changes> newer =
+                changes(table).map(JournalSegment.Changes::copy).toList();
         NavigableMap<Bytes, Bytes> entries = new TreeMap<>();
         readPages(table, entries, () -> {
             newer.forEach(changes -> changes.applyTo(entries));

@@ -9,7 +9,10 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
 
-/** The objects of the cluster. A call is repeated until an OSD answers it; callbacks run later, on the reactor. */
+/**
+ * Reads, writes and lists RADOS objects. A call is repeated until an OSD answers it; callbacks run later, on the
+ * reactor.
+ */
 public interface RadosIo {
     /** The location of an object. */
     record Place(long pool, Bytes namespace, String name) {}

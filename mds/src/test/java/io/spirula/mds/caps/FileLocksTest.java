@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.common.message.cephfs.FileLock;
 import io.spirula.common.message.cephfs.RequestArgs;
+import io.spirula.mds.state.MemoryLimits;
 import io.spirula.mds.state.ResourceAccount;
 import io.spirula.mds.state.ResourceAccounts;
-import io.spirula.mds.state.MemoryLimits;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;

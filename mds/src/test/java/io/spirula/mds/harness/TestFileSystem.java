@@ -37,9 +37,9 @@ import io.spirula.mds.rank.Rank;
 import io.spirula.mds.rank.RankCommands;
 import io.spirula.mds.state.ClientPermissions;
 import io.spirula.mds.state.ClusterServices;
+import io.spirula.mds.state.MdsSession;
 import io.spirula.mds.state.MdsSettings;
 import io.spirula.mds.state.RankContext;
-import io.spirula.mds.state.MdsSession;
 import io.spirula.mds.store.MetadataPool;
 import java.time.Duration;
 import java.time.Instant;
@@ -112,7 +112,8 @@ public final class TestFileSystem {
         /** Starts a daemon that holds no rank yet. */
         @SuppressWarnings("NullAway") // The rank keeps this object, but does not call it before the constructor ends.
         private Daemon() {
-            state = RankContext.of(settings, scope, this, new MetadataPool(pools.connect(scope), METADATA_POOL, 0, this));
+            state = RankContext.of(
+                    settings, scope, this, new MetadataPool(pools.connect(scope), METADATA_POOL, 0, this));
             rank = new Rank(state, this, List.of(), new PerfRegistry());
             new RankCommands(commands, () -> rank).register();
             tick();
@@ -196,7 +197,8 @@ public final class TestFileSystem {
         @Override
         public ClientPermissions accessOf(Connection peer) {
             String caps = AuthCaps.decode(requireNonNull(peer.authenticated()).caps());
-            return new ClientPermissions(MdsCaps.of(caps, mdsMap.name(), peer.socketAddr().ip()));
+            return new ClientPermissions(
+                    MdsCaps.of(caps, mdsMap.name(), peer.socketAddr().ip()));
         }
 
         @Override

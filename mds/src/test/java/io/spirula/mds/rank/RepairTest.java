@@ -17,9 +17,9 @@ import io.spirula.common.types.Errno;
 import io.spirula.mds.harness.TestClient;
 import io.spirula.mds.harness.TestFileSystem;
 import io.spirula.mds.state.Directory;
+import io.spirula.mds.state.ExportPin;
 import io.spirula.mds.state.Inode;
 import io.spirula.mds.state.RankContext;
-import io.spirula.mds.state.ExportPin;
 import io.spirula.mds.store.OmapTable;
 import java.time.Instant;
 import java.util.List;
@@ -99,7 +99,8 @@ class RepairTest {
         switch (field) {
             case "layout" -> state.namespace().update(inode, null, now -> now.setLayout(FileLayout.NONE));
             case "pin" ->
-                state.namespace().update(inode, null, now -> now.setPolicies(new TreeMap<>(Map.of(ExportPin.FIXED, "x"))));
+                state.namespace()
+                        .update(inode, null, now -> now.setPolicies(new TreeMap<>(Map.of(ExportPin.FIXED, "x"))));
             default -> state.namespace().link(root, Bytes.of("second"), inode, Instant.EPOCH, null);
         }
         forget();

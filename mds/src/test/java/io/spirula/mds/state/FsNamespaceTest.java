@@ -12,8 +12,8 @@ import io.spirula.common.message.cephfs.Ownership;
 import io.spirula.common.monclient.ClusterLog;
 import io.spirula.mds.store.Journal;
 import io.spirula.mds.store.MetadataPool;
-import io.spirula.mds.store.RadosIo;
 import io.spirula.mds.store.OmapTableReader;
+import io.spirula.mds.store.RadosIo;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.time.Instant;
@@ -124,7 +124,8 @@ class FsNamespaceTest {
     private void snapshot() {
         long id = snapshots.seq() + 1;
         snapshots.put(
-                new SnapshotTable.Snapshot(id, FilePath.ROOT_INO, Bytes.of("s" + id), Instant.EPOCH, Map.of(), false, ""),
+                new SnapshotTable.Snapshot(
+                        id, FilePath.ROOT_INO, Bytes.of("s" + id), Instant.EPOCH, Map.of(), false, ""),
                 Instant.EPOCH);
     }
 

@@ -18,7 +18,8 @@ class JournalBatchAssemblerTest {
         read(2, 5, 10, 0);
         assertThat(first.tables).isEmpty();
 
-        assertThat(read(3, 10, changes.size(), JournalBatchAssembler.LAST).tables).isEmpty();
+        assertThat(read(3, 10, changes.size(), JournalBatchAssembler.LAST).tables)
+                .isEmpty();
         assertThat(first.tables).containsOnlyKeys(TABLE);
         assertThat(split.applied()).isEqualTo(1);
     }
@@ -27,7 +28,8 @@ class JournalBatchAssemblerTest {
     void theBatchOfTheNextWriterEndsAnIncompleteOne() {
         JournalSegment first = read(1, 0, 5, JournalBatchAssembler.FIRST);
 
-        assertThat(read(2, 0, changes.size(), JournalBatchAssembler.WHOLE).tables).containsOnlyKeys(TABLE);
+        assertThat(read(2, 0, changes.size(), JournalBatchAssembler.WHOLE).tables)
+                .containsOnlyKeys(TABLE);
         assertThat(first.tables).isEmpty();
     }
 
@@ -36,7 +38,8 @@ class JournalBatchAssemblerTest {
         JournalSegment first = read(1, 0, 5, JournalBatchAssembler.FIRST);
         split.trim(7);
 
-        assertThat(read(7, 10, changes.size(), JournalBatchAssembler.LAST).tables).isEmpty();
+        assertThat(read(7, 10, changes.size(), JournalBatchAssembler.LAST).tables)
+                .isEmpty();
         assertThat(first.tables).isEmpty();
     }
 

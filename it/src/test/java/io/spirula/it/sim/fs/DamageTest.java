@@ -427,7 +427,8 @@ class DamageTest {
 
     private void lose(long ino) {
         await(metadata.operate(
-                Bytes.of(Inode.tableOf(ino).objectName()), new WriteOperation().removeOmap(List.of(OmapTable.key(ino)))));
+                Bytes.of(Inode.tableOf(ino).objectName()),
+                new WriteOperation().removeOmap(List.of(OmapTable.key(ino)))));
     }
 
     private FileSize truncate(String path, long bytes) {
