@@ -32,6 +32,8 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Keeps a shard of each object on every member. All members have the object's attributes and the log. A write that did
@@ -41,6 +43,8 @@ import java.util.function.IntConsumer;
  * ECBackend.
  */
 public final class ErasureBackend implements PgBackend {
+    private static final Logger LOG = LoggerFactory.getLogger(ErasureBackend.class);
+
     /**
      * The changes of an object's data by a write.
      *
@@ -188,6 +192,7 @@ public final class ErasureBackend implements PgBackend {
         /** Fails the write, and marks this OSD's shards of the object and of its source clones as damaged. */
         private void isDamagedHere() {
             if (startedIn == interval) {
+                LOG.debug("a write of {} needs a record that is damaged on the primary", object);
                 Set<ObjectId> objects = new TreeSet<>(List.of(object));
                 changes.forEach(change -> objects.add(change.object()));
                 objects.forEach(damaged -> pg.isDamagedAt(pg.self(), damaged));

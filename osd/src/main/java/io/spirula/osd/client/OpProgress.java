@@ -2,6 +2,7 @@ package io.spirula.osd.client;
 
 import io.spirula.common.encoding.MalformedInput;
 import io.spirula.common.event.EventObjects;
+import io.spirula.common.maps.OsdMapFlag;
 import io.spirula.common.maps.pool.PgPool;
 import io.spirula.common.maps.pool.SnapContext;
 import io.spirula.common.message.op.ObjectOp;
@@ -109,6 +110,9 @@ final class OpProgress {
             op.done();
             return;
         }
+        if (traits.writes() && osd.map().has(OsdMapFlag.PAUSEWR)) {
+            LOG.debug("{} takes a write whose client did not know of the pause", pg.id());
+        }
         op.place = ++lastPlace;
         live.add(op);
         if (traits.onGroup()) {
@@ -213,6 +217,7 @@ final class OpProgress {
             waitForLease(op, () -> restart(op));
             context.release();
         } else if (waitsForRecovery(op, context.id())) {
+            LOG.debug("a request for {} has got its lock, and waits for recovery", context.id());
             context.release(); // a copy of the object turned out to be damaged
         } else {
             execute(op, context);
@@ -471,6 +476,7 @@ final class OpProgress {
     private void noRoom(ClientOp op) {
         int errno = space.errno(op);
         if (errno == 0) {
+            LOG.debug("{} drops a write for lack of space", pg.id());
             live.remove(op); // as in Ceph, the client sends it again when there is space
             osd.shareMap(op.connection());
             op.done();

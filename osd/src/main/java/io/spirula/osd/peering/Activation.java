@@ -19,12 +19,16 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The activation of a group after peering: sends each replica the part of the log that it lacks, waits until all have
  * made it durable, and then lets operations continue. Ceph: PeeringState::activate and the following steps.
  */
 final class Activation {
+    private static final Logger LOG = LoggerFactory.getLogger(Activation.class);
+
     /** The number of log entries that a replica without any data gets, to recognize repeated requests. */
     private static final int ENTRIES_FOR_BACKFILL = 250;
 
@@ -153,6 +157,7 @@ final class Activation {
     /** Tells the primary that this replica's activation is durable. */
     void tellPrimary() {
         if (!core.map.redundancy().areCopies() && !core.missing.isEmpty()) {
+            LOG.debug("a member tells the primary {} which shards it misses after its activation", core.primary());
             // The primary cannot compute which writes this OSD was unable to undo, or to catch up with.
             EVersion head = core.log.head();
             PgLogRecord none = new PgLogRecord(head, head, List.of(), head, head, List.of());

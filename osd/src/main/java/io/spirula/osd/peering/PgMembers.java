@@ -25,12 +25,16 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The group's members between peerings: the participants, the objects that each has and misses, and the log to which
  * writes are appended.
  */
 public final class PgMembers {
+    private static final Logger LOG = LoggerFactory.getLogger(PgMembers.class);
+
     private final PgCore core;
 
     PgMembers(PgCore core) {
@@ -124,9 +128,12 @@ public final class PgMembers {
         }
         for (Map.Entry<PgShard, MissingSet> theirs : core.peerMissing.entrySet()) {
             PgShard peer = theirs.getKey();
-            if (theirs.getValue().contains(object)
-                    && core.participants.contains(peer)
-                    && !core.asyncRecoveryTargets.contains(peer)) {
+            if (!theirs.getValue().contains(object)) {
+                continue;
+            }
+            if (!core.participants.contains(peer)) {
+                LOG.debug("the stray {} lacks {}, which delays no write", peer, object);
+            } else if (!core.asyncRecoveryTargets.contains(peer)) {
                 return true; // strays that were asked for unfound objects get no writes
             }
         }
@@ -467,6 +474,9 @@ public final class PgMembers {
      * @param stats the primary's statistics, which may be estimates
      */
     public void backfilledHere(ObjectId lastBackfill, PgStats stats, Transaction transaction) {
+        if (stats.invalid().stats()) {
+            LOG.debug("a backfill target takes estimated statistics up to {}", lastBackfill);
+        }
         PgInfo mine = PgInfos.withBackfill(core.info, lastBackfill);
         core.info(PgInfos.withStats(
                 mine, mine.stats().withStats(stats.stats(), stats.invalid().stats())));

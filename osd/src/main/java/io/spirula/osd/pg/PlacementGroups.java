@@ -189,6 +189,9 @@ public final class PlacementGroups {
         PoolResizing resizing = new PoolResizing(map, groups, origins);
         for (PlacementGroup pg : List.copyOf(groups.values())) {
             if (pg.map().epoch() >= map.epoch()) {
+                if (map.pool(pg.id().pg().pool()) == null) {
+                    LOG.debug("{} skips the map {}, which is older than its pool", pg.id(), map.epoch());
+                }
                 continue; // the group may be newer than this map, and its pool too
             }
             if (map.pool(pg.id().pg().pool()) == null) {

@@ -14,12 +14,16 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * One client's watch on an object, on the group's primary. A disconnected client keeps the watch if it reconnects
  * before the timeout. Ceph: Watch.
  */
 public final class Watch {
+    private static final Logger LOG = LoggerFactory.getLogger(Watch.class);
+
     private final ObjectId object;
     private final ObjectContext.Watch stored;
     private final Reactor reactor;
@@ -78,6 +82,8 @@ public final class Watch {
         }
         if (!known) {
             underWay.values().forEach(this::send);
+        } else if (!underWay.isEmpty()) {
+            LOG.debug("a watcher reconnects over the connection that has its notifications: {}", client);
         }
     }
 

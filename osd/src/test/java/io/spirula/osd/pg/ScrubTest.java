@@ -485,6 +485,29 @@ class ScrubTest {
     }
 
     @Test
+    void aReadWaitsForAnAbsentMemberThatMayHaveAGoodCopy() {
+        for (ThreeOsds.Host host : List.of(primary(), replica())) {
+            damage(host, new Transaction.Change(collection, new ObjectChange.Write(object(7), 0, Bytes.of("C"))));
+        }
+        List<Integer> absent = List.of((primaryOsd() + 2) % 3);
+        var read = new ObjectOp(OsdOpCode.READ, new ObjectOpArgs.Extent(0, 0, 0, 0), Bytes.EMPTY);
+        cluster.setUp(false, absent);
+        cluster.pass(Duration.ofSeconds(20));
+        cluster.ask(client, cluster.map.epoch(), id, object(7), ++tid, 0, read);
+        cluster.pass(Duration.ofSeconds(20));
+        assertThat(pg().members().isMissing(object(7)))
+                .as("the read has found the damage")
+                .isTrue();
+        assertThat(client.answers).isEmpty();
+
+        cluster.setUp(true, absent);
+        cluster.pass(Duration.ofSeconds(20));
+        cluster.ask(client, cluster.map.epoch(), id, object(7), tid, 1, read);
+        cluster.settle();
+        assertThat(answer().ops().getFirst().output().utf8()).isEqualTo("contents of 7");
+    }
+
+    @Test
     void aReadOfWhatIsTooShortEverywhereFails() {
         for (ThreeOsds.Host host : cluster.hosts) {
             damage(host, new Transaction.Change(collection, new ObjectChange.Truncate(object(7), 4)));
