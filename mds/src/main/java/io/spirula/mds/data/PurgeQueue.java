@@ -70,7 +70,7 @@ public final class PurgeQueue {
     /** Loads the stored queue, once the clients have reported their open files. Is called again after an import. */
     public void start() {
         started = true;
-        fs.tables().readAll(OmapTable.of(OmapTable.Kind.CHORES), listed -> {
+        fs.tables().readAll(OmapTable.of(OmapTable.Kind.PURGE_QUEUE), listed -> {
             listed.keySet().forEach(key -> deleted.add(OmapTable.number(key)));
             pump();
         });

@@ -40,7 +40,7 @@ public final class Inode implements Journal.Saved {
     private static final int TOP_LEVELS = 8;
     private static final int TOP_LEVEL_BYTES = 1 << 20;
     private static final int PER_TABLE_BITS = 10;
-    private static final OmapTable CHORES = OmapTable.of(OmapTable.Kind.CHORES);
+    private static final OmapTable PURGE_QUEUE = OmapTable.of(OmapTable.Kind.PURGE_QUEUE);
 
     /** A directory entry that names the inode. */
     public record Link(long directory, Bytes name) {
@@ -542,9 +542,9 @@ public final class Inode implements Journal.Saved {
         }
         stored = !isGone();
         if (belongsInPurgeQueue() && !isInPurgeQueue) {
-            journal.put(CHORES, key, Bytes.EMPTY);
+            journal.put(PURGE_QUEUE, key, Bytes.EMPTY);
         } else if (isInPurgeQueue && !belongsInPurgeQueue()) {
-            journal.remove(CHORES, key);
+            journal.remove(PURGE_QUEUE, key);
         }
         isInPurgeQueue = belongsInPurgeQueue();
     }

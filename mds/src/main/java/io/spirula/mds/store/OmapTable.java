@@ -20,8 +20,8 @@ public record OmapTable(Kind kind, long id) {
         /** The entries of one directory. */
         DIRECTORY(2),
         SESSIONS(3),
-        /** The inodes that wait for work in the data pool. */
-        CHORES(4),
+        /** The inodes that wait for an operation in the data pool. */
+        PURGE_QUEUE(4),
         /** The deleted inodes that snapshots still contain. */
         RETAINED(5),
         EVENTS(6),
