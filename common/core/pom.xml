@@ -36,7 +36,11 @@
           <!-- The reactor and the maps that the tests of the monitor and of the manager share. -->
           <execution>
             <goals><goal>test-jar</goal></goals>
-            <configuration><includes><include>**/ManualReactor*.class</include><include>**/Racks*.class</include></includes></configuration>
+            <configuration>
+              <includes><include>**/ManualReactor*.class</include><include>**/Racks*.class</include></includes>
+              <!-- Maven resolves test dependencies even if it compiles no tests. The jar is empty then. -->
+              <skip>false</skip>
+            </configuration>
           </execution>
         </executions>
       </plugin>

@@ -48,10 +48,10 @@ import io.spirula.common.types.Errno;
 import io.spirula.mds.hook.FsHook;
 import io.spirula.mds.rank.Rank;
 import io.spirula.mds.rank.RankCommands;
-import io.spirula.mds.state.Account;
-import io.spirula.mds.state.Limits;
 import io.spirula.mds.state.MdsSettings;
-import io.spirula.mds.state.Metadata;
+import io.spirula.mds.state.MemoryLimits;
+import io.spirula.mds.state.RankContext;
+import io.spirula.mds.state.ResourceAccount;
 import io.spirula.mds.store.MetadataPool;
 import java.time.Duration;
 import java.util.LinkedHashSet;
@@ -66,8 +66,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One life of a metadata server, from standby to the loss of its rank. All its code runs in tasks of its reactor. If it
- * cannot continue, it closes everything and calls the handler in its {@link Env}.
+ * A metadata server, from its start as a standby to the loss of its rank. All its code runs in tasks of its reactor. If
+ * it cannot continue, it closes everything and calls the handler in its {@link Env}.
  */
 public final class MdsDaemon implements Dispatcher, MonClientListener, MetadataPool.Failures {
     private static final Logger LOG = LoggerFactory.getLogger(MdsDaemon.class);
@@ -101,13 +101,13 @@ public final class MdsDaemon implements Dispatcher, MonClientListener, MetadataP
     }
 
     private final Env env;
-    private final Lifetime reactor;
+    private final StoppableReactor reactor;
     private final Messenger messenger;
     private final MonClient monitors;
     private final ClusterLogClient log;
-    private final MonitorServices services;
+    private final MonClientServices services;
     private final BeaconSender beacon;
-    private final CounterReports reports;
+    private final MgrReporter reports;
     private final PerfRegistry counters = new PerfRegistry();
     private final CommandTable commands = new CommandTable();
     private final Set<Connection> clients = new LinkedHashSet<>();
@@ -118,27 +118,31 @@ public final class MdsDaemon implements Dispatcher, MonClientListener, MetadataP
 
     public MdsDaemon(Env env) {
         this.env = env;
-        reactor = new Lifetime(env.reactor());
+        reactor = new StoppableReactor(env.reactor());
         EntityName name = env.config().name();
         List<EntityType> tickets = List.of(EntityType.MON, EntityType.OSD, EntityType.MDS, EntityType.MGR);
         var auth = new ClientAuth(env.auth(), name, env.keyring(), tickets, env.random(), reactor.clock());
         MessengerOptions options = MessengerOptions.client()
                 .withPolicy(EntityType.CLIENT, Policy.STATEFUL_SERVER)
-                .withFrameMax(new Limits(env.heapBytes()).requestBytesPerKey());
+                .withFrameMax(new MemoryLimits(env.heapBytes()).requestBytesPerKey());
         var server = new ServiceAuthServer(env.auth(), auth.rotatingKeys(), env.random());
         messenger = env.messengers().make(new EntityId(EntityType.MDS, -1), options, auth, server);
         monitors = new MonClient(
                 MonClientSettings.of(env.config()), env.monitors(), reactor, env.random(), messenger, auth, this);
         log = new ClusterLogClient(name, messenger::self, messenger::addrs, reactor, ClusterLogClient.GATHER, monitors);
-        services = new MonitorServices(reactor, messenger, monitors, log);
-        reports = new CounterReports(env.config(), reactor, messenger, monitors, counters);
+        services = new MonClientServices(reactor, messenger, monitors, log);
+        reports = new MgrReporter(env.config(), reactor, messenger, monitors, counters);
         beacon = new BeaconSender(env, reactor, monitors, () -> rank == null ? List.of() : rank.health());
         new AdminCommands(env.config(), counters).register(commands);
         commands.add("status", "high-level status of MDS", "mds", "r", call -> Json.answer(call, status()));
         new RankCommands(commands, this::rank).register();
     }
 
-    /** Listens, and joins the cluster in the background. Throws UncheckedIOException if the address is taken. */
+    /**
+     * Listens, and joins the cluster in the background.
+     *
+     * @throws java.io.UncheckedIOException if the address is taken
+     */
     public void start() {
         messenger.setDispatcher(this);
         messenger.bind(env.address().withNonce(env.random().nextInt(1, Integer.MAX_VALUE)));
@@ -229,7 +233,7 @@ public final class MdsDaemon implements Dispatcher, MonClientListener, MetadataP
                     o -> client.send(new CommandReply(command.tid(), o.result(), o.text(), o.output()));
             var caller = new CommandCall.Caller(peer.name(), client.peerId(), client.peerAddrs());
             if (!services.accessOf(client).allowsAll()) {
-                if (client.undeliveredBytes() > Account.FREE_UNDELIVERED_BYTES) {
+                if (client.undeliveredBytes() > ResourceAccount.FREE_UNDELIVERED_BYTES) {
                     client.close();
                 }
                 services.audit().denied(client, () -> "tell");
@@ -269,7 +273,9 @@ public final class MdsDaemon implements Dispatcher, MonClientListener, MetadataP
             if (isNewState) {
                 LOG.info("rank {} of {} is {}", self.rank(), map.name(), state);
                 rank = rank != null ? rank : newRank(self.rank());
-                rank.enter(state);
+                if (!rank.enter(state)) {
+                    fail(MdsException.restart("the monitors have assigned the state " + state + " out of order"));
+                }
             }
         } else if (rank != null) {
             fail(MdsException.restart("the monitors have made this daemon a standby again"));
@@ -277,9 +283,9 @@ public final class MdsDaemon implements Dispatcher, MonClientListener, MetadataP
     }
 
     private Rank newRank(int number) {
-        var pools = new ObjecterPools(reactor, services.objecter, counters, this::refused);
+        var pools = new ObjecterRadosIo(reactor, services.objecter, counters, this::refused);
         var pool = new MetadataPool(pools, map.metadataPool(), number, this);
-        return new Rank(Metadata.of(env.settings(), reactor, services, pool), beacon, env.hooks(), counters);
+        return new Rank(RankContext.of(env.settings(), reactor, services, pool), beacon, env.hooks(), counters);
     }
 
     private Json status() {

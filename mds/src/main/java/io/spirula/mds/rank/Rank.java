@@ -18,34 +18,27 @@ import io.spirula.common.message.mon.MdsHealthMetric;
 import io.spirula.common.metrics.PerfCounters;
 import io.spirula.common.metrics.PerfRegistry;
 import io.spirula.common.msgr.Connection;
-import io.spirula.mds.caps.CapMoves;
-import io.spirula.mds.caps.Coherence;
+import io.spirula.mds.Invariant;
+import io.spirula.mds.caps.CacheCoherence;
+import io.spirula.mds.caps.CapMigration;
 import io.spirula.mds.data.SnapshotPurge;
 import io.spirula.mds.hook.FsHook;
-import io.spirula.mds.request.EventLog;
-import io.spirula.mds.request.Hooks;
-import io.spirula.mds.request.Server;
-import io.spirula.mds.state.Account;
+import io.spirula.mds.request.FsEventLog;
+import io.spirula.mds.request.FsHookRunner;
+import io.spirula.mds.request.RequestServer;
+import io.spirula.mds.state.MdsSession;
 import io.spirula.mds.state.MessageSizes;
-import io.spirula.mds.state.Metadata;
-import io.spirula.mds.state.Session;
+import io.spirula.mds.state.RankContext;
+import io.spirula.mds.state.ResourceAccount;
 import io.spirula.mds.state.Subtree;
-import io.spirula.mds.store.Table;
+import io.spirula.mds.store.OmapTable;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/**
- * A rank of a file system, or the daemon that follows it.
- *
- * <pre>
- * creating ------------------------------------------+
- * standby-replay --> replay --> reconnect --> rejoin --> active --> stopping
- * starting ------------------------------------------+
- * </pre>
- */
+/** A rank of a file system, or a standby-replay daemon that follows one. {@link RankState} lists its states. */
 public final class Rank {
     /** Asks the monitors for states. */
     public interface Beacon {
@@ -55,55 +48,51 @@ public final class Rank {
         boolean isLaggy();
     }
 
-    private record Deferred(Account account, Connection client, Message message) {}
+    private record Deferred(ResourceAccount account, Connection client, Message message) {}
 
-    final Metadata fs;
-    final Coherence coherence;
-    final Sessions sessions;
-    final Server server;
-    final EventLog events;
-    final CapMoves capMoves;
-    final Migrator migrator;
-    final RepairMark repairMark;
-    final Quiescer quiescer;
+    final RankContext fs;
+    final CacheCoherence coherence;
+    final SessionMap sessions;
+    final RequestServer server;
+    final FsEventLog events;
+    final CapMigration capMigration;
+    final SubtreeMigrator migrator;
+    final UnfinishedRepairFlag repairMark;
+    final QuiesceService quiescer;
     boolean isScrubbing;
 
     private final Beacon beacon;
-    private final Recovery recovery;
-    private final Watchdog watchdog;
+    private final ClientStateRecovery recovery;
+    private final SessionWatchdog watchdog;
     private final SnapshotPurge snapshotPurge;
     private final List<Deferred> deferred = new ArrayList<>();
-    private MdsState state = MdsState.STANDBY;
-    private boolean isReading;
-    private boolean isLoaded;
-    private boolean hasStopped;
-    private long enteredAtNanos;
+    private RankState state = new RankState.Standby();
     private int blocklistEpoch;
 
-    public Rank(Metadata fs, Beacon beacon, List<FsHook> installed, PerfRegistry registry) {
+    public Rank(RankContext fs, Beacon beacon, List<FsHook> installed, PerfRegistry registry) {
         this.fs = fs;
         this.beacon = beacon;
-        repairMark = new RepairMark(fs);
-        SortedMap<Long, Session> byId = new TreeMap<>();
+        repairMark = new UnfinishedRepairFlag(fs);
+        SortedMap<Long, MdsSession> byId = new TreeMap<>();
         var counters = new PerfCounters("mds");
-        events = new EventLog(fs);
-        var hooks = new Hooks(fs, events, installed);
-        coherence = Coherence.of(fs, byId, hooks::written);
-        sessions = new Sessions(fs, coherence, byId);
+        events = new FsEventLog(fs);
+        var hooks = new FsHookRunner(fs, events, installed);
+        coherence = CacheCoherence.of(fs, byId, hooks::written);
+        sessions = new SessionMap(fs, coherence, byId);
 
-        capMoves = new CapMoves(fs, coherence);
-        migrator = new Migrator(this);
-        server = new Server(fs, coherence, hooks, byId.values(), migrator::isHandingOverTo, counters);
-        recovery = new Recovery(fs, coherence, server, sessions);
-        watchdog = new Watchdog(fs, coherence, sessions, server);
+        capMigration = new CapMigration(fs, coherence);
+        migrator = new SubtreeMigrator(this);
+        server = new RequestServer(fs, coherence, hooks, byId.values(), migrator::isHandingOverTo, counters);
+        recovery = new ClientStateRecovery(fs, coherence, server, sessions);
+        watchdog = new SessionWatchdog(fs, coherence, sessions, server);
         snapshotPurge = new SnapshotPurge(fs);
-        quiescer = new Quiescer(this);
+        quiescer = new QuiesceService(this);
         RankCounters.register(this, counters, registry);
     }
 
     /** Returns whether the rank serves clients. A rank that is stopping does so until it has returned its subtrees. */
     public boolean isActive() {
-        return state == MdsState.ACTIVE || state == MdsState.STOPPING && !hasStopped;
+        return state.servesClients();
     }
 
     public int number() {
@@ -121,28 +110,67 @@ public final class Rank {
     }
 
     /** Returns the sessions, for inspection. */
-    public List<Session> sessions() {
+    public List<MdsSession> sessions() {
         return sessions.all();
     }
 
-    /** Handles a state that the map gives the daemon, once for each state. */
-    public void enter(MdsState next) {
+    /**
+     * Handles a state that the MDS map assigns, once for each state.
+     *
+     * @return false if the transition is not legal, so that the daemon has to restart
+     */
+    public boolean enter(MdsState assigned) {
+        RankState next = RankState.of(assigned, fs.nanoTime());
+        if (next == null || !state.mayBecome(next)) {
+            return false;
+        }
+        RankState previous = state;
         state = next;
-        enteredAtNanos = fs.nanoTime();
         switch (next) {
-            case CREATING -> fs.cluster().withNewestOsdMap(this::create);
-            case STANDBY_REPLAY, REPLAY, STARTING -> readJournal();
-            case RECONNECT -> awaitClients();
-            case REJOIN -> recovery.restore(() -> beacon.want(MdsState.ACTIVE));
-            case ACTIVE -> activate();
-            case STOPPING -> beginStop();
-            case NULL, STANDBY, BOOT, STOPPED, DNE, RESOLVE, CLIENTREPLAY, DAMAGED -> {}
+            case RankState.StandbyReplay _ -> followJournal();
+            case RankState.Loading _ -> {
+                if (!previous.equals(new RankState.StandbyReplay(true))) {
+                    beginLoading(); // Otherwise the read in flight does that when it ends.
+                }
+            }
+            case RankState.Reconnect _ -> awaitClients();
+            case RankState.Rejoin _ -> recovery.restore(() -> beacon.want(MdsState.ACTIVE));
+            case RankState.Active _ -> activate();
+            case RankState.Stopping _ -> beginStop();
+            case RankState.Standby _, RankState.Stopped _ -> throw new AssertionError(next);
+        }
+        return true;
+    }
+
+    /** Makes a transition that the MDS map does not show. */
+    private void become(RankState next) {
+        Invariant.check(state.mayBecome(next), "a rank makes only legal transitions", List.of(state, next));
+        state = next;
+    }
+
+    /** Reads the batches that the active daemon has written since the last read. */
+    private void followJournal() {
+        become(new RankState.StandbyReplay(true));
+        fs.journal().catchUp(() -> {
+            if (state instanceof RankState.StandbyReplay) {
+                become(new RankState.StandbyReplay(false));
+            } else {
+                beginLoading();
+            }
+        });
+    }
+
+    private void beginLoading() {
+        if (state instanceof RankState.Creating) {
+            fs.cluster().withNewestOsdMap(this::create);
+        } else {
+            takeOver();
         }
     }
 
     /** Creates the journal. A new file system begins with the whole tree at rank 0, whatever its pool says. */
     private void create() {
-        Runnable own = () -> fs.journal().create(this::readJournal);
+        Runnable own = () -> fs.journal().create(this::takeOver);
         if (number() == 0) {
             fs.journal().dissolveHigherRanks(own);
         } else {
@@ -162,7 +190,7 @@ public final class Rank {
     }
 
     private void stop() {
-        hasStopped = true;
+        become(new RankState.Stopped());
         sessions.all().forEach(sessions::dismiss);
         fs.journal().flush(() -> beacon.want(MdsState.STOPPED));
     }
@@ -171,7 +199,7 @@ public final class Rank {
     private void start() {
         sessions.all().forEach(sessions::dismiss);
         fs.cache().find(FilePath.ROOT_INO, found -> {
-            if (found == null && state == MdsState.CREATING && fs.subtrees().self == 0) {
+            if (found == null && createsFileSystem()) {
                 fs.createRoot();
             }
             Runnable ready = () -> beacon.want(MdsState.ACTIVE);
@@ -184,29 +212,13 @@ public final class Rank {
     }
 
     /** Reads with the newest OSD map, so an OSD that answers refuses the previous daemon from then on. */
-    private void readJournal() {
-        if (isReading) {
-            return;
-        }
-        isReading = true;
-        if (state != MdsState.STANDBY_REPLAY) {
-            fs.cluster().withNewestOsdMap(this::takeOver);
-        } else {
-            fs.journal().catchUp(() -> {
-                isReading = false;
-                if (state != MdsState.STANDBY_REPLAY) {
-                    readJournal();
-                }
-            });
-        }
-    }
-
     private void takeOver() {
-        fs.journal().catchUp(() -> fs.journal().takeOver(this::loadSubtrees));
+        fs.cluster()
+                .withNewestOsdMap(() -> fs.journal().catchUp(() -> fs.journal().takeOver(this::loadSubtrees)));
     }
 
     private void loadSubtrees() {
-        if (state == MdsState.CREATING && number() == 0) {
+        if (createsFileSystem()) {
             fs.journal().drop(fs.subtrees().table);
         }
         fs.tables().readAll(fs.subtrees().table, records -> {
@@ -216,41 +228,52 @@ public final class Rank {
     }
 
     private void load() {
-        fs.tables().readAll(Table.GLOBALS, globals -> {
+        fs.tables().readAll(OmapTable.GLOBALS, globals -> {
             fs.snapshots().load(globals);
-            fs.numbers().load(globals, state == MdsState.CREATING);
+            fs.numbers().load(globals, state instanceof RankState.Creating);
             events.load(globals);
             fs.reads().load(globals);
             repairMark.load(globals);
-            fs.tables().readAll(Session.tableOf(fs.journal()), records -> {
+            fs.tables().readAll(MdsSession.tableOf(fs.journal()), records -> {
                 sessions.load(records);
                 sessions.endBlocklisted();
-                isLoaded = true;
-                if (state == MdsState.REPLAY) {
-                    beacon.want(MdsState.RECONNECT);
-                } else if (state == MdsState.CREATING && fs.subtrees().self == 0) {
-                    EarlierFiles.avoid(fs, this::start);
-                } else {
-                    start();
-                }
+                loaded();
             });
         });
     }
 
+    private void loaded() {
+        if (state instanceof RankState.Replay) {
+            become(new RankState.Replay(true));
+            beacon.want(MdsState.RECONNECT);
+            return;
+        }
+        become(state instanceof RankState.Creating ? new RankState.Creating(true) : new RankState.Starting(true));
+        if (createsFileSystem()) {
+            ReusedPoolScan.avoid(fs, this::start);
+        } else {
+            start();
+        }
+    }
+
+    private boolean createsFileSystem() {
+        return state instanceof RankState.Creating && number() == 0;
+    }
+
     private void awaitClients() {
-        if (state != MdsState.RECONNECT) {
+        if (!(state instanceof RankState.Reconnect(long sinceNanos))) {
             return;
         }
         Duration timeout = fs.settings().reconnectTimeout();
-        for (Session session : sessions.all()) {
-            if (session.state == Session.State.RECONNECTING && fs.nanoTime() - enteredAtNanos > timeout.toNanos()) {
+        for (MdsSession session : sessions.all()) {
+            if (session.state() == MdsSession.State.RECONNECTING && fs.nanoTime() - sinceNanos > timeout.toNanos()) {
                 sessions.evict(
                         session,
                         "which has not reconnected within " + timeout.toSeconds() + " seconds",
                         this::awaitClients);
             }
         }
-        if (sessions.all().stream().allMatch(Session::isOpen)) {
+        if (sessions.all().stream().allMatch(MdsSession::isOpen)) {
             beacon.want(MdsState.REJOIN);
         }
     }
@@ -279,7 +302,7 @@ public final class Rank {
     }
 
     public void dispatch(Connection client, Message message) {
-        if (!MessageRule.existsFor(message.getClass())) {
+        if (!ClientMessageRule.existsFor(message.getClass())) {
             fs.cluster().audit().denied(client, () -> message.getClass().getSimpleName());
             return;
         }
@@ -290,18 +313,21 @@ public final class Rank {
             schedule(client, message);
             return;
         }
-        if (!isLoaded || state == MdsState.STOPPING) {
+        if (!state.isLoaded() || state instanceof RankState.Stopped) {
             return;
         }
-        Session session = sessions.of(client);
-        boolean returns = session != null && session.state == Session.State.RECONNECTING;
+        MdsSession session = sessions.of(client);
+        boolean returns = session != null && session.state() == MdsSession.State.RECONNECTING;
         boolean isSuspect = session != null && session.hasExpired(); // A renewal would validate its outdated cache.
         if (session != null && returns && fs.map().has(MdsMap.REFUSE_CLIENT_SESSION)) {
             sessions.evict(session, "which cannot reconnect, because refuse_client_session is set", this::awaitClients);
         } else if (session != null && returns && message instanceof ClientReconnect reconnect) {
             recovery.reconnect(session, reconnect);
             awaitClients();
-        } else if (session != null && returns && message instanceof ClientRequest request && Recovery.takes(request)) {
+        } else if (session != null
+                && returns
+                && message instanceof ClientRequest request
+                && ClientStateRecovery.takes(request)) {
             recovery.replay(session, request);
         } else if (message instanceof ClientSession m && m.op() == ClientSession.REQUEST_RENEWCAPS && !isSuspect) {
             serve(client, message);
@@ -311,7 +337,7 @@ public final class Rank {
     }
 
     private void defer(Connection client, Message message) {
-        Account account = sessions.accountOf(client);
+        ResourceAccount account = sessions.accountOf(client);
         if (account.isOverdrawn()) {
             client.close();
             return;
@@ -322,7 +348,7 @@ public final class Rank {
 
     /** Serves a message in its key's turn. A renewal does not wait, and does not make an idle key count as active. */
     private void schedule(Connection client, Message message) {
-        Account account = sessions.accountOf(client);
+        ResourceAccount account = sessions.accountOf(client);
         if (message instanceof ClientSession m && m.op() == ClientSession.REQUEST_RENEWCAPS && keeps(client)) {
             serve(client, message);
             return;
@@ -353,7 +379,7 @@ public final class Rank {
             sessions.open(client, m);
             return;
         }
-        Session session = sessions.of(client);
+        MdsSession session = sessions.of(client);
         if (session == null) {
             sessions.answerUnknown(client, message);
         } else if (session.isOpen()) {
@@ -365,7 +391,7 @@ public final class Rank {
                             .handle(
                                     session,
                                     m,
-                                    MessageRule.flushable(
+                                    ClientMessageRule.flushable(
                                             session, m, coherence.caps().isActive()));
                     if (m.cap().dirty() != 0 || m.op() == ClientCaps.FLUSHSNAP) {
                         sessions.evictIfOverdrawn(session);
@@ -381,10 +407,10 @@ public final class Rank {
         }
     }
 
-    private void serve(Session session, ClientSession message) {
+    private void serve(MdsSession session, ClientSession message) {
         switch (message.op()) {
             case ClientSession.REQUEST_RENEWCAPS -> {
-                session.renewedAtNanos = fs.nanoTime();
+                session.renew(fs.nanoTime());
                 session.send(ClientSession.of(ClientSession.RENEWCAPS, message.seq()));
             }
             case ClientSession.REQUEST_CLOSE -> sessions.close(session);
@@ -396,10 +422,10 @@ public final class Rank {
 
     /** Does the periodic work, once a second. */
     public void tick() {
-        if (state == MdsState.STANDBY_REPLAY) {
-            readJournal();
+        if (state instanceof RankState.StandbyReplay(boolean isReading) && !isReading) {
+            followJournal();
         }
-        if (isLoaded && blocklistEpoch != fs.cluster().osdMap().epoch()) {
+        if (state.isLoaded() && blocklistEpoch != fs.cluster().osdMap().epoch()) {
             blocklistEpoch = fs.cluster().osdMap().epoch();
             sessions.endBlocklisted();
         }
@@ -410,7 +436,7 @@ public final class Rank {
             fs.accounts().tick();
             coherence.leases().tick();
             coherence.realms().tick();
-            coherence.caps().chores().pump();
+            coherence.caps().purgeQueue().pump();
             migrator.tick();
             if (fs.subtrees().self == 0) {
                 snapshotPurge.tick();

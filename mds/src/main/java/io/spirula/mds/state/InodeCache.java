@@ -6,10 +6,10 @@ import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.MalformedInput;
 import io.spirula.common.env.Reactor;
 import io.spirula.common.types.Errno;
+import io.spirula.mds.store.AsyncForEach;
 import io.spirula.mds.store.Journal;
-import io.spirula.mds.store.Table;
-import io.spirula.mds.store.Tables;
-import io.spirula.mds.store.Window;
+import io.spirula.mds.store.OmapTable;
+import io.spirula.mds.store.OmapTableReader;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -37,24 +37,24 @@ public final class InodeCache {
 
     private final Reactor reactor;
     private final Journal journal;
-    private final Tables tables;
-    private final Reads reads;
-    private final Accounts accounts;
-    private final Damage damage;
-    private final Subtrees subtrees;
+    private final OmapTableReader tables;
+    private final MetadataFetcher reads;
+    private final ResourceAccounts accounts;
+    private final DamageTable damage;
+    private final SubtreeMap subtrees;
 
     /** The least recently used inode comes first. */
     private final Map<Long, Inode> inodes = new LinkedHashMap<>(1024, 0.75f, true);
 
     private final Map<Long, List<Runnable>> loading = new HashMap<>();
-    private final Map<Table, List<Bytes>> unread = new LinkedHashMap<>();
+    private final Map<OmapTable, List<Bytes>> unread = new LinkedHashMap<>();
     private final Map<Long, List<Runnable>> loadingDirectories = new HashMap<>();
 
     /** The errors of the inodes that could not be read since the last trimming. */
     private final Map<Long, Integer> failed = new HashMap<>();
 
     /** The places of the other ranks' inodes that have been asked for since the last trimming. */
-    private final Map<Long, Elsewhere> elsewhere = new HashMap<>();
+    private final Map<Long, WrongRankException> elsewhere = new HashMap<>();
 
     /** The parents for which inodes wait that have been read. */
     private final Map<Long, Long> awaitedParents = new HashMap<>();
@@ -78,7 +78,13 @@ public final class InodeCache {
     /** The size that the last trimming has left, or the highest number while one is scheduled. */
     private long trimmedTo;
 
-    InodeCache(Reactor reactor, Tables tables, Reads reads, Accounts accounts, Damage damage, Subtrees subtrees) {
+    InodeCache(
+            Reactor reactor,
+            OmapTableReader tables,
+            MetadataFetcher reads,
+            ResourceAccounts accounts,
+            DamageTable damage,
+            SubtreeMap subtrees) {
         this.subtrees = subtrees;
         this.reactor = reactor;
         this.journal = tables.journal();
@@ -92,7 +98,13 @@ public final class InodeCache {
         return inodes.get(ino);
     }
 
-    /** Returns an inode or a copy. Throws {@link Wait}, {@link Elsewhere}, or {@link FsError} with ESTALE or EIO. */
+    /**
+     * Returns an inode or a copy.
+     *
+     * @throws RetryException if the inode has to be read first; {@code retry} runs afterwards
+     * @throws WrongRankException if the inode is another rank's
+     * @throws ErrnoException with ESTALE if the inode does not exist, or with EIO if it is damaged
+     */
     public Inode get(long ino, Runnable retry) {
         Inode inode = inodes.get(ino);
         if (inode != null) {
@@ -101,23 +113,30 @@ public final class InodeCache {
         checkPlace(ino);
         Integer errno = failed.get(ino);
         if (errno != null) {
-            throw new FsError(errno);
+            throw new ErrnoException(errno);
         }
         load(ino).add(retry);
-        throw new Wait();
+        throw new RetryException();
     }
 
-    /** Throws {@link Elsewhere} if an inode is known to be another rank's, and there is no copy of it. */
+    /**
+     * Checks that an inode which is not cached may be this rank's.
+     *
+     * @throws WrongRankException if it is known to be another rank's
+     */
     public void checkPlace(long ino) {
-        Elsewhere place = subtrees.servesNothing() ? Elsewhere.rankZero() : elsewhere.get(ino);
+        WrongRankException place = subtrees.servesNothing() ? WrongRankException.rankZero() : elsewhere.get(ino);
         if (place != null) {
             throw place;
         }
     }
 
-    /** Passes an inode on, at once or later; null if it does not exist, is damaged or is another rank's. */
+    /**
+     * Reads an inode unless it is cached, and calls {@code then} with it; or with null if it does not exist, is damaged
+     * or is another rank's.
+     */
     public void find(long ino, Consumer<@Nullable Inode> then) {
-        findWithCopies(ino, inode -> then.accept(inode == null || inode.isCopy ? null : inode));
+        findWithCopies(ino, inode -> then.accept(inode == null || inode.isCopy() ? null : inode));
     }
 
     /** Finds the inodes of some items as {@link #find} does, {@code width} at a time, and then runs a task. */
@@ -131,7 +150,7 @@ public final class InodeCache {
             action.accept(item, inode);
             reactor.execute(done);
         });
-        Window.run(width, items.iterator(), step, then);
+        AsyncForEach.run(width, items.iterator(), step, then);
     }
 
     private void findWithCopies(long ino, Consumer<@Nullable Inode> then) {
@@ -181,7 +200,7 @@ public final class InodeCache {
         if (unread.isEmpty()) {
             reactor.execute(this::read);
         }
-        unread.computeIfAbsent(Inode.tableOf(ino), table -> new ArrayList<>()).add(Table.key(ino));
+        unread.computeIfAbsent(Inode.tableOf(ino), table -> new ArrayList<>()).add(OmapTable.key(ino));
     }
 
     private void read() {
@@ -201,7 +220,7 @@ public final class InodeCache {
             return;
         }
         if (record == null) {
-            boolean removedHere = tables.isInJournal(Inode.tableOf(ino), Table.key(ino));
+            boolean removedHere = tables.isInJournal(Inode.tableOf(ino), OmapTable.key(ino));
             refuse(ino, removedHere ? null : subtrees.placeOfMissing(ino), Errno.ESTALE);
             return;
         }
@@ -209,11 +228,11 @@ public final class InodeCache {
         try {
             inode = Inode.decode(ino, record);
         } catch (MalformedInput e) {
-            damage.report(ino, Damage.Kind.INODE, e.getMessage());
+            damage.report(ino, DamageTable.Kind.INODE, e.getMessage());
             loaded(ino, Errno.EIO);
             return;
         }
-        if (inode.links.isEmpty()) {
+        if (inode.links().isEmpty()) {
             admit(inode, null);
         } else {
             awaitParent(inode, begun);
@@ -221,7 +240,7 @@ public final class InodeCache {
     }
 
     private void awaitParent(Inode inode, long begun) {
-        long directory = inode.links.getFirst().directory();
+        long directory = inode.links().getFirst().directory();
         for (Long above = directory; above != null; above = awaitedParents.get(above)) {
             if (above == inode.ino) {
                 refuse(inode.ino, subtrees.placeOfOrphan(), Errno.EIO);
@@ -242,7 +261,7 @@ public final class InodeCache {
     }
 
     private void admit(Inode inode, @Nullable Inode parent) {
-        Elsewhere place = subtrees.placeOf(inode, parent);
+        WrongRankException place = subtrees.placeOf(inode, parent);
         if (place == null) {
             inode.isCopy = subtrees.keepsCopyOf(inode.ino);
             setParent(inode, parent);
@@ -254,7 +273,7 @@ public final class InodeCache {
     }
 
     /** Ends a read with the place of the inode, or else with an error. */
-    private void refuse(long ino, @Nullable Elsewhere place, int errno) {
+    private void refuse(long ino, @Nullable WrongRankException place, int errno) {
         if (place != null) {
             elsewhere.put(ino, place);
         }
@@ -276,13 +295,17 @@ public final class InodeCache {
         }
     }
 
-    /** Returns the entries of a directory. Throws {@link Wait}. */
+    /**
+     * Returns the entries of a directory.
+     *
+     * @throws RetryException if they have to be read first; {@code retry} runs afterwards
+     */
     public Directory entries(Inode inode, Runnable retry) {
-        if (inode.directory != null) {
-            return inode.directory;
+        if (inode.directory() != null) {
+            return inode.directory();
         }
         load(inode, retry);
-        throw new Wait();
+        throw new RetryException();
     }
 
     /** Reads the entries of a directory that are not in memory, and then runs a task. */
@@ -291,18 +314,19 @@ public final class InodeCache {
     }
 
     private List<Runnable> readEntries(Inode inode) {
-        inode.pins++;
+        inode.pin();
         reads.entries(inode, records -> {
-            inode.pins--;
-            Directory directory = Directory.decode(records, inode.now.files + inode.now.subdirectories);
-            if (directory.damaged && !inode.isCopy) {
+            inode.unpin();
+            Directory directory = Directory.decode(
+                    records, inode.attributes().files() + inode.attributes().subdirectories());
+            if (directory.isDamaged() && !inode.isCopy()) {
                 damage.report(
-                        inode.ino, Damage.Kind.DIRECTORY, inode.path() + " is read-only until a scrub repairs it");
+                        inode.ino, DamageTable.Kind.DIRECTORY, inode.path() + " is read-only until a scrub repairs it");
             }
             inode.directory = directory;
-            if (!inode.isCopy) {
+            if (!inode.isCopy()) {
                 inode.entryBytes = directory.sizeBytes();
-                dropEntries(inode.entryBytes);
+                dropEntries(inode.entryBytes());
                 if (inodes.containsKey(inode.ino)) {
                     list(inode);
                     weigh(inode);
@@ -329,16 +353,16 @@ public final class InodeCache {
     }
 
     private void list(Inode inode) {
-        if (inode.directory != null && listed.add(inode)) {
-            entryCount += inode.directory.entries.size();
-            listedBytes += inode.entryBytes;
+        if (inode.directory() != null && listed.add(inode)) {
+            entryCount += inode.directory().entries().size();
+            listedBytes += inode.entryBytes();
         }
     }
 
     private void unlist(Inode inode) {
         if (listed.remove(inode)) {
-            entryCount -= requireNonNull(inode.directory).entries.size();
-            listedBytes -= inode.entryBytes;
+            entryCount -= requireNonNull(inode.directory()).entries().size();
+            listedBytes -= inode.entryBytes();
         }
     }
 
@@ -351,9 +375,9 @@ public final class InodeCache {
         List<Inode> chosen = new ArrayList<>();
         for (Iterator<Inode> all = listed.iterator(); excess > 0 && all.hasNext(); ) {
             Inode inode = all.next();
-            if (!inode.isScrubbed && !requireNonNull(inode.directory).damaged) {
+            if (!inode.isBeingScrubbed() && !requireNonNull(inode.directory()).isDamaged()) {
                 chosen.add(inode);
-                excess -= inode.entryBytes;
+                excess -= inode.entryBytes();
             }
         }
         for (Inode inode : chosen) {
@@ -370,10 +394,10 @@ public final class InodeCache {
     }
 
     private long weigh(Inode inode) {
-        long grown = inode.extraBytes() + (inode.directory == null ? 0 : inode.entryBytes) - inode.countedBytes;
+        long grown = inode.extraBytes() + (inode.directory() == null ? 0 : inode.entryBytes()) - inode.countedBytes;
         inode.countedBytes += grown;
         extraBytes += grown;
-        Charge.grow(inode, grown);
+        InodeMemoryCharge.grow(inode, grown);
         long room = Math.max(room(), accounts.workingBytes() / MdsSettings.ITEM_BYTES);
         if (size() > room && size() - room / 16 > trimmedTo) { // The next tick may be too late.
             trimmedTo = Long.MAX_VALUE;
@@ -409,14 +433,13 @@ public final class InodeCache {
         failed.clear();
         elsewhere.clear();
         for (Inode inode : dropped) {
-            if (inode.savedIn == journal.openBatch()) {
+            if (inode.savedIn() == journal.openBatch()) {
                 inode.save(journal); // The table must yield the inode while the batch is open.
             }
             inodes.remove(inode.ino);
             forget(inode);
             inode.isCopy = true;
-            inode.waiters.forEach(reactor::execute);
-            inode.waiters.clear();
+            inode.wakeWaiters(reactor);
         }
     }
 
@@ -428,13 +451,13 @@ public final class InodeCache {
     }
 
     static void setParent(Inode inode, @Nullable Inode parent) {
-        Charge.move(inode, parent);
+        InodeMemoryCharge.move(inode, parent);
         if (inode.parent != null) {
-            inode.parent.pins--;
+            inode.parent.unpin();
         }
         inode.parent = parent;
         if (parent != null) {
-            parent.pins++;
+            parent.pin();
         }
     }
 
@@ -472,13 +495,13 @@ public final class InodeCache {
             if (isUnused(inode)) {
                 all.remove();
                 forget(inode);
-            } else if (inode.pins > 0 && inode.charges == null) {
+            } else if (inode.isPinned() && inode.charges == null) {
                 passed.add(inode);
             }
         }
         for (Inode directory : passed) { // Their children may have gone by now.
             for (Inode at = directory; at != null && size() > target && isUnused(at) && inodes.remove(at.ino, at); ) {
-                Inode parent = at.parent;
+                Inode parent = at.parent();
                 forget(at);
                 at = parent;
             }
@@ -488,13 +511,6 @@ public final class InodeCache {
     }
 
     private boolean isUnused(Inode inode) {
-        return inode.pins == 0
-                && inode.caps.isEmpty()
-                && inode.holds.isEmpty()
-                && inode.waiters.isEmpty()
-                && !inode.working
-                && !inode.isRoot()
-                && journal.isDurable(inode.savedIn)
-                && !subtrees.isMoving(inode);
+        return !inode.isInUse() && !inode.isRoot() && journal.isDurable(inode.savedIn()) && !subtrees.isMoving(inode);
     }
 }

@@ -5,6 +5,7 @@ import io.spirula.common.encoding.Encoder;
 import io.spirula.common.encoding.MalformedInput;
 import io.spirula.common.env.Reactor;
 import io.spirula.common.message.op.ObjectOp;
+import io.spirula.mds.Invariant;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -19,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * The write-ahead log of all tables.
  *
  * <p>Changes gather in the open batch, which is written atomically, so the changes of one task of the reactor are
- * durable together. One batch is under way at a time. Batches have rising numbers, by which callers wait for them. A
+ * durable together. One batch is in flight at a time. Batches have rising numbers, by which callers wait for them. A
  * batch is written at once if someone {@linkplain #hurry hurries} it, and otherwise after a short delay.
  */
 public final class Journal {
@@ -38,12 +39,12 @@ public final class Journal {
     private final long segmentBytes;
 
     /** The segments that the tables' objects may not have yet. The last one is being written. */
-    final Deque<Segment> segments = new ArrayDeque<>();
+    final Deque<JournalSegment> segments = new ArrayDeque<>();
 
     private final List<Saved> unsaved = new ArrayList<>();
     private final NavigableMap<Long, List<Runnable>> waiters = new TreeMap<>();
     private final NavigableMap<Long, List<Runnable>> checkpointWaiters = new TreeMap<>();
-    private final SplitBatch split = new SplitBatch();
+    private final JournalBatchAssembler split = new JournalBatchAssembler();
     private Encoder changes = new Encoder();
 
     /** The size of the unsaved objects beyond that of ordinary ones. */
@@ -54,6 +55,9 @@ public final class Journal {
 
     /** The number of the segment of which the last batch is not durable yet. */
     private long incomplete;
+
+    /** Whether this daemon has taken the journal over. Until then it only reads. */
+    private boolean isWriter;
 
     private boolean used;
     private boolean hurried;
@@ -87,34 +91,36 @@ public final class Journal {
      * their subtrees. The order does not matter, because no two journals have changes of the same key.
      */
     public void dissolveHigherRanks(Runnable then) {
-        pool.higherRanks(ranks -> Window.run(
+        pool.higherRanks(ranks -> AsyncForEach.run(
                 1, ranks.iterator(), (other, done) -> new Journal(reactor, other, segmentBytes).dissolve(done), then));
     }
 
     private void dissolve(Runnable then) {
         create(() -> catchUp(() -> takeOver(() -> {
-            drop(new Table(Table.Kind.SUBTREES, rank()));
+            drop(new OmapTable(OmapTable.Kind.SUBTREES, rank()));
             flush(then);
         })));
     }
 
     /** Reads the batches that another daemon has written since the last call. */
     public void catchUp(Runnable then) {
+        Invariant.check(!isWriter, "the writer of a journal does not replay it", rank());
+
         pool.readHead(first -> {
             segments.removeIf(segment -> segment.number < first);
             split.trim(first);
             if (segments.isEmpty()) {
-                segments.add(new Segment(first));
+                segments.add(new JournalSegment(first));
             }
             readOn(then);
         });
     }
 
     private void readOn(Runnable then) {
-        Segment last = segments.getLast();
+        JournalSegment last = segments.getLast();
         pool.read(pool.segment(last.number), ObjectOps.readFrom(last.lengthBytes), batches -> {
             if (last.replay(batches, split)) {
-                segments.add(new Segment(last.number + 1));
+                segments.add(new JournalSegment(last.number + 1));
                 readOn(then);
             } else {
                 then.run();
@@ -129,6 +135,8 @@ public final class Journal {
             if (!found.isEmpty()) {
                 throw new MalformedInput("it follows " + pool.segment(last) + ", which is missing or too short");
             }
+            Invariant.check(!isWriter, "a journal is taken over once", rank());
+            isWriter = true;
             incomplete = last;
             split.forget();
             // The previous writer may have stopped between moving the head and removing the segment.
@@ -137,21 +145,21 @@ public final class Journal {
         });
     }
 
-    public void put(Table table, Bytes key, Bytes value) {
-        add(Segment.PUT, table, key, value);
+    public void put(OmapTable table, Bytes key, Bytes value) {
+        add(JournalSegment.PUT, table, key, value);
     }
 
-    public void remove(Table table, Bytes key) {
-        add(Segment.REMOVE, table, key, Bytes.EMPTY);
+    public void remove(OmapTable table, Bytes key) {
+        add(JournalSegment.REMOVE, table, key, Bytes.EMPTY);
     }
 
-    public void drop(Table table) {
-        add(Segment.DROP, table, Bytes.EMPTY, Bytes.EMPTY);
+    public void drop(OmapTable table) {
+        add(JournalSegment.DROP, table, Bytes.EMPTY, Bytes.EMPTY);
     }
 
-    private void add(int change, Table table, Bytes key, Bytes value) {
+    private void add(int change, OmapTable table, Bytes key, Bytes value) {
         segments.getLast().apply(change, table, key, value);
-        Segment.encode(change, table, key, value, changes);
+        JournalSegment.encode(change, table, key, value, changes);
         use();
     }
 
@@ -167,6 +175,8 @@ public final class Journal {
     }
 
     private void use() {
+        Invariant.check(isWriter, "only the writer changes a journal", rank());
+
         if (!used) {
             used = true;
             long batch = open;
@@ -196,6 +206,8 @@ public final class Journal {
 
     /** Runs a task when a batch is durable, or at once if it is already. */
     public void whenDurable(long batch, Runnable task) {
+        Invariant.check(batch <= open, "no task waits for a batch that has not begun", batch);
+
         if (isDurable(batch)) {
             task.run();
         } else {
@@ -264,7 +276,8 @@ public final class Journal {
         int at = 0;
         do {
             int length = (int) Math.min(all.size() - at, segmentBytes);
-            int position = (at == 0 ? SplitBatch.FIRST : 0) | (at + length == all.size() ? SplitBatch.LAST : 0);
+            int position = (at == 0 ? JournalBatchAssembler.FIRST : 0)
+                    | (at + length == all.size() ? JournalBatchAssembler.LAST : 0);
             writes.add(append(all.slice(at, length), position));
             at += length;
         } while (at < all.size());
@@ -273,23 +286,25 @@ public final class Journal {
         hurried = false;
         rolling = false;
         open++;
-        Window.run(1, writes.iterator(), Consumer::accept, this::written);
+        AsyncForEach.run(1, writes.iterator(), Consumer::accept, this::written);
     }
 
     /** Reserves the room for a batch or a part of one, and returns the write. */
     private Consumer<Runnable> append(Bytes part, int position) {
-        Segment segment = segments.getLast();
+        JournalSegment segment = segments.getLast();
         boolean isLast = rolling || segment.lengthBytes + part.size() >= segmentBytes;
-        Bytes batch = Segment.batch(part, position, isLast);
+        Bytes batch = JournalSegment.batch(part, position, isLast);
         ObjectOp append = ObjectOps.write(segment.lengthBytes, batch);
         segment.lengthBytes += batch.size();
         if (isLast) {
-            segments.add(new Segment(segment.number + 1));
+            segments.add(new JournalSegment(segment.number + 1));
         }
         return done -> pool.write(pool.segment(segment.number), List.of(append), done);
     }
 
     private void written() {
+        Invariant.check(durable == open - 2, "one batch is in flight at a time", durable);
+
         durable++;
         incomplete = segments.getLast().number;
         run(waiters.remove(durable));
@@ -298,12 +313,14 @@ public final class Journal {
     }
 
     private void checkpoint() {
-        Segment oldest = segments.getFirst();
+        JournalSegment oldest = segments.getFirst();
         if (!checkpointing && oldest.number < incomplete) {
             checkpointing = true;
-            Checkpoint.run(pool, oldest, segmentBytes, () -> {
+            JournalCheckpoint.run(pool, oldest, segmentBytes, () -> {
                 checkpointing = false;
-                segments.removeFirst();
+                Invariant.check(segments.removeFirst() == oldest, "segments are trimmed in their order", oldest.number);
+                Invariant.check(!segments.isEmpty(), "the open segment is never trimmed", oldest.number);
+
                 run(checkpointWaiters.remove(oldest.number));
                 checkpoint();
             });
