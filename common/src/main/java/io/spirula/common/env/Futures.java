@@ -1,0 +1,77 @@
+package io.spirula.common.env;
+
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Ends chains of futures. {@link CompletionStage#whenComplete} stores what its callback throws in another future, so a
+ * bug in the last callback of a chain is lost without a trace. These methods report it.
+ */
+public final class Futures {
+    private static final Logger LOG = LoggerFactory.getLogger(Futures.class);
+
+    private Futures() {}
+
+    /**
+     * Passes the result or the failure of a future to a callback, like {@code whenComplete}. Logs what the callback
+     * throws as an error.
+     */
+    public static <T> void whenDone(CompletionStage<T> future, BiConsumer<? super T, ? super Throwable> callback) {
+        observe(future, callback, bug -> LOG.error("the callback of a future has failed", bug));
+    }
+
+    /**
+     * Passes the result or the failure of a future to a callback, on the thread that completes the future. What the
+     * callback throws is thrown again by a task of the reactor, so it stops a daemon or a simulation like any other
+     * broken invariant.
+     */
+    public static <T> void whenDone(
+            CompletionStage<T> future, Executor reactor, BiConsumer<? super T, ? super Throwable> callback) {
+        observe(future, callback, bug -> reactor.execute(() -> rethrow(bug)));
+    }
+
+    /** Ends a chain that must succeed. If it fails, a task of the reactor throws its failure. */
+    public static void expectSuccess(CompletionStage<?> future, Executor reactor) {
+        whenDone(future, reactor, (value, error) -> {
+            if (error != null) {
+                rethrow(error instanceof CompletionException && error.getCause() != null ? error.getCause() : error);
+            }
+        });
+    }
+
+    /** Completes {@code target} with the result or the failure of {@code source}. */
+    public static <T> void forward(CompletionStage<? extends T> source, CompletableFuture<T> target) {
+        whenDone(source, (value, error) -> {
+            if (error == null) {
+                target.complete(value);
+            } else {
+                target.completeExceptionally(error);
+            }
+        });
+    }
+
+    @SuppressWarnings("FutureReturnValueIgnored") // The last stage only repeats the outcome that the callback has seen.
+    private static <T> void observe(
+            CompletionStage<T> future, BiConsumer<? super T, ? super Throwable> callback, Consumer<Throwable> report) {
+        future.whenComplete((value, error) -> {
+            try {
+                callback.accept(value, error);
+            } catch (RuntimeException | Error bug) {
+                report.accept(bug);
+            }
+        });
+    }
+
+    private static void rethrow(Throwable failure) {
+        if (failure instanceof Error error) {
+            throw error;
+        }
+        throw failure instanceof RuntimeException unchecked ? unchecked : new CompletionException(failure);
+    }
+}
