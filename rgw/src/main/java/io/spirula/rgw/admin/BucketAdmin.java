@@ -52,11 +52,11 @@ public record BucketAdmin(ObjectGateway gateway) {
 
     /** Compares a bucket's counters with its objects. */
     public CompletableFuture<Void> check(Bucket bucket, Formatter out) {
-        Usage[] sum = {Usage.NONE};
+        Usage.Sum sum = new Usage.Sum();
         return new BucketContents(gateway.objects(bucket))
                 .each(entry -> {
                     if (!entry.version().deleteMarker()) {
-                        sum[0] = sum[0].plus(Usage.ofObject(entry.version().size()));
+                        sum.add(Usage.ofObject(entry.version().size()));
                     }
                     return CompletableFuture.completedFuture(null);
                 })
@@ -67,7 +67,7 @@ public record BucketAdmin(ObjectGateway gateway) {
                     out.openObject("check_result").openObject("existing_header");
                     document.usage(new Usage(usage.objects(), usage.bytes(), usage.rounded(), 0, 0));
                     out.close().openObject("calculated_header");
-                    document.usage(sum[0]);
+                    document.usage(sum.total());
                     out.close().close().close();
                 });
     }
@@ -95,15 +95,12 @@ public record BucketAdmin(ObjectGateway gateway) {
 
     /** Gives a bucket and its objects to a user. Returns the number of versions. */
     public CompletableFuture<Long> changeOwner(Parameters parameters) {
-        long[] count = {0};
         return link(parameters)
                 .thenCompose(bucket -> new BucketContents(gateway.objects(bucket)).each(entry -> {
-                    count[0]++;
                     UnaryOperator<ObjectVersion> edit = version -> version.withOwner(bucket.owner());
                     return gateway.objects(bucket)
                             .update(entry.key(), entry.version().id(), edit);
-                }))
-                .thenApply(x -> count[0]);
+                }));
     }
 
     public CompletableFuture<Void> unlink(Parameters parameters) {

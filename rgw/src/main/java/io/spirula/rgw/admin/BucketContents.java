@@ -5,6 +5,7 @@ import io.spirula.rgw.gateway.Listing;
 import io.spirula.rgw.gateway.Objects;
 import io.spirula.rgw.gateway.Uploads;
 import io.spirula.rgw.stream.Loop;
+import io.spirula.rgw.stream.Step;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -13,13 +14,17 @@ import java.util.function.Function;
 record BucketContents(Objects objects) {
     private static final Listing.Range FIRST = Listing.Range.first(Bytes.EMPTY, 1000);
 
-    /** Passes all versions and delete markers to {@code visitor}, one after the other. */
-    CompletableFuture<Void> each(Function<Listing.Entry, CompletableFuture<?>> visitor) {
+    /** Passes all versions and delete markers to {@code visitor}, one after the other. Returns their number. */
+    CompletableFuture<Long> each(Function<Listing.Entry, CompletableFuture<?>> visitor) {
+        record Cursor(Listing.Range range, long visited) {}
         return Loop.iterate(
-                FIRST,
-                range -> objects.listVersions(range).thenCompose(page -> {
-                    Listing.Range next = page.truncated() ? range.behind(page.last(), page.lastVersion()) : null;
-                    return Loop.each(page.entries(), visitor).thenApply(x -> next);
+                new Cursor(FIRST, 0),
+                at -> objects.listVersions(at.range).thenCompose(page -> {
+                    long visited = at.visited + page.entries().size();
+                    Step<Cursor, Long> step = page.truncated()
+                            ? Step.next(new Cursor(at.range.behind(page.last(), page.lastVersion()), visited))
+                            : Step.last(visited);
+                    return Loop.each(page.entries(), visitor).thenApply(x -> step);
                 }));
     }
 

@@ -22,7 +22,6 @@ import io.spirula.rgw.stream.Loop;
 import io.spirula.rgw.zone.Documents;
 import io.spirula.rgw.zone.ZoneStore;
 import java.util.ArrayList;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -115,14 +114,14 @@ public record GatewayBackup(List<Entry> entries) {
      */
     public CompletableFuture<Boolean> isOfAnotherZone(ObjectGateway gateway) {
         Cell self = ZoneStore.cell(ZoneStore.SELF);
-        Iterator<Entry> buckets = in(Section.BUCKET).iterator();
-        if (!buckets.hasNext() || in(ZoneStore.ROW).stream().noneMatch(entry -> entry.cell.equals(self))) {
+        List<Entry> buckets = in(Section.BUCKET);
+        if (buckets.isEmpty() || in(ZoneStore.ROW).stream().noneMatch(entry -> entry.cell.equals(self))) {
             return completedFuture(false);
         }
-        return Loop.untilResult(number -> !buckets.hasNext()
-                ? completedFuture(true)
-                : hasIndex(gateway, Bucket.CODEC.fromBytes(buckets.next().value))
-                        .thenApply(has -> has ? false : null));
+        return Loop.all(
+                buckets,
+                bucket ->
+                        hasIndex(gateway, Bucket.CODEC.fromBytes(bucket.value)).thenApply(has -> !has));
     }
 
     private static CompletableFuture<Boolean> hasIndex(ObjectGateway gateway, Bucket bucket) {

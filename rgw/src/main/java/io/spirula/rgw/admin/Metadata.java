@@ -7,10 +7,12 @@ import io.spirula.rgw.gateway.ObjectGateway;
 import io.spirula.rgw.gateway.Quota;
 import io.spirula.rgw.gateway.User;
 import io.spirula.rgw.stream.Loop;
+import io.spirula.rgw.stream.Step;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
@@ -52,14 +54,15 @@ public record Metadata(ObjectGateway gateway) {
     }
 
     private CompletableFuture<Void> list(String section, String after, int max, Consumer<String> reader) {
-        String[] last = {after};
-        int[] left = {max};
-        return Loop.whileTrue(() -> page(section, last[0], Math.min(left[0], PAGE))
-                .thenApply(names -> {
+        record Cursor(String after, int left) {}
+        return Loop.follow(
+                new Cursor(after, max),
+                at -> page(section, at.after, Math.min(at.left, PAGE)).thenApply(names -> {
                     names.forEach(reader);
-                    left[0] -= names.size();
-                    last[0] = names.isEmpty() ? last[0] : names.getLast();
-                    return !names.isEmpty() && left[0] > 0;
+                    int left = at.left - names.size();
+                    return names.isEmpty() || left <= 0
+                            ? Optional.empty()
+                            : Optional.of(new Cursor(names.getLast(), left));
                 }));
     }
 
@@ -92,18 +95,17 @@ public record Metadata(ObjectGateway gateway) {
 
     /** Returns the next ids of accounts or of users, which are stored together. The list is empty only at the end. */
     private CompletableFuture<List<String>> users(boolean accounts, String after, int max) {
-        String[] last = {after};
-        List<String> ids = new ArrayList<>();
-        return Loop.whileTrue(() -> gateway.users().list(last[0], max).thenApply(page -> {
-                    for (User user : page) {
-                        last[0] = user.id();
-                        if (user.isAccount() == accounts) {
-                            ids.add(user.id());
-                        }
-                    }
-                    return ids.isEmpty() && !page.isEmpty();
-                }))
-                .thenApply(x -> ids);
+        return Loop.iterate(
+                after,
+                last -> gateway.users().list(last, max).thenApply(page -> {
+                    List<String> ids = page.stream()
+                            .filter(user -> user.isAccount() == accounts)
+                            .map(User::id)
+                            .toList();
+                    return ids.isEmpty() && !page.isEmpty()
+                            ? Step.next(page.getLast().id())
+                            : Step.last(ids);
+                }));
     }
 
     /** Writes a record. Fails if there is none with this key. */

@@ -10,7 +10,6 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Writes a selection of the usage log with its sums.
@@ -24,13 +23,12 @@ public record UsageDocument(UsageFilter filter, Set<String> categories, boolean 
         if (entries) {
             out.openArray("entries");
         }
-        String[] user = {null};
         return log.read(filter, entry -> {
-                    if (!entry.user().equals(user[0]) && entries) {
-                        end(out, user[0]);
+                    if (entries && !sums.containsKey(entry.user())) { // The entries of a user follow each other.
+
+                        endLastUser(out, sums.keySet());
                         out.openObject("user").put("user", entry.user()).openArray("buckets");
                     }
-                    user[0] = entry.user();
                     SortedMap<String, Traffic> sum = sums.computeIfAbsent(entry.user(), x -> new TreeMap<>());
                     SortedMap<String, Traffic> shown = new TreeMap<>(entry.categories());
                     shown.keySet().removeIf(name -> !categories.isEmpty() && !categories.contains(name));
@@ -41,7 +39,7 @@ public record UsageDocument(UsageFilter filter, Set<String> categories, boolean 
                 })
                 .thenAccept(x -> {
                     if (entries) {
-                        end(out, user[0]);
+                        endLastUser(out, sums.keySet());
                         out.close();
                     }
                     if (summary) {
@@ -55,8 +53,8 @@ public record UsageDocument(UsageFilter filter, Set<String> categories, boolean 
                 });
     }
 
-    private static void end(Formatter out, @Nullable String user) {
-        if (user != null) {
+    private static void endLastUser(Formatter out, Set<String> written) {
+        if (!written.isEmpty()) {
             out.close().close();
         }
     }

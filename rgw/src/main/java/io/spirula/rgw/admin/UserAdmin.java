@@ -15,6 +15,7 @@ import io.spirula.rgw.gateway.Quota;
 import io.spirula.rgw.gateway.User;
 import io.spirula.rgw.gateway.UserSettings;
 import io.spirula.rgw.ratelimit.RateLimit;
+import io.spirula.rgw.stream.Attempt;
 import io.spirula.rgw.stream.Loop;
 import java.util.Locale;
 import java.util.Map;
@@ -149,7 +150,7 @@ public record UserAdmin(ObjectGateway gateway, UserDefaults defaults) {
 
     /** Changes a user. Starts again if another change comes first. */
     public CompletableFuture<User> edit(String id, AdminException missing, UnaryOperator<User> change) {
-        return Loop.untilResult(attempt -> gateway.users().find(id).thenCompose(before -> {
+        return Loop.retry(attempt -> gateway.users().find(id).thenCompose(before -> {
             if (before == null) {
                 throw missing;
             }
@@ -157,7 +158,7 @@ public record UserAdmin(ObjectGateway gateway, UserDefaults defaults) {
             User after = change.apply(before);
             return checkAliases(before, after)
                     .thenCompose(x -> gateway.users().replace(before, after))
-                    .thenApply(held -> held ? after : null);
+                    .thenApply(held -> Attempt.doneIf(held, after));
         }));
     }
 

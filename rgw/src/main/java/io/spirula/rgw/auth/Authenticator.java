@@ -106,18 +106,11 @@ public final class Authenticator {
     }
 
     private static ByteSource limited(ByteSource file, PostPolicy policy) {
-        long[] size = {0};
-        return new VerifiedSource(
+        return VerifiedSource.ofSize(
                 file,
-                piece -> {
-                    size[0] += piece.size();
-                    S3Error.ENTITY_TOO_LARGE.throwIf(size[0] > policy.lengthMax());
-                },
-                () -> {
-                    if (size[0] < policy.lengthMin()) {
-                        throw S3Error.ENTITY_TOO_SMALL.exception("The file is smaller than the policy allows.");
-                    }
-                });
+                size -> S3Error.ENTITY_TOO_LARGE.throwIf(size > policy.lengthMax()),
+                size -> S3Error.ENTITY_TOO_SMALL.throwIf(
+                        size < policy.lengthMin(), "The file is smaller than the policy allows."));
     }
 
     private CompletableFuture<Authenticated> check(Request request, @Nullable String bucket) {

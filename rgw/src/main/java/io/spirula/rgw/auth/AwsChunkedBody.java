@@ -137,17 +137,14 @@ final class AwsChunkedBody extends EndingSource {
                             return true;
                         }))
                 .thenApply(done -> {
-                    if (!announced.isEmpty() || signatures != null && !trailerSigned && hasTrailer()) {
+                    if (!announced.isEmpty()
+                            || signatures != null
+                                    && !trailerSigned
+                                    && !trailer.names().isEmpty()) {
                         throw S3Error.MALFORMED_TRAILER.exception();
                     }
                     return Bytes.EMPTY;
                 });
-    }
-
-    private boolean hasTrailer() {
-        boolean[] any = {false};
-        trailer.forEach((name, value) -> any[0] = true);
-        return any[0];
     }
 
     private void field(String line) {

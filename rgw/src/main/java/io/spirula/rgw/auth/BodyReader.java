@@ -33,28 +33,30 @@ final class BodyReader {
      * @param tooLong the error for a longer line
      */
     CompletableFuture<@Nullable String> line(int max, S3Error tooLong) {
+        return fill().thenCompose(more -> more ? restOfLine(max, tooLong) : CompletableFuture.completedFuture(null));
+    }
+
+    private CompletableFuture<String> restOfLine(int max, S3Error tooLong) {
         ByteArrayOutputStream line = new ByteArrayOutputStream(128);
-        boolean[] any = {false};
-        return Loop.whileTrue(() -> fill().thenApply(more -> {
-                    if (!more) {
-                        return false;
-                    }
-                    any[0] = true;
-                    int end = 0;
-                    while (end < ahead.size() && ahead.get(end) != '\n') {
-                        end++;
-                    }
-                    if (line.size() + end > max) {
-                        throw new S3Exception(tooLong);
-                    }
-                    boolean last = end < ahead.size();
-                    line.writeBytes(take(end).toReadOnlyArray());
-                    if (last) {
-                        take(1);
-                    }
-                    return !last;
-                }))
-                .thenApply(done -> any[0] ? text(line.toByteArray()) : null);
+        return Loop.whileTrue(() -> fill().thenApply(more -> more && !takeLine(line, max, tooLong)))
+                .thenApply(done -> text(line.toByteArray()));
+    }
+
+    /** Moves the bytes ahead to a line, up to its end. Returns whether the line is complete. */
+    private boolean takeLine(ByteArrayOutputStream line, int max, S3Error tooLong) {
+        int end = 0;
+        while (end < ahead.size() && ahead.get(end) != '\n') {
+            end++;
+        }
+        if (line.size() + end > max) {
+            throw new S3Exception(tooLong);
+        }
+        boolean isComplete = end < ahead.size();
+        line.writeBytes(take(end).toReadOnlyArray());
+        if (isComplete) {
+            take(1);
+        }
+        return isComplete;
     }
 
     /**

@@ -9,6 +9,7 @@ import io.spirula.rgw.message.UriText;
 import io.spirula.rgw.stream.ByteSource;
 import io.spirula.rgw.stream.EndingSource;
 import io.spirula.rgw.stream.Loop;
+import io.spirula.rgw.stream.Step;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.Locale;
@@ -133,14 +134,12 @@ public record FormUpload(Headers fields, ByteSource file) {
 
         /** Reads the headers of a part, and returns Content-Disposition. */
         private CompletableFuture<String> disposition() {
-            String[] disposition = {""};
-            return Loop.whileTrue(() -> line().thenApply(line -> {
-                        if (line.toLowerCase(Locale.ROOT).startsWith("content-disposition:")) {
-                            disposition[0] = line;
-                        }
-                        return !line.isEmpty();
-                    }))
-                    .thenApply(done -> disposition[0]);
+            return Loop.iterate(
+                    "",
+                    found -> line().thenApply(line -> {
+                        boolean isDisposition = line.toLowerCase(Locale.ROOT).startsWith("content-disposition:");
+                        return line.isEmpty() ? Step.last(found) : Step.next(isDisposition ? line : found);
+                    }));
         }
 
         private CompletableFuture<String> value() {

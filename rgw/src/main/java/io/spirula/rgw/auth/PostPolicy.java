@@ -67,32 +67,31 @@ record PostPolicy(Instant expiration, List<Condition> conditions, long lengthMin
             throw invalid("Invalid 'expiration' value.");
         }
         List<Condition> conditions = new ArrayList<>();
-        long[] range = {0, Long.MAX_VALUE};
+        long lengthMin = 0;
+        long lengthMax = Long.MAX_VALUE;
         for (JsonNode node : list) {
             if (node.isObject() && node.size() == 1) {
                 Map.Entry<String, JsonNode> equal = node.properties().iterator().next();
                 conditions.add(new Condition(lower(equal.getKey()), text(equal.getValue()), false));
-            } else if (node.isArray() && node.size() == 3) {
-                addArray(node, conditions, range);
-            } else {
+            } else if (!node.isArray() || node.size() != 3) {
                 throw invalid("Invalid condition.");
+            } else if (lower(text(node.get(0))).equals("content-length-range")) {
+                lengthMin = Math.max(lengthMin, size(node.get(1)));
+                lengthMax = Math.min(lengthMax, size(node.get(2)));
+            } else {
+                conditions.add(condition(node));
             }
         }
-        return new PostPolicy(expiration, conditions, range[0], range[1]);
+        return new PostPolicy(expiration, conditions, lengthMin, lengthMax);
     }
 
-    private static void addArray(JsonNode node, List<Condition> conditions, long[] range) {
+    private static Condition condition(JsonNode node) {
         String operator = lower(text(node.get(0)));
-        if (operator.equals("content-length-range")) {
-            range[0] = Math.max(range[0], size(node.get(1)));
-            range[1] = Math.min(range[1], size(node.get(2)));
-            return;
-        }
         String field = text(node.get(1));
         if (!field.startsWith("$") || !operator.equals("eq") && !operator.equals("starts-with")) {
             throw invalid("Invalid condition.");
         }
-        conditions.add(new Condition(lower(field.substring(1)), text(node.get(2)), operator.equals("starts-with")));
+        return new Condition(lower(field.substring(1)), text(node.get(2)), operator.equals("starts-with"));
     }
 
     private static long size(JsonNode node) {

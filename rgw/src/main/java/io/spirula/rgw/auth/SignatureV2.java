@@ -121,18 +121,13 @@ record SignatureV2(String accessKey, String signature, String date, boolean pres
         out.append(headers.get("content-md5", "").strip()).append('\n');
         out.append(contentType.strip()).append('\n');
         out.append(date).append('\n');
-        String[] last = {""};
-        headers.forEach((name, value) -> {
+        for (String name : headers.names()) {
             if (name.startsWith("x-amz-")) {
-                if (name.equals(last[0])) {
-                    out.setCharAt(out.length() - 1, ',');
-                } else {
-                    out.append(name).append(':');
-                }
-                out.append(value.strip()).append('\n');
-                last[0] = name;
+                List<String> values =
+                        headers.all(name).stream().map(String::strip).toList();
+                out.append(name).append(':').append(String.join(",", values)).append('\n');
             }
-        });
+        }
         return out.append(resource).toString();
     }
 

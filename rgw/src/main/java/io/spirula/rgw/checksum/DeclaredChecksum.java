@@ -28,16 +28,18 @@ public record DeclaredChecksum(
      * @throws S3Exception with InvalidRequest if the headers are malformed or contradict each other
      */
     public static @Nullable DeclaredChecksum of(Headers headers) {
-        DeclaredChecksum[] found = new DeclaredChecksum[1];
-        headers.forEach((name, value) -> {
+        DeclaredChecksum found = null;
+        for (String name : headers.names()) {
             if (name.startsWith(PREFIX) && !SETTINGS.contains(name)) {
                 ChecksumAlgorithm algorithm = ChecksumAlgorithm.named(name.substring(PREFIX.length()));
                 if (algorithm == null) {
                     throw invalid("The algorithm type you specified in " + name + " header is invalid.");
                 }
-                found[0] = only(found[0], new DeclaredChecksum(algorithm, value(algorithm, value)));
+                for (String value : headers.all(name)) {
+                    found = only(found, new DeclaredChecksum(algorithm, value(algorithm, value)));
+                }
             }
-        });
+        }
         for (String list : headers.all("x-amz-trailer")) {
             for (String name : list.toLowerCase(Locale.ROOT).split(",", -1)) {
                 String trailer = name.strip();
@@ -46,11 +48,11 @@ public record DeclaredChecksum(
                 if (algorithm == null) {
                     throw invalid("The value specified in the x-amz-trailer header is not supported");
                 }
-                found[0] = only(found[0], new DeclaredChecksum(algorithm, null));
+                found = only(found, new DeclaredChecksum(algorithm, null));
             }
         }
-        checkSdkAlgorithm(headers.get(SDK_ALGORITHM), found[0]);
-        return found[0];
+        checkSdkAlgorithm(headers.get(SDK_ALGORITHM), found);
+        return found;
     }
 
     private static DeclaredChecksum only(@Nullable DeclaredChecksum before, DeclaredChecksum next) {

@@ -6,6 +6,7 @@ import io.spirula.rgw.stream.EndingSource;
 import java.nio.ByteBuffer;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 
 /**
  * Passes a stream on, shows each piece to an observer, and runs a check at the end of the stream. If one of them
@@ -21,6 +22,26 @@ public final class VerifiedSource extends EndingSource {
         this.in = in;
         this.observer = observer;
         this.check = check;
+    }
+
+    /**
+     * Returns a stream whose size is checked. Both checks throw to fail the stream.
+     *
+     * @param soFar gets the number of bytes so far with each piece
+     * @param atEnd gets the size of the whole stream
+     */
+    public static ByteSource ofSize(ByteSource in, LongConsumer soFar, LongConsumer atEnd) {
+        ByteCount count = new ByteCount();
+        return new VerifiedSource(in, piece -> soFar.accept(count.add(piece)), () -> atEnd.accept(count.total));
+    }
+
+    private static final class ByteCount {
+        private long total;
+
+        long add(Bytes piece) {
+            total += piece.size();
+            return total;
+        }
     }
 
     @Override

@@ -22,7 +22,6 @@ import io.spirula.rgw.s3.Addressing;
 import io.spirula.rgw.s3.S3Service;
 import io.spirula.rgw.s3.logging.LogObjects;
 import io.spirula.rgw.store.GatewayStore;
-import io.spirula.rgw.stream.Failures;
 import io.spirula.rgw.sync.Site;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
@@ -38,13 +37,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** A gateway in this process, on a store and one reactor. Serves S3 on one or more addresses. */
 public final class Gateway implements AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(Gateway.class);
-
     /** The time that an endpoint has to accept an event. */
     private static final Duration EVENT_TIMEOUT = Duration.ofSeconds(10);
 
@@ -148,15 +143,12 @@ public final class Gateway implements AutoCloseable {
 
     /** Repeats a task, with a pause after its end, until this gateway is closed. */
     private void repeat(String name, Duration pause, Supplier<CompletableFuture<?>> task) {
-        Runnable run = () -> task.get().whenComplete((x, error) -> {
-            if (error != null) {
-                LOG.warn("cannot {}: {}", name, Failures.text(error));
-            }
+        Runnable again = () -> {
             if (!closed) {
                 repeat(name, pause, task);
             }
-        });
-        timers.put(name, reactor.schedule(pause, run));
+        };
+        timers.put(name, reactor.schedule(pause, () -> gateway.background().start(name, task, again)));
     }
 
     /** Returns the names of the background tasks. */

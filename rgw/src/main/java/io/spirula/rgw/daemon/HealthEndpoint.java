@@ -29,9 +29,8 @@ record HealthEndpoint(Addressing addressing, @Nullable Path disablingFile, Worke
         if (file == null) {
             return CompletableFuture.completedFuture(Response.of(200));
         }
-        boolean[] disabled = {false};
-        return workers.run(() -> disabled[0] = Files.exists(file))
-                .thenApply(x ->
-                        disabled[0] ? Response.of(503, "text/plain", Bytes.of("DISABLED BY FILE")) : Response.of(200));
+        return workers.supply(() -> Files.exists(file))
+                .thenApply(disabled ->
+                        disabled ? Response.of(503, "text/plain", Bytes.of("DISABLED BY FILE")) : Response.of(200));
     }
 }

@@ -6,6 +6,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 
 /** Runs a gateway's computations on up to one thread for each processor. Idle threads end. */
 final class WorkerThreads implements Workers, AutoCloseable {
@@ -32,6 +33,11 @@ final class WorkerThreads implements Workers, AutoCloseable {
     @Override
     public CompletableFuture<Void> run(Runnable task) {
         return CompletableFuture.runAsync(task, threads).whenCompleteAsync((_, _) -> {}, reactor);
+    }
+
+    /** Computes a value on any thread. The future completes on the reactor. */
+    <T> CompletableFuture<T> supply(Supplier<T> task) {
+        return CompletableFuture.supplyAsync(task, threads).whenCompleteAsync((_, _) -> {}, reactor);
     }
 
     @Override

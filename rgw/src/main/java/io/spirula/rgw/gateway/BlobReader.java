@@ -2,6 +2,7 @@ package io.spirula.rgw.gateway;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.LentBuffer;
+import io.spirula.common.env.Futures;
 import io.spirula.rgw.store.Blobs;
 import io.spirula.rgw.store.StoreException;
 import io.spirula.rgw.stream.EndingSource;
@@ -78,7 +79,8 @@ final class BlobReader extends EndingSource {
         }
         abandoned |= left > 0 || !ahead.isEmpty();
         while (!ahead.isEmpty()) {
-            ahead.remove().thenAccept(BlobReader::discard);
+            // The failure of a read ahead does not matter once nobody wants its data.
+            Futures.whenDone(ahead.remove().exceptionally(error -> Bytes.EMPTY), (data, error) -> discard(data));
         }
     }
 

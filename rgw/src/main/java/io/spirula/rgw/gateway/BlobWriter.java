@@ -1,6 +1,7 @@
 package io.spirula.rgw.gateway;
 
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.env.Futures;
 import io.spirula.rgw.checksum.ChecksumAlgorithm;
 import io.spirula.rgw.checksum.RunningChecksum;
 import io.spirula.rgw.crypt.ChunkCipher;
@@ -36,6 +37,8 @@ final class BlobWriter {
 
     /** The size from which a piece is worth a worker's thread. */
     private static final int WORKER_BYTES = 256 << 10;
+
+    private static final String REMOVE = "remove the data of a failed upload";
 
     /**
      * Stored data.
@@ -120,7 +123,10 @@ final class BlobWriter {
      */
     private <T> CompletableFuture<T> discard(Garbage.Intent intent, Throwable error) {
         return table.commit(intent.withdraw(key))
-                .exceptionally(failure -> false)
+                .exceptionally(failure -> {
+                    store.background().failed(REMOVE, failure);
+                    return false;
+                })
                 .thenCompose(held -> {
                     boolean collected = !held
                             && error instanceof S3Exception refusal
@@ -128,8 +134,10 @@ final class BlobWriter {
                     Throwable reason = collected
                             ? S3Error.SLOW_DOWN.exception("The data was removed as garbage before its upload ended.")
                             : error;
-                    return (held || collected ? remove(intent) : CompletableFuture.completedFuture(false))
-                            .handle((x, failure) -> reason);
+                    return (held || collected
+                                    ? store.background().run(REMOVE, () -> remove(intent))
+                                    : CompletableFuture.allOf())
+                            .thenApply(x -> reason);
                 })
                 .thenCompose(CompletableFuture::failedFuture);
     }
@@ -181,10 +189,14 @@ final class BlobWriter {
                 .thenCompose(x -> written())
                 .thenApply(x -> new Written(
                         size, md5.value().hex(), Bytes.EMPTY, new BlobRef(place, id, storedSize, pieceBytes), intent));
-        result.whenComplete((written, error) -> {
+        Futures.whenDone(result, (written, error) -> {
             memory.release();
             if (error != null) {
-                written().whenComplete((x, y) -> remove(intent));
+                // The writes must have ended first. Their failure is the upload's, which the client sees.
+                store.background()
+                        .start(
+                                REMOVE,
+                                () -> written().exceptionally(failure -> null).thenCompose(x -> remove(intent)));
             }
         });
         return result;

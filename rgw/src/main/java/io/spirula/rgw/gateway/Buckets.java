@@ -8,6 +8,7 @@ import io.spirula.rgw.store.RowChange;
 import io.spirula.rgw.store.Section;
 import io.spirula.rgw.store.StoreException;
 import io.spirula.rgw.store.Table;
+import io.spirula.rgw.stream.Attempt;
 import io.spirula.rgw.stream.Failures;
 import io.spirula.rgw.stream.Loop;
 import java.time.Duration;
@@ -18,7 +19,6 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -110,7 +110,7 @@ public final class Buckets {
     /** Changes a bucket. Fails with NoSuchBucket if it was removed, even if another bucket has its name now. */
     public CompletableFuture<Bucket> update(Bucket bucket, UnaryOperator<Bucket> edit) {
         Cell cell = cell(bucket.tenant(), bucket.name());
-        return Loop.untilResult(attempt -> table.read(ROW, List.of(cell)).thenCompose(cells -> {
+        return Loop.retry(attempt -> table.read(ROW, List.of(cell)).thenCompose(cells -> {
             Bytes stored = cells.get(cell);
             Bucket before = stored == null ? null : Bucket.CODEC.fromBytes(stored);
             if (before == null || !before.id().equals(bucket.id())) {
@@ -121,7 +121,7 @@ public final class Buckets {
             if (!after.owner().equals(before.owner())) {
                 change.remove(owned(before)).put(owned(after), Bytes.EMPTY);
             }
-            return table.commit(change).thenApply(held -> held ? after : null);
+            return table.commit(change).thenApply(held -> Attempt.doneIf(held, after));
         }));
     }
 
@@ -222,13 +222,13 @@ public final class Buckets {
 
     /** Returns the total usage of a user's buckets. Reads the counters of several buckets in parallel. */
     public CompletableFuture<Usage> usage(User user) {
-        AtomicReference<Usage> sum = new AtomicReference<>(Usage.NONE);
-        Function<Bucket, CompletableFuture<?>> add = bucket ->
-                usage(bucket).exceptionally(ifRemoved(Usage.NONE)).thenAccept(one -> sum.updateAndGet(one::plus));
+        Usage.Sum sum = new Usage.Sum();
+        Function<Bucket, CompletableFuture<?>> add =
+                bucket -> usage(bucket).exceptionally(ifRemoved(Usage.NONE)).thenAccept(sum::add);
         return Loop.<Bucket>pages(
                         last -> ownedBuckets(user, last == null ? "" : last.name(), PARALLEL_READS),
                         page -> Loop.inBatches(page.iterator(), PARALLEL_READS, add))
-                .thenApply(x -> sum.get());
+                .thenApply(x -> sum.total());
     }
 
     /** Returns a handler of failures that has the result {@code none} if a bucket is being removed, or was. */

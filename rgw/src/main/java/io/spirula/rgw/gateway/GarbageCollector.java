@@ -31,30 +31,40 @@ public record GarbageCollector(GatewayStore store, Buckets buckets, Clock clock)
     private static final int CONCURRENT = 8;
 
     /** The number of blobs that were removed, and of those that are not due yet. */
-    public record Collected(long removed, long waiting) {
-        Collected plus(Collected other) {
-            return new Collected(removed + other.removed, waiting + other.waiting);
+    public record Collected(long removed, long waiting) {}
+
+    /** Counts the blobs during a collection. */
+    private static final class Tally {
+        private long removed;
+        private long waiting;
+
+        void add(Collected more) {
+            removed += more.removed;
+            waiting += more.waiting;
+        }
+
+        Collected total() {
+            return new Collected(removed, waiting);
         }
     }
 
     /** Collects the garbage of all buckets. If that fails for some of it, the rest is collected nevertheless. */
     public CompletableFuture<Collected> collect(boolean evenIfNotDue) {
         Instant due = evenIfNotDue ? Instant.MAX : clock.now();
-        Collected[] total = {new Collected(0, 0)};
+        Tally tally = new Tally();
         CompletableFuture<Void> existing = buckets.each(bucket -> {
             Table table = store.table(bucket.table());
             return inAnyCase(
-                    discardLateParts(table),
-                    () -> collect(table, due, false).thenAccept(c -> total[0] = total[0].plus(c)));
+                    discardLateParts(table), () -> collect(table, due, false).thenAccept(tally::add));
         });
         Function<Bucket, CompletableFuture<Void>> dropper =
                 bucket -> collectDropped(store.table(bucket.table()), due).thenCompose(c -> {
-                    total[0] = total[0].plus(c);
+                    tally.add(c);
                     return c.waiting > 0
                             ? CompletableFuture.completedFuture(null)
                             : store.dropTable(bucket.table()).thenCompose(y -> buckets.forget(bucket));
                 });
-        return inAnyCase(existing, () -> buckets.eachDropped(due, dropper)).thenApply(x -> total[0]);
+        return inAnyCase(existing, () -> buckets.eachDropped(due, dropper)).thenApply(x -> tally.total());
     }
 
     /** Takes a second step when the first one has ended. Fails if one of them fails. */
@@ -144,17 +154,17 @@ public record GarbageCollector(GatewayStore store, Buckets buckets, Clock clock)
 
     /** @param isSealed whether no upload can use the blobs that are listed as garbage */
     private CompletableFuture<Collected> collect(Table table, Instant due, boolean isSealed) {
-        long[] counts = new long[2];
+        Tally tally = new Tally();
         return each(table, Section.GARBAGE, entry -> {
                     Garbage garbage = Garbage.CODEC.fromBytes(entry.value());
                     if (garbage.due().isAfter(due)) {
-                        counts[1] += garbage.blobs().size();
+                        tally.waiting += garbage.blobs().size();
                         return CompletableFuture.completedFuture(null);
                     }
-                    counts[0] += garbage.blobs().size();
+                    tally.removed += garbage.blobs().size();
                     return collect(table, entry, garbage, isSealed);
                 })
-                .thenApply(x -> new Collected(counts[0], counts[1]));
+                .thenApply(x -> tally.total());
     }
 
     /**

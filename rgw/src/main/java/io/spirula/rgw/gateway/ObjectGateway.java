@@ -13,6 +13,7 @@ import io.spirula.rgw.store.RoutedTable;
 import io.spirula.rgw.store.RowQueues;
 import io.spirula.rgw.store.StoreException;
 import io.spirula.rgw.store.Table;
+import io.spirula.rgw.stream.BackgroundTasks;
 import io.spirula.rgw.stream.Failures;
 import io.spirula.rgw.stream.Pace;
 import io.spirula.rgw.stream.Workers;
@@ -81,7 +82,8 @@ public final class ObjectGateway {
                 store,
                 Placement.of(global),
                 new StreamMemory(Runtime.getRuntime().maxMemory() / HEAP_PER_UPLOADS),
-                Workers.NONE);
+                Workers.NONE,
+                new BackgroundTasks(clock));
         this.clock = clock;
         this.names = new Names(clock, random);
         this.garbageDelay = garbageDelay;
@@ -123,7 +125,7 @@ public final class ObjectGateway {
 
     /** Computes the MD5 of large uploads on these workers from now on, instead of on the reactor. */
     public void computeOn(Workers workers) {
-        data = new DataStore(store, data.placement(), data.memory(), workers);
+        data = new DataStore(store, data.placement(), data.memory(), workers, data.background());
     }
 
     /** Lowers the size that one request of a client may upload or copy. */
@@ -207,6 +209,16 @@ public final class ObjectGateway {
                 .exceptionallyCompose(
                         Failures.on(StoreException.Missing.class, () -> CompletableFuture.completedFuture(Bytes.EMPTY)))
                 .thenAccept(x -> {});
+    }
+
+    /** Returns the runner of all work whose failure no client sees. */
+    public BackgroundTasks background() {
+        return data.background();
+    }
+
+    /** Returns the number of failures of background work, including that of the storage driver. */
+    public long backgroundFailures() {
+        return background().failures() + store.backgroundFailures();
     }
 
     public Denials denials() {

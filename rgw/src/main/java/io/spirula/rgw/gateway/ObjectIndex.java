@@ -15,6 +15,7 @@ import io.spirula.rgw.store.RowChange;
 import io.spirula.rgw.store.RowQueues;
 import io.spirula.rgw.store.Section;
 import io.spirula.rgw.store.Table;
+import io.spirula.rgw.stream.Attempt;
 import io.spirula.rgw.stream.Loop;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -22,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -66,10 +68,9 @@ record ObjectIndex(
         ObjectVersion apply(ObjectVersion version, RowChange change);
     }
 
-    /** One attempt at a change: completes with null if another change came first. */
-    private interface Attempt<T> {
-        CompletableFuture<@Nullable T> run(
-                @Nullable Bytes stored, @Nullable ObjectRow row, @Nullable Bytes removedNull);
+    /** One attempt at a change, given the key's row as it was just read. */
+    private interface Mutation<T> {
+        CompletableFuture<Attempt<T>> run(@Nullable Bytes stored, @Nullable ObjectRow row, @Nullable Bytes removedNull);
     }
 
     /**
@@ -89,9 +90,9 @@ record ObjectIndex(
                     ObjectVersion current = row.current();
                     if (id != null && !current.id().equals(id)) {
                         return older(key, stored, id)
-                                .thenCompose(found -> found == null
-                                        ? find(key, id, withBody)
-                                        : CompletableFuture.completedFuture(found.version()));
+                                .thenCompose(found -> found instanceof Attempt.Done<Older>(Older older)
+                                        ? CompletableFuture.completedFuture(older.version())
+                                        : find(key, id, withBody));
                     }
                     Bytes data = cells.get(body);
                     return CompletableFuture.completedFuture(
@@ -108,15 +109,15 @@ record ObjectIndex(
     }
 
     /**
-     * Reads an older version. Returns null if the key's current version is not {@code current} any more, because then
-     * the older one may have taken its place.
+     * Reads an older version. Asks for another attempt if the key's current version is not {@code current} any more,
+     * because then the older one may have taken its place.
      */
-    private CompletableFuture<@Nullable Older> older(Bytes key, Bytes current, String id) {
+    private CompletableFuture<Attempt<Older>> older(Bytes key, Bytes current, String id) {
         String order = id.equals("null") ? requireNonNull(ObjectRow.of(current)).olderNull() : id;
         Cell cell = ObjectRow.older(order);
         return table.read(key, List.of(ObjectRow.CELL, cell)).thenApply(cells -> {
             Bytes now = stored(cells);
-            return now != null && now.equals(current) ? new Older(cell, cells.get(cell)) : null;
+            return Attempt.doneIf(now != null && now.equals(current), new Older(cell, cells.get(cell)));
         });
     }
 
@@ -132,7 +133,23 @@ record ObjectIndex(
     /** @param yields whether versions that other zones have written meanwhile are to be newer, whatever their times */
     CompletableFuture<ObjectVersion> insert(
             Bytes key, Consumer<@Nullable ObjectVersion> condition, Draft draft, boolean yields) {
-        return change(key, (stored, row, removedNull) -> {
+        return change(key, insertion(key, condition, draft, yields));
+    }
+
+    /**
+     * Makes one attempt at {@link #insert}, for a caller whose draft is outdated after a conflict.
+     *
+     * @param number the number of earlier attempts. After a conflict, this gateway's changes of the key take turns.
+     */
+    CompletableFuture<Attempt<ObjectVersion>> tryInsert(
+            Bytes key, Consumer<@Nullable ObjectVersion> condition, Draft draft, int number) {
+        Mutation<ObjectVersion> insertion = insertion(key, condition, draft, false);
+        return number > 0 || queues.hasQueue(key) ? queues.add(key, () -> once(key, insertion)) : once(key, insertion);
+    }
+
+    private Mutation<ObjectVersion> insertion(
+            Bytes key, Consumer<@Nullable ObjectVersion> condition, Draft draft, boolean yields) {
+        return (stored, row, removedNull) -> {
             condition.accept(row == null ? null : row.current());
             RowChange change = new RowChange(key).expect(ObjectRow.CELL, stored);
             // Cells of the replaced version come first, because the new one may use them again.
@@ -150,7 +167,8 @@ record ObjectIndex(
                 } else if (last.isNull()) {
                     replaced = replace(key, last, change);
                 } else if (!row.olderNull().isEmpty()) {
-                    replaced = older(key, requireNonNull(stored), "null").thenCompose(old -> {
+                    replaced = older(key, requireNonNull(stored), "null").thenCompose(found -> {
+                        Older old = found instanceof Attempt.Done<Older>(Older read) ? read : null;
                         ObjectVersion oldNull = old == null ? null : old.version();
                         if (old == null || oldNull == null) { // The commit fails, because the row has changed.
                             return CompletableFuture.completedFuture(null);
@@ -168,7 +186,7 @@ record ObjectIndex(
                 Kind kind = version.deleteMarker() ? Kind.MARKED : Kind.CREATED;
                 return commit(change, version, observe(kind, key, version, change));
             });
-        });
+        };
     }
 
     /**
@@ -181,7 +199,7 @@ record ObjectIndex(
         return change(key, (stored, row, removedNull) -> {
             if (stored == null || row == null) {
                 condition.accept(null);
-                return CompletableFuture.completedFuture(new Deleted(null, null));
+                return CompletableFuture.completedFuture(Attempt.done(new Deleted(null, null)));
             }
             RowChange change = new RowChange(key).expect(ObjectRow.CELL, stored);
             if (id == null || row.current().id().equals(id)) {
@@ -193,26 +211,24 @@ record ObjectIndex(
                 return deleteCurrent(key, row, rank, change);
             }
             S3Error.PRECONDITION_FAILED.throwIf(rank == Rank.ONLY);
-            return older(key, stored, id).thenCompose(found -> {
-                if (found == null) {
-                    return CompletableFuture.completedFuture(null);
-                }
-                ObjectVersion version = found.version();
-                condition.accept(version);
-                if (version == null) {
-                    return CompletableFuture.completedFuture(new Deleted(null, null));
-                }
-                change.remove(found.cell(), found.stored());
-                if (version.isNull()) {
-                    change.put(ObjectRow.CELL, new ObjectRow(row.current(), "").toBytes());
-                }
-                return remove(key, version, change);
-            });
+            return older(key, stored, id)
+                    .thenCompose(read -> read.andThen(found -> {
+                        ObjectVersion version = found.version();
+                        condition.accept(version);
+                        if (version == null) {
+                            return CompletableFuture.completedFuture(Attempt.done(new Deleted(null, null)));
+                        }
+                        change.remove(found.cell(), found.stored());
+                        if (version.isNull()) {
+                            change.put(ObjectRow.CELL, new ObjectRow(row.current(), "").toBytes());
+                        }
+                        return remove(key, version, change);
+                    }));
         });
     }
 
     /** Removes the current version. The next older one takes its place. */
-    private CompletableFuture<@Nullable Deleted> deleteCurrent(Bytes key, ObjectRow row, Rank rank, RowChange change) {
+    private CompletableFuture<Attempt<Deleted>> deleteCurrent(Bytes key, ObjectRow row, Rank rank, RowChange change) {
         S3Error.PRECONDITION_FAILED.throwIf(rank == Rank.OLDER);
         return table.scanUpTo(Section.VERSION, key, Bytes.EMPTY, key, 1).thenCompose(page -> {
             S3Error.PRECONDITION_FAILED.throwIf(
@@ -223,7 +239,7 @@ record ObjectIndex(
         });
     }
 
-    private CompletableFuture<@Nullable Deleted> remove(Bytes key, ObjectVersion version, RowChange change) {
+    private CompletableFuture<Attempt<Deleted>> remove(Bytes key, ObjectVersion version, RowChange change) {
         return discard(key, version, change)
                 .thenCompose(
                         x -> commit(change, new Deleted(version, null), observe(Kind.REMOVED, key, version, change)));
@@ -241,15 +257,13 @@ record ObjectIndex(
             if (stored == null || id == null) {
                 throw new S3Exception(id == null ? S3Error.NO_SUCH_KEY : S3Error.NO_SUCH_VERSION);
             }
-            return older(key, stored, id).thenCompose(found -> {
-                if (found == null) {
-                    return CompletableFuture.completedFuture(null);
-                }
-                ObjectVersion version = S3Error.NO_SUCH_VERSION.throwIfNull(found.version());
-                ObjectVersion edited = edit(version, edit, change);
-                change.replace(found.cell(), found.stored(), ObjectVersion.CODEC.toBytes(edited));
-                return commit(change, edited, observe(Kind.UPDATED, key, edited, change));
-            });
+            return older(key, stored, id)
+                    .thenCompose(read -> read.andThen(found -> {
+                        ObjectVersion version = S3Error.NO_SUCH_VERSION.throwIfNull(found.version());
+                        ObjectVersion edited = edit(version, edit, change);
+                        change.replace(found.cell(), found.stored(), ObjectVersion.CODEC.toBytes(edited));
+                        return commit(change, edited, observe(Kind.UPDATED, key, edited, change));
+                    }));
         });
     }
 
@@ -349,27 +363,27 @@ record ObjectIndex(
         }
     }
 
-    private <T> CompletableFuture<@Nullable T> commit(RowChange change, T result, Runnable committed) {
+    private <T> CompletableFuture<Attempt<T>> commit(RowChange change, T result, Runnable committed) {
         return table.commit(change).thenApply(held -> {
             if (held) {
                 committed.run();
             }
-            return held ? result : null;
+            return Attempt.doneIf(held, result);
         });
     }
 
     /** Makes a change. After a conflict, this gateway's changes of the key take turns, so that none keeps losing. */
-    private <T> CompletableFuture<T> change(Bytes key, Attempt<T> attempt) {
+    private <T> CompletableFuture<T> change(Bytes key, Mutation<T> attempt) {
         if (queues.hasQueue(key)) {
-            return queues.add(key, () -> repeat(() -> once(key, attempt)));
+            return queues.add(key, () -> repeat(number -> once(key, attempt)));
         }
         return once(key, attempt)
-                .thenCompose(done -> done != null
-                        ? CompletableFuture.completedFuture(done)
-                        : queues.add(key, () -> repeat(() -> once(key, attempt))));
+                .thenCompose(first -> first instanceof Attempt.Done<T>(T result)
+                        ? CompletableFuture.completedFuture(result)
+                        : queues.add(key, () -> repeat(number -> once(key, attempt))));
     }
 
-    private <T> CompletableFuture<@Nullable T> once(Bytes key, Attempt<T> attempt) {
+    private <T> CompletableFuture<Attempt<T>> once(Bytes key, Mutation<T> attempt) {
         boolean isAlone = journals.get() == null;
         return table.read(key, isAlone ? List.of(ObjectRow.CELL) : List.of(ObjectRow.CELL, Replication.REMOVED_NULL))
                 .thenCompose(cells -> attempt.run(
@@ -378,11 +392,11 @@ record ObjectIndex(
                         isAlone ? null : cells.get(Replication.REMOVED_NULL)));
     }
 
-    /** Makes attempts until one has a result that is not null. Fails with OperationAborted if they are too many. */
-    static <T> CompletableFuture<T> repeat(Supplier<CompletableFuture<@Nullable T>> attempt) {
-        return Loop.untilResult(number -> {
+    /** Makes attempts until one has a result. Fails with OperationAborted if they are too many. */
+    static <T> CompletableFuture<T> repeat(IntFunction<CompletableFuture<Attempt<T>>> attempt) {
+        return Loop.retry(number -> {
             S3Error.OPERATION_ABORTED.throwIf(number == MAX_ATTEMPTS);
-            return attempt.get();
+            return attempt.apply(number);
         });
     }
 

@@ -7,6 +7,7 @@ import io.spirula.rgw.gateway.ObjectVersion.Content;
 import io.spirula.rgw.gateway.ObjectVersion.Place;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.message.S3Exception;
+import io.spirula.rgw.stream.BackgroundTasks;
 import io.spirula.rgw.stream.ByteSource;
 import io.spirula.rgw.stream.Failures;
 import java.util.List;
@@ -83,7 +84,12 @@ public final class Objects {
         return quotas.upload(bucket, sender, objects, size, storing);
     }
 
-    /** Throws StoreException.Full if the bucket's index or the storage class is full. */
+    /** Returns the runner of work whose failure no client sees. */
+    public BackgroundTasks background() {
+        return store.background();
+    }
+
+    /** @throws StoreException.Full if the bucket's index or the storage class is full */
     void requireSpace(String storageClass) {
         store.driver().requireSpace(bucket.table(), store.placement().place(storageClass));
     }

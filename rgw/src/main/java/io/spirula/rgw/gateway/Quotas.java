@@ -54,6 +54,7 @@ public final class Quotas {
         private final @Nullable User owner;
         private final Map<Consumption, Amount> counted = new LinkedHashMap<>();
         private long size;
+        private long arrived;
 
         private Upload(Bucket bucket, @Nullable User owner) {
             this.bucket = bucket;
@@ -62,10 +63,9 @@ public final class Quotas {
 
         /** Returns the upload's body, which fails as soon as more has arrived than the quotas admit. */
         ByteSource limit(ByteSource body) {
-            long[] arrived = {0};
             return body.through(next -> next.thenCompose(piece -> {
-                arrived[0] += piece.size();
-                return grow(arrived[0]).thenApply(x -> piece);
+                arrived += piece.size();
+                return grow(arrived).thenApply(x -> piece);
             }));
         }
 

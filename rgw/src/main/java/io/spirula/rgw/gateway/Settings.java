@@ -7,7 +7,7 @@ import io.spirula.rgw.store.Section;
 import io.spirula.rgw.store.Table;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
+import java.util.SequencedMap;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -55,10 +55,10 @@ public record Settings(Table table) {
     }
 
     /** Returns up to {@code max} documents of one kind with names above {@code after}, in order. */
-    public CompletableFuture<Map<String, String>> list(String kind, String after, int max) {
+    public CompletableFuture<SequencedMap<String, String>> list(String kind, String after, int max) {
         Bytes from = after.isEmpty() ? Bytes.EMPTY : Bytes.of(after + "\0");
         return table.scanUpTo(Section.SETTING, row(kind), from, row(kind), max).thenApply(page -> {
-            Map<String, String> found = new LinkedHashMap<>();
+            SequencedMap<String, String> found = new LinkedHashMap<>();
             page.entries().forEach(e -> found.put(e.column().utf8(), e.value().utf8()));
             return found;
         });

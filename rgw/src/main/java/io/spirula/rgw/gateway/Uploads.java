@@ -12,9 +12,10 @@ import io.spirula.rgw.store.RowChange;
 import io.spirula.rgw.store.Scan;
 import io.spirula.rgw.store.Section;
 import io.spirula.rgw.store.Table;
+import io.spirula.rgw.stream.Attempt;
 import io.spirula.rgw.stream.ByteSource;
-import io.spirula.rgw.stream.Failures;
 import io.spirula.rgw.stream.Loop;
+import io.spirula.rgw.stream.Step;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -127,7 +128,7 @@ public final class Uploads {
     /** Adds a part to an upload, in place of an earlier one with its number. */
     private CompletableFuture<Part> insert(Bytes key, Upload upload, Part part, BlobWriter.Written data) {
         Cell cell = partCell(upload.id(), part.number());
-        return ObjectIndex.repeat(() -> table.read(key, List.of(cell)).thenCompose(cells -> {
+        return ObjectIndex.repeat(attempt -> table.read(key, List.of(cell)).thenCompose(cells -> {
             Bytes replaced = cells.get(cell);
             RowChange change = new RowChange(key)
                     .expect(cell(upload.id()), Upload.CODEC.toBytes(upload))
@@ -143,32 +144,41 @@ public final class Uploads {
         }));
     }
 
-    /** Returns {@code result}, or null if another change came first. Fails if that one has ended the upload. */
-    private <T> CompletableFuture<@Nullable T> commit(RowChange change, Upload upload, T result) {
+    /** Makes one attempt at a change. Fails with NoSuchUpload if another change came first and has ended the upload. */
+    private <T> CompletableFuture<Attempt<T>> commit(RowChange change, Upload upload, T result) {
         return table.commit(change)
-                .thenCompose(held -> held
-                        ? CompletableFuture.completedFuture(result)
-                        : find(change.row(), upload.id()).thenApply(x -> null));
+                .thenCompose(held -> unlessEnded(change.row(), upload, Attempt.doneIf(held, result)));
+    }
+
+    /** Fails with NoSuchUpload instead of asking for another attempt if the upload has ended. */
+    private <T> CompletableFuture<Attempt<T>> unlessEnded(Bytes key, Upload upload, Attempt<T> outcome) {
+        return outcome instanceof Attempt.Done
+                ? CompletableFuture.completedFuture(outcome)
+                : find(key, upload.id()).thenApply(x -> outcome);
     }
 
     /** Returns up to {@code max} parts with numbers above {@code after}. */
     public CompletableFuture<PartPage> parts(Bytes key, String id, int after, int max) {
         List<Part> parts = new ArrayList<>();
-        return Loop.untilResult(pages -> {
-            Bytes from = partCell(id, (parts.isEmpty() ? after : parts.getLast().number()) + 1)
-                    .column();
+        return Loop.iterate(after, last -> {
+            Bytes from = partCell(id, last + 1).column();
             int wanted = Math.max(1, max - parts.size() + 1);
             return table.scanUpTo(Section.PART, key, from, key, wanted).thenApply(page -> {
                 for (Table.Entry entry : page.entries()) {
                     boolean isOwn = entry.column().startsWith(Bytes.of(id));
                     if (!isOwn || parts.size() == max) {
-                        return new PartPage(parts, isOwn);
+                        return Step.last(new PartPage(parts, isOwn));
                     }
                     parts.add(Part.CODEC.fromBytes(entry.value()));
                 }
-                return page.more() ? null : new PartPage(parts, false);
+                return page.more() ? Step.next(parts.getLast().number()) : Step.last(new PartPage(parts, false));
             });
         });
+    }
+
+    /** The last key or common prefix and the last upload id on a page so far, and the size of the page's uploads. */
+    private record ListCursor(Bytes key, String id, long bytes) {
+        static final ListCursor START = new ListCursor(Bytes.EMPTY, "", 0);
     }
 
     /** Lists uploads in the order of their keys and ids. The range's versions stand for ids of uploads. */
@@ -182,38 +192,34 @@ public final class Uploads {
                 within ? range.after() : range.start(),
                 within ? Bytes.of(range.afterVersion() + "\0") : Bytes.EMPTY,
                 range.max() + 1);
-        Bytes[] last = {Bytes.EMPTY};
-        String[] lastId = {""};
-        long[] bytes = {0};
-        return Loop.untilResult(number -> scan.peek().thenApply(entry -> {
-            boolean more = range.max() > 0 && entry != null && entry.row().startsWith(range.prefix());
-            if (entry == null
-                    || !more
-                    || uploads.size() + prefixes.size() == range.max()
-                    || bytes[0] >= Table.PAGE_BYTES) {
-                return new UploadPage(uploads, prefixes, more, last[0], lastId[0]);
-            }
-            Bytes common = range.commonPrefix(entry.row());
-            if (common == null) {
-                Upload upload = Upload.CODEC.fromBytes(entry.value());
-                uploads.add(new UploadPage.Entry(entry.row(), upload));
-                last[0] = entry.row();
-                lastId[0] = upload.id();
-                bytes[0] += entry.value().size();
-                scan.advance();
-            } else {
-                prefixes.add(common);
-                last[0] = common;
-                lastId[0] = "";
-                scan.seek(Listing.successor(common));
-            }
-            return null;
-        }));
+        return Loop.iterate(
+                ListCursor.START,
+                at -> scan.peek().thenApply(entry -> {
+                    boolean more =
+                            range.max() > 0 && entry != null && entry.row().startsWith(range.prefix());
+                    if (entry == null
+                            || !more
+                            || uploads.size() + prefixes.size() == range.max()
+                            || at.bytes >= Table.PAGE_BYTES) {
+                        return Step.last(new UploadPage(uploads, prefixes, more, at.key, at.id));
+                    }
+                    Bytes common = range.commonPrefix(entry.row());
+                    if (common != null) {
+                        prefixes.add(common);
+                        scan.seek(Listing.successor(common));
+                        return Step.next(new ListCursor(common, "", at.bytes));
+                    }
+                    Upload upload = Upload.CODEC.fromBytes(entry.value());
+                    uploads.add(new UploadPage.Entry(entry.row(), upload));
+                    scan.advance();
+                    return Step.next(new ListCursor(
+                            entry.row(), upload.id(), at.bytes + entry.value().size()));
+                }));
     }
 
     /** Ends an upload and discards its parts. */
     public CompletableFuture<Void> abort(Bytes key, Upload upload) {
-        return Loop.untilResult(attempt -> parts(key, upload.id(), 0, MAX_PARTS).thenCompose(page -> {
+        return Loop.retry(attempt -> parts(key, upload.id(), 0, MAX_PARTS).thenCompose(page -> {
                     RowChange change = new RowChange(key);
                     end(upload, change);
                     removeAll(page.parts(), Set.of(), upload, change);
@@ -254,57 +260,57 @@ public final class Uploads {
     }
 
     /**
-     * Makes an object of an upload's parts.
+     * The object that an upload becomes.
      *
-     * @param choose gets the stored parts by number and returns those of the object, in order; throws to refuse
-     * @param etag makes the object's ETag of its parts
-     * @param attributes makes the object's additional attributes of its parts
+     * @param parts the parts that it consists of, in order
+     * @param attributes its attributes beside those that the upload was started with
+     */
+    public record Assembly(List<Part> parts, String etag, Map<String, String> attributes) {}
+
+    /**
+     * Completes an upload. Reads its parts again if another change of the key comes first, which may have replaced one.
+     *
+     * @param assemble gets the stored parts by number and describes the object; throws to refuse the request
      * @param condition gets the current version when the new one takes its place, and throws to refuse it
      */
     public CompletableFuture<ObjectVersion> complete(
             Bytes key,
             Upload upload,
-            Function<Map<Integer, Part>, List<Part>> choose,
-            Function<List<Part>, String> etag,
-            Function<List<Part>, Map<String, String>> attributes,
+            Function<Map<Integer, Part>, Assembly> assemble,
             Consumer<@Nullable ObjectVersion> condition) {
-        Function<PartPage, CompletableFuture<ObjectVersion>> attempt = page -> {
-            Map<Integer, Part> stored = new HashMap<>();
-            page.parts().forEach(p -> stored.put(p.number(), p));
-            List<Part> chosen = choose.apply(stored);
-            Set<Integer> used = new HashSet<>();
-            chosen.forEach(p -> used.add(p.number()));
-            Map<String, String> all = new TreeMap<>(upload.attributes());
-            all.putAll(attributes.apply(chosen));
-            all.put(Attributes.UPLOAD, upload.id());
-            all.put(Attributes.PARTS, Integer.toString(chosen.size()));
-            long size = chosen.stream().mapToLong(Part::size).sum();
-            ObjectDraft object = new ObjectDraft(
-                    upload.owner(), upload.storageClass(), size, upload.acl(), upload.headers(), Map::of);
-            boolean[] tried = {false};
-            ObjectIndex.Draft draft = (order, change) -> {
-                if (tried[0]) {
-                    throw new Outdated();
-                }
-                tried[0] = true;
-                end(upload, change);
-                removeAll(page.parts(), used, upload, change);
-                ObjectVersion version = objects.version(order, object, all, size, etag.apply(chosen), Content.PARTS);
-                change.put(ObjectRow.body(version), Part.toBytes(chosen));
-                return version;
-            };
-            return objects.counted(0, 0, counted -> index.insert(key, condition, draft));
-        };
-        return ObjectIndex.repeat(() -> parts(key, upload.id(), 0, MAX_PARTS)
-                        .thenCompose(attempt)
-                        .exceptionallyCompose(Failures.on(
-                                Outdated.class, () -> find(key, upload.id()).thenApply(x -> null))))
-                // The object exists, so the request succeeds even if late parts are left to the garbage collector.
-                .thenCompose(version -> removeLateParts(key, upload).handle((x, error) -> version));
+        CompletableFuture<ObjectVersion> completed = ObjectIndex.repeat(number -> parts(key, upload.id(), 0, MAX_PARTS)
+                .thenApply(page -> draft(upload, page.parts(), assemble))
+                .thenCompose(draft -> objects.counted(0, 0, counted -> index.tryInsert(key, condition, draft, number)))
+                .thenCompose(outcome -> unlessEnded(key, upload, outcome)));
+        // The object exists, so the request succeeds even if late parts are left to the garbage collector.
+        return completed.thenCompose(version -> objects.background()
+                .run("remove the late parts of a completed upload", () -> removeLateParts(key, upload))
+                .thenApply(x -> version));
     }
 
-    /** The row of a key has changed since the parts of its upload were read, so they may have been replaced. */
-    private static final class Outdated extends RuntimeException {}
+    /** Returns the draft of the version that replaces an upload and its stored parts. */
+    private ObjectIndex.Draft draft(Upload upload, List<Part> stored, Function<Map<Integer, Part>, Assembly> assemble) {
+        Map<Integer, Part> byNumber = new HashMap<>();
+        stored.forEach(part -> byNumber.put(part.number(), part));
+        Assembly assembly = assemble.apply(byNumber);
+        List<Part> chosen = assembly.parts();
+        Set<Integer> used = new HashSet<>();
+        chosen.forEach(part -> used.add(part.number()));
+        Map<String, String> attributes = new TreeMap<>(upload.attributes());
+        attributes.putAll(assembly.attributes());
+        attributes.put(Attributes.UPLOAD, upload.id());
+        attributes.put(Attributes.PARTS, Integer.toString(chosen.size()));
+        long size = chosen.stream().mapToLong(Part::size).sum();
+        ObjectDraft object =
+                new ObjectDraft(upload.owner(), upload.storageClass(), size, upload.acl(), upload.headers(), Map::of);
+        return (order, change) -> {
+            end(upload, change);
+            removeAll(stored, used, upload, change);
+            ObjectVersion version = objects.version(order, object, attributes, size, assembly.etag(), Content.PARTS);
+            change.put(ObjectRow.body(version), Part.toBytes(chosen));
+            return version;
+        };
+    }
 
     private static Cell cell(String id) {
         return new Cell(Section.UPLOAD, Bytes.of(id));

@@ -38,6 +38,19 @@ public record Usage(long objects, long bytes, long rounded, long parts, long pla
                 placeholders + other.placeholders);
     }
 
+    /** A running total of usages. Thread-safe. */
+    public static final class Sum {
+        private Usage total = NONE;
+
+        public synchronized void add(Usage usage) {
+            total = total.plus(usage);
+        }
+
+        public synchronized Usage total() {
+            return total;
+        }
+    }
+
     /** Returns the part of this usage that quotas limit. */
     Quota.Amount amount() {
         return new Quota.Amount(objects + placeholders, rounded + parts);

@@ -33,7 +33,7 @@ final class HeadMemory {
         while (usedBytes > limitBytes) {
             var oldest = holders.pollFirstEntry();
             usedBytes -= oldest.getValue();
-            oldest.getKey().close();
+            Channels.close(oldest.getKey());
         }
     }
 

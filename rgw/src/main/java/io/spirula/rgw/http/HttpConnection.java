@@ -22,6 +22,7 @@ import io.netty.handler.timeout.IdleStateEvent;
 import io.netty.handler.timeout.IdleStateHandler;
 import io.netty.util.ReferenceCountUtil;
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.env.Futures;
 import io.spirula.rgw.message.Headers;
 import io.spirula.rgw.message.Request;
 import io.spirula.rgw.message.Response;
@@ -29,12 +30,14 @@ import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.message.S3Exception;
 import io.spirula.rgw.message.UriText;
 import io.spirula.rgw.stream.ByteSource;
+import io.spirula.rgw.stream.Failures;
 import io.spirula.rgw.stream.Loop;
 import io.spirula.rgw.xml.ErrorDocument;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
@@ -130,7 +133,8 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
             }
             if (expectsContinue) {
                 expectsContinue = false;
-                context.writeAndFlush(new DefaultFullHttpResponse(
+                // If this write fails, the connection ends, which fails the body.
+                var _ = context.writeAndFlush(new DefaultFullHttpResponse(
                         HttpVersion.HTTP_1_1, HttpResponseStatus.CONTINUE, Unpooled.EMPTY_BUFFER));
             }
             CompletableFuture<Bytes> result = new CompletableFuture<>();
@@ -217,7 +221,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
         decodedParts++;
         if (arrived.size() >= MAX_ARRIVED || !context.channel().isActive()) {
             ReferenceCountUtil.release(message);
-            context.close();
+            Channels.close(context);
         } else if (message instanceof HttpContent chunk
                 && !(chunk instanceof LastHttpContent)
                 && chunk.content().readableBytes() < SHORT_CHUNK_BYTES) {
@@ -238,7 +242,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
         // A client that sends a byte now and then is never idle, and would keep its connection without a request.
         if (unusedSinceNanos != null
                 && context.executor().ticker().nanoTime() - unusedSinceNanos > longestDelayNanos()) {
-            context.close();
+            Channels.close(context);
         }
     }
 
@@ -318,21 +322,28 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
         } catch (RuntimeException e) {
             answer = CompletableFuture.failedFuture(e);
         }
-        answer.whenComplete((response, error) -> {
-            if (error != null) {
-                // The query can contain signatures and secret keys.
-                LOG.error("{} {} failed", request.method(), request.uri().split("\\?", 2)[0], error);
+        CompletableFuture<Boolean> answered = answer.handle((response, error) -> {
+                    if (error != null) {
+                        // The query can contain signatures and secret keys.
+                        LOG.error(
+                                "{} {} failed", request.method(), request.uri().split("\\?", 2)[0], error);
+                    }
+                    return Optional.ofNullable(response);
+                })
+                .thenCompose(response -> {
+                    Response sent = response.orElseGet(() -> Response.of(500));
+                    boolean keep = response.isPresent()
+                            && HttpUtil.isKeepAlive(request)
+                            && mayRead(source, request)
+                            && out.canDelimit(sent);
+                    return out.send(sent, keep).thenApply(x -> keep);
+                });
+        Futures.whenDone(answered, (keep, failure) -> {
+            if (failure == null) {
+                finish(context, source, keep);
+            } else {
+                exceptionCaught(context, Failures.cause(failure));
             }
-            Response sent = error == null ? response : Response.of(500);
-            boolean keep =
-                    error == null && HttpUtil.isKeepAlive(request) && mayRead(source, request) && out.canDelimit(sent);
-            out.send(sent, keep).whenComplete((x, failure) -> {
-                if (failure != null) {
-                    context.close();
-                } else {
-                    finish(context, source, keep);
-                }
-            });
         });
     }
 
@@ -375,16 +386,17 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
         source.expectsContinue = false;
         CompletableFuture<Void> rest = Loop.whileTrue(() -> source.next().thenApply(data -> !source.ended));
         if (!rest.isDone()) {
-            Future<?> timeout = context.executor().schedule(() -> context.close(), LINGER_SECONDS, TimeUnit.SECONDS);
-            rest.whenComplete((x, error) -> timeout.cancel(false));
+            Future<?> timeout =
+                    context.executor().schedule(() -> Channels.close(context), LINGER_SECONDS, TimeUnit.SECONDS);
+            Futures.whenDone(rest, (x, error) -> timeout.cancel(false));
             if (!keep && !secure && context.channel() instanceof DuplexChannel socket) {
-                socket.shutdownOutput();
+                var _ = socket.shutdownOutput(); // The timeout closes the connection in any case.
             }
         }
-        rest.whenComplete((x, error) -> {
+        Futures.whenDone(rest, (x, error) -> {
             body = null;
             if (error != null || !keep) {
-                context.close();
+                Channels.close(context);
             } else if (arrived.isEmpty()) {
                 advance(context);
             } else {
@@ -402,7 +414,8 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
                                 : S3Error.BAD_REQUEST),
                 "");
         HttpRequest unknown = new DefaultHttpRequest(HttpVersion.HTTP_1_1, HttpMethod.GET, "/");
-        new ResponseWriter(context, unknown).send(error, false).whenComplete((x, failure) -> context.close());
+        Futures.whenDone(
+                new ResponseWriter(context, unknown).send(error, false), (x, failure) -> Channels.close(context));
     }
 
     @Override
@@ -412,7 +425,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
             if (body != null) {
                 body.fail(S3Error.REQUEST_TIMEOUT.exception());
             }
-            context.close();
+            Channels.close(context);
         }
     }
 
@@ -428,6 +441,6 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
         LOG.debug("connection {} failed: {}", context.channel().remoteAddress(), cause.toString());
-        context.close();
+        Channels.close(context);
     }
 }

@@ -121,7 +121,7 @@ public final class HttpFrontend implements AutoCloseable {
                 : channel;
         channel.closeFuture().addListener(closed -> shares.remove(channel));
         if (evicted != null) {
-            evicted.close();
+            Channels.close(evicted);
         }
         return !channel.equals(evicted);
     }

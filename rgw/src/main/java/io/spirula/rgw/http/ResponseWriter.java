@@ -14,9 +14,11 @@ import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.LastHttpContent;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.LentBuffer;
+import io.spirula.common.env.Futures;
 import io.spirula.rgw.message.Response;
 import io.spirula.rgw.stream.ByteSource;
 import io.spirula.rgw.stream.Loop;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /** Sends one response. Takes the next piece of the body while the socket takes the last one, and no more. */
@@ -77,30 +79,31 @@ final class ResponseWriter {
             response.body().close();
             return done(write(first));
         }
-        context.write(first);
+        var _ = context.write(first); // If this write fails, so do those of the body.
+
         return body(response);
     }
 
     private CompletableFuture<Void> body(Response response) {
-        long[] left = {response.length()};
-        CompletableFuture<Void> sent =
-                Loop.whileTrue(() -> next(response.body()).thenCompose(piece -> {
+        CompletableFuture<Void> sent = Loop.follow(
+                response.length(),
+                left -> next(response.body()).thenCompose(piece -> {
                     if (piece.isEmpty()) {
-                        if (left[0] > 0) {
-                            throw new IllegalStateException("the body ended " + left[0] + " bytes too early");
+                        if (left > 0) {
+                            throw new IllegalStateException("the body ended " + left + " bytes too early");
                         }
-                        return done(write(LastHttpContent.EMPTY_LAST_CONTENT)).thenApply(x -> false);
+                        return done(write(LastHttpContent.EMPTY_LAST_CONTENT)).thenApply(x -> Optional.empty());
                     }
-                    left[0] -= piece.size();
+                    long remaining = left - piece.size();
                     ChannelFuture before = lastWrite;
                     ChannelFuture written = writeData(piece);
                     // A source counts its memory until its end is read, so that waits until everything is sent.
-                    ChannelFuture awaited = left[0] == 0 ? written : before;
+                    ChannelFuture awaited = remaining == 0 ? written : before;
                     return context.channel().isWritable()
-                            ? CompletableFuture.completedFuture(true)
-                            : done(awaited).thenApply(x -> true);
+                            ? CompletableFuture.completedFuture(Optional.of(remaining))
+                            : done(awaited).thenApply(x -> Optional.of(remaining));
                 }));
-        sent.whenComplete((x, error) -> response.body().close());
+        Futures.whenDone(sent, (x, error) -> response.body().close());
         return sent;
     }
 

@@ -7,6 +7,7 @@ import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.store.PacedTable;
 import io.spirula.rgw.stream.Loop;
 import io.spirula.rgw.stream.Pace;
+import io.spirula.rgw.stream.Step;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -83,19 +84,20 @@ public record Records<T extends Records.Entity>(Settings settings, String kind, 
     public <S> CompletableFuture<List<S>> list(String owner, Function<T, S> summary) {
         String prefix = KEY + owner + "/";
         List<S> found = new ArrayList<>();
-        String[] after = {prefix};
-        return Loop.whileTrue(() -> settings.list(kind, after[0], PAGE).thenCompose(page -> {
+        return Loop.iterate(
+                prefix,
+                after -> settings.list(kind, after, PAGE).thenCompose(page -> {
                     List<String> ids = page.entrySet().stream()
                             .filter(e -> e.getKey().startsWith(prefix))
                             .map(e -> e.getValue())
                             .toList();
-                    page.keySet().forEach(name -> after[0] = name);
                     return findAll(ids).thenApply(some -> {
                         some.stream().map(summary).forEach(found::add);
-                        return !ids.isEmpty();
+                        return ids.isEmpty()
+                                ? Step.last(found)
+                                : Step.next(page.lastEntry().getKey());
                     });
-                }))
-                .thenApply(x -> found);
+                }));
     }
 
     /** Stores the entity that a setting of a backup describes, unless its ID or its key is taken. */

@@ -21,12 +21,11 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Applies the rules of one bucket to all its versions and uploads, page by page. Each page starts with the bucket's
@@ -34,7 +33,6 @@ import org.slf4j.LoggerFactory;
  * last of them, and because an object's last version on a page may not be its only one.
  */
 final class BucketPass {
-    private static final Logger LOG = LoggerFactory.getLogger(BucketPass.class);
     private static final int PAGE = 1000;
 
     /** Bounds the entries of a page times the length of the rules. */
@@ -49,7 +47,6 @@ final class BucketPass {
     private final Duration day;
     private final LifecycleWorker.Lease lease;
     private Bucket bucket;
-    private boolean hasWarned;
     private Instant arrivedUntil = Instant.MIN;
 
     /** The key of the last version, the time when it was stored, and the number of its versions so far. */
@@ -73,20 +70,20 @@ final class BucketPass {
         }
         CompletableFuture<Void> uploads = rules.concernsUploads() ? abortUploads(rules, prefix) : completedFuture(null);
         return uploads.thenCompose(x -> list(prefix, lease.cursor(), null))
-                .thenCompose(first -> Loop.iterate(first, page -> process(prefix, page)));
+                .thenCompose(first -> Loop.follow(first, page -> process(prefix, page)));
     }
 
-    /** Applies the present rules to a page. Returns the next page, or null if the pass ends. */
-    private CompletableFuture<@Nullable Listing> process(Bytes prefix, Listing page) {
+    /** Applies the present rules to a page. Returns the next page, or nothing if the pass ends. */
+    private CompletableFuture<Optional<Listing>> process(Bytes prefix, Listing page) {
         return refresh().thenCompose(rules -> {
             if (rules == null) {
-                return completedFuture(null);
+                return completedFuture(Optional.empty());
             }
             CompletableFuture<@Nullable Listing> next =
                     page.truncated() ? list(prefix, page.last(), page.lastVersion()) : completedFuture(null);
             return next.thenCompose(following -> apply(rules, page, following)
                     .thenCompose(x -> following == null ? completedFuture(false) : lease.renew(finished(page)))
-                    .thenApply(goesOn -> goesOn ? following : null));
+                    .thenApply(goesOn -> goesOn ? Optional.ofNullable(following) : Optional.empty()));
         });
     }
 
@@ -178,13 +175,10 @@ final class BucketPass {
 
     /** Leaves an object to the next day's pass. Damaged data or a full pool must not keep others from expiring. */
     private boolean skip(Candidate candidate, Throwable error) {
-        if (!(error instanceof S3Exception) && !hasWarned) {
-            hasWarned = true;
-            LOG.warn(
-                    "cannot move {} in bucket {} to another storage class: {}",
-                    UriText.encodePath(candidate.key().utf8()),
-                    bucket.name(),
-                    error.toString());
+        if (!(error instanceof S3Exception)) {
+            String reason = UriText.encodePath(candidate.key().utf8()) + ": " + error;
+            gateway.background()
+                    .failed("move objects of bucket " + bucket.name() + " to another storage class", reason);
         }
         return false;
     }
@@ -213,7 +207,7 @@ final class BucketPass {
         Uploads uploads = gateway.objects(bucket).uploads();
         Instant now = gateway.clock().now();
         Listing.Range first = Listing.Range.first(prefix, pageSize());
-        return Loop.iterate(
+        return Loop.follow(
                 first,
                 range -> uploads.list(range).thenCompose(page -> {
                     List<List<Supplier<CompletableFuture<?>>>> changes = new ArrayList<>();
@@ -224,7 +218,9 @@ final class BucketPass {
                         }
                     }
                     return runAll(changes)
-                            .thenApply(x -> page.more() ? range.behind(page.last(), page.lastId()) : null);
+                            .thenApply(x -> page.more()
+                                    ? Optional.of(range.behind(page.last(), page.lastId()))
+                                    : Optional.empty());
                 }));
     }
 

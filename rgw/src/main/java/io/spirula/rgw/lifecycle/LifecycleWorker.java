@@ -5,13 +5,10 @@ import io.spirula.rgw.gateway.Bucket;
 import io.spirula.rgw.gateway.ObjectGateway;
 import io.spirula.rgw.gateway.Settings;
 import io.spirula.rgw.lifecycle.LifecycleProgress.Status;
-import io.spirula.rgw.stream.Failures;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Applies the lifecycle rules of all buckets. Several gateways may do so at the same time: each bucket is processed by
@@ -20,7 +17,6 @@ import org.slf4j.LoggerFactory;
  * @param day the length of a day, which tests shorten (rgw_lc_debug_interval)
  */
 public record LifecycleWorker(ObjectGateway gateway, Duration day) {
-    private static final Logger LOG = LoggerFactory.getLogger(LifecycleWorker.class);
     private static final String KIND = "lifecycle";
     private static final String PROGRESS = "progress";
 
@@ -44,10 +40,7 @@ public record LifecycleWorker(ObjectGateway gateway, Duration day) {
 
     /** Processes a bucket. A failure does not keep the worker from the next one. */
     private CompletableFuture<Void> attempt(Bucket bucket, boolean now) {
-        return process(bucket, now).exceptionally(error -> {
-            LOG.warn("cannot apply the lifecycle of bucket {}: {}", bucket.name(), Failures.text(error));
-            return null;
-        });
+        return gateway.background().run("apply the lifecycle of bucket " + bucket.name(), () -> process(bucket, now));
     }
 
     /** Returns how far the rules of a bucket have been applied. */

@@ -3,9 +3,11 @@ package io.spirula.rgw.message;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
@@ -54,6 +56,11 @@ public final class Headers {
 
     public boolean has(String name) {
         return values.containsKey(lower(name));
+    }
+
+    /** Returns the names of all headers, in lower case and sorted. */
+    public Set<String> names() {
+        return Collections.unmodifiableSet(values.keySet());
     }
 
     /** Passes each name with each of its values, in the order of the names. */

@@ -11,7 +11,6 @@ import io.spirula.rgw.gateway.Settings;
 import io.spirula.rgw.message.Query;
 import io.spirula.rgw.policy.Arn;
 import io.spirula.rgw.store.RowChange;
-import io.spirula.rgw.stream.Failures;
 import io.spirula.rgw.stream.Loop;
 import io.spirula.rgw.stream.RecentlyUsed;
 import java.time.Duration;
@@ -26,10 +25,8 @@ import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Function;
 import java.util.stream.Stream;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Sends events to the endpoints of topics, each at least once. An event is stored in the same atomic change as the
@@ -37,8 +34,6 @@ import org.slf4j.LoggerFactory;
  * once. Events that could not be sent, or whose gateway died, are sent by {@link #retry}.
  */
 public final class EventQueue implements ChangeObserver {
-    private static final Logger LOG = LoggerFactory.getLogger(EventQueue.class);
-
     /** The number of events that are sent at the same time. */
     private static final int MAX_ACTIVE = 512;
 
@@ -174,15 +169,16 @@ public final class EventQueue implements ChangeObserver {
             active++;
             load.active++;
             lane.active++;
-            Loop.whileTrue(() -> sendNext(lane, load)).whenComplete((x, error) -> {
-                active--;
-                if (--lane.active == 0) {
-                    lanes.remove(to);
-                }
-                if (--load.active == 0) {
-                    loads.remove(to.owner);
-                }
-            });
+            gateway.background()
+                    .start("work off the events in memory", () -> Loop.whileTrue(() -> sendNext(lane, load)), () -> {
+                        active--;
+                        if (--lane.active == 0) {
+                            lanes.remove(to);
+                        }
+                        if (--load.active == 0) {
+                            loads.remove(to.owner);
+                        }
+                    });
         }
     }
 
@@ -192,16 +188,15 @@ public final class EventQueue implements ChangeObserver {
         if (next == null) {
             return CompletableFuture.completedFuture(false);
         }
-        return Failures.attempt(() -> send(next, Instant.MAX, new HashMap<>())).handle((x, error) -> {
-            held.remove(next.name);
-            heldBytes -= next.bytes();
-            load.bytes -= next.bytes();
-            lane.bytes -= next.bytes();
-            if (error != null) {
-                LOG.warn("cannot read the topic of an event: {}", Failures.text(error));
-            }
-            return true;
-        });
+        return gateway.background()
+                .run("send an event", () -> send(next, Instant.MAX, new HashMap<>()))
+                .thenApply(x -> {
+                    held.remove(next.name);
+                    heldBytes -= next.bytes();
+                    load.bytes -= next.bytes();
+                    lane.bytes -= next.bytes();
+                    return true;
+                });
     }
 
     /**
@@ -219,9 +214,11 @@ public final class EventQueue implements ChangeObserver {
         return topics.find(java.util.Objects.requireNonNull(Arn.parse(arn))).thenCompose(topic -> {
             if (topic == null
                     || !topic.owner().equals(event.event.owner())
-                    || topic.attribute(Topic.ENDPOINT).isEmpty()
-                    || isExpired(event.event, timeToLive(topic))) {
+                    || topic.attribute(Topic.ENDPOINT).isEmpty()) {
                 return remove(event);
+            }
+            if (isExpired(event.event, timeToLive(topic))) {
+                return discard(event, "they have outlived their time to live");
             }
             if (mustWait(arn, latest)) {
                 lives.put(arn, timeToLive(topic));
@@ -229,22 +226,38 @@ public final class EventQueue implements ChangeObserver {
             }
             Bytes document = EventDocument.withOpaqueData(event.event.document(), topic.attribute(Topic.OPAQUE_DATA));
             return sender.send(topic, document)
-                    .handle((x, error) -> {
-                        if (error == null) {
-                            paused.remove(arn);
-                            return remove(event);
-                        }
-                        refused.addLast(event.name);
-                        if (refused.size() > PAGE) {
-                            refused.removeFirst();
-                        }
-                        if (paused.put(arn, gateway.clock().now().plus(PAUSE)) == null) {
-                            LOG.warn("{} does not accept events: {}", arn, Failures.text(error));
-                        }
-                        return CompletableFuture.<Void>completedFuture(null);
-                    })
-                    .thenCompose(done -> done);
+                    .handle((x, error) -> noteAnswer(event, error))
+                    .thenCompose(accepted -> accepted ? remove(event) : CompletableFuture.allOf());
         });
+    }
+
+    /** Pauses a topic whose endpoint has not accepted an event. Returns whether it has accepted it. */
+    private boolean noteAnswer(Held event, @Nullable Throwable error) {
+        String arn = event.event.topic();
+        String task = "send events to " + arn;
+        if (error == null) {
+            paused.remove(arn);
+            gateway.background().succeeded(task);
+            gateway.background().succeeded(keeping(arn));
+            return true;
+        }
+        refused.addLast(event.name);
+        if (refused.size() > PAGE) {
+            refused.removeFirst();
+        }
+        paused.put(arn, gateway.clock().now().plus(PAUSE));
+        gateway.background().failed(task, error);
+        return false;
+    }
+
+    /** Removes an event that was never delivered. */
+    private CompletableFuture<Void> discard(Held event, String reason) {
+        gateway.background().failed(keeping(event.event.topic()), reason);
+        return remove(event);
+    }
+
+    private static String keeping(String arn) {
+        return "keep undelivered events for " + arn;
     }
 
     private boolean mustWait(String arn, Instant latest) {
@@ -287,7 +300,8 @@ public final class EventQueue implements ChangeObserver {
                         ? CompletableFuture.completedFuture(false)
                         : settings.replace(KIND, NEXT_RETRY, next, lease))
                 .thenCompose(won -> won
-                        ? sendOld(gateway.changeLog(bucket), now, hasTurn ? now.plus(TURN) : Instant.MIN)
+                        ? new RetryPass(gateway.changeLog(bucket), now, hasTurn ? now.plus(TURN) : Instant.MIN)
+                                .run()
                                 .whenComplete((x, error) -> spentByOwner.merge(
                                         bucket.owner(),
                                         Duration.between(now, gateway.clock().now()),
@@ -305,44 +319,56 @@ public final class EventQueue implements ChangeObserver {
      * Sends the old events of a bucket. Those that were refused before come last, because a refusal pauses the topic:
      * an event that its endpoint never accepts would keep all that follow it from being sent.
      */
-    private CompletableFuture<Void> sendOld(ChangeLog log, Instant start, Instant end) {
-        Bytes[] key = {Bytes.EMPTY};
-        String[] name = {""};
-        int[] count = {0};
-        Map<String, Held> last = new HashMap<>();
-        Map<String, Duration> lives = new RecentlyUsed<>(MAX_PAUSED);
-        Function<ChangeLog.Entry, CompletableFuture<Void>> visit = entry -> {
-            key[0] = entry.key();
-            name[0] = entry.name();
+    private final class RetryPass {
+        private static final int WIDTH = MAX_ACTIVE / SHARES;
+
+        private final ChangeLog log;
+        private final Instant start;
+        private final Instant end;
+        private final Map<String, Held> refusedBefore = new HashMap<>();
+        private final Map<String, Duration> lives = new RecentlyUsed<>(MAX_PAUSED);
+        private Bytes lastKey = Bytes.EMPTY;
+        private String lastName = "";
+        private int stored;
+
+        RetryPass(ChangeLog log, Instant start, Instant end) {
+            this.log = log;
+            this.start = start;
+            this.end = end;
+        }
+
+        CompletableFuture<Void> run() {
+            return Loop.whileTrue(() -> log.list(lastKey, lastName, PAGE)
+                            .thenCompose(page -> Loop.each(page.entries(), WIDTH, this::visit)
+                                    .thenApply(x -> page.more())))
+                    .thenApply(x -> refused.stream()
+                            .flatMap(name -> Stream.ofNullable(refusedBefore.get(name)))
+                            .toList())
+                    .thenCompose(last -> Loop.each(last, WIDTH, event -> send(event, end, lives)));
+        }
+
+        private CompletableFuture<Void> visit(ChangeLog.Entry entry) {
+            lastKey = entry.key();
+            lastName = entry.name();
             if (!entry.name().startsWith(StoredEvent.PREFIX) || held.contains(entry.name())) {
-                return CompletableFuture.completedFuture(null);
+                return CompletableFuture.allOf();
             }
             Held event = new Held(
                     log,
                     entry.key(),
                     entry.name(),
                     StoredEvent.CODEC.fromBytes(entry.value().compact()));
-            if (++count[0] > MAX_STORED) {
-                return remove(event);
+            if (++stored > MAX_STORED) {
+                return discard(event, "a bucket stores at most " + MAX_STORED + " of them");
             }
             if (event.event.time().isAfter(start.minus(GRACE))) {
-                return CompletableFuture.completedFuture(null);
+                return CompletableFuture.allOf();
             }
             if (refused.contains(event.name)) {
-                last.put(event.name, event);
-                return CompletableFuture.completedFuture(null);
+                refusedBefore.put(event.name, event);
+                return CompletableFuture.allOf();
             }
             return send(event, end, lives);
-        };
-        int width = MAX_ACTIVE / SHARES;
-        return Loop.whileTrue(() -> log.list(key[0], name[0], PAGE)
-                        .thenCompose(
-                                page -> Loop.each(page.entries(), width, visit).thenApply(x -> page.more())))
-                .thenCompose(x -> Loop.each(
-                        refused.stream()
-                                .flatMap(id -> Stream.ofNullable(last.get(id)))
-                                .toList(),
-                        width,
-                        event -> send(event, end, lives)));
+        }
     }
 }

@@ -6,6 +6,7 @@ import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.message.UriText;
 import io.spirula.rgw.policy.Arn;
 import io.spirula.rgw.stream.Loop;
+import io.spirula.rgw.stream.Step;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -78,17 +79,19 @@ public record Topics(ObjectGateway gateway) {
     public CompletableFuture<List<Topic>> list(String tenant, String after, int max) {
         List<Topic> found = new ArrayList<>();
         String prefix = tenant + "/";
-        String[] last = {prefix + after};
-        return Loop.whileTrue(() -> gateway.settings().list(KIND, last[0], max).thenApply(page -> {
+        return Loop.iterate(
+                prefix + after,
+                last -> gateway.settings().list(KIND, last, max).thenApply(page -> {
                     page.forEach((key, document) -> {
-                        last[0] = key;
                         if (key.startsWith(prefix) && found.size() < max) {
                             found.add(Topic.of(arn(tenant, key.substring(prefix.length())), document));
                         }
                     });
-                    return found.size() < max && !page.isEmpty() && last[0].startsWith(prefix);
-                }))
-                .thenApply(x -> found);
+                    boolean more = found.size() < max
+                            && !page.isEmpty()
+                            && page.lastEntry().getKey().startsWith(prefix);
+                    return more ? Step.next(page.lastEntry().getKey()) : Step.last(found);
+                }));
     }
 
     private static String key(Arn arn) {

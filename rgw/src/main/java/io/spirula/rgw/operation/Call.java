@@ -143,16 +143,9 @@ public record Call(
     /** Returns the data of an upload, which fails like {@link #checkSize}: at once if its length is known. */
     public ByteSource limited(ByteSource data) {
         checkSize(sender.length());
-        long[] size = {0};
         return gateway.maxPutBytes() == ObjectGateway.MAX_PUT_BYTES
                 ? data // The store enforces this limit itself.
-                : new VerifiedSource(
-                        data,
-                        piece -> {
-                            size[0] += piece.size();
-                            checkSize(size[0]);
-                        },
-                        () -> {});
+                : VerifiedSource.ofSize(data, this::checkSize, size -> {});
     }
 
     /** Returns the ID of the owner of what the request creates, or the name of the anonymous user. */

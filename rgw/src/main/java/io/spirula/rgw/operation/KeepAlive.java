@@ -1,6 +1,7 @@
 package io.spirula.rgw.operation;
 
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.env.Futures;
 import io.spirula.common.env.Reactor;
 import io.spirula.rgw.message.Headers;
 import io.spirula.rgw.message.Response;
@@ -58,13 +59,13 @@ public final class KeepAlive {
     public CompletableFuture<Response> answer(
             CompletableFuture<Response> result, Function<Throwable, Response> refuse) {
         CompletableFuture<Response> answer = new CompletableFuture<>();
-        result.whenComplete((response, error) -> {
+        Futures.whenDone(result, (response, error) -> {
             if (!due.isDone()) {
                 stop();
                 Failures.settle(answer, response, error);
             }
         });
-        due.thenAccept(headers -> {
+        Futures.whenDone(due, (headers, never) -> {
             CompletableFuture<Bytes> document = result.exceptionally(refuse)
                     .thenCompose(late -> Gatherer.all(late.body(), size -> {}))
                     .thenApply(XmlWriter::withoutDeclaration);
@@ -83,7 +84,7 @@ public final class KeepAlive {
 
         Blanks(CompletableFuture<Bytes> document) {
             this.document = document;
-            document.whenComplete((x, error) -> deliver());
+            Futures.whenDone(document, (x, error) -> deliver());
         }
 
         @Override
@@ -107,7 +108,7 @@ public final class KeepAlive {
             stop();
             if (!wanted.isDone()) {
                 ended = true;
-                document.whenComplete((text, error) -> Failures.settle(wanted, text, error));
+                Futures.forward(document, wanted);
             }
         }
     }

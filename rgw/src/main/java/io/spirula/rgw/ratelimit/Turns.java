@@ -1,5 +1,6 @@
 package io.spirula.rgw.ratelimit;
 
+import io.spirula.common.env.Futures;
 import io.spirula.common.env.Reactor;
 import io.spirula.rgw.stream.Failures;
 import io.spirula.rgw.stream.Pace;
@@ -115,7 +116,7 @@ public final class Turns {
             // A turn must not begin before the caller has added the dependents.
             boolean pending = !future.isDone();
             CompletableFuture<T> result = new CompletableFuture<>();
-            future.whenComplete((value, error) -> submit(() -> Failures.settle(result, value, error), pending));
+            Futures.whenDone(future, (value, error) -> submit(() -> Failures.settle(result, value, error), pending));
             return result;
         }
 

@@ -16,6 +16,7 @@ import io.spirula.rgw.store.RowChange;
 import io.spirula.rgw.store.Section;
 import io.spirula.rgw.store.StoreException;
 import io.spirula.rgw.store.Table;
+import io.spirula.rgw.stream.Attempt;
 import io.spirula.rgw.stream.Loop;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -33,8 +34,6 @@ import org.jspecify.annotations.Nullable;
  * transfer that nobody continues are collected.
  */
 final class Merge {
-    /** The result of an attempt if another change came first. */
-    private static final long AGAIN = -2;
 
     private static final int MAX_ATTEMPTS = 100;
 
@@ -61,19 +60,17 @@ final class Merge {
 
     CompletableFuture<Long> run() {
         List<Cell> cells = List.of(ObjectRow.body(offered.id()), transfer);
-        return Loop.untilResult(number -> number == MAX_ATTEMPTS
+        return Loop.retry(number -> number == MAX_ATTEMPTS
                 ? failedFuture(new StoreException("the key changes too often"))
-                : StoredItem.read(table, offered.key(), offered.id(), cells)
-                        .thenCompose(this::attempt)
-                        .thenApply(result -> result == AGAIN ? null : result));
+                : StoredItem.read(table, offered.key(), offered.id(), cells).thenCompose(this::attempt));
     }
 
-    private CompletableFuture<Long> attempt(StoredItem stored) {
+    private CompletableFuture<Attempt<Long>> attempt(StoredItem stored) {
         Item local = stored.item();
         Item joined = offered.join(local);
         ObjectVersion version = joined.version();
         if (joined.isSameAs(local)) {
-            return completedFuture(Replica.COMPLETE);
+            return completedFuture(Attempt.done(Replica.COMPLETE));
         }
         if (version == null) {
             return replace(stored, joined, Bytes.EMPTY, stored.change());
@@ -87,7 +84,7 @@ final class Merge {
         };
     }
 
-    private CompletableFuture<Long> edit(StoredItem stored, Item joined, ObjectVersion version) {
+    private CompletableFuture<Attempt<Long>> edit(StoredItem stored, Item joined, ObjectVersion version) {
         ObjectRow row = requireNonNull(stored.row());
         RowChange change = stored.change();
         if (row.current().order().equals(version.order())) {
@@ -100,7 +97,7 @@ final class Merge {
     }
 
     /** Stores the shipment's pieces, and the version if they were the last ones. */
-    private CompletableFuture<Long> receive(StoredItem stored, ObjectVersion version) {
+    private CompletableFuture<Attempt<Long>> receive(StoredItem stored, ObjectVersion version) {
         Bytes listed = stored.cells().get(transfer);
         Garbage begun = listed == null ? null : Garbage.CODEC.fromBytes(listed);
         boolean lacksParts = version.content().place() == ObjectVersion.Place.PARTS
@@ -109,7 +106,7 @@ final class Merge {
             return proceed(stored, version, listed, begun, lacksParts);
         }
         if (lacksParts) {
-            return completedFuture(0L);
+            return completedFuture(Attempt.done(0L));
         }
         String place = gateway.placement().place(version.storageClass());
         List<BlobRef> blobs = Shipment.blobs(version, shipment.body()).stream()
@@ -122,13 +119,14 @@ final class Merge {
             discard(begun.blobs(), change);
         }
         return table.commit(change)
-                .thenCompose(held -> held ? proceed(stored, version, value, fresh, false) : completedFuture(AGAIN));
+                .thenCompose(held ->
+                        held ? proceed(stored, version, value, fresh, false) : completedFuture(Attempt.again()));
     }
 
-    private CompletableFuture<Long> proceed(
+    private CompletableFuture<Attempt<Long>> proceed(
             StoredItem stored, ObjectVersion version, Bytes listed, Garbage begun, boolean lacksParts) {
         if (shipment.first() > begun.received()) {
-            return completedFuture(begun.received());
+            return completedFuture(Attempt.done(begun.received()));
         }
         long received =
                 Math.max(begun.received(), shipment.first() + shipment.pieces().size());
@@ -149,16 +147,16 @@ final class Merge {
                 return adopt(stored, version, begun.blobs(), stored.change().remove(transfer, listed));
             }
             if (writes.isEmpty()) {
-                return completedFuture(received);
+                return completedFuture(Attempt.done(received));
             }
             Garbage progress = new Garbage(gateway.clock().now().plus(LONGEST_PAUSE), begun.blobs(), received);
             return table.commit(new RowChange(offered.key()).replace(transfer, listed, Garbage.CODEC.toBytes(progress)))
-                    .thenApply(held -> held ? received : AGAIN);
+                    .thenApply(held -> Attempt.doneIf(held, received));
         });
     }
 
     /** Stores the version with this zone's blobs. */
-    private CompletableFuture<Long> adopt(
+    private CompletableFuture<Attempt<Long>> adopt(
             StoredItem stored, ObjectVersion version, List<BlobRef> blobs, RowChange change) {
         if (version.content().place() == ObjectVersion.Place.BLOB) {
             ObjectVersion moved = version.moved(version.storageClass(), ObjectVersion.Content.of(blobs.getFirst()));
@@ -172,7 +170,7 @@ final class Merge {
     }
 
     /** Takes the stored version out of the key's versions, if there is one, and puts the new state in. */
-    private CompletableFuture<Long> replace(StoredItem stored, Item next, Bytes body, RowChange change) {
+    private CompletableFuture<Attempt<Long>> replace(StoredItem stored, Item next, Bytes body, RowChange change) {
         return remove(stored, change).thenCompose(rest -> {
             ObjectVersion version = next.version();
             ObjectRow row = version == null ? rest : insert(rest, version, change);
@@ -222,12 +220,12 @@ final class Merge {
         }
     }
 
-    private CompletableFuture<Long> commit(RowChange change, Runnable committed) {
+    private CompletableFuture<Attempt<Long>> commit(RowChange change, Runnable committed) {
         return table.commit(change).thenApply(held -> {
             if (held) {
                 committed.run();
             }
-            return held ? Replica.COMPLETE : AGAIN;
+            return Attempt.doneIf(held, Replica.COMPLETE);
         });
     }
 }

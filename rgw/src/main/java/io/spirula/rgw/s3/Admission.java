@@ -1,6 +1,7 @@
 package io.spirula.rgw.s3;
 
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.env.Futures;
 import io.spirula.common.env.Reactor;
 import io.spirula.rgw.auth.Authenticated;
 import io.spirula.rgw.gateway.Bucket;
@@ -239,8 +240,9 @@ final class Admission {
             @Override
             public void close() {
                 if (response.length() < 0) { // An early answer: its operation goes on until the body ends.
-                    Loop.whileTrue(() -> next().thenApply(piece -> !piece.isEmpty()))
-                            .whenComplete((x, error) -> body.close());
+                    Futures.whenDone(
+                            Loop.whileTrue(() -> next().thenApply(piece -> !piece.isEmpty())),
+                            (x, error) -> body.close());
                 } else {
                     lease.resize(0);
                     body.close();

@@ -6,6 +6,7 @@ import io.spirula.common.metrics.PerfCounters;
 import io.spirula.common.metrics.PerfCounters.Description;
 import io.spirula.rgw.message.Response;
 import io.spirula.rgw.stream.ByteSource;
+import java.util.function.LongSupplier;
 
 /** The performance counters of a gateway's requests. Names and descriptions are those of rgw/rgw_perf_counters.cc. */
 final class RequestCounters {
@@ -35,6 +36,14 @@ final class RequestCounters {
             bytes.add(size);
             latency.add(nanos);
         }
+    }
+
+    /** @param backgroundFailures supplies a counter that upstream Ceph does not have */
+    RequestCounters(LongSupplier backgroundFailures) {
+        group.total(
+                "background_failures",
+                Description.shown("Failures of background tasks", "", PerfCounters.SHOWN),
+                backgroundFailures);
     }
 
     private Counter counter(String name, String text) {

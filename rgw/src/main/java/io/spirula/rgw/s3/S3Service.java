@@ -79,7 +79,7 @@ public final class S3Service {
     private final RateLimiter limiter;
     private final ServiceOptions options;
     private final AccessLog log;
-    private final RequestCounters counters = new RequestCounters();
+    private final RequestCounters counters;
     private final Admission admission;
     private final DocumentMemory anonymousDocuments = new DocumentMemory();
 
@@ -112,6 +112,7 @@ public final class S3Service {
         this.addressing = addressing;
         this.callers = new Callers(gateway);
         this.log = new AccessLog(new LogObjects(gateway, access));
+        this.counters = new RequestCounters(gateway::backgroundFailures);
     }
 
     /** Returns the performance counters of the requests. */

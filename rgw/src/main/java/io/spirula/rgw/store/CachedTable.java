@@ -125,18 +125,17 @@ public final class CachedTable implements Table {
     @Override
     public CompletableFuture<Boolean> commit(RowChange change) {
         CompletableFuture<Boolean> result = table.commit(change);
-        return result.handle((held, error) -> {
-                    // If it was refused, what is known of the cells that it expected may be wrong.
-                    learn(change.row(), change.expected().keySet());
-                    learn(change.row(), change.values().keySet());
-                    List<Cell> old = change.values().keySet().stream()
-                            .filter(cell -> !isNew(change, cell) && !isOnlyListed.test(change.row(), cell))
-                            .toList();
-                    return old.isEmpty() || error == null && !held
-                            ? result
-                            : notices.send(encode(change.row(), old)).thenCompose(x -> result);
-                })
-                .thenCompose(told -> told);
+        return result.handle((held, error) -> error != null || held).thenCompose(mayBeApplied -> {
+            // If it was refused, the cached values of the cells that it expected may be wrong.
+            learn(change.row(), change.expected().keySet());
+            learn(change.row(), change.values().keySet());
+            List<Cell> old = change.values().keySet().stream()
+                    .filter(cell -> !isNew(change, cell) && !isOnlyListed.test(change.row(), cell))
+                    .toList();
+            return old.isEmpty() || !mayBeApplied
+                    ? result
+                    : notices.send(encode(change.row(), old)).thenCompose(x -> result);
+        });
     }
 
     private static boolean isNew(RowChange change, Cell cell) {

@@ -41,6 +41,11 @@ public interface GatewayStore extends AutoCloseable {
         return Optional.empty();
     }
 
+    /** Returns the number of failures of the driver's own background work, such as resharding. */
+    default long backgroundFailures() {
+        return 0;
+    }
+
     @Override
     void close();
 }

@@ -3,6 +3,7 @@ package io.spirula.rgw.store;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.rgw.stream.Loop;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -39,11 +40,12 @@ public record Position(Section section, Bytes row, Bytes column) {
             int max,
             Predicate<Table.Entry> wanted,
             Function<List<Table.Entry>, CompletableFuture<?>> visitor) {
-        return Loop.iterate(
+        return Loop.follow(
                 this,
                 from -> from.scan(table, max)
                         .thenApply(page -> page.takeWhile(wanted))
-                        .thenCompose(page -> visitor.apply(page.entries()).thenApply(x -> from.behind(page))));
+                        .thenCompose(page ->
+                                visitor.apply(page.entries()).thenApply(x -> Optional.ofNullable(from.behind(page)))));
     }
 
     /** Returns whether an entry lies before this place. */

@@ -19,11 +19,14 @@ public final class RowQueues {
     private record Row(String table, Bytes row) {}
 
     private record Turn<T>(Supplier<CompletableFuture<T>> change, CompletableFuture<T> result) {
-        /** Returns the failure of the store, if there is one. */
-        CompletableFuture<@Nullable StoreException> take() {
+        /** Runs the change. Returns true, or fails if the store has failed. */
+        CompletableFuture<Boolean> take() {
             return Failures.attempt(change).handle((value, error) -> {
                 Failures.settle(result, value, error);
-                return error != null && Failures.cause(error) instanceof StoreException failure ? failure : null;
+                if (error != null && Failures.cause(error) instanceof StoreException failure) {
+                    throw failure;
+                }
+                return true;
             });
         }
     }
@@ -68,7 +71,7 @@ public final class RowQueues {
             queues.getOrDefault(place, fresh).add(turn);
         }
         if (isFirst) {
-            Loop.whileTrue(() -> next(place, fresh));
+            Loop.whileTrue(() -> next(place, fresh)).exceptionally(error -> failAll(place, fresh, error));
         }
         return turn.result;
     }
@@ -83,14 +86,14 @@ public final class RowQueues {
                 return CompletableFuture.completedFuture(false);
             }
         }
-        return turn.take().thenApply(failure -> {
-            if (failure != null) {
-                synchronized (queues) {
-                    queues.remove(place);
-                }
-                queue.forEach(waiting -> waiting.result.completeExceptionally(failure));
-            }
-            return failure == null;
-        });
+        return turn.take();
+    }
+
+    private @Nullable Void failAll(Row place, Queue<Turn<?>> queue, Throwable error) {
+        synchronized (queues) {
+            queues.remove(place);
+        }
+        queue.forEach(waiting -> waiting.result.completeExceptionally(Failures.cause(error)));
+        return null;
     }
 }

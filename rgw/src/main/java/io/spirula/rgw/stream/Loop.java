@@ -1,21 +1,20 @@
 package io.spirula.rgw.stream;
 
-import static java.util.Objects.requireNonNull;
-
+import io.spirula.common.env.Futures;
 import io.spirula.common.env.Reactor;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Repeats an asynchronous step until it says that it was the last one. The stack does not grow with the steps. */
+/** Loops whose steps are asynchronous. The stack does not grow with the steps. */
 public final class Loop {
     private final Supplier<CompletableFuture<Boolean>> step;
     private final CompletableFuture<Void> done = new CompletableFuture<>();
@@ -34,34 +33,54 @@ public final class Loop {
         return loop.done;
     }
 
-    /** Runs {@code step} with a first value, and then with the result of each step, until that is null. */
-    public static <T> CompletableFuture<Void> iterate(T first, Function<T, CompletableFuture<@Nullable T>> step) {
-        AtomicReference<@Nullable T> next = new AtomicReference<>(first);
-        return whileTrue(() -> step.apply(next.get()).thenApply(result -> {
-            next.set(result);
-            return result != null;
-        }));
+    /**
+     * Runs {@code step} with a first state, and then with the state that each step returns, until one returns a result.
+     */
+    public static <S, R> CompletableFuture<R> iterate(S first, Function<S, CompletableFuture<Step<S, R>>> step) {
+        return new Iteration<>(first, step).run();
     }
 
-    /** Runs a step until its result is not null, and returns that. Each step gets its number, from 0. */
-    public static <T> CompletableFuture<T> untilResult(IntFunction<CompletableFuture<@Nullable T>> step) {
-        AtomicReference<@Nullable T> last = new AtomicReference<>();
-        int[] made = {0};
-        return whileTrue(() -> step.apply(made[0]++).thenApply(result -> {
-                    last.set(result);
-                    return result == null;
-                }))
-                .thenApply(x -> requireNonNull(last.get()));
+    /**
+     * Runs {@code step} for a first element, and then for the successor that each step returns, until there is none.
+     */
+    public static <T> CompletableFuture<Void> follow(T first, Function<T, CompletableFuture<Optional<T>>> step) {
+        return Loop.<T, T>iterate(
+                        first,
+                        at -> step.apply(at)
+                                .thenApply(next -> next.isPresent() ? Step.next(next.get()) : Step.last(at)))
+                .thenAccept(last -> {});
+    }
+
+    /** Makes attempts until one has a result. Each attempt gets its number, from 0, so it can enforce a limit. */
+    public static <T> CompletableFuture<T> retry(IntFunction<CompletableFuture<Attempt<T>>> attempt) {
+        return Loop.<Integer, T>iterate(
+                0,
+                number -> attempt.apply(number).thenApply(outcome -> switch (outcome) {
+                    case Attempt.Done<T>(T value) -> Step.last(value);
+                    case Attempt.Again<T>() -> Step.next(number + 1);
+                }));
+    }
+
+    /** Tests elements one after the other until one fails the test. Returns whether all have passed it. */
+    public static <T> CompletableFuture<Boolean> all(
+            Iterable<T> elements, Function<T, CompletableFuture<Boolean>> test) {
+        return iterate(
+                elements.iterator(),
+                left -> left.hasNext()
+                        ? test.apply(left.next()).thenApply(passed -> passed ? Step.next(left) : Step.last(false))
+                        : CompletableFuture.completedFuture(Step.last(true)));
     }
 
     /** Visits pages until one is empty. {@code next} reads the page behind an element, or the first one for null. */
     public static <T> CompletableFuture<Void> pages(
             Function<@Nullable T, CompletableFuture<List<T>>> next, Function<List<T>, CompletableFuture<?>> visitor) {
-        AtomicReference<@Nullable T> last = new AtomicReference<>();
-        return whileTrue(() -> next.apply(last.get()).thenCompose(page -> {
-            last.set(page.isEmpty() ? null : page.getLast());
-            return visitor.apply(page).thenApply(x -> !page.isEmpty());
-        }));
+        Function<List<T>, CompletableFuture<Optional<T>>> visit = page ->
+                visitor.apply(page).thenApply(x -> page.isEmpty() ? Optional.empty() : Optional.of(page.getLast()));
+        return Failures.attempt(() -> next.apply(null))
+                .thenCompose(visit)
+                .thenCompose(last -> last.isEmpty()
+                        ? CompletableFuture.allOf()
+                        : follow(last.get(), after -> next.apply(after).thenCompose(visit)));
     }
 
     /** Completes with true after a time. A step returns this to be repeated later. */
@@ -117,18 +136,40 @@ public final class Loop {
         });
     }
 
+    /** The state of {@link #iterate} between two steps. */
+    private static final class Iteration<S, R> {
+        private final Function<S, CompletableFuture<Step<S, R>>> step;
+        private Step<S, R> current;
+
+        Iteration(S first, Function<S, CompletableFuture<Step<S, R>>> step) {
+            this.step = step;
+            current = Step.next(first);
+        }
+
+        CompletableFuture<R> run() {
+            return whileTrue(this::advance).thenApply(x -> ((Step.Last<S, R>) current).result());
+        }
+
+        private CompletableFuture<Boolean> advance() {
+            return step.apply(((Step.Next<S, R>) current).state()).thenApply(outcome -> {
+                current = outcome;
+                return outcome instanceof Step.Next;
+            });
+        }
+    }
+
     @SuppressWarnings("NullAway") // the only value of Void
     private void run() {
         while (true) {
             CompletableFuture<Boolean> next;
             try {
                 next = step.get();
-            } catch (RuntimeException e) {
+            } catch (RuntimeException | Error e) {
                 done.completeExceptionally(e);
                 return;
             }
             if (!next.isDone()) {
-                next.whenComplete((more, error) -> {
+                Futures.whenDone(next, (more, error) -> {
                     if (error != null) {
                         done.completeExceptionally(Failures.cause(error));
                     } else if (more) {

@@ -9,10 +9,12 @@ import io.spirula.rgw.replica.Mark;
 import io.spirula.rgw.store.Position;
 import io.spirula.rgw.store.Section;
 import io.spirula.rgw.stream.Loop;
+import io.spirula.rgw.stream.Step;
 import io.spirula.rgw.zone.Backlog;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -64,7 +66,7 @@ public final class Audit {
 
     private static CompletableFuture<Void> walk(
             Function<Position, CompletableFuture<Comparison.Step>> compare, boolean here, Sum sum) {
-        return Loop.iterate(
+        return Loop.follow(
                 Comparison.START,
                 from -> compare.apply(from).thenApply(step -> {
                     sum.same &= step.same();
@@ -73,7 +75,7 @@ public final class Audit {
                     step.lacking().stream()
                             .limit(MAX_LISTED - sum.listed.size())
                             .forEach(item -> sum.listed.add(new Difference(item, here)));
-                    return step.next();
+                    return Optional.ofNullable(step.next());
                 }));
     }
 
@@ -81,7 +83,7 @@ public final class Audit {
     public CompletableFuture<List<Mark>> waiting(Bucket bucket, Bytes prefix, int max) {
         List<Mark> found = new ArrayList<>();
         Position start = new Position(Section.PENDING, prefix, Bytes.EMPTY);
-        return Loop.iterate(
+        return Loop.follow(
                         start,
                         from -> zones.replica(bucket).marks(from).thenApply(page -> {
                             List<Mark> wanted = page.entries().stream()
@@ -89,7 +91,9 @@ public final class Audit {
                                     .limit(max - found.size())
                                     .toList();
                             found.addAll(wanted);
-                            return wanted.size() == page.entries().size() ? page.next() : null;
+                            return wanted.size() == page.entries().size()
+                                    ? Optional.ofNullable(page.next())
+                                    : Optional.empty();
                         }))
                 .thenApply(x -> found);
     }
@@ -106,15 +110,18 @@ public final class Audit {
         if (prefixes.isEmpty()) {
             return completedFuture(true);
         }
-        Position[] from = {Comparison.START};
-        return Loop.untilResult(number -> comparison.lackingHere(from[0]).thenCompose(step -> {
-            if (step.lacking().isEmpty()) {
-                from[0] = step.next();
-                return completedFuture(step.next() == null ? true : null);
-            }
-            boolean isLate = zones.nanoTime() - start >= timeout.toNanos();
-            return isLate ? completedFuture(false) : zones.after(pause).thenApply(x -> null);
-        }));
+        return Loop.iterate(
+                Comparison.START,
+                from -> comparison.lackingHere(from).thenCompose(page -> {
+                    if (page.lacking().isEmpty()) {
+                        Position next = page.next();
+                        return completedFuture(next == null ? Step.last(true) : Step.next(next));
+                    }
+                    boolean isLate = zones.nanoTime() - start >= timeout.toNanos();
+                    return isLate
+                            ? completedFuture(Step.last(false))
+                            : zones.after(pause).thenApply(x -> Step.next(from));
+                }));
     }
 
     /** Returns the listed changes of another zone's backlog, without those that have surely arrived here since. */

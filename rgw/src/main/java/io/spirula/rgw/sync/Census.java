@@ -14,6 +14,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 
@@ -93,11 +94,11 @@ final class Census {
         Replica replica = zones.replica(bucket);
         counts.values().forEach(count -> count.uncompared += count.peer.awaitsFullSync(bucket) ? 1 : 0);
         Position start = Position.start(Section.PENDING);
-        return Loop.iterate(
+        return Loop.follow(
                         start,
                         from -> replica.marks(from)
-                                .thenCompose(
-                                        page -> count(bucket, page.entries()).thenApply(x -> page.next())))
+                                .thenCompose(page ->
+                                        count(bucket, page.entries()).thenApply(x -> Optional.ofNullable(page.next()))))
                 .whenComplete((x, error) -> counts.values().forEach(count -> count.end(bucket)))
                 .exceptionallyCompose(Failures.on(StoreException.Missing.class, () -> restoreTable(bucket)));
     }

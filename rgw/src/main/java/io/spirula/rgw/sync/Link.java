@@ -149,19 +149,27 @@ final class Link {
         }
         long number = ++calls;
         int tried = problem.isEmpty() ? turn : zones.gateway().uniqueName().hashCode();
-        send(endpoint(zone, tried), self, encode(Call.PING, "", self), PROBE_TIMEOUT, true)
-                .whenComplete((x, error) -> {
-                    if (error != null) {
-                        failedProbes += number > answered ? 1 : 0;
-                        return;
-                    }
-                    if (failedProbes >= OUTAGE_PROBES && zones.nanoTime() - patientUntilNanos >= 0) {
-                        outages++;
-                        zones.after(GRACE).thenRun(() -> abandonBefore(number));
-                    }
-                    turn = tried;
-                    gotThrough(number);
-                });
+        Bytes ping = encode(Call.PING, "", self);
+        // A probe without an answer is a result. The task that greets the zone reports that the link is down.
+        zones.background()
+                .start(
+                        "probe the link to zone " + zone.name(),
+                        () -> send(endpoint(zone, tried), self, ping, PROBE_TIMEOUT, true)
+                                .handle((x, error) -> error == null)
+                                .thenAccept(isAnswered -> probed(number, tried, isAnswered)));
+    }
+
+    private void probed(long number, int tried, boolean isAnswered) {
+        if (!isAnswered) {
+            failedProbes += number > answered ? 1 : 0;
+            return;
+        }
+        if (failedProbes >= OUTAGE_PROBES && zones.nanoTime() - patientUntilNanos >= 0) {
+            outages++;
+            zones.reactor().schedule(GRACE, () -> abandonBefore(number));
+        }
+        turn = tried;
+        gotThrough(number);
     }
 
     /**

@@ -231,24 +231,31 @@ final class Outbox {
         int era = outages;
         List<Entry> loaded = new ArrayList<>();
         List<Call.Parcel> parcels = new ArrayList<>();
-        Loop.each(batch, batch.size(), entry -> load(entry, loaded, parcels))
-                .thenCompose(x -> zones.after(reserve(parcels)))
-                .thenCompose(x -> parcels.isEmpty() ? completedFuture(List.<Call.Receipt>of()) : offer(parcels))
-                .whenComplete((receipts, error) -> {
-                    boolean counts = era == outages;
-                    sending -= counts ? 1 : 0;
-                    sendingLarge -= counts ? largeOnes : 0;
-                    if (error != null || receipts.size() != loaded.size()) {
-                        pausedUntilNanos = counts ? zones.nanoTime() + PAUSE.toNanos() : pausedUntilNanos;
-                        String reason = error == null ? "the answer is incomplete" : SyncException.reason(error);
-                        loaded.forEach(entry -> fail(entry, reason));
-                    } else {
-                        for (int i = 0; i < loaded.size(); i++) {
-                            handle(loaded.get(i), receipts.get(i));
-                        }
-                    }
-                    send(false);
-                });
+        zones.background()
+                .start(
+                        "send changes to another zone",
+                        () -> Loop.each(batch, batch.size(), entry -> load(entry, loaded, parcels))
+                                .thenCompose(x -> zones.after(reserve(parcels)))
+                                .thenCompose(x ->
+                                        parcels.isEmpty() ? completedFuture(List.<Call.Receipt>of()) : offer(parcels))
+                                .whenComplete((receipts, error) -> {
+                                    boolean counts = era == outages;
+                                    sending -= counts ? 1 : 0;
+                                    sendingLarge -= counts ? largeOnes : 0;
+                                    if (error != null || receipts.size() != loaded.size()) {
+                                        pausedUntilNanos =
+                                                counts ? zones.nanoTime() + PAUSE.toNanos() : pausedUntilNanos;
+                                        String reason = error == null
+                                                ? "the answer is incomplete"
+                                                : SyncException.reason(error);
+                                        loaded.forEach(entry -> fail(entry, reason));
+                                    } else {
+                                        for (int i = 0; i < loaded.size(); i++) {
+                                            handle(loaded.get(i), receipts.get(i));
+                                        }
+                                    }
+                                    send(false);
+                                }));
     }
 
     private CompletableFuture<Void> load(Entry entry, List<Entry> loaded, List<Call.Parcel> parcels) {

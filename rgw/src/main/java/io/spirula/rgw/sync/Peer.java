@@ -45,7 +45,7 @@ final class Peer {
         link = zones.link(zone);
         outbox = new Outbox(zones, link, limits);
         repair = new Repair(zones, zone);
-        tasks = new Tasks(zones.reactor());
+        tasks = new Tasks(zones.reactor(), zones.background());
         Feeder feeder = new Feeder(zones, zone, outbox);
         CompletableFuture<Duration> idle = completedFuture(Duration.ofSeconds(1));
         BooleanSupplier compares = () -> isWorker.getAsBoolean()

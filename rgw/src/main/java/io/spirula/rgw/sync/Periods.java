@@ -2,8 +2,8 @@ package io.spirula.rgw.sync;
 
 import static java.util.concurrent.CompletableFuture.failedFuture;
 
+import io.spirula.common.env.Futures;
 import io.spirula.common.env.Reactor;
-import io.spirula.rgw.stream.Failures;
 import io.spirula.rgw.stream.Loop;
 import io.spirula.rgw.zone.Membership;
 import io.spirula.rgw.zone.Period;
@@ -104,8 +104,8 @@ public final class Periods {
         String late = "the copy has not ended within " + LONGEST_COPY.toMinutes() + " minutes; run the command again";
         Reactor.Timer deadline =
                 zones.reactor().schedule(LONGEST_COPY, () -> copied.completeExceptionally(new SyncException(late)));
-        Loop.whileTrue(() -> metadata.copy().thenApply(complete -> !complete && !copied.isDone()))
-                .whenComplete((x, error) -> Failures.settle(copied, null, error));
+        Futures.forward(
+                Loop.whileTrue(() -> metadata.copy().thenApply(complete -> !complete && !copied.isDone())), copied);
         return copied.whenComplete((x, error) -> deadline.cancel());
     }
 

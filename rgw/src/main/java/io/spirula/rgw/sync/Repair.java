@@ -22,6 +22,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -143,24 +144,29 @@ final class Repair {
 
     private CompletableFuture<Void> turn(Bucket bucket) {
         Settings settings = zones.gateway().settings(bucket);
-        int[] pages = {0};
-        return Loop.whileTrue(() -> settings.find(KIND, zone).thenCompose(stored -> {
-            Progress progress = begin(bucket, parse(stored));
-            known.put(bucket.id(), progress);
-            if (progress.at == null || pages[0]++ == PAGES_OF_A_TURN) {
-                hasMore |= progress.at != null;
-                return completedFuture(false);
-            }
-            return step(bucket, progress, progress.at)
-                    .thenCompose(next -> settings.replace(
-                                    KIND, zone, stored, Documents.write(next).utf8())
-                            .thenCompose(held -> {
-                                known.put(bucket.id(), next);
-                                return next.at == null
-                                        ? forgetRemovals(bucket).thenApply(x -> false)
-                                        : zones.after(next.completeMs == 0 ? Duration.ZERO : PACE);
-                            }));
-        }));
+        return Loop.follow(
+                0,
+                pages -> settings.find(KIND, zone).thenCompose(stored -> {
+                    Progress progress = begin(bucket, parse(stored));
+                    known.put(bucket.id(), progress);
+                    if (progress.at == null || pages == PAGES_OF_A_TURN) {
+                        hasMore |= progress.at != null;
+                        return completedFuture(Optional.empty());
+                    }
+                    return step(bucket, progress, progress.at)
+                            .thenCompose(next -> settings.replace(
+                                            KIND,
+                                            zone,
+                                            stored,
+                                            Documents.write(next).utf8())
+                                    .thenCompose(held -> {
+                                        known.put(bucket.id(), next);
+                                        return next.at == null
+                                                ? forgetRemovals(bucket).thenApply(x -> Optional.empty())
+                                                : zones.after(next.completeMs == 0 ? Duration.ZERO : PACE)
+                                                        .thenApply(x -> Optional.of(pages + 1));
+                                    }));
+                }));
     }
 
     private CompletableFuture<Progress> step(Bucket bucket, Progress progress, Position from) {

@@ -17,6 +17,7 @@ import io.spirula.rgw.stream.Failures;
 import io.spirula.rgw.stream.Loop;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
@@ -107,18 +108,18 @@ record Rescue(Zones zones) {
     }
 
     private static CompletableFuture<Void> move(Replica from, Replica to, Item item) {
-        return Loop.iterate(
+        return Loop.follow(
                 0L,
                 next -> from.ship(item.key(), item.id(), next, Blobs.PIECE_BYTES)
                         .thenCompose(shipment -> {
                             if (shipment == null) {
-                                return completedFuture(null);
+                                return completedFuture(Optional.empty());
                             }
                             Shipment removal = new Shipment(shipment.item().removed(), Bytes.EMPTY, 0, List.of());
                             return to.merge(shipment, "")
                                     .thenCompose(needed -> needed != Replica.COMPLETE
-                                            ? completedFuture(needed)
-                                            : from.merge(removal, "").thenApply(x -> null));
+                                            ? completedFuture(Optional.of(needed))
+                                            : from.merge(removal, "").thenApply(x -> Optional.empty()));
                         }));
     }
 }

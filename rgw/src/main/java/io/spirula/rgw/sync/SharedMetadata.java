@@ -14,8 +14,10 @@ import io.spirula.rgw.store.RowChange;
 import io.spirula.rgw.store.Section;
 import io.spirula.rgw.store.Table;
 import io.spirula.rgw.stream.Loop;
+import io.spirula.rgw.stream.Step;
 import io.spirula.rgw.zone.Documents;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -183,26 +185,37 @@ final class SharedMetadata {
             if (generation.equals(copied) && start - trustedUntilNanos < 0) {
                 return completedFuture(true);
             }
-            boolean[] complete = {true};
-            return Loop.each(SECTIONS, section -> Loop.iterate(section, from -> copyPage(from, complete)))
-                    .thenApply(x -> {
-                        copied = complete[0] ? generation : "";
-                        trustedUntilNanos = start + Math.max(LONGEST_TRUST.toNanos(), 20 * (zones.nanoTime() - start));
-                        return complete[0];
-                    });
+            return Loop.map(SECTIONS, this::copySection).thenApply(sections -> {
+                boolean complete = !sections.contains(false);
+                copied = complete ? generation : "";
+                trustedUntilNanos = start + Math.max(LONGEST_TRUST.toNanos(), 20 * (zones.nanoTime() - start));
+                return complete;
+            });
         });
     }
 
-    /** Copies the cells of one page that differ. Returns the place of the next page, or null at the section's end. */
-    private CompletableFuture<@Nullable Position> copyPage(Position from, boolean[] complete) {
+    /** The next page to copy, and whether all cells before it were copied. */
+    private record Cursor(Position from, boolean complete) {}
+
+    /** Copies the cells of one section that differ. Returns false if some of them have to be copied again. */
+    private CompletableFuture<Boolean> copySection(Position start) {
+        return Loop.iterate(new Cursor(start, true), this::copyPage);
+    }
+
+    private CompletableFuture<Step<Cursor, Boolean>> copyPage(Cursor at) {
+        Position from = at.from;
         return page(from).thenCompose(own -> {
             Call.Range range = new Call.Range(from, digest(own));
             return zones.master().call(Call.METADATA, range).thenCompose(answer -> {
                 Call.Entries master = answer.same() ? own : answer;
                 Position end = first(own.next(), master.next());
                 List<RowChange> changes = differences(from.section(), own, master, end);
-                return Loop.each(changes, PARALLEL, change -> install(change).thenAccept(held -> complete[0] &= held))
-                        .thenApply(x -> end);
+                List<Boolean> held = new ArrayList<>();
+                return Loop.each(changes, PARALLEL, change -> install(change).thenAccept(held::add))
+                        .thenApply(x -> {
+                            boolean complete = at.complete && !held.contains(false);
+                            return end == null ? Step.last(complete) : Step.next(new Cursor(end, complete));
+                        });
             });
         });
     }

@@ -22,7 +22,6 @@ import io.spirula.rgw.zone.SyncStatus;
 import io.spirula.rgw.zone.ZoneStore;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -72,7 +71,7 @@ public final class Site implements Replication, AutoCloseable {
         zones = new Zones(gateway, reactor, transport, this::send);
         metadata = new SharedMetadata(zones);
         service = new SyncService(zones, metadata);
-        tasks = new Tasks(reactor);
+        tasks = new Tasks(reactor, gateway.background());
     }
 
     /**
@@ -169,24 +168,17 @@ public final class Site implements Replication, AutoCloseable {
             if (own.objects()) {
                 throw S3Error.BUCKET_NOT_EMPTY.ofBucket(bucket.name());
             }
-            boolean[] pending = {own.pending()};
-            List<String> filled = new ArrayList<>();
-            CompletableFuture<Void> asked = Loop.each(
-                    others,
-                    zone -> contents(bucket, zone).thenAccept(contents -> {
-                        pending[0] |= contents.pending();
-                        if (contents.objects()) {
-                            filled.add(zones.nameOf(zone));
-                        }
-                    }));
-            return asked.thenCompose(x -> {
-                if (pending[0] && zones.nanoTime() - startNanos < DRAINING.toNanos()) {
+            return Loop.map(others, zone -> contents(bucket, zone)).thenCompose(answers -> {
+                boolean pending = own.pending() || answers.stream().anyMatch(Call.Contents::pending);
+                int filled =
+                        answers.stream().map(Call.Contents::objects).toList().indexOf(true);
+                if (pending && zones.nanoTime() - startNanos < DRAINING.toNanos()) {
                     return zones.after(POLL.dividedBy(4));
                 }
-                if (pending[0] || !filled.isEmpty()) {
-                    String reason = pending[0]
+                if (pending || filled >= 0) {
+                    String reason = pending
                             ? "Changes of the bucket are still being replicated."
-                            : "The bucket has objects in zone " + filled.getFirst() + ".";
+                            : "The bucket has objects in zone " + zones.nameOf(others.get(filled)) + ".";
                     throw S3Error.BUCKET_NOT_EMPTY.exception(reason).with("BucketName", bucket.name());
                 }
                 return completedFuture(false);
@@ -313,10 +305,7 @@ public final class Site implements Replication, AutoCloseable {
                         tasks.report(RESCUE, "");
                     } else if (!isRescuing) {
                         isRescuing = true;
-                        new Rescue(zones).run(orphans).whenComplete((x, error) -> {
-                            isRescuing = false;
-                            tasks.report(RESCUE, error == null ? "" : SyncException.reason(error));
-                        });
+                        tasks.watch(RESCUE, new Rescue(zones).run(orphans), () -> isRescuing = false);
                     }
                     return (term.equals(copiedTerm)
                                     ? completedFuture(true)

@@ -22,6 +22,7 @@ import io.spirula.rgw.stream.Failures;
 import io.spirula.rgw.stream.Gatherer;
 import io.spirula.rgw.stream.Loop;
 import io.spirula.rgw.stream.RecentlyUsed;
+import io.spirula.rgw.zone.Backlog;
 import io.spirula.rgw.zone.Membership;
 import io.spirula.rgw.zone.ZoneStore;
 import java.time.Duration;
@@ -224,12 +225,19 @@ final class SyncService {
     private CompletableFuture<Call.Greeting> greet(Sender sender, Call.Hello hello) {
         return zones.refresh()
                 .thenCompose(x -> zones.adopt(hello.period()))
-                .thenCompose(membership -> (hello.backlog() != null
-                                        && zones.peers().contains(sender.zone)
-                                ? zones.store().put(ZoneStore.BACKLOG + sender.zone, hello.backlog())
-                                : completedFuture(true))
-                        // A zone whose disk is full must still be reachable. Its older copy of the backlog stays true.
-                        .handle((x, error) -> new Call.Greeting(membership.period(), zones.nowMs())));
+                .thenCompose(membership -> keepBacklog(sender.zone, hello.backlog())
+                        .thenApply(x -> new Call.Greeting(membership.period(), zones.nowMs())));
+    }
+
+    /** Never fails: a zone whose disk is full must still be reachable. Its older copy of the backlog stays true. */
+    private CompletableFuture<Void> keepBacklog(String zone, @Nullable Backlog backlog) {
+        if (backlog == null || !zones.peers().contains(zone)) {
+            return CompletableFuture.allOf();
+        }
+        return zones.background()
+                .run(
+                        "store the backlog of zone " + zones.nameOf(zone),
+                        () -> zones.store().put(ZoneStore.BACKLOG + zone, backlog));
     }
 
     private CompletableFuture<@Nullable Bucket> find(Call.BucketName name) {

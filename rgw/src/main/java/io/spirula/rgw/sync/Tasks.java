@@ -1,27 +1,27 @@
 package io.spirula.rgw.sync;
 
+import io.spirula.common.env.Futures;
 import io.spirula.common.env.Reactor;
+import io.spirula.rgw.stream.BackgroundTasks;
 import io.spirula.rgw.stream.Failures;
 import java.time.Duration;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
-/** Repeats background tasks, and keeps the reason why each one has failed. A failure is logged when it is new. */
+/** Repeats background tasks, and keeps the reason why each one has failed for {@code radosgw-admin sync status}. */
 final class Tasks {
-    private static final Logger LOG = LoggerFactory.getLogger(Tasks.class);
-
     /** The pause of a task that has failed or has nothing to do. */
     static final Duration PAUSE = Duration.ofSeconds(2);
 
     private final Reactor reactor;
+    private final BackgroundTasks background;
     private final SortedMap<String, String> problems = new TreeMap<>();
     private volatile boolean closed;
 
-    Tasks(Reactor reactor) {
+    Tasks(Reactor reactor, BackgroundTasks background) {
+        this.background = background;
         this.reactor = reactor;
     }
 
@@ -34,24 +34,33 @@ final class Tasks {
     void repeat(String name, Duration delay, Supplier<CompletableFuture<Duration>> task) {
         reactor.schedule(delay, () -> {
             if (!closed) {
-                Failures.attempt(task).whenComplete((pause, error) -> {
-                    report(name, error == null ? "" : SyncException.reason(error));
-                    repeat(name, error == null ? pause : PAUSE, task);
-                });
+                CompletableFuture<Duration> run = Failures.attempt(task);
+                watch(name, run, () -> repeat(name, run.isCompletedExceptionally() ? PAUSE : run.join(), task));
             }
         });
     }
 
-    /** Notes the result of some work: the reason for its failure, or an empty text. */
+    /** Records the outcome of one run of a task, and then runs {@code afterwards}. */
+    void watch(String name, CompletableFuture<?> run, Runnable afterwards) {
+        Futures.whenDone(run, (x, error) -> {
+            if (error == null) {
+                report(name, "");
+            } else if (!closed) {
+                problems.put(name, SyncException.reason(error));
+                background.failed(name, error);
+            }
+            afterwards.run();
+        });
+    }
+
+    /** Records the state of work that has no future: the reason for its failure, or an empty text. */
     void report(String name, String problem) {
-        String before = problem.isEmpty() ? problems.remove(name) : problems.put(name, problem);
-        if (closed) {
-            return;
-        }
-        if (!problem.isEmpty() && !problem.equals(before)) {
-            LOG.warn("cannot {}: {}", name, problem);
-        } else if (problem.isEmpty() && before != null) {
-            LOG.info("can {} again", name);
+        if (problem.isEmpty()) {
+            problems.remove(name);
+            background.succeeded(name);
+        } else if (!closed) {
+            problems.put(name, problem);
+            background.failed(name, problem);
         }
     }
 

@@ -10,6 +10,7 @@ import io.spirula.rgw.gateway.ObjectGateway;
 import io.spirula.rgw.replica.Audience;
 import io.spirula.rgw.replica.Mark;
 import io.spirula.rgw.replica.Replica;
+import io.spirula.rgw.stream.BackgroundTasks;
 import io.spirula.rgw.stream.Loop;
 import io.spirula.rgw.zone.Membership;
 import io.spirula.rgw.zone.Period;
@@ -92,6 +93,10 @@ final class Zones implements Audience {
     /** Returns a future that completes after a time. */
     CompletableFuture<Boolean> after(Duration delay) {
         return Loop.pause(reactor, delay);
+    }
+
+    BackgroundTasks background() {
+        return gateway().background();
     }
 
     /** Reads the period again. */

@@ -13,6 +13,7 @@ import io.spirula.rgw.message.S3Exception;
 import io.spirula.rgw.store.MemoryStore;
 import io.spirula.rgw.store.Placement;
 import io.spirula.rgw.store.SlowStore;
+import io.spirula.rgw.stream.BackgroundTasks;
 import io.spirula.rgw.stream.ByteSource;
 import io.spirula.rgw.stream.Loop;
 import io.spirula.rgw.stream.Pace;
@@ -80,7 +81,8 @@ class StreamMemoryTest {
     void aBlobOfSmallPiecesIsReadInAnyRange() {
         MemoryStore driver = new MemoryStore();
         StreamMemory memory = new StreamMemory(4 << 20);
-        DataStore store = new DataStore(driver, Placement.NONE, memory, Workers.NONE);
+        DataStore store =
+                new DataStore(driver, Placement.NONE, memory, Workers.NONE, new BackgroundTasks(new FixedClock()));
         Bytes data = random(300_000);
 
         StreamMemory.Share others = memory.upload(PIECE, 3 << 20); // leaves a quarter
@@ -134,7 +136,8 @@ class StreamMemoryTest {
     @Test
     void encryptedPartsReleaseTheirMemory() {
         StreamMemory memory = new StreamMemory(1 << 20);
-        DataStore store = new DataStore(new MemoryStore(), Placement.NONE, memory, Workers.NONE);
+        DataStore store = new DataStore(
+                new MemoryStore(), Placement.NONE, memory, Workers.NONE, new BackgroundTasks(new FixedClock()));
         DataKey key = new DataKey(random(DataKey.BYTES));
         Bytes data = random(100_000);
         BlobRef blob = write(store, data, new Sealer(key.cipher(""))).join();
@@ -152,7 +155,8 @@ class StreamMemoryTest {
         Queue<Runnable> tasks = new ArrayDeque<>();
         Workers workers = task -> CompletableFuture.runAsync(task, tasks::add);
         StreamMemory memory = new StreamMemory(256 << 20);
-        DataStore store = new DataStore(new MemoryStore(), Placement.NONE, memory, workers);
+        DataStore store = new DataStore(
+                new MemoryStore(), Placement.NONE, memory, workers, new BackgroundTasks(new FixedClock()));
         Bytes data = random(6 * PIECE + 1);
         RunningChecksum expected = ChecksumAlgorithm.MD5.start();
         expected.update(data);
@@ -174,7 +178,12 @@ class StreamMemoryTest {
     @CsvSource({"256, 4", "8, 2", "4, 1"})
     void asManyPiecesAreWrittenAtATimeAsTheMemoryAllows(int limitMiB, int window) {
         SlowStore driver = new SlowStore(new MemoryStore());
-        DataStore store = new DataStore(driver, Placement.NONE, new StreamMemory(limitMiB << 20), Workers.NONE);
+        DataStore store = new DataStore(
+                driver,
+                Placement.NONE,
+                new StreamMemory(limitMiB << 20),
+                Workers.NONE,
+                new BackgroundTasks(new FixedClock()));
         Bytes data = random(6 * PIECE + 1);
         for (int round = 0; round < 2; round++) {
             driver.holdsBlobs = true;
@@ -194,9 +203,21 @@ class StreamMemoryTest {
         SlowStore driver = new SlowStore(new MemoryStore());
         Bytes data = random(5 * PIECE);
         BlobRef blob = write(
-                        new DataStore(driver, Placement.NONE, new StreamMemory(64 << 20), Workers.NONE), data, null)
+                        new DataStore(
+                                driver,
+                                Placement.NONE,
+                                new StreamMemory(64 << 20),
+                                Workers.NONE,
+                                new BackgroundTasks(new FixedClock())),
+                        data,
+                        null)
                 .join();
-        DataStore store = new DataStore(driver, Placement.NONE, new StreamMemory(limitMiB << 20), Workers.NONE);
+        DataStore store = new DataStore(
+                driver,
+                Placement.NONE,
+                new StreamMemory(limitMiB << 20),
+                Workers.NONE,
+                new BackgroundTasks(new FixedClock()));
         for (int i = 0; i < others; i++) {
             store.memory().download(PIECE, UNKNOWN);
         }

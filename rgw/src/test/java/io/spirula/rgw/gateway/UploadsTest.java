@@ -44,15 +44,12 @@ class UploadsTest {
         return uploads.complete(
                         KEY,
                         upload,
-                        parts -> List.of(parts.get(1)),
-                        parts -> {
+                        parts -> new Uploads.Assembly(List.of(parts.get(1)), "etag", Map.of()),
+                        version -> {
                             Runnable next = once[0];
                             once[0] = () -> {};
                             next.run();
-                            return parts.getFirst().etag();
-                        },
-                        parts -> Map.of(),
-                        version -> {})
+                        })
                 .join();
     }
 
@@ -98,5 +95,6 @@ class UploadsTest {
         assertThat(s3.store.blobs("STANDARD").read(late[0].blob().id(), 0, 0, 1))
                 .isCompletedExceptionally();
         assertThat(s3.send("GET", "/bucket/key").body()).isEqualTo("data");
+        assertThat(s3.gateway.backgroundFailures()).isEqualTo(1);
     }
 }

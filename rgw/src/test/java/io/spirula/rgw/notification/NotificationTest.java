@@ -159,9 +159,11 @@ class NotificationTest {
         configure("alice", "");
         available = false;
         s3.sendAs("alice", "PUT", "/bkt/a", "data");
+        long failures = s3.gateway.backgroundFailures();
         s3.now = s3.now.plus(Duration.ofDays(2));
         available = true;
         queue.retry().join();
+        assertThat(s3.gateway.backgroundFailures()).isEqualTo(failures + 1);
         assertThat(s3.gateway
                         .changeLog(s3.gateway.buckets().find("", "bkt").join())
                         .list(Bytes.EMPTY, "", 10)

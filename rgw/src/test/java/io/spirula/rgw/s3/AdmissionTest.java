@@ -62,7 +62,7 @@ class AdmissionTest {
         for (int i = 0; i < 20; i++) {
             assertThat(send("alice", 200, 0)).isCompleted();
         }
-        send("bob", 0, 0);
+        assertThat(send("bob", 0, 0)).isCompleted();
         for (int i = 0; i < 8; i++) {
             reactor.runUntil(Duration.ZERO, send("alice", 200, 0)::isDone);
         }
@@ -77,7 +77,7 @@ class AdmissionTest {
 
     @Test
     void aUserHasALimitedShareOfTheStore() {
-        send("bob", 0, 0);
+        assertThat(send("bob", 0, 0)).isCompleted();
         CompletableFuture<Boolean> disk = new CompletableFuture<>();
         int[] started = {0};
         var answer = send(
@@ -102,7 +102,8 @@ class AdmissionTest {
         Request request = new Request("GET", "/b", "", new Headers(), ByteSource.EMPTY, "", false);
         var sender = new Authenticated(null, null, null, AuthType.ANONYMOUS, request, 0, new Headers());
         for (int i = 0; i < 100; i++) {
-            admission.run(
+            // The request waits or is refused: either way it must not hold up the user.
+            var _ = admission.run(
                     "address " + i,
                     null,
                     sender,
@@ -130,7 +131,7 @@ class AdmissionTest {
     @Test
     void anonymousListsLeaveRoomForDownloads() {
         for (int i = 0; i < 100; i++) {
-            get("address " + i, null, "", new CompletableFuture<>());
+            var _ = get("address " + i, null, "", new CompletableFuture<>()); // It waits or is refused.
         }
 
         assertThat(get("visitor", null, "key", CompletableFuture.completedFuture(Response.of(200))))

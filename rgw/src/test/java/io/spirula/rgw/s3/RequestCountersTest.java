@@ -24,4 +24,12 @@ class RequestCountersTest {
                         "ceph_rgw_put 1\n",
                         "ceph_rgw_put_b 5\n");
     }
+
+    @Test
+    void failuresOfBackgroundTasksAreCounted() {
+        S3Fixture s3 = new S3Fixture();
+        assertThat(s3.metrics()).contains("ceph_rgw_background_failures 0\n");
+        s3.gateway.background().failed("collect garbage", "no reply");
+        assertThat(s3.metrics()).contains("ceph_rgw_background_failures 1\n");
+    }
 }

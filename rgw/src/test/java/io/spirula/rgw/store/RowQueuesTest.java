@@ -12,7 +12,7 @@ class RowQueuesTest {
         RowQueues queues = new RowQueues();
         Bytes row = Bytes.of("key");
         CompletableFuture<String> first = new CompletableFuture<>();
-        queues.add(row, () -> first);
+        CompletableFuture<String> running = queues.add(row, () -> first);
         CompletableFuture<String> broken = queues.add(row, () -> {
             throw new StackOverflowError();
         });
@@ -20,6 +20,7 @@ class RowQueuesTest {
 
         first.complete("done");
 
+        assertThat(running).isCompletedWithValue("done");
         assertThat(broken).isCompletedExceptionally();
         assertThat(last).isCompletedWithValue("done");
     }

@@ -230,9 +230,7 @@ final class RealmClients {
             return sent.thenCompose(x -> uploads.complete(
                     key,
                     upload,
-                    stored -> List.copyOf(new TreeMap<>(stored).values()),
-                    chosen -> etag,
-                    chosen -> Map.of(),
+                    stored -> new Uploads.Assembly(List.copyOf(new TreeMap<>(stored).values()), etag, Map.of()),
                     version -> {}));
         });
     }

@@ -10,6 +10,7 @@ import io.spirula.rgw.gateway.Usage;
 import io.spirula.rgw.gateway.User;
 import io.spirula.rgw.gateway.UserSettings;
 import io.spirula.rgw.message.Response;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -86,15 +87,12 @@ record UserApi(AdminCall call) {
         if (call.parameters().has("max-entries")) {
             return metadata.list("user", call.parameters(), out).thenApply(x -> call.respond(out));
         }
-        int[] count = {0};
-        out.openObject("result").openArray("keys");
-        return metadata.list("user", id -> {
-                    out.put("key", id);
-                    count[0]++;
-                })
-                .thenApply(x -> call.respond(out.close()
-                        .put("truncated", false)
-                        .put("count", count[0])
-                        .close()));
+        List<String> ids = new ArrayList<>();
+        return metadata.list("user", ids::add).thenApply(x -> {
+            out.openObject("result").openArray("keys");
+            ids.forEach(id -> out.put("key", id));
+            return call.respond(
+                    out.close().put("truncated", false).put("count", ids.size()).close());
+        });
     }
 }

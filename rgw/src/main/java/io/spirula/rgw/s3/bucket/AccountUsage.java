@@ -17,12 +17,12 @@ public final class AccountUsage implements Operation {
     public CompletableFuture<Response> run(Call call) {
         User user = S3Error.ACCESS_DENIED.throwIfNull(call.user());
         XmlWriter buckets = XmlWriter.fragment();
-        Usage[] sum = {Usage.NONE};
+        Usage.Sum sum = new Usage.Sum();
         CompletableFuture<Void> counted = call.buckets()
                 .each(
                         user,
                         bucket -> call.buckets().usage(bucket).thenAccept(usage -> {
-                            sum[0] = sum[0].plus(usage);
+                            sum.add(usage);
                             buckets.start("Entry").text("Bucket", bucket.name());
                             buckets.text("Bytes", usage.bytes())
                                     .text("Bytes_Rounded", usage.rounded())
@@ -38,9 +38,9 @@ public final class AccountUsage implements Operation {
                     .text("QuotaMaxObjCount", ofUser.maxObjects())
                     .text("QuotaMaxBytesPerBucket", ofBuckets.maxSize())
                     .text("QuotaMaxObjCountPerBucket", ofBuckets.maxObjects())
-                    .text("TotalBytes", sum[0].bytes())
-                    .text("TotalBytesRounded", sum[0].rounded())
-                    .text("TotalEntries", sum[0].objects())
+                    .text("TotalBytes", sum.total().bytes())
+                    .text("TotalBytesRounded", sum.total().rounded())
+                    .text("TotalEntries", sum.total().objects())
                     .end("Summary");
             xml.start("CapacityUsed").start("User").start("Buckets").raw(buckets.toBytes());
             return Documents.xml(

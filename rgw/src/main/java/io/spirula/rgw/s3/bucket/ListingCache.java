@@ -142,12 +142,15 @@ final class ListingCache {
                 started.further = count - 1;
                 forget(first);
                 reading.put(first, started);
-                objects.list(first.range())
-                        .thenCompose(listing -> prepare(first, listing, started.further))
-                        .whenComplete((page, error) -> {
-                            reading.remove(first);
-                            started.ended.complete(true);
-                        });
+                objects.background()
+                        .start(
+                                "read a listing ahead",
+                                () -> objects.list(first.range())
+                                        .thenCompose(listing -> prepare(first, listing, started.further)),
+                                () -> {
+                                    reading.remove(first);
+                                    started.ended.complete(true);
+                                });
             }
         }
     }

@@ -95,23 +95,29 @@ public record AccessLog(LogObjects objects) {
             return request.get();
         }
         boolean optional = DELETIONS.contains(operation);
-        return ignoringFailures(optional, objects.findTarget(source, log)).thenCompose(target -> {
+        return tolerating(optional, call, objects.findTarget(source, log)).thenCompose(target -> {
             if (target == null) {
                 return request.get();
             }
             ChangeLog records = call.gateway().changeLog(target); // The target's documents may be large.
             return request.get().thenCompose(result -> {
                 String record = journal(call, source, operation, headers.apply(result));
-                return ignoringFailures(optional, objects.add(source, records, log, record))
+                return tolerating(optional, call, objects.add(source, records, log, record))
                         .thenApply(x -> result);
             });
         });
     }
 
-    /** Returns null instead of a failure if {@code ignore} is set. */
-    private static <T> CompletableFuture<@Nullable T> ignoringFailures(
-            boolean ignore, CompletableFuture<@Nullable T> future) {
-        return ignore ? future.exceptionally(error -> null) : future;
+    /** If a record is optional, logs and counts a failure to store it, and returns null instead. */
+    private static <T> CompletableFuture<@Nullable T> tolerating(
+            boolean optional, Call call, CompletableFuture<@Nullable T> step) {
+        if (!optional) {
+            return step;
+        }
+        return step.exceptionally(error -> {
+            call.gateway().background().failed(LogObjects.recording(call.bucket()), error);
+            return null;
+        });
     }
 
     /** Returns the name of an operation, such as {@code REST.GET.OBJECT}. */

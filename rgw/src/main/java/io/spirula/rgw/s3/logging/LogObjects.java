@@ -17,9 +17,9 @@ import io.spirula.rgw.policy.Requester;
 import io.spirula.rgw.s3.encryption.ServerSideEncryption;
 import io.spirula.rgw.s3.lock.ObjectLock;
 import io.spirula.rgw.stream.ByteSource;
-import io.spirula.rgw.stream.Failures;
 import io.spirula.rgw.stream.Loop;
 import io.spirula.rgw.stream.RecentlyUsed;
+import io.spirula.rgw.stream.Step;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
@@ -27,26 +27,21 @@ import java.time.format.DateTimeFormatter;
 import java.time.temporal.ChronoField;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
- * Collects the records of logs and makes objects of them. Records wait in the table of the bucket that the log goes to,
- * one row for each prefix. One change replaces them by the content of a new object, so each record gets into one object
- * even if several gateways do this at the same time, or die.
+ * Collects the records of bucket logging and writes them to log objects. Records wait in the table of the bucket that
+ * the log goes to, one row for each prefix. One change replaces them by the content of a new object, so each record
+ * gets into one object even if several gateways do this at the same time, or die.
  */
 public final class LogObjects {
-    private static final Logger LOG = LoggerFactory.getLogger(LogObjects.class);
     private static final DateTimeFormatter DAY =
             DateTimeFormatter.ofPattern("yyyy/MM/dd/").withZone(ZoneOffset.UTC);
     private static final DateTimeFormatter TIME =
@@ -67,8 +62,6 @@ public final class LogObjects {
 
     private final ObjectGateway gateway;
     private final Access access;
-    /** The ids of the buckets whose records could not be written when {@link #rollAll} was called last. */
-    private Set<String> failing = new HashSet<>();
     /** The times at which this gateway last compared the age of records with the roll time, by the ID of the bucket. */
     private final Map<String, Instant> compared = new RecentlyUsed<>(MAX_COMPARED);
 
@@ -124,18 +117,24 @@ public final class LogObjects {
 
     /** Adds a record that may be lost. Completes at once, unless the store lags behind the requests. */
     CompletableFuture<Void> addLater(Bucket source, LoggingConfiguration log, String record) {
-        CompletableFuture<Void> added = target(source, log)
-                .thenCompose(target -> add(source, gateway.changeLog(target), log, record))
-                .exceptionallyCompose(error -> {
-                    LOG.debug("the log of bucket {} loses a record: {}", source.name(), Failures.text(error));
-                    return CompletableFuture.allOf();
-                });
+        Supplier<CompletableFuture<Void>> add =
+                () -> target(source, log).thenCompose(target -> add(source, gateway.changeLog(target), log, record));
         if (unawaited == MAX_UNAWAITED) {
-            return added;
+            return gateway.background().run(recording(source), add);
         }
         unawaited++;
-        added.thenRun(() -> unawaited--);
+        gateway.background().start(recording(source), add, () -> unawaited--);
         return CompletableFuture.allOf();
+    }
+
+    /** Returns the name of the background task that stores single records of a bucket's log. */
+    static String recording(Bucket source) {
+        return "store a record in the log of bucket " + source.name();
+    }
+
+    /** Returns the name of the background task that writes the log objects of a bucket. */
+    private static String rolling(Bucket source) {
+        return "write the log of bucket " + source.name();
     }
 
     /** Stores one record. Makes an object of earlier ones first if the roll time has passed, as Ceph's gateway does. */
@@ -146,10 +145,9 @@ public final class LogObjects {
         Instant last = compared.putIfAbsent(source.id(), now);
         boolean due =
                 last != null && !last.plus(log.rollTime()).isAfter(now) && compared.replace(source.id(), last, now);
-        CompletableFuture<Void> rolled = due ? roll(source) : CompletableFuture.completedFuture(null);
-        // If that fails, rollAll tries again and reports it.
-        return rolled.handle((x, error) -> true)
-                .thenCompose(x -> target.put(row(log), name, Bytes.of(record)))
+        CompletableFuture<Void> rolled =
+                due ? gateway.background().run(rolling(source), () -> roll(source)) : CompletableFuture.allOf();
+        return rolled.thenCompose(x -> target.put(row(log), name, Bytes.of(record)))
                 .thenCompose(x -> log.journal() ? finishIfEnded(source, log) : CompletableFuture.allOf());
     }
 
@@ -186,26 +184,23 @@ public final class LogObjects {
             Bucket source, Bucket target, LoggingConfiguration log, boolean evenIfEmpty) {
         ChangeLog records = gateway.changeLog(target);
         Bytes row = row(log);
-        String[] key = {""};
-        return Loop.whileTrue(() -> records.list(row, RECORD, MAX_RECORDS).thenCompose(page -> {
+        return Loop.iterate(
+                "",
+                lastKey -> records.list(row, RECORD, MAX_RECORDS).thenCompose(page -> {
                     List<ChangeLog.Entry> waiting = new ArrayList<>(page.entries());
                     waiting.removeIf(e -> !e.key().equals(row) || !e.name().startsWith(RECORD));
-                    if (waiting.isEmpty() && (!evenIfEmpty || !key[0].isEmpty())) {
-                        return CompletableFuture.completedFuture(false);
+                    if (waiting.isEmpty() && (!evenIfEmpty || !lastKey.isEmpty())) {
+                        return CompletableFuture.completedFuture(Step.last(lastKey));
                     }
-                    String next = objectKey(source, log);
+                    String key = objectKey(source, log);
                     Bytes content = Bytes.concat(
                             waiting.stream().map(ChangeLog.Entry::value).toList());
-                    return records.replace(row, waiting, CONTENT + next, content)
-                            .thenCompose(won -> {
-                                if (!won) {
-                                    return CompletableFuture.completedFuture(true);
-                                }
-                                key[0] = next;
-                                return store(target, row, next, content).thenApply(x -> page.more());
-                            });
-                }))
-                .thenApply(x -> key[0]);
+                    return records.replace(row, waiting, CONTENT + key, content)
+                            .thenCompose(won -> won
+                                    ? store(target, row, key, content)
+                                            .thenApply(x -> page.more() ? Step.next(key) : Step.last(key))
+                                    : CompletableFuture.completedFuture(Step.next(lastKey)));
+                }));
     }
 
     /**
@@ -223,10 +218,7 @@ public final class LogObjects {
                             return flush(source, target, log, evenIfEmpty && welcome);
                         }))
                 .exceptionally(error -> {
-                    LOG.warn(
-                            "the log of bucket {} ends without its last records: {}",
-                            source.name(),
-                            Failures.cause(error).getMessage());
+                    gateway.background().failed("write the last records of the log of bucket " + source.name(), error);
                     return "";
                 });
     }
@@ -259,29 +251,9 @@ public final class LogObjects {
                         + DAY.format(now) + name;
     }
 
-    /**
-     * Makes objects of all records that are older than the roll time of their log. Tells when this begins to fail for a
-     * bucket, and when it succeeds again.
-     */
+    /** Writes all records that are older than the roll time of their log to log objects. */
     public CompletableFuture<Void> rollAll(Reactor reactor) {
-        Set<String> before = failing;
-        failing = new HashSet<>();
-        return gateway.buckets()
-                .each(source -> rollAndPause(source, reactor).handle((x, error) -> {
-                    boolean failed = before.contains(source.id());
-                    if (error != null) {
-                        failing.add(source.id());
-                        if (!failed) {
-                            LOG.warn(
-                                    "cannot write the log of bucket {}: {}",
-                                    source.name(),
-                                    Failures.cause(error).getMessage());
-                        }
-                    } else if (failed) {
-                        LOG.info("the log of bucket {} is written again", source.name());
-                    }
-                    return null;
-                }));
+        return gateway.buckets().each(source -> rollAndPause(source, reactor));
     }
 
     /** Leaves most of the time to requests, because users choose how many logs there are and what each one costs. */
@@ -290,10 +262,11 @@ public final class LogObjects {
             return CompletableFuture.allOf();
         }
         long startNanos = reactor.clock().nanoTime();
-        CompletableFuture<Void> rolled = roll(source);
-        return rolled.handle((x, error) -> PAUSE_FACTOR * (reactor.clock().nanoTime() - startNanos))
+        return gateway.background()
+                .run(rolling(source), () -> roll(source))
+                .thenApply(x -> PAUSE_FACTOR * (reactor.clock().nanoTime() - startNanos))
                 .thenCompose(nanos -> Loop.pause(reactor, Duration.ofNanos(Math.min(nanos, MAX_PAUSE.toNanos()))))
-                .thenCompose(x -> rolled);
+                .thenAccept(x -> {});
     }
 
     private CompletableFuture<Void> roll(Bucket source) {

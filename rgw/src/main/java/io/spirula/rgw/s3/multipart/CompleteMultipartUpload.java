@@ -82,9 +82,10 @@ public final class CompleteMultipartUpload implements Operation {
         return uploads.complete(
                 call.key(),
                 upload,
-                stored -> choose(stored, named),
-                CompleteMultipartUpload::etag,
-                parts -> attributes(call, upload, parts),
+                stored -> {
+                    List<Part> parts = choose(stored, named);
+                    return new Uploads.Assembly(parts, etag(parts), attributes(call, upload, parts));
+                },
                 WriteConditions.of(call));
     }
 

@@ -56,17 +56,19 @@ public final class ObjectHeaders {
         }
         S3Error.METADATA_TOO_LARGE.throwIf(
                 stored.values().stream().mapToInt(String::length).sum() > MAX_METADATA_BYTES);
-        int[] size = {0};
-        request.forEach((name, value) -> {
+        int size = 0;
+        for (String name : request.names()) {
             if (name.startsWith(METADATA)) {
                 if (!NAME.matcher(name).matches()) {
                     throw S3Exception.ofArgument(name, "The name of metadata must be valid for a header.");
                 }
-                size[0] += name.length() - METADATA.length() + value.length();
-                stored.merge(name, value, (a, b) -> a + "," + b);
+                for (String value : request.all(name)) {
+                    size += name.length() - METADATA.length() + value.length();
+                    stored.merge(name, value, (a, b) -> a + "," + b);
+                }
             }
-        });
-        S3Error.METADATA_TOO_LARGE.throwIf(size[0] > MAX_METADATA_BYTES);
+        }
+        S3Error.METADATA_TOO_LARGE.throwIf(size > MAX_METADATA_BYTES);
         return stored;
     }
 

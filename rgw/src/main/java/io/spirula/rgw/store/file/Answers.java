@@ -1,5 +1,6 @@
 package io.spirula.rgw.store.file;
 
+import io.spirula.common.env.Futures;
 import io.spirula.common.env.Reactor;
 import io.spirula.rgw.store.StoreException;
 import java.time.Duration;
@@ -14,7 +15,7 @@ record Answers(Reactor reactor, Duration deadline) {
                 deadline,
                 () -> answer.completeExceptionally(
                         new StoreException("the disk has not answered within " + deadline.toSeconds() + " s")));
-        answer.whenComplete((result, error) -> timer.cancel());
+        Futures.whenDone(answer, (result, error) -> timer.cancel());
         return answer;
     }
 }

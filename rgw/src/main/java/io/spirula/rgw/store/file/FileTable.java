@@ -117,22 +117,35 @@ record FileTable(String name, TableKeys keys, FileStore store) implements Table 
 
     private CompletableFuture<Page> scanKeys(Bytes first, Bytes end, int max) {
         return store.readers.run(() -> {
-            List<Entry> entries = new ArrayList<>();
-            long[] bytes = {0};
-            boolean[] more = {false};
-            store.db.scan(first, end, (key, value) -> {
-                more[0] = entries.size() == max || bytes[0] >= PAGE_BYTES;
-                if (!more[0]) {
-                    entries.add(keys.decode(key, value));
-                    bytes[0] += key.size() + value.size();
-                }
-                return !more[0];
-            });
-            if (entries.isEmpty()) {
+            PageBuilder page = new PageBuilder(max);
+            store.db.scan(first, end, page::add);
+            if (page.entries.isEmpty()) {
                 requireTable(store.db.find(keys.table()));
             }
-            return new Page(entries, more[0]);
+            return new Page(page.entries, page.more);
         });
+    }
+
+    /** Collects the entries of one page. */
+    private final class PageBuilder {
+        private final List<Entry> entries = new ArrayList<>();
+        private final int max;
+        private long bytes;
+        private boolean more;
+
+        PageBuilder(int max) {
+            this.max = max;
+        }
+
+        /** Adds an entry. Returns false if the page is full. */
+        boolean add(Bytes key, Bytes value) {
+            more = entries.size() == max || bytes >= PAGE_BYTES;
+            if (!more) {
+                entries.add(keys.decode(key, value));
+                bytes += key.size() + value.size();
+            }
+            return !more;
+        }
     }
 
     @Override

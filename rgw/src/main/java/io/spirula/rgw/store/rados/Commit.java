@@ -3,6 +3,7 @@ package io.spirula.rgw.store.rados;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.rgw.store.Cell;
 import io.spirula.rgw.store.RowChange;
+import io.spirula.rgw.stream.Attempt;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -28,7 +29,7 @@ final class Commit {
     final long bytes;
 
     /** The result: true if the expectations held, and nothing if the shard does not accept changes of this row. */
-    CompletableFuture<Optional<Boolean>> result = new CompletableFuture<>();
+    CompletableFuture<Attempt<Boolean>> result = new CompletableFuture<>();
 
     /** The time since which the change waits for its shard's writer. */
     long queuedNanos;

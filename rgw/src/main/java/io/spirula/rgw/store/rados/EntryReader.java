@@ -3,6 +3,7 @@ package io.spirula.rgw.store.rados;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.rgw.store.StoreException;
 import io.spirula.rgw.stream.Loop;
+import io.spirula.rgw.stream.Step;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -81,12 +82,17 @@ final class EntryReader {
 
     /** Returns a limit minus the weight of the entries. Stops reading when nothing of the limit is left. */
     CompletableFuture<Long> roomBelow(long limit) {
-        long[] room = {limit};
-        return Loop.untilResult(number -> room[0] <= 0
-                ? CompletableFuture.completedFuture(0L)
-                : next().thenApply(entries -> {
-                    entries.forEach((key, value) -> room[0] -= Tally.weight(key, value));
-                    return entries.isEmpty() ? room[0] : null;
-                }));
+        return Loop.iterate(
+                limit,
+                room -> room <= 0
+                        ? CompletableFuture.completedFuture(Step.last(0L))
+                        : next().thenApply(entries ->
+                                entries.isEmpty() ? Step.last(room) : Step.next(room - weight(entries))));
+    }
+
+    private static long weight(Map<Bytes, Bytes> entries) {
+        return entries.entrySet().stream()
+                .mapToLong(entry -> Tally.weight(entry.getKey(), entry.getValue()))
+                .sum();
     }
 }

@@ -10,6 +10,7 @@ import io.spirula.librados.Watch;
 import io.spirula.librados.WatchHandler;
 import io.spirula.librados.WriteOperation;
 import io.spirula.rgw.store.Notices;
+import io.spirula.rgw.stream.BackgroundTasks;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -38,9 +39,11 @@ final class RadosNotices implements Notices {
 
     private final AsyncIoCtx io;
     private final Reactor reactor;
+    private final BackgroundTasks background;
     private final List<Watcher> watchers = new CopyOnWriteArrayList<>();
 
-    RadosNotices(AsyncIoCtx io, Reactor reactor) {
+    RadosNotices(AsyncIoCtx io, Reactor reactor, BackgroundTasks background) {
+        this.background = background;
         this.io = io;
         this.reactor = reactor;
     }
@@ -59,21 +62,24 @@ final class RadosNotices implements Notices {
             if (closed) {
                 return;
             }
-            io.operate(OBJECT, new WriteOperation().create(false))
-                    .thenCompose(x -> io.watch(OBJECT, this, LIFE))
-                    .whenComplete((registered, error) -> {
-                        if (error != null) {
-                            LOG.warn(
-                                    "cannot watch for changes by other gateways: {}",
-                                    StoreFailure.of(error).getMessage());
-                            reactor.schedule(RETRY, this::register);
-                        } else if (closed) {
-                            registered.closeAsync();
-                        } else {
-                            receiver.accept(Bytes.EMPTY); // It may have missed notices until now.
-                            watch = registered;
-                        }
-                    });
+            background.start(
+                    "watch for changes by other gateways",
+                    () -> io.operate(OBJECT, new WriteOperation().create(false))
+                            .thenCompose(x -> io.watch(OBJECT, this, LIFE))
+                            .whenComplete((registered, error) -> {
+                                if (error != null) {
+                                    reactor.schedule(RETRY, this::register);
+                                } else if (closed) {
+                                    endLater(registered);
+                                } else {
+                                    receiver.accept(Bytes.EMPTY); // It may have missed notices until now.
+                                    watch = registered;
+                                }
+                            }));
+        }
+
+        private void endLater(Watch registered) {
+            background.start("end the watch for changes by other gateways", registered::closeAsync);
         }
 
         @Override
@@ -111,7 +117,7 @@ final class RadosNotices implements Notices {
         /** Ends the watch, so that the next notices need not wait for it. */
         private void end(Watch registered) {
             if (reactor.isCurrent()) {
-                registered.closeAsync();
+                endLater(registered);
                 return;
             }
             try {

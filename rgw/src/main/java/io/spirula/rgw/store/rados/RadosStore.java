@@ -51,7 +51,8 @@ public final class RadosStore implements GatewayStore {
         this.osdMap = () -> RadosInternals.osdMap(client);
         this.context = context;
         this.pools = pools;
-        this.notices = new RadosNotices(pool(StorePools.CONTROL), context.reactor());
+        this.notices = new RadosNotices(
+                pool(StorePools.CONTROL), context.reactor(), context.care().background());
     }
 
     /**
@@ -146,6 +147,11 @@ public final class RadosStore implements GatewayStore {
     @Override
     public Notices notices() {
         return notices;
+    }
+
+    @Override
+    public long backgroundFailures() {
+        return context.care().background().failures();
     }
 
     @Override

@@ -6,11 +6,11 @@ import io.spirula.rgw.store.RowChange;
 import io.spirula.rgw.store.Section;
 import io.spirula.rgw.store.StoreException;
 import io.spirula.rgw.store.Table;
+import io.spirula.rgw.stream.Attempt;
 import io.spirula.rgw.stream.Loop;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  */
 record RadosTable(StoreContext context, Supplier<ShardMap> map) implements Table {
     private <T> CompletableFuture<T> onShard(
-            ShardMap shards, Bytes row, Function<Shard, CompletableFuture<Optional<T>>> attempt) {
+            ShardMap shards, Bytes row, Function<Shard, CompletableFuture<Attempt<T>>> attempt) {
         return new RowCall<>(shards, row, context, attempt).start();
     }
 
@@ -43,7 +43,7 @@ record RadosTable(StoreContext context, Supplier<ShardMap> map) implements Table
                     row,
                     shard -> shards.objects().read(shard.object, keys.values()).thenApply(found -> {
                         context.care().learn(shards, shard, found.state());
-                        return found.state().covers(row) ? Optional.of(cells(keys, found)) : Optional.empty();
+                        return found.state().covers(row) ? Attempt.done(cells(keys, found)) : Attempt.again();
                     }));
         });
     }
@@ -79,13 +79,13 @@ record RadosTable(StoreContext context, Supplier<ShardMap> map) implements Table
                     ? OmapKeys.of(fromRow, new Cell(section))
                     : scan.prefix();
             BooleanSupplier hasPassed = () -> lastRow != null && scan.row().compareTo(lastRow) > 0;
-            Function<Shard, CompletableFuture<Optional<Boolean>>> read = shard -> shards.objects()
+            Function<Shard, CompletableFuture<Attempt<Boolean>>> read = shard -> shards.objects()
                     .list(shard.object, scan.after(), prefix, scan.wanted())
                     .thenApply(page -> {
                         context.care().learn(shards, shard, page.state());
                         return page.state().covers(scan.row())
-                                ? Optional.of(scan.add(page) && !hasPassed.getAsBoolean())
-                                : Optional.empty();
+                                ? Attempt.done(scan.add(page) && !hasPassed.getAsBoolean())
+                                : Attempt.again();
                     });
             return Loop.whileTrue(() -> onShard(shards, scan.row(), read)).thenApply(v -> {
                 shards.entryBytes.put(section, scan.entryBytes());
@@ -110,7 +110,7 @@ record RadosTable(StoreContext context, Supplier<ShardMap> map) implements Table
                             if (now.phase() == ShardState.Phase.SEALED && !now.accepts(commit)) {
                                 throw new StoreException.Sealed("table '" + shards.table + "' is sealed");
                             }
-                            return Optional.empty();
+                            return Attempt.again();
                         });
             });
         });

@@ -5,16 +5,20 @@ import io.spirula.common.env.Reactor;
 import io.spirula.rgw.store.StoreException;
 import io.spirula.rgw.store.rados.ShardState.Link;
 import io.spirula.rgw.store.rados.ShardState.Phase;
+import io.spirula.rgw.stream.BackgroundTasks;
+import io.spirula.rgw.stream.Failures;
 import io.spirula.rgw.stream.Loop;
-import java.util.HashSet;
-import java.util.Set;
+import io.spirula.rgw.stream.Step;
+import java.util.IdentityHashMap;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
 /**
- * Splits shards that have grown too large or too busy and merges small ones, in the background, and completes what
- * other gateways have left. If that fails, a later change of the shard starts it again.
+ * Splits shards that have grown too large or too busy and merges small ones, in the background, and finishes the splits
+ * and merges that other gateways have abandoned. A failure is logged and counted, and a later change of the shard
+ * starts the work again.
  *
  * <p>Shards are merged if both together have less than a quarter of the size from which a shard is split. So neither is
  * undone by a few changes. For the same reason, a busy shard is split only if it has that quarter.
@@ -25,7 +29,10 @@ final class ShardCare {
     private final RandomGenerator random;
     private final StoreSettings settings;
     private final Reactor reactor;
-    private final Set<Reactor.Timer> timers = new HashSet<>();
+    private final BackgroundTasks background;
+    /** The timers of the pauses in progress. */
+    private final IdentityHashMap<CompletableFuture<Boolean>, Reactor.Timer> timers = new IdentityHashMap<>();
+
     private int running;
     private boolean closed;
 
@@ -33,6 +40,12 @@ final class ShardCare {
         this.random = random;
         this.settings = settings;
         this.reactor = reactor;
+        background = new BackgroundTasks(reactor.clock());
+    }
+
+    /** Returns the log and the counter for failures of the store's background work. */
+    BackgroundTasks background() {
+        return background;
     }
 
     /** Reads a shard's state. */
@@ -44,8 +57,9 @@ final class ShardCare {
     }
 
     /**
-     * Remembers the state that an operation has found in a shard. Throws {@link StoreException.Missing} if the table is
-     * being removed.
+     * Remembers the state that an operation has found in a shard.
+     *
+     * @throws StoreException.Missing if the table is being removed
      */
     void learn(ShardMap shards, Shard shard, ShardState state) {
         if (state.phase() == Phase.DROPPED) {
@@ -54,38 +68,33 @@ final class ShardCare {
         shard.state = state;
         if (state.isTransient() && !shard.busy && !closed) {
             shard.busy = true;
-            watch(shards, shard, state).whenComplete((done, error) -> {
+            start("take over the resharding of table " + shards.table, () -> watch(shards, shard, state), () -> {
                 shard.busy = false;
                 changed(shards, shard, 0);
             });
         }
     }
 
-    /** Completes when the shard has left this state, or was helped to do so because its gateway makes no progress. */
+    /** Waits until the shard has left a transient state. Takes over if the gateway that set it makes no progress. */
     private CompletableFuture<Boolean> watch(ShardMap shards, Shard shard, ShardState state) {
-        Bytes[] last = {Bytes.EMPTY};
-        return Loop.whileTrue(() -> pause().thenCompose(v -> progress(shards, shard, state))
-                        .thenApply(now -> {
-                            boolean isAlive = !now.equals(last[0]);
-                            last[0] = now;
-                            return isAlive;
-                        }))
+        return Loop.follow(
+                        Bytes.EMPTY,
+                        before -> pause().thenCompose(v -> progress(shards, shard, state))
+                                .thenApply(now -> now.equals(before) ? Optional.empty() : Optional.of(now)))
                 .thenCompose(v -> shards.objects().state(shard.object))
                 .thenCompose(found -> found.equals(state) ? takeOver(shards, shard, state) : Steps.done(false));
     }
 
     private CompletableFuture<Boolean> pause() {
         CompletableFuture<Boolean> over = new CompletableFuture<>();
-        Reactor.Timer[] timer = new Reactor.Timer[1];
-        timer[0] = reactor.schedule(settings.takeover(), () -> {
-            timers.remove(timer[0]);
+        timers.put(over, reactor.schedule(settings.takeover(), () -> {
+            timers.remove(over);
             over.complete(true);
-        });
-        timers.add(timer[0]);
+        }));
         return over;
     }
 
-    /** Only a copy of changing entries must not be disturbed. Everything else can be done by several gateways. */
+    /** Returns a value that changes while a split copies entries. In all other phases, a takeover does no harm. */
     private CompletableFuture<Bytes> progress(ShardMap shards, Shard shard, ShardState state) {
         Link target = state.moving();
         return target != null && state.isLogging()
@@ -93,7 +102,7 @@ final class ShardCare {
                 : CompletableFuture.completedFuture(Bytes.EMPTY);
     }
 
-    /** Completes or cancels at once what another gateway has begun. */
+    /** Finishes or rolls back a split, a merge or a seal that another gateway started, without waiting for it. */
     CompletableFuture<Boolean> takeOver(ShardMap shards, Shard shard, ShardState state) {
         return switch (state.phase()) {
             case ABSORBING -> new ShardMerge(random, shards, shard).finish(state);
@@ -143,17 +152,17 @@ final class ShardCare {
         }
         if (shard.allowance < 0) {
             shard.allowance = limit / 4;
-            inBackground(shards, shard, () -> splitIfLarge(shards, shard, limit));
+            inBackground("split", shards, shard, () -> splitIfLarge(shards, shard, limit));
         } else if (shard.decline > limit / 16) {
             shard.decline = 0;
-            inBackground(shards, shard, () -> mergeWhileSmall(shards, shard, limit / 4));
+            inBackground("merge", shards, shard, () -> mergeWhileSmall(shards, shard, limit / 4));
         }
     }
 
     /** Splits a shard at the row that shares its changes, unless it is small. */
     void overloaded(ShardMap shards, Shard shard, Bytes row) {
         if (!shard.busy && running < PARALLEL && !closed) {
-            inBackground(shards, shard, () -> splitUnlessSmall(shards, shard, row));
+            inBackground("split", shards, shard, () -> splitUnlessSmall(shards, shard, row));
         }
     }
 
@@ -181,15 +190,15 @@ final class ShardCare {
 
     /** Merges a shard with its neighbours as long as two of them together weigh less than {@code limit}. */
     private CompletableFuture<Boolean> mergeWhileSmall(ShardMap shards, Shard shard, long limit) {
-        Shard[] small = {shard};
-        return Loop.whileTrue(() -> mergeNext(shards, small[0], limit).thenCompose(merged -> {
+        return Loop.iterate(
+                shard,
+                small -> mergeNext(shards, small, limit).thenCompose(merged -> {
                     if (merged) {
-                        return Steps.done(true);
+                        return CompletableFuture.completedFuture(Step.next(small));
                     }
-                    small[0] = shards.before(small[0]);
-                    return mergeNext(shards, small[0], limit);
-                }))
-                .thenApply(v -> true);
+                    Shard lower = shards.before(small);
+                    return mergeNext(shards, lower, limit).thenApply(done -> done ? Step.next(lower) : Step.last(true));
+                }));
     }
 
     private CompletableFuture<Boolean> mergeNext(ShardMap shards, Shard lower, long limit) {
@@ -212,14 +221,29 @@ final class ShardCare {
         });
     }
 
-    private void inBackground(ShardMap shards, Shard shard, Supplier<CompletableFuture<Boolean>> work) {
+    private void inBackground(String verb, ShardMap shards, Shard shard, Supplier<CompletableFuture<Boolean>> work) {
         running++;
         shard.busy = true;
-        work.get().whenComplete((done, error) -> {
+        start(verb + " shards of table " + shards.table, work, () -> {
             running--;
             shard.busy = false;
             shards.all().forEach(waiting -> changed(shards, waiting, 0));
         });
+    }
+
+    private void start(String task, Supplier<CompletableFuture<Boolean>> work, Runnable afterwards) {
+        background.start(
+                task,
+                () -> work.get()
+                        .exceptionallyCompose(
+                                error -> isHarmless(error) ? Steps.done(false) : CompletableFuture.failedFuture(error)),
+                afterwards);
+    }
+
+    /** It is no failure if another gateway has taken the work over, if the shard is gone, or if the store is closed. */
+    private boolean isHarmless(Throwable error) {
+        Throwable cause = Failures.cause(error);
+        return closed || cause instanceof EntryReader.ShardChanged || cause instanceof StoreException.Missing;
     }
 
     boolean isClosed() {
@@ -228,7 +252,7 @@ final class ShardCare {
 
     void close() {
         closed = true;
-        timers.forEach(Reactor.Timer::cancel);
+        timers.values().forEach(Reactor.Timer::cancel);
         timers.clear();
     }
 }

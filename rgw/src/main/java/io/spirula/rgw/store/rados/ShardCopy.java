@@ -2,9 +2,8 @@ package io.spirula.rgw.store.rados;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.rgw.stream.Loop;
-import java.util.ArrayDeque;
+import io.spirula.rgw.stream.Step;
 import java.util.ArrayList;
-import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -37,14 +36,16 @@ final class ShardCopy {
 
     /** Writes everything that a reader returns. Returns false if the target is in another state. */
     CompletableFuture<Boolean> write(EntryReader source) {
-        Deque<CompletableFuture<Map<Bytes, Bytes>>> pages = new ArrayDeque<>(List.of(source.next()));
-        return Loop.untilResult(number -> pages.remove().thenCompose(entries -> {
-            if (entries.isEmpty()) {
-                return Steps.done(true);
-            }
-            pages.add(source.next());
-            return objects.write(target, page(entries)).thenApply(done -> done ? null : false);
-        }));
+        return Loop.iterate(
+                source.next(),
+                page -> page.thenCompose(entries -> {
+                    if (entries.isEmpty()) {
+                        return CompletableFuture.completedFuture(Step.last(true));
+                    }
+                    CompletableFuture<Map<Bytes, Bytes>> following = source.next();
+                    return objects.write(target, page(entries))
+                            .thenApply(held -> held ? Step.next(following) : Step.last(false));
+                }));
     }
 
     private ShardWrite page(Map<Bytes, Bytes> entries) {

@@ -4,6 +4,7 @@ import io.spirula.common.encoding.Bytes;
 import io.spirula.rgw.store.Revision;
 import io.spirula.rgw.store.StoreException;
 import io.spirula.rgw.stream.Loop;
+import io.spirula.rgw.stream.Step;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -38,14 +39,19 @@ interface ShardObjects {
     /** Reads the pairs behind the key {@code after} that start with {@code prefix}, up to {@link #MAX_ENTRIES}. */
     CompletableFuture<Page> list(Bytes object, Bytes after, Bytes prefix, int max);
 
-    /** Passes all pairs that start with {@code prefix} to a visitor, page by page. There is at least one page. */
-    default CompletableFuture<Void> listAll(Bytes object, Bytes prefix, Consumer<Page> visitor) {
-        Bytes[] after = {prefix};
-        return Loop.whileTrue(() -> list(object, after[0], prefix, MAX_ENTRIES).thenApply(page -> {
-            page.pairs().forEach(pair -> after[0] = pair.getKey());
-            visitor.accept(page);
-            return page.more();
-        }));
+    /**
+     * Passes all pairs that start with {@code prefix} to a visitor, page by page. Returns the state on the last page.
+     */
+    default CompletableFuture<ShardState> listAll(Bytes object, Bytes prefix, Consumer<Page> visitor) {
+        return Loop.iterate(
+                prefix,
+                after -> list(object, after, prefix, MAX_ENTRIES).thenApply(page -> {
+                    visitor.accept(page);
+                    Bytes last = page.pairs().isEmpty()
+                            ? after
+                            : page.pairs().getLast().getKey();
+                    return page.more() ? Step.next(last) : Step.last(page.state());
+                }));
     }
 
     /** Creates an object with an omap. Returns false if it exists. */

@@ -3,13 +3,13 @@ package io.spirula.rgw.store.rados;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Encoder;
 import io.spirula.rgw.store.StoreException;
+import io.spirula.rgw.stream.Attempt;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -49,8 +49,8 @@ final class ShardWriter {
         tallyKey = Tally.newKey(context.random());
     }
 
-    /** Returns whether the expectations held, or nothing if the row cannot be changed in this shard at the moment. */
-    CompletableFuture<Optional<Boolean>> write(Commit commit) {
+    /** Returns whether the expectations held. Asks for another attempt if this shard cannot change the row now. */
+    CompletableFuture<Attempt<Boolean>> write(Commit commit) {
         if (waiting.size() >= MAX_WAITING) {
             return CompletableFuture.failedFuture(
                     new StoreException("table '" + shards.table + "': too many changes wait for one shard"));
@@ -73,7 +73,7 @@ final class ShardWriter {
             send(state, batch);
         }
         // These come last, because their callers may write again at once.
-        refused.forEach(commit -> commit.result.complete(Optional.empty()));
+        refused.forEach(commit -> commit.result.complete(Attempt.again()));
     }
 
     private void send(ShardState state, List<Commit> batch) {
@@ -88,15 +88,16 @@ final class ShardWriter {
         write.put(tallyKey, newTally);
         isWriting = true;
         long start = context.reactor().clock().nanoTime();
-        shards.objects().write(shard.object, write).whenComplete((done, error) -> {
-            if (error != null) {
-                fail(batch, StoreFailure.of(error));
-            } else if (done) {
-                succeed(batch, newTally, start);
-            } else {
-                explain(batch, newTally, start);
-            }
-        });
+        shards.objects()
+                .write(shard.object, write)
+                .thenAccept(held -> {
+                    if (held) {
+                        succeed(batch, newTally, start);
+                    } else {
+                        explain(batch, newTally, start);
+                    }
+                })
+                .exceptionally(error -> fail(batch, StoreFailure.of(error)));
     }
 
     private void succeed(List<Commit> batch, Bytes newTally, long startNanos) {
@@ -109,7 +110,7 @@ final class ShardWriter {
         context.care()
                 .changed(shards, shard, batch.stream().mapToLong(c -> c.weight).sum());
         next();
-        batch.forEach(commit -> commit.result.complete(Optional.of(true)));
+        batch.forEach(commit -> commit.result.complete(Attempt.done(true)));
     }
 
     /**
@@ -164,7 +165,7 @@ final class ShardWriter {
                     }
                     isWriting = false;
                     next();
-                    failed.forEach(commit -> commit.result.complete(Optional.of(false)));
+                    failed.forEach(commit -> commit.result.complete(Attempt.done(false)));
                 })
                 .exceptionally(error -> fail(batch, StoreFailure.of(error)));
     }

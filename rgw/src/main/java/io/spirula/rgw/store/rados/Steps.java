@@ -1,6 +1,8 @@
 package io.spirula.rgw.store.rados;
 
 import io.spirula.rgw.stream.Loop;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
@@ -11,8 +13,11 @@ final class Steps {
     /** Takes steps one after the other until one returns false, and returns what the last one has returned. */
     @SafeVarargs
     static CompletableFuture<Boolean> take(Supplier<CompletableFuture<Boolean>>... steps) {
-        return Loop.untilResult(step ->
-                steps[step].get().thenApply(done -> done && step + 1 < steps.length ? null : done));
+        List<Supplier<CompletableFuture<Boolean>>> all = new ArrayList<>();
+        for (Supplier<CompletableFuture<Boolean>> step : steps) {
+            all.add(step);
+        }
+        return Loop.all(all, Supplier::get);
     }
 
     static CompletableFuture<Boolean> done(boolean value) {

@@ -1,5 +1,6 @@
 package io.spirula.rgw.store.rados;
 
+import io.spirula.common.env.Futures;
 import io.spirula.common.env.Reactor;
 import io.spirula.rgw.store.StoreException;
 import io.spirula.rgw.stream.Failures;
@@ -15,7 +16,7 @@ record StoreContext(Reactor reactor, RandomGenerator random, StoreSettings setti
             return begin(start);
         }
         CompletableFuture<T> result = new CompletableFuture<>();
-        reactor.execute(() -> begin(start).whenComplete((value, error) -> Failures.settle(result, value, error)));
+        reactor.execute(() -> Futures.forward(begin(start), result));
         return result;
     }
 

@@ -9,6 +9,7 @@ import io.spirula.rgw.stream.Loop;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -42,17 +43,17 @@ final class TableSeal {
     /** Returns false if the section has entries. */
     CompletableFuture<Boolean> seal(Section section) {
         Link attempt = new Link(Bytes.EMPTY, shards.newObject());
-        Shard[] next = {shards.first()};
-        return Loop.whileTrue(() -> mark(next[0], attempt).thenApply(state -> {
-                    if (state.phase() == Phase.SEALED) {
-                        return false; // so is the whole table
-                    }
-                    Link link = state.next();
-                    if (attempt.equals(state.moving()) && link != null) {
-                        next[0] = shards.follow(link);
-                    }
-                    return !attempt.equals(state.moving()) || link != null;
-                }))
+        return Loop.follow(
+                        shards.first(),
+                        shard -> mark(shard, attempt).thenApply(state -> {
+                            if (state.phase() == Phase.SEALED) {
+                                return Optional.empty(); // The whole table is sealed already.
+                            }
+                            boolean isMarked = attempt.equals(state.moving());
+                            return isMarked
+                                    ? Optional.ofNullable(state.next()).map(shards::follow)
+                                    : Optional.of(shard);
+                        }))
                 .thenCompose(v ->
                         marked.isEmpty() ? Steps.done(true) : isEmpty(section).thenCompose(this::decide));
     }
@@ -94,9 +95,13 @@ final class TableSeal {
             if (!decided) {
                 throw new StoreException("table '" + shards.table + "' was not sealed in time");
             }
-            // The others follow sooner or later: see end().
-            return Loop.each(marked.subList(1, marked.size()), shard -> change(shard, phase))
-                    .handle((v, error) -> isEmpty);
+            // The first shard has decided. If the others cannot follow now, end() completes them later.
+            List<Marked> others = marked.subList(1, marked.size());
+            return care.background()
+                    .run(
+                            "end the sealing of table " + shards.table,
+                            () -> Loop.each(others, shard -> change(shard, phase)))
+                    .thenApply(v -> isEmpty);
         });
     }
 

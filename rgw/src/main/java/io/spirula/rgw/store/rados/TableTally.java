@@ -2,10 +2,11 @@ package io.spirula.rgw.store.rados;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.rgw.store.StoreException;
+import io.spirula.rgw.stream.Attempt;
 import io.spirula.rgw.stream.Loop;
+import io.spirula.rgw.stream.Step;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
@@ -25,8 +26,8 @@ final class TableTally {
         reader = new TallyReader(shards.objects(), context.random());
     }
 
-    /** Returns nothing if it must be tried again, because a shard was merged into another one. */
-    CompletableFuture<Optional<Tally>> read() {
+    /** Reads the total. It must be read again if a shard was merged into another one meanwhile. */
+    CompletableFuture<Attempt<Tally>> read() {
         Function<Shard, CompletableFuture<?>> prefetch = shard -> read(shard)
                 .thenApply(sum -> true)
                 .exceptionallyCompose(StoreFailure.ifMissing(() -> Steps.done(false)));
@@ -41,22 +42,25 @@ final class TableTally {
     }
 
     /** Follows the shards from the first one on, and reads those that were not known. */
-    private CompletableFuture<Optional<Tally>> inOrder() {
-        Shard[] at = {shards.first()};
-        return Loop.whileTrue(() -> {
-                    TallyReader.Sum known = sums.get(at[0].object);
-                    return (known == null ? read(at[0]) : CompletableFuture.completedFuture(known)).thenApply(sum -> {
-                        total = total.plus(sum.tally());
-                        ShardState.Link next = sum.state().next();
-                        if (next != null) {
-                            at[0] = shards.follow(next);
-                        }
-                        return next != null;
-                    });
-                })
-                .thenApply(v -> Optional.of(total))
-                .exceptionallyCompose(StoreFailure.ifMissing(() -> at[0].row.isEmpty()
-                        ? CompletableFuture.failedFuture(new StoreException.Missing("the first shard is missing"))
-                        : context.care().lost(shards, at[0]).thenApply(v -> Optional.empty())));
+    private CompletableFuture<Attempt<Tally>> inOrder() {
+        return Loop.iterate(
+                shards.first(),
+                shard -> add(shard).exceptionallyCompose(StoreFailure.ifMissing(() -> endAtMissing(shard))));
+    }
+
+    /** Adds a shard's tally to the total, and continues with the next shard if there is one. */
+    private CompletableFuture<Step<Shard, Attempt<Tally>>> add(Shard shard) {
+        TallyReader.Sum known = sums.get(shard.object);
+        return (known == null ? read(shard) : CompletableFuture.completedFuture(known)).thenApply(sum -> {
+            total = total.plus(sum.tally());
+            ShardState.Link next = sum.state().next();
+            return next == null ? Step.last(Attempt.done(total)) : Step.next(shards.follow(next));
+        });
+    }
+
+    private CompletableFuture<Step<Shard, Attempt<Tally>>> endAtMissing(Shard shard) {
+        return shard.row.isEmpty()
+                ? CompletableFuture.failedFuture(new StoreException.Missing("the first shard is missing"))
+                : context.care().lost(shards, shard).thenApply(v -> Step.last(Attempt.again()));
     }
 }

@@ -31,7 +31,7 @@ record Tally(long weight, Map<String, Long> counters) {
     }
 
     static long weight(Bytes key, Bytes value) {
-        return ENTRY_WEIGHT + key.size() + value.size();
+        return (long) ENTRY_WEIGHT + key.size() + value.size();
     }
 
     Tally plus(Tally other) {

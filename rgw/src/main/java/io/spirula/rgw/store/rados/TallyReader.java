@@ -17,20 +17,18 @@ record TallyReader(ShardObjects objects, RandomGenerator random) {
 
     CompletableFuture<Sum> shard(Bytes object) {
         Map<Bytes, Bytes> found = new HashMap<>();
-        ShardState[] state = {ShardState.INITIAL};
         return objects.listAll(object, OmapKeys.TALLIES, page -> {
                     if (page.state().phase() == ShardState.Phase.DROPPED) {
                         throw new StoreException.Missing("the table is being removed");
                     }
-                    state[0] = page.state();
                     page.pairs().forEach(pair -> found.put(pair.getKey(), pair.getValue()));
                 })
-                .thenCompose(v -> {
+                .thenCompose(state -> {
                     Tally sum = found.values().stream().map(Tally::decode).reduce(Tally.ZERO, Tally::plus);
-                    Sum result = new Sum(state[0], sum);
-                    return found.size() < MANY_TALLIES || state[0].phase() != ShardState.Phase.OPEN
+                    Sum result = new Sum(state, sum);
+                    return found.size() < MANY_TALLIES || state.phase() != ShardState.Phase.OPEN
                             ? CompletableFuture.completedFuture(result)
-                            : merge(object, state[0], found, sum).thenApply(done -> result);
+                            : merge(object, state, found, sum).thenApply(done -> result);
                 });
     }
 

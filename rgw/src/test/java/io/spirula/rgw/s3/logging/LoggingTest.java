@@ -9,6 +9,7 @@ import ch.qos.logback.core.read.ListAppender;
 import io.spirula.rgw.operation.Access;
 import io.spirula.rgw.s3.S3Fixture;
 import io.spirula.rgw.s3.S3Fixture.Answer;
+import io.spirula.rgw.stream.BackgroundTasks;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
@@ -234,7 +235,7 @@ class LoggingTest {
     void aLogWithoutABucketIsReportedOnce() {
         configure("<ObjectRollTime>60</ObjectRollTime>");
         s3.send("DELETE", "/logs");
-        Logger logger = (Logger) LoggerFactory.getLogger(LogObjects.class);
+        Logger logger = (Logger) LoggerFactory.getLogger(BackgroundTasks.class);
         ListAppender<ILoggingEvent> log = new ListAppender<>();
         log.start();
         logger.setLevel(Level.INFO);
@@ -254,7 +255,7 @@ class LoggingTest {
                 .extracting(ILoggingEvent::getFormattedMessage)
                 .containsExactly(
                         "cannot write the log of bucket source: The logging bucket does not exist.",
-                        "the log of bucket source is written again");
+                        "can write the log of bucket source again");
     }
 
     @Test

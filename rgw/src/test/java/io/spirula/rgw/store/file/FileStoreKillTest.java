@@ -47,6 +47,11 @@ class FileStoreKillTest {
                     .thenAccept(_ -> {
                         System.out.println(number);
                         write(store, number + WRITERS);
+                    })
+                    .exceptionally(error -> {
+                        System.err.println("cannot write object " + number + ": " + error);
+                        System.exit(1);
+                        return null;
                     });
         }
     }

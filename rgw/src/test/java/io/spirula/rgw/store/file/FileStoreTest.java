@@ -19,7 +19,6 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -62,8 +61,8 @@ class FileStoreTest extends GatewayStoreContract {
 
     /** Calls the store on the reactor, as the gateway does. Returns whether its future completes there. */
     private boolean completesOnReactor(Supplier<CompletableFuture<?>> call) throws Exception {
-        return get(CompletableFuture.supplyAsync(() -> call.get().thenApply(_ -> REACTOR.isCurrent()), REACTOR)
-                .thenCompose(Function.identity()));
+        return get(CompletableFuture.completedFuture(call)
+                .thenComposeAsync(start -> start.get().thenApply(_ -> REACTOR.isCurrent()), REACTOR));
     }
 
     @Test

@@ -42,7 +42,8 @@ class RadosTableTest extends TableSimulation {
         lasting.start(40, removals);
         mortal.start(1000, removals);
         if (numbers[0] > 0) { // so the table cannot be sealed
-            reactor.schedule(Duration.ofMillis(random.nextInt(100)), () -> lasting.table.seal(Section.BODY));
+            reactor.schedule(
+                    Duration.ofMillis(random.nextInt(100)), () -> inBackground(lasting.table.seal(Section.BODY)));
         }
         long patience = random.nextInt(60);
         long[] steps = {0};
@@ -121,7 +122,7 @@ class RadosTableTest extends TableSimulation {
                 Map.of(OmapKeys.STATE, new ShardState(ShardState.Phase.OPEN, next, null).encode())));
         get(writer.access.create(next.object(), Map.of(OmapKeys.STATE, ShardState.INITIAL.encode())));
         if (random.nextBoolean()) {
-            mortal.table.seal(Section.CURRENT);
+            inBackground(mortal.table.seal(Section.CURRENT));
             reactor.schedule(Duration.ofNanos(random.nextInt(8_000_000)), mortal::die);
         }
         List<CompletableFuture<Boolean>> changes = new ArrayList<>();
@@ -134,9 +135,9 @@ class RadosTableTest extends TableSimulation {
         }
         reactor.schedule(
                 Duration.ofNanos(random.nextInt(8_000_000)),
-                () -> other.table
+                () -> inBackground(other.table
                         .seal(Section.CURRENT)
-                        .whenComplete((done, error) -> seal.complete(done != null && done)));
+                        .whenComplete((done, error) -> seal.complete(done != null && done))));
         reactor.runUntil(
                 Duration.ofMinutes(2),
                 () -> seal.isDone() && changes.size() == 4 && changes.stream().allMatch(CompletableFuture::isDone));
@@ -170,6 +171,33 @@ class RadosTableTest extends TableSimulation {
         assertThatThrownBy(
                         () -> get(gateway.table.commit(new RowChange(Bytes.of("a")).put(CURRENT, Bytes.of("value")))))
                 .hasCauseInstanceOf(StoreException.Missing.class);
+    }
+
+    @Test
+    void aSplitThatFailsIsCounted() {
+        Gateway gateway = new Gateway(new Random(1));
+        get(new TableObjects(gateway.access, TABLE).create());
+        gateway.access.refusesNewObjects = true;
+        for (int i = 0; i < 300; i++) {
+            get(gateway.create());
+        }
+        reactor.advance(Duration.ofSeconds(10));
+
+        assertThat(objects).containsOnlyKeys(ShardMap.firstObject(TABLE));
+        assertThat(gateway.care.background().failures()).isPositive();
+    }
+
+    @Test
+    void aSplitThatSucceedsIsNoFailure() {
+        Gateway gateway = new Gateway(new Random(1));
+        get(new TableObjects(gateway.access, TABLE).create());
+        for (int i = 0; i < 300; i++) {
+            get(gateway.create());
+        }
+        reactor.advance(Duration.ofSeconds(10));
+
+        assertThat(objects).hasSizeGreaterThan(1);
+        assertThat(gateway.care.background().failures()).isZero();
     }
 
     @Test

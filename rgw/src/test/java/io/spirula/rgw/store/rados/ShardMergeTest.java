@@ -94,7 +94,7 @@ class ShardMergeTest extends TableSimulation {
         Gateway disturber = new Gateway(new Random(random.nextLong()), settings);
         gateway.start(200, 50);
         while (gateway.clients > 0 && objects.containsKey(SECOND.object())) {
-            disturb(disturber);
+            inBackground(disturb(disturber));
             long steps = random.nextInt(60);
             long[] step = {0};
             reactor.runUntil(Duration.ofMinutes(1), () -> gateway.clients == 0 || step[0]++ == steps);

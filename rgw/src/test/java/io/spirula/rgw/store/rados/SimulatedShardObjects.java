@@ -40,6 +40,9 @@ final class SimulatedShardObjects implements ShardObjects {
     /** True while writes that add entries are refused, as in a full pool. */
     boolean isFull;
 
+    /** True while no object can be created. */
+    boolean refusesNewObjects;
+
     private int requestsPerFailure = Integer.MAX_VALUE;
 
     SimulatedShardObjects(Map<Bytes, NavigableMap<Bytes, Bytes>> objects, Reactor reactor, RandomGenerator random) {
@@ -70,9 +73,12 @@ final class SimulatedShardObjects implements ShardObjects {
         if (random.nextInt(requestsPerFailure) == 0) {
             answer(() -> reply.completeExceptionally(new StoreException("no reply in time")));
             reactor.schedule(
-                    LATEST.multipliedBy(random.nextInt(2) * random.nextInt(100)).dividedBy(100), () -> {
+                    LATEST.multipliedBy((long) random.nextInt(2) * random.nextInt(100))
+                            .dividedBy(100),
+                    () -> {
                         try {
-                            operation.get();
+                            var _ = operation.get(); // Its reply is lost.
+
                         } catch (StoreException e) {
                             assertThat(e).isInstanceOf(StoreException.Missing.class);
                         }
@@ -148,6 +154,9 @@ final class SimulatedShardObjects implements ShardObjects {
 
     @Override
     public CompletableFuture<Boolean> create(Bytes object, Map<Bytes, Bytes> omap) {
+        if (refusesNewObjects) {
+            return CompletableFuture.failedFuture(new StoreException("permission denied"));
+        }
         return request(() -> objects.putIfAbsent(object, new TreeMap<>(omap)) == null);
     }
 

@@ -3,6 +3,7 @@ package io.spirula.rgw.store.rados;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.env.Futures;
 import io.spirula.rgw.store.Cell;
 import io.spirula.rgw.store.RowChange;
 import io.spirula.rgw.store.Section;
@@ -49,6 +50,14 @@ abstract class TableSimulation {
     /** The highest number that is known to have been in each of some rows that all clients increment. */
     final long[] numbers = new long[8];
 
+    /** Lets a call run whose outcome does not matter. A failure that is not the store's fails the test. */
+    void inBackground(CompletableFuture<?> call) {
+        Futures.expectSuccess(
+                call.thenAccept(x -> {})
+                        .exceptionallyCompose(Failures.on(StoreException.class, CompletableFuture::allOf)),
+                reactor);
+    }
+
     /** A gateway with several clients that create objects, remove them, and increment numbers. */
     final class Gateway {
         final SimulatedShardObjects access;
@@ -83,10 +92,10 @@ abstract class TableSimulation {
             } else {
                 change = create();
             }
-            change.whenComplete((v, error) -> {
+            Futures.whenDone(change, reactor, (v, error) -> {
                 // Whether a change was made is unknown after an error of the store.
                 if (error != null && !(Failures.cause(error) instanceof StoreException)) {
-                    throw new AssertionError("seen by the reactor", error);
+                    throw new AssertionError("a client's change has failed", error);
                 }
                 work(changes - 1, removals);
             });

@@ -1,0 +1,13 @@
+package io.spirula.rgw.http;
+
+import io.netty.channel.ChannelOutboundInvoker;
+
+/** Operations on Netty's channels whose outcome does not matter. */
+final class Channels {
+    private Channels() {}
+
+    /** Closes a connection. The socket is released even if this fails. */
+    static void close(ChannelOutboundInvoker connection) {
+        var _ = connection.close(); // Nothing is left to do after a failure.
+    }
+}

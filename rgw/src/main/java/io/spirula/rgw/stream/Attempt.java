@@ -1,0 +1,34 @@
+package io.spirula.rgw.stream;
+
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+
+/**
+ * The outcome of one attempt at an operation that can lose a race, such as a conditional write: a result, or the need
+ * to try again. {@link Loop#retry} repeats attempts until one has a result.
+ */
+public sealed interface Attempt<T> {
+    /** The attempt has produced a result. */
+    record Done<T>(T value) implements Attempt<T> {}
+
+    /** The attempt has had no effect and must be repeated. */
+    record Again<T>() implements Attempt<T> {}
+
+    static <T> Attempt<T> done(T value) {
+        return new Done<>(value);
+    }
+
+    static <T> Attempt<T> again() {
+        return new Again<>();
+    }
+
+    /** Returns the outcome of a conditional write: {@code value} if its conditions held. */
+    static <T> Attempt<T> doneIf(boolean held, T value) {
+        return held ? done(value) : again();
+    }
+
+    /** Continues the attempt with the result of this part of it. If this part must be repeated, so must the whole. */
+    default <R> CompletableFuture<Attempt<R>> andThen(Function<T, CompletableFuture<Attempt<R>>> rest) {
+        return this instanceof Done<T>(T value) ? rest.apply(value) : CompletableFuture.completedFuture(again());
+    }
+}

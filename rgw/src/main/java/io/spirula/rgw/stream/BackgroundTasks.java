@@ -1,0 +1,95 @@
+package io.spirula.rgw.stream;
+
+import io.spirula.common.env.Clock;
+import io.spirula.common.env.LogLimit;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Runs work whose failure no client sees, and logs and counts its failures. The count is the performance counter
+ * {@code rgw.background_failures}. Thread-safe.
+ *
+ * <p>A task is named by the words that follow "cannot" in the log, such as "collect garbage". A task that keeps failing
+ * for the same reason is logged once, and once more when it succeeds again.
+ */
+public final class BackgroundTasks {
+    private static final Logger LOG = LoggerFactory.getLogger(BackgroundTasks.class);
+
+    /** The number of failing tasks that are remembered. The names of many tasks contain a bucket's name. */
+    private static final int MAX_FAILING = 10_000;
+
+    private static final int LINES_PER_TASK_AND_MINUTE = 5;
+
+    private final LogLimit limit;
+    /** The reason that was last logged, for each task that has not succeeded since. */
+    private final Map<String, String> failing = new RecentlyUsed<>(MAX_FAILING);
+
+    private long failures;
+
+    public BackgroundTasks(Clock clock) {
+        limit = new LogLimit(clock, LINES_PER_TASK_AND_MINUTE);
+    }
+
+    /** Starts a task that nothing waits for. */
+    public void start(String task, Supplier<? extends CompletableFuture<?>> work) {
+        start(task, work, () -> {});
+    }
+
+    /** Starts a task, and runs {@code afterwards} when it has succeeded or failed. */
+    public void start(String task, Supplier<? extends CompletableFuture<?>> work, Runnable afterwards) {
+        run(task, work).thenRun(afterwards).exceptionally(error -> {
+            failed(task, error);
+            return null;
+        });
+    }
+
+    /** Runs a task whose failure must not fail its caller. The returned future succeeds when the task has ended. */
+    public CompletableFuture<Void> run(String task, Supplier<? extends CompletableFuture<?>> work) {
+        return Failures.attempt(() -> work.get().thenRun(() -> succeeded(task))).exceptionally(error -> {
+            failed(task, error);
+            return null;
+        });
+    }
+
+    /** Records a failure. Logs a stack trace if the exception comes from a bug, such as a NullPointerException. */
+    public void failed(String task, Throwable error) {
+        Throwable cause = Failures.cause(error);
+        boolean isOwn = cause.getClass().getName().startsWith("io.spirula.");
+        String message = cause.getMessage();
+        boolean isBug = !isOwn && (cause instanceof RuntimeException || cause instanceof Error);
+        failed(task, isOwn && message != null ? message : cause.toString(), isBug ? cause : null);
+    }
+
+    /** Records a failure that has no exception. */
+    public void failed(String task, String reason) {
+        failed(task, reason, null);
+    }
+
+    private synchronized void failed(String task, String reason, @Nullable Throwable bug) {
+        failures++;
+        if (!reason.equals(failing.get(task))) {
+            Consumer<String> log = line -> {
+                failing.put(task, reason);
+                LOG.atWarn().setCause(bug).log(line);
+            };
+            limit.log(task, log, () -> "cannot " + task + ": " + reason);
+        }
+    }
+
+    /** Records a success. Logs it if the task has failed before. */
+    public synchronized void succeeded(String task) {
+        if (failing.remove(task) != null) {
+            limit.log(task, LOG::info, () -> "can " + task + " again");
+        }
+    }
+
+    /** Returns the number of failures so far, whether they were logged or not. */
+    public synchronized long failures() {
+        return failures;
+    }
+}
