@@ -3,6 +3,7 @@ package io.spirula.librados;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Decoder;
 import io.spirula.common.encoding.Encoder;
+import io.spirula.common.env.Futures;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.maps.pool.PgPool;
 import io.spirula.common.maps.pool.PoolSnap;
@@ -306,10 +307,13 @@ public final class AsyncIoCtx {
         return hold(object, LockType.SHARED, request);
     }
 
+    @SuppressWarnings("FutureReturnValueIgnored") // A lock that cannot be released expires.
     private CompletableFuture<HeldLock> hold(Bytes object, LockType type, LockRequest request) {
         CompletableFuture<HeldLock> result = new CompletableFuture<>();
-        client.call(() -> HeldLock.take(completedBy(null), object, type, request))
-                .whenComplete((lock, error) -> RadosClient.on(callbacks, () -> {
+        CompletableFuture<HeldLock> taken = client.call(() -> HeldLock.take(completedBy(null), object, type, request));
+        Futures.whenDone(
+                taken,
+                (lock, error) -> RadosClient.on(callbacks, () -> {
                     RadosClient.finish(result, lock, error);
                     if (error == null && result.isCancelled()) {
                         lock.closeAsync();
@@ -477,7 +481,7 @@ public final class AsyncIoCtx {
         }
         int cost = client.throttle.cost(size);
         CompletableFuture<T> result = new CompletableFuture<>();
-        Runnable admitted = () -> start.get().whenComplete((value, error) -> {
+        Runnable admitted = () -> Futures.whenDone(start.get(), (value, error) -> {
             client.throttle.release(cost);
             RadosClient.on(callbacks, () -> RadosClient.finish(result, value, error));
         });

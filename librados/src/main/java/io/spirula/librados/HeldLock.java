@@ -1,6 +1,7 @@
 package io.spirula.librados;
 
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.env.Futures;
 import io.spirula.common.env.Reactor;
 import io.spirula.common.pg.LockType;
 import io.spirula.common.types.Errno;
@@ -75,7 +76,7 @@ public final class HeldLock implements AutoCloseable {
     }
 
     private void renew() {
-        send(request.withRenewal(LockRequest.Renewal.REQUIRED)).whenComplete((v, error) -> {
+        Futures.whenDone(send(request.withRenewal(LockRequest.Renewal.REQUIRED)), (v, error) -> {
             // Without an answer, the lock is held until it expires.
             if (error != null && !RadosException.of(error).is(Errno.ETIMEDOUT)) {
                 lose(RadosException.of(error));

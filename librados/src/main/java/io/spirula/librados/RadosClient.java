@@ -7,6 +7,7 @@ import io.spirula.common.config.Config;
 import io.spirula.common.config.LiteralAddresses;
 import io.spirula.common.config.NameService;
 import io.spirula.common.config.SystemNames;
+import io.spirula.common.env.Futures;
 import io.spirula.common.env.Reactor;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.maps.mgr.MgrMap;
@@ -41,6 +42,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
@@ -159,8 +161,9 @@ final class RadosClient implements Dispatcher, MonClientListener, MapSource, Aut
             return CompletableFuture.failedFuture(closedException());
         }
         CompletableFuture<T> result = new CompletableFuture<>();
-        reactor.execute(() -> (closed ? CompletableFuture.<T>failedFuture(closedException()) : start.get())
-                .whenComplete((value, error) -> on(where, () -> finish(result, value, error))));
+        reactor.execute(() -> Futures.whenDone(
+                closed ? CompletableFuture.<T>failedFuture(closedException()) : start.get(),
+                (value, error) -> on(where, () -> finish(result, value, error))));
         return result;
     }
 
@@ -172,12 +175,19 @@ final class RadosClient implements Dispatcher, MonClientListener, MapSource, Aut
         }
     }
 
-    /** Runs a task on an executor, or at once if there is none. */
+    /**
+     * Runs a task that completes a future on an executor. Runs it at once if there is none, or if the executor rejects
+     * it, because then the future would never complete.
+     */
     static void on(@Nullable Executor where, Runnable task) {
         if (where == null) {
             task.run();
         } else {
-            where.execute(task);
+            try {
+                where.execute(task);
+            } catch (RejectedExecutionException e) {
+                task.run();
+            }
         }
     }
 
@@ -329,7 +339,11 @@ final class RadosClient implements Dispatcher, MonClientListener, MapSource, Aut
 
     @Override
     public void newestEpoch(LongConsumer answer) {
-        monClient.versions("osdmap", settings.monitorTimeout).thenAccept(v -> answer.accept(v.newest()));
+        Futures.whenDone(monClient.versions("osdmap", settings.monitorTimeout), reactor, (versions, timeout) -> {
+            if (timeout == null) { // Otherwise the operation that has asked runs into its own deadline.
+                answer.accept(versions.newest());
+            }
+        });
     }
 
     // Monitors and other daemons: used within call().
