@@ -82,7 +82,9 @@ public record LargeBucket(NettyReactor reactor, Objects objects, int keys) {
     }
 
     private <T> T onReactor(Supplier<CompletableFuture<T>> work) throws Exception {
-        return CompletableFuture.supplyAsync(work, reactor).get().get();
+        return CompletableFuture.completedFuture(work)
+                .thenComposeAsync(Supplier::get, reactor)
+                .get();
     }
 
     private Bytes key(int number) {

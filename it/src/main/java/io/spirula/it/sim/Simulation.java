@@ -1,5 +1,6 @@
 package io.spirula.it.sim;
 
+import io.spirula.common.env.Futures;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -8,6 +9,7 @@ import java.util.PriorityQueue;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
@@ -111,11 +113,22 @@ public final class Simulation {
         }
     }
 
+    /** Passes a future's value or failure on. The run ends if the callback throws, also if it is an AssertionError. */
+    public <T> void whenDone(CompletableFuture<T> future, BiConsumer<? super T, ? super Throwable> callback) {
+        Futures.whenDone(future, (value, error) -> {
+            try {
+                guard(() -> callback.accept(value, error));
+            } catch (AssertionError e) {
+                fail(new SimulationFailure("a callback threw " + e, e));
+            }
+        });
+    }
+
     /** Passes a future's value on. The run ends if the future fails, or {@code then} throws. */
     public <T> void expect(String what, CompletableFuture<T> future, Consumer<T> then) {
-        future.whenComplete((value, error) -> {
+        whenDone(future, (value, error) -> {
             if (error == null) {
-                guard(() -> then.accept(value));
+                then.accept(value);
             } else {
                 fail(new SimulationFailure(what + " fails: " + error, error));
             }

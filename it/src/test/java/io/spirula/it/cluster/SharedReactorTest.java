@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.env.Futures;
 import io.spirula.common.msgr.netty.NettyReactor;
 import io.spirula.librados.IoCtx;
 import io.spirula.librados.Rados;
@@ -28,10 +29,8 @@ class SharedReactorTest {
         administrator.createPool("shared");
         try (NettyReactor reactor = NettyReactor.start("application")) {
             CompletableFuture<Rados> connected = new CompletableFuture<>();
-            reactor.execute(() -> cluster.client()
-                    .environment(RadosEnvironment.on(reactor))
-                    .connectAsync()
-                    .thenAccept(connected::complete));
+            reactor.execute(() -> Futures.forward(
+                    cluster.client().environment(RadosEnvironment.on(reactor)).connectAsync(), connected));
             Rados rados = await(connected);
             IoCtx io = rados.ioCtx("shared"); // this thread may wait
             CompletableFuture<Boolean> handled = new CompletableFuture<>();

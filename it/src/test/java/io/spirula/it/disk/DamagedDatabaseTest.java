@@ -145,7 +145,7 @@ class DamagedDatabaseTest {
                 int at = Files.readString(file, StandardCharsets.ISO_8859_1).indexOf(text);
                 if (at >= 0) {
                     try (RandomAccessFile open = new RandomAccessFile(file.toFile(), "rw")) {
-                        open.seek(at / SECTOR * SECTOR);
+                        open.seek((long) at / SECTOR * SECTOR);
                         open.write(new byte[SECTOR]);
                     }
                     count++;

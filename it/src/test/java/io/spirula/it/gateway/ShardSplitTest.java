@@ -3,6 +3,7 @@ package io.spirula.it.gateway;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.env.Futures;
 import io.spirula.it.cluster.InProcessCluster;
 import io.spirula.it.cluster.SpirulaCluster;
 import io.spirula.librados.Rados;
@@ -57,36 +58,36 @@ class ShardSplitTest {
         void create() throws Exception {
             Bytes row = Bytes.of("photos/" + Long.toHexString(random.nextLong()) + ".jpg");
             assertThat(slots.tryAcquire(1, TimeUnit.MINUTES)).isTrue();
-            table.commit(new RowChange(row)
-                            .expect(CURRENT, null)
-                            .put(CURRENT, row)
-                            .put(BODY, Bytes.zeros(random.nextInt(300)))
-                            .add("objects", 1)
-                            .add("bytes", row.size()))
-                    .whenComplete((done, error) -> {
-                        if (error == null && done) {
-                            confirmed.add(row);
-                        } else {
-                            failures.add(error == null ? row + " existed" : error.toString());
-                        }
-                        slots.release();
-                    });
+            RowChange change = new RowChange(row)
+                    .expect(CURRENT, null)
+                    .put(CURRENT, row)
+                    .put(BODY, Bytes.zeros(random.nextInt(300)))
+                    .add("objects", 1)
+                    .add("bytes", row.size());
+            Futures.whenDone(table.commit(change), (done, error) -> {
+                if (error == null && done) {
+                    confirmed.add(row);
+                } else {
+                    failures.add(error == null ? row + " existed" : error.toString());
+                }
+                slots.release();
+            });
         }
 
         void remove(Bytes row) throws Exception {
             assertThat(slots.tryAcquire(1, TimeUnit.MINUTES)).isTrue();
-            table.commit(new RowChange(row)
-                            .expect(CURRENT, row)
-                            .remove(CURRENT)
-                            .remove(BODY)
-                            .add("objects", -1)
-                            .add("bytes", -row.size()))
-                    .whenComplete((done, error) -> {
-                        if (error != null || !done) {
-                            failures.add(error == null ? row + " was missing" : error.toString());
-                        }
-                        slots.release();
-                    });
+            RowChange change = new RowChange(row)
+                    .expect(CURRENT, row)
+                    .remove(CURRENT)
+                    .remove(BODY)
+                    .add("objects", -1)
+                    .add("bytes", -row.size());
+            Futures.whenDone(table.commit(change), (done, error) -> {
+                if (error != null || !done) {
+                    failures.add(error == null ? row + " was missing" : error.toString());
+                }
+                slots.release();
+            });
         }
 
         void finish() throws Exception {

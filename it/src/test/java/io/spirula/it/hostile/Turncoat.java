@@ -6,6 +6,7 @@ import io.spirula.common.auth.ClientAuth;
 import io.spirula.common.auth.ConnectionMode;
 import io.spirula.common.auth.Keyring;
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.env.Futures;
 import io.spirula.common.maps.mon.MonInfo;
 import io.spirula.common.message.Message;
 import io.spirula.common.message.MessageType;
@@ -96,13 +97,7 @@ final class Turncoat implements AutoCloseable, Dispatcher {
 
     private <T> T call(Start<T> start) {
         CompletableFuture<T> result = new CompletableFuture<>();
-        reactor.execute(() -> start.begin().whenComplete((value, failure) -> {
-            if (failure == null) {
-                result.complete(value);
-            } else {
-                result.completeExceptionally(failure);
-            }
-        }));
+        reactor.execute(() -> Futures.forward(start.begin(), result));
         return result.orTimeout(PATIENCE.toSeconds(), java.util.concurrent.TimeUnit.SECONDS)
                 .join();
     }

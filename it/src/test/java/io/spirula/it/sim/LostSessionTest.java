@@ -111,7 +111,8 @@ class LostSessionTest {
     void theOsdsRecoverHoweverLongTheMonitorsMarkNoneDown() {
         command("{\"prefix\":\"osd set\",\"key\":\"nodown\"}");
         lose(OsdRepOp.class::isInstance);
-        write("o", "meanwhile");
+        var _ = write("o", "meanwhile"); // It may time out. It only causes the message that is lost.
+
         simulation.runFor(Duration.ofMinutes(15));
         assertThat(lost).isEqualTo(1);
         command("{\"prefix\":\"osd unset\",\"key\":\"nodown\"}");

@@ -93,13 +93,13 @@ final class GatewaySession extends SimClient implements Stage.Client {
     /** Opens the gateway, and sends requests from then on. */
     @Override
     void start() {
-        open().whenComplete((x, error) -> cluster.simulation().guard(() -> {
+        cluster.simulation().whenDone(open(), (x, error) -> {
             if (error == null) {
                 serve();
             } else { // the cluster did not answer in time
                 host.schedule(RETRY, this::start);
             }
-        }));
+        });
     }
 
     /** Sends requests to the open gateway, and collects garbage now and then. */
@@ -125,7 +125,7 @@ final class GatewaySession extends SimClient implements Stage.Client {
         host.schedule(Duration.ofMillis(random.nextInt(COLLECTION_MILLIS)), () -> {
             if (!stopped) {
                 collecting = true;
-                gateway().garbageCollector().collect(false).whenComplete((x, error) -> {
+                cluster.simulation().whenDone(gateway().garbageCollector().collect(false), (x, error) -> {
                     collecting = false;
                     collect();
                 });
@@ -180,7 +180,7 @@ final class GatewaySession extends SimClient implements Stage.Client {
     /** Counts something as in progress until it ends. */
     private void run(CompletableFuture<?> task) {
         inProgress++;
-        task.whenComplete((x, error) -> cluster.simulation().guard(() -> {
+        cluster.simulation().whenDone(task, (x, error) -> {
             inProgress--;
             if (error != null) {
                 Throwable cause = Failures.cause(error);
@@ -188,7 +188,7 @@ final class GatewaySession extends SimClient implements Stage.Client {
                         ? failure
                         : new SimulationFailure(host + ": a request fails: " + cause, cause);
             }
-        }));
+        });
     }
 
     private void changeBucket(Target target, boolean create) {

@@ -65,10 +65,13 @@ final class Operator {
         PgPool pool = cluster.osdMap().pool(pg.pool());
         String mode = pool != null && pool.isErasure() ? "delete" : "revert";
         String json = Commands.json("pg", "pgid", pg, "cmd", "mark_unfound_lost", "mulcmd", mode);
-        rados.thenCompose(client -> client.async()
-                        .waitForLatestOsdMap()
-                        .thenCompose(map -> client.async().pgCommand(pg, json, Bytes.EMPTY)))
-                .whenComplete((result, error) ->
-                        stage.note(error == null ? result.code() + ": " + result.status() : error.toString()));
+        var answer = rados.thenCompose(client -> client.async()
+                .waitForLatestOsdMap()
+                .thenCompose(map -> client.async().pgCommand(pg, json, Bytes.EMPTY)));
+        cluster.simulation()
+                .whenDone(
+                        answer,
+                        (result, error) ->
+                                stage.note(error == null ? result.code() + ": " + result.status() : error.toString()));
     }
 }

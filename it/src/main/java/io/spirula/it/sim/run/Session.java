@@ -79,15 +79,14 @@ final class Session extends SimClient implements Stage.Client {
     }
 
     private void connect() {
-        open(builder(), pool.name)
-                .whenComplete((opened, error) -> cluster.simulation().guard(() -> {
-                    if (error == null) {
-                        io = opened;
-                    } else {
-                        expectTimeout("the connection of " + host, error);
-                        connect();
-                    }
-                }));
+        cluster.simulation().whenDone(open(builder(), pool.name), (opened, error) -> {
+            if (error == null) {
+                io = opened;
+            } else {
+                expectTimeout("the connection of " + host, error);
+                connect();
+            }
+        });
     }
 
     private RadosBuilder builder() {
@@ -152,19 +151,18 @@ final class Session extends SimClient implements Stage.Client {
         ObjectHistory history = pool.objects.get(object);
         history.begin(id, host + "/" + host.incarnation(), op);
         long begunNanos = host.nanoTime();
-        op.start(connected().async(), Bytes.of("o" + object))
-                .whenComplete((result, error) -> cluster.simulation().guard(() -> {
-                    expectInTime(id, begunNanos);
-                    inFlight.remove(id);
-                    if (error == null) {
-                        history.end(id, result);
-                        pool.board.answered(id);
-                    } else {
-                        expectTimeout(id + " of " + host, error);
-                        history.giveUp(id);
-                        pool.board.orphaned(id, history, process);
-                    }
-                }));
+        cluster.simulation().whenDone(op.start(connected().async(), Bytes.of("o" + object)), (result, error) -> {
+            expectInTime(id, begunNanos);
+            inFlight.remove(id);
+            if (error == null) {
+                history.end(id, result);
+                pool.board.answered(id);
+            } else {
+                expectTimeout(id + " of " + host, error);
+                history.giveUp(id);
+                pool.board.orphaned(id, history, process);
+            }
+        });
     }
 
     @Override

@@ -110,17 +110,15 @@ final class WatchSession extends SimClient {
         WatchHistory.OneWatch watch =
                 objects.get(object).begin(host + "/" + host.incarnation(), process.number(), life);
         mine.put(object, watch);
-        connected()
-                .async()
-                .watch(name(object), handler(object, watch), Duration.ofSeconds(life))
-                .whenComplete((registered, error) -> cluster.simulation().guard(() -> {
-                    if (error == null) {
-                        watch.established(registered);
-                    } else {
-                        mine.remove(object, watch);
-                        watch.refused(error);
-                    }
-                }));
+        var registering = connected().async().watch(name(object), handler(object, watch), Duration.ofSeconds(life));
+        cluster.simulation().whenDone(registering, (registered, error) -> {
+            if (error == null) {
+                watch.established(registered);
+            } else {
+                mine.remove(object, watch);
+                watch.refused(error);
+            }
+        });
     }
 
     private WatchHandler handler(int object, WatchHistory.OneWatch watch) {

@@ -126,9 +126,11 @@ final class RealmRun {
                     if (!isOver) {
                         Site site = any(any(realm.zones).gateways).site;
                         if (site != null && random.nextInt(50) == 0) {
-                            site.gateway().garbageCollector().collect(false);
+                            realm.inBackground(
+                                    "a garbage collection",
+                                    site.gateway().garbageCollector().collect(false));
                         } else if (site != null && random.nextBoolean()) {
-                            request(site.gateway());
+                            realm.inBackground("a request", request(site.gateway()));
                         }
                         act();
                     }
@@ -188,8 +190,11 @@ final class RealmRun {
             case "ill store" -> sicken(zone);
             case "promotion" ->
                 Optional.ofNullable(gateway.site)
-                        .ifPresent(site -> SimRealm.commit(site, group -> group.withMaster(zone.name)));
-            default -> Optional.ofNullable(gateway.site).ifPresent(site -> loseLog(site.gateway()));
+                        .ifPresent(site -> realm.inBackground(
+                                "a promotion", SimRealm.commit(site, group -> group.withMaster(zone.name))));
+            default ->
+                Optional.ofNullable(gateway.site)
+                        .ifPresent(site -> realm.inBackground("the loss of a log", loseLog(site.gateway())));
         }
         later(link::heal);
     }
@@ -221,9 +226,12 @@ final class RealmRun {
     }
 
     /** Removes the marks of a bucket's writes, which only a comparison can make up for. */
-    private void loseLog(ObjectGateway gateway) {
-        gateway.buckets().find("", RealmClients.VERSIONED).thenCompose(bucket -> {
-            Table table = gateway.store().table(requireNonNull(bucket).table());
+    private static CompletableFuture<Void> loseLog(ObjectGateway gateway) {
+        return gateway.buckets().find("", RealmClients.VERSIONED).thenCompose(bucket -> {
+            if (bucket == null) {
+                return CompletableFuture.allOf();
+            }
+            Table table = gateway.store().table(bucket.table());
             return Position.start(Section.PENDING)
                     .scan(table, 1000)
                     .thenCompose(page -> Loop.each(

@@ -11,7 +11,10 @@ import io.spirula.rgw.gateway.User;
 import io.spirula.rgw.gateway.UserSettings;
 import io.spirula.rgw.message.Headers;
 import io.spirula.rgw.message.Request;
+import io.spirula.rgw.message.S3Exception;
+import io.spirula.rgw.store.StoreException;
 import io.spirula.rgw.stream.ByteSource;
+import io.spirula.rgw.stream.Failures;
 import io.spirula.rgw.stream.Gatherer;
 import io.spirula.rgw.sync.Site;
 import io.spirula.rgw.sync.Transport;
@@ -183,11 +186,23 @@ final class SimRealm {
                 if (forth.isRefused()) {
                     respond.accept(new Transport.Reply(503, Bytes.of("try again later")));
                 } else {
-                    serve(to, authorization, arrived).thenAccept(respond);
+                    inBackground(
+                            "a call of another zone",
+                            serve(to, authorization, arrived).thenAccept(respond));
                 }
             });
             return reply;
         };
+    }
+
+    /** Lets work run that injected faults may fail. Any other failure ends the run. */
+    void inBackground(String what, CompletableFuture<?> work) {
+        simulation.whenDone(work, (x, error) -> {
+            Throwable cause = error == null ? null : Failures.cause(error);
+            if (cause != null && !(cause instanceof StoreException || cause instanceof S3Exception)) {
+                throw new SimulationFailure(what + " fails with " + cause, cause);
+            }
+        });
     }
 
     private static CompletableFuture<Transport.Reply> serve(SimZone.Gateway gateway, String authorization, Bytes body) {

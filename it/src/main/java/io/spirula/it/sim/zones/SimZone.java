@@ -86,20 +86,20 @@ final class SimZone {
         /** Starts a process. It tries until its store answers. */
         void start() {
             host.restart();
-            openStore()
+            CompletableFuture<Site> opening = openStore()
                     .thenApply(store -> new ZoneStorage(store, SimZone.this, host, random))
                     .thenCompose(
                             store -> ObjectGateway.open(store, this, random, GARBAGE_DELAY, EncryptionSettings.DEFAULT))
-                    .thenCompose(gateway -> Site.open(gateway, host, realm.transport(this), limits))
-                    .whenComplete((opened, error) -> {
-                        if (error != null) {
-                            host.schedule(Duration.ofSeconds(1), this::start);
-                        } else {
-                            opened.gateway().remember();
-                            opened.start();
-                            site = opened;
-                        }
-                    });
+                    .thenCompose(gateway -> Site.open(gateway, host, realm.transport(this), limits));
+            realm.simulation.whenDone(opening, (opened, error) -> {
+                if (error != null) {
+                    host.schedule(Duration.ofSeconds(1), this::start);
+                } else {
+                    opened.gateway().remember();
+                    opened.start();
+                    site = opened;
+                }
+            });
         }
 
         private CompletableFuture<? extends GatewayStore> openStore() {

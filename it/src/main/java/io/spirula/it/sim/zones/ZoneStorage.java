@@ -1,6 +1,7 @@
 package io.spirula.it.sim.zones;
 
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.env.Futures;
 import io.spirula.it.sim.SimHost;
 import io.spirula.rgw.store.Blobs;
 import io.spirula.rgw.store.Cell;
@@ -32,8 +33,9 @@ record ZoneStorage(GatewayStore store, SimZone zone, SimHost host, RandomGenerat
             } else if (fails()) {
                 result.completeExceptionally(new StoreException("the store did not answer"));
             } else {
-                call.get()
-                        .whenComplete((value, error) -> later(() -> {
+                Futures.whenDone(
+                        call.get(),
+                        (value, error) -> later(() -> {
                             if (error != null || fails()) {
                                 result.completeExceptionally(
                                         error != null ? error : new StoreException("the store's answer was lost"));

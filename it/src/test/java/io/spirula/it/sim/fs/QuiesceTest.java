@@ -235,7 +235,8 @@ class QuiesceTest {
         }
         cluster.network()
                 .isolate(holderOf(0).host, List.of(cluster.osds().getFirst().host()));
-        holderOf(0).tell(inclusion("elsewhere").put("await", false));
+        // This change cannot reach the journal, so the listings wait behind it.
+        var _ = holderOf(0).tell(inclusion("elsewhere").put("await", false));
         Json listing = Json.object().put("prefix", "quiesce db").put("all", true);
 
         List<CompletableFuture<Outcome>> answers =
