@@ -281,7 +281,7 @@ class MultiStepRetryTest {
                         .as(what)
                         .isEmpty();
                 assertDistinct(osds);
-                assertThat(most(osds, places, 0)).as(what).isLessThanOrEqualTo(counts[1] * counts[2]);
+                assertThat(most(osds, places, 0)).as(what).isLessThanOrEqualTo((long) counts[1] * counts[2]);
                 assertThat(most(osds, places, 1)).as(what).isLessThanOrEqualTo(counts[2]);
                 if (type == Rule.MSR_INDEP) {
                     assertThat(strides(osds, places, counts[1] * counts[2]))

@@ -13,6 +13,7 @@ import io.spirula.common.command.CommandTable;
 import io.spirula.common.command.Json;
 import io.spirula.common.command.Outcome;
 import io.spirula.common.config.Config;
+import io.spirula.common.env.Futures;
 import io.spirula.common.env.Reactor;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.maps.fs.MdsInfo;
@@ -143,9 +144,11 @@ public final class MdsDaemon implements Dispatcher, MonClientListener, MetadataP
         messenger.setDispatcher(this);
         messenger.bind(env.address().withNonce(env.random().nextInt(1, Integer.MAX_VALUE)));
         monitors.start();
-        monitors.authenticated(START_TIMEOUT)
-                .thenCompose(v -> monitors.rotatingKeys(START_TIMEOUT))
-                .whenComplete((v, failure) -> reactor.execute(
+        var keys = monitors.authenticated(START_TIMEOUT).thenCompose(v -> monitors.rotatingKeys(START_TIMEOUT));
+        Futures.whenDone(
+                keys,
+                reactor,
+                (v, failure) -> reactor.execute(
                         failure == null
                                 ? this::join
                                 : () -> fail(MdsException.fatal("can't authenticate with the monitors: "

@@ -7,6 +7,7 @@ import io.spirula.common.auth.AuthenticatedPeer;
 import io.spirula.common.auth.caps.MdsCaps;
 import io.spirula.common.command.Json;
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.env.Futures;
 import io.spirula.common.env.Reactor;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.maps.fs.MdsInfo;
@@ -29,6 +30,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.LongConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -82,15 +84,16 @@ final class MonitorServices implements Cluster, MapSource {
 
     @Override
     public void withNewestOsdMap(Runnable then) {
-        monitors.versions("osdmap", PATIENCE)
-                .thenCompose(versions -> objecter.mapWaiters().await(objecter.map(), (int) versions.newest(), PATIENCE))
-                .whenComplete((map, failure) -> {
-                    if (failure == null) {
-                        reactor.execute(then);
-                    } else {
-                        reactor.schedule(PAUSE, () -> withNewestOsdMap(then));
-                    }
-                });
+        CompletableFuture<?> newest = monitors.versions("osdmap", PATIENCE)
+                .thenCompose(
+                        versions -> objecter.mapWaiters().await(objecter.map(), (int) versions.newest(), PATIENCE));
+        Futures.whenDone(newest, reactor, (map, failure) -> {
+            if (failure == null) {
+                reactor.execute(then);
+            } else {
+                reactor.schedule(PAUSE, () -> withNewestOsdMap(then));
+            }
+        });
     }
 
     @Override
@@ -99,16 +102,16 @@ final class MonitorServices implements Cluster, MapSource {
                 .put("prefix", "osd blocklist")
                 .put("blocklistop", "add")
                 .put("addr", client.hostPortNonce());
-        monitors.command(List.of(Json.render(command, "json").utf8()), Bytes.EMPTY, PATIENCE)
-                .whenComplete((outcome, failure) -> {
-                    if (failure == null && outcome.code() == 0) {
-                        withNewestOsdMap(then);
-                    } else {
-                        String why = failure == null ? outcome.status() : failure.getMessage();
-                        LOG.warn("cannot blocklist {}: {}", client, why);
-                        reactor.schedule(PAUSE, () -> blocklist(client, then));
-                    }
-                });
+        var answer = monitors.command(List.of(Json.render(command, "json").utf8()), Bytes.EMPTY, PATIENCE);
+        Futures.whenDone(answer, reactor, (outcome, failure) -> {
+            if (failure == null && outcome.code() == 0) {
+                withNewestOsdMap(then);
+            } else {
+                String why = failure == null ? outcome.status() : failure.getMessage();
+                LOG.warn("cannot blocklist {}: {}", client, why);
+                reactor.schedule(PAUSE, () -> blocklist(client, then));
+            }
+        });
     }
 
     @Override

@@ -61,6 +61,12 @@ class QuiesceDbTest {
         return outcome;
     }
 
+    /** Submits a request whose answer the test does not need. */
+    private void submit(String words) {
+        db.submit(parse(words), nowNanos, outcome -> {});
+        pass(0);
+    }
+
     private void pass(long seconds) {
         nowNanos += seconds * 1_000_000_000;
         QuiesceDb.Effects effects = db.advance(root -> pauses.getOrDefault(root, QUIESCING), Json.object(), nowNanos);
@@ -104,7 +110,7 @@ class QuiesceDbTest {
 
     @Test
     void anAnswerHasTheFieldsOfCeph() {
-        start("set_id=s file:/a //b/" + TIMES);
+        submit("set_id=s file:/a //b/" + TIMES);
         pass(1);
         report("/a", QUIESCED);
         pass(2);
@@ -164,7 +170,7 @@ class QuiesceDbTest {
         "FAILED, reset /b, 0, QUIESCING"
     })
     void theStateDecidesWhatARequestDoes(QuiesceState before, String words, String error, String after) {
-        start("set_id=s /a" + TIMES);
+        submit("set_id=s /a" + TIMES);
         report("/a", before);
 
         int errno = errno("set_id=s " + words);
@@ -183,7 +189,7 @@ class QuiesceDbTest {
 
     @Test
     void eachMemberHasItsOwnTimeout() {
-        start("set_id=s /a" + TIMES);
+        submit("set_id=s /a" + TIMES);
         pass(9);
         CompletableFuture<Outcome> awaited = start("set_id=s /b await");
         report("/a", QUIESCED);
@@ -215,7 +221,7 @@ class QuiesceDbTest {
     @Test
     void hugeTimesDoNotOverflow() {
         nowNanos = 1_800_000_000_000_000_000L;
-        start("set_id=s /a timeout=1e300 expiration=1e300");
+        submit("set_id=s /a timeout=1e300 expiration=1e300");
         report("/a", QUIESCED);
         assertThat(state("s")).isEqualTo("QUIESCED");
     }
@@ -224,7 +230,7 @@ class QuiesceDbTest {
     @CsvSource({"set_id=s /b, EINTR", "set_id=s cancel, ECANCELED", "cancel all, ECANCELED", "query, EBADF"})
     void anAwaitTellsWhyItEnds(String words, String error) {
         CompletableFuture<Outcome> awaited = start("set_id=s /a await" + TIMES);
-        start(words);
+        submit(words);
         report("/a", FAILED);
         assertThat(Errno.nameOf(errno(awaited))).isEqualTo(error);
     }
@@ -233,7 +239,7 @@ class QuiesceDbTest {
     void aDirectoryStaysPausedUntilItsLastSetEnds() {
         quiesce("set_id=s");
         quiesce("set_id=t");
-        start("set_id=s release");
+        submit("set_id=s release");
         assertThat(db.roots()).containsExactly("/a");
         assertThat(sets("query").fieldNames()).toIterable().containsExactly("t");
         assertThat(sets("all").fieldNames()).toIterable().containsExactly("s", "t");
@@ -242,7 +248,7 @@ class QuiesceDbTest {
     @Test
     void aSuccessorKeepsTheResultsAndLetsTheActiveSetsFail() {
         quiesce("set_id=done");
-        start("set_id=done release");
+        submit("set_id=done release");
         quiesce("set_id=s");
         long version = sets("set_id=s").at("/s/version").asLong();
         stored.put(Bytes.of("damaged"), Bytes.of("x"));
@@ -268,7 +274,7 @@ class QuiesceDbTest {
         assertThat(sets("set_id=theirs owner=tenant own_only")).isEmpty();
         assertThat(sets("all owner=tenant own_only").fieldNames()).toIterable().containsExactly("mine");
 
-        start("cancel all owner=tenant own_only");
+        submit("cancel all owner=tenant own_only");
 
         assertThat(List.of(state("theirs"), state("mine"))).containsExactly("QUIESCED", "CANCELED");
     }
@@ -276,14 +282,14 @@ class QuiesceDbTest {
     @Test
     void aSetGoesToTheKeyThatAddsMembers() {
         quiesce("set_id=s owner=tenant own_only");
-        start("set_id=s /b owner=admin");
+        submit("set_id=s /b owner=admin");
         assertThat(errno("set_id=s timeout=99.0 owner=tenant own_only")).isEqualTo(Errno.EACCES);
     }
 
     @Test
     void setsAndAwaitsAreBoundedAndNoKeyErasesTheResultsOfAnother() {
         String many = IntStream.range(0, 3000).mapToObj(i -> "/" + i).collect(Collectors.joining(" "));
-        start("set_id=result /a owner=quiet");
+        submit("set_id=result /a owner=quiet");
         assertThat(errno("set_id=large owner=busy " + many + TIMES)).isZero();
         assertThat(errno("owner=busy " + many + TIMES)).isEqualTo(Errno.EDQUOT);
         for (int i = 0; i < QuiesceDb.MAX_AWAITS_PER_KEY; i++) {

@@ -113,7 +113,7 @@ public final class PgNumSteps {
 
         private void split(long id, PgPool pool) {
             long most = config.get(MGR_MAX_PG_NUM_CHANGE);
-            long apart = pool.pgNum() - pool.pgpNum();
+            long apart = (long) pool.pgNum() - pool.pgpNum();
             if (settled.getOrDefault(id, false) && apart < most) {
                 long more = Math.min(Math.min(mayBeMade, most - apart), pool.pgNumTarget() - pool.pgNum());
                 more = Math.min(more, mostAtOnce(id, pool));

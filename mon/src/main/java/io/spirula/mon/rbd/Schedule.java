@@ -59,7 +59,7 @@ record Schedule(List<Period> periods) {
                 LocalTime time = LocalTime.of(Integer.parseInt(parts.group(1)), Integer.parseInt(parts.group(2)));
                 ZoneOffset zone = parts.group(3) == null ? ZoneOffset.UTC : ZoneOffset.of(parts.group(3));
                 String suffix = parts.group(3) == null ? "" : zone.getId().replace("Z", "+00:00");
-                long first = (time.toSecondOfDay() - zone.getTotalSeconds()) / 60;
+                long first = ((long) time.toSecondOfDay() - zone.getTotalSeconds()) / 60;
                 return new Period(minutes, first, String.format(Locale.ROOT, "%tT%s", time, suffix));
             } catch (DateTimeException e) {
                 throw invalid;

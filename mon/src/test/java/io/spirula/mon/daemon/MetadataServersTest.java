@@ -62,7 +62,7 @@ class MetadataServersTest {
         Daemon(String name, String caps) {
             this.name = name;
             connection = new FakeConnection(new EntityName(EntityType.MDS, name), caps, 6800 + ++started);
-            connection.globalId = 100 + started;
+            connection.globalId = 100L + started;
             subscribe(connection, "mdsmap");
             ask(MdsState.BOOT);
         }

@@ -1,6 +1,7 @@
 package io.spirula.osd.daemon;
 
 import io.spirula.common.admin.CephRelease;
+import io.spirula.common.env.Futures;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.maps.OsdState;
 import io.spirula.common.message.osd.OsdBoot;
@@ -95,7 +96,7 @@ final class Boot {
             return;
         }
         phase = Phase.PREBOOT;
-        core.monitors.versions("osdmap", COMMAND_TIMEOUT).whenComplete((versions, failure) -> {
+        Futures.whenDone(core.monitors.versions("osdmap", COMMAND_TIMEOUT), core.reactor, (versions, failure) -> {
             if (phase != Phase.PREBOOT) {
                 return;
             }

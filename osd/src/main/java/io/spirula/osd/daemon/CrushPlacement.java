@@ -7,6 +7,7 @@ import static io.spirula.common.config.OsdConf.OSD_CRUSH_UPDATE_ON_START;
 import io.spirula.common.config.Config;
 import io.spirula.common.config.ConfigException;
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.env.Futures;
 import io.spirula.common.monclient.CommandOutcome;
 import io.spirula.osd.location.CrushLocation;
 import io.spirula.osd.location.LocationHook;
@@ -74,8 +75,10 @@ final class CrushPlacement {
         String cluster = config.cluster();
         List<String> command =
                 List.of(program, "--cluster", cluster, "--id", Integer.toString(core.whoami), "--type", "osd");
-        hook.run(command, seconds <= 0 ? HOOK_TIMEOUT_MAX : Duration.ofSeconds(seconds))
-                .whenComplete((output, failure) -> core.reactor.execute(() -> {
+        var run = hook.run(command, seconds <= 0 ? HOOK_TIMEOUT_MAX : Duration.ofSeconds(seconds));
+        Futures.whenDone(
+                run,
+                (output, failure) -> core.reactor.execute(() -> {
                     if (failure == null) {
                         move(() -> CrushLocation.parse(output, "crush_location_hook " + program), storeBytes, done);
                     } else {
@@ -111,15 +114,14 @@ final class CrushPlacement {
     }
 
     private void command(CrushStep step, Consumer<CommandOutcome> next) {
-        core.monitors
-                .command(List.of(step.json()), Bytes.EMPTY, COMMAND_TIMEOUT)
-                .whenComplete((outcome, failure) -> {
-                    if (failure != null) {
-                        LOG.warn("'{}' failed, trying again: {}", step.prefix(), failure.getMessage());
-                        core.reactor.schedule(AGAIN, () -> command(step, next));
-                    } else {
-                        next.accept(outcome);
-                    }
-                });
+        var answer = core.monitors.command(List.of(step.json()), Bytes.EMPTY, COMMAND_TIMEOUT);
+        Futures.whenDone(answer, core.reactor, (outcome, failure) -> {
+            if (failure != null) {
+                LOG.warn("'{}' failed, trying again: {}", step.prefix(), failure.getMessage());
+                core.reactor.schedule(AGAIN, () -> command(step, next));
+            } else {
+                next.accept(outcome);
+            }
+        });
     }
 }

@@ -3,6 +3,7 @@ package io.spirula.osd.daemon;
 import io.spirula.common.auth.AuthSettings;
 import io.spirula.common.auth.Keyring;
 import io.spirula.common.command.CommandTable;
+import io.spirula.common.env.Futures;
 import io.spirula.common.env.Reactor;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.maps.mon.MonInfo;
@@ -144,7 +145,7 @@ public final class OsdDaemon {
     }
 
     private void whenDone(CompletionStage<?> step, String what, Runnable next) {
-        step.whenComplete((_, failure) -> {
+        Futures.whenDone(step, core.reactor, (_, failure) -> {
             if (failure == null) {
                 next.run();
             } else if (!stopping) { // an OSD that stops before the monitors have answered closes its client itself

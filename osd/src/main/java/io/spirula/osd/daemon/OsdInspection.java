@@ -7,6 +7,7 @@ import static io.spirula.common.config.OsdConf.OSD_HEARTBEAT_GRACE;
 import io.spirula.common.command.CommandCall;
 import io.spirula.common.command.Json;
 import io.spirula.common.command.Outcome;
+import io.spirula.common.env.Futures;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.message.mon.MonGetOsdMap;
 import io.spirula.common.pg.stats.OsdStat;
@@ -59,7 +60,7 @@ record OsdInspection(OsdCore core, GroupHost host, HeartbeatPeers heartbeats, Be
     }
 
     private void askForNewestMap() {
-        core.monitors.versions("osdmap", TIMEOUT).whenComplete((versions, failure) -> {
+        Futures.whenDone(core.monitors.versions("osdmap", TIMEOUT), core.reactor, (versions, failure) -> {
             if (failure == null && versions.newest() > core.map().epoch()) {
                 core.monitors.send(new MonGetOsdMap(0, 0, 0, core.map().epoch() + 1, (int) versions.newest()));
             }

@@ -71,7 +71,7 @@ class ClientAccessTest {
     }
 
     private int result(ObjectId target, int flags, SnapContext snaps, ObjectOp... ops) {
-        long tid = client.answers.size() + 1;
+        long tid = client.answers.size() + 1L;
         cluster.primary(pg)
                 .groups
                 .handle(

@@ -205,7 +205,7 @@ public final class MdsClient implements AutoCloseable {
             }
             return commands.send(daemon, tid -> new Command(tid, monitors.fsid(), List.of(json), input), patience);
         };
-        return CompletableFuture.supplyAsync(send, reactor).thenCompose(sent -> sent);
+        return CompletableFuture.completedFuture(send).thenComposeAsync(Supplier::get, reactor);
     }
 
     /** Creates a request on behalf of root. */
@@ -271,8 +271,8 @@ public final class MdsClient implements AutoCloseable {
 
     private <T> T await(String whom, Duration most, Supplier<CompletableFuture<T>> start) {
         try {
-            return CompletableFuture.supplyAsync(start, reactor)
-                    .thenCompose(started -> started)
+            return CompletableFuture.completedFuture(start)
+                    .thenComposeAsync(Supplier::get, reactor)
                     .get(most.toNanos(), TimeUnit.NANOSECONDS);
         } catch (TimeoutException e) {
             throw new Refusal(Errno.ETIMEDOUT, "no answer from " + whom + " within " + most.toSeconds() + " s");

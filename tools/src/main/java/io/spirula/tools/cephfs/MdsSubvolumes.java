@@ -7,6 +7,7 @@ import io.spirula.common.command.Refusal;
 import io.spirula.common.config.Config;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.env.Clock;
+import io.spirula.common.env.Futures;
 import io.spirula.common.maps.fs.FsMap;
 import io.spirula.common.maps.fs.MdsInfo;
 import io.spirula.common.types.Errno;
@@ -22,12 +23,16 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The manager's work on subvolumes through the metadata servers. The jobs of a volume run one after the other on a
  * virtual thread, each with a new client; the caller limits them.
  */
 public final class MdsSubvolumes implements Subvolumes {
+    private static final Logger LOG = LoggerFactory.getLogger(MdsSubvolumes.class);
+
     /** The time for which copying for clones, and then emptying the trash, may each delay commands. */
     private static final Duration SLICE = Duration.ofSeconds(1);
 
@@ -159,9 +164,14 @@ public final class MdsSubvolumes implements Subvolumes {
     public void retain(Set<Integer> volumes) {
         cloners.forEach((id, cloner) -> {
             if (!volumes.contains(id)) {
-                enqueue(id, () -> {
+                CompletableFuture<?> disconnected = enqueue(id, () -> {
                     cloner.disconnect();
                     return id;
+                });
+                Futures.whenDone(disconnected, (x, error) -> {
+                    if (error != null) {
+                        LOG.warn("cannot close the client that clones subvolumes of file system {}", id, error);
+                    }
                 });
             }
         });

@@ -1,5 +1,6 @@
 package io.spirula.tools.rados;
 
+import io.spirula.common.env.Futures;
 import io.spirula.librados.RadosException;
 import io.spirula.tools.CommandFailed;
 import java.util.DoubleSummaryStatistics;
@@ -78,7 +79,7 @@ final class BenchEngine {
             operation = started++;
         }
         long begun = System.nanoTime();
-        work.start(operation, slot).whenComplete((value, failure) -> {
+        Futures.whenDone(work.start(operation, slot), (value, failure) -> {
             finished((System.nanoTime() - begun) / 1e9, failure);
             next(slot);
         });

@@ -48,7 +48,8 @@ record Demo(ClusterFolder folder, Path bin, PrintStream out) {
         String dashboard;
         try (ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
                 DemoCluster cluster = new DemoCluster(folder, bin, out)) {
-            timer.scheduleAtFixedRate(progress, PROGRESS_SECONDS, PROGRESS_SECONDS, TimeUnit.SECONDS);
+            // Closing the timer ends this task, which only prints.
+            var _ = timer.scheduleAtFixedRate(progress, PROGRESS_SECONDS, PROGRESS_SECONDS, TimeUnit.SECONDS);
             try {
                 dashboard = demonstrate(cluster, file);
             } catch (VstartException | RadosException | UncheckedIOException | IOException e) {

@@ -26,6 +26,7 @@ import org.jspecify.annotations.Nullable;
  * A link over one socket. Collects written bytes in large buffers that are sent together, and passes received bytes on
  * without copying them.
  */
+@SuppressWarnings("FutureReturnValueIgnored") // A failed write reaches exceptionCaught. Closing needs no result.
 final class NettyLink extends ChannelInboundHandlerAdapter implements Transport.Link, Transport.ByteSource {
     /** The largest buffer that Netty's pool caches for a thread. */
     private static final int CHUNK_BYTES = 32 << 10;

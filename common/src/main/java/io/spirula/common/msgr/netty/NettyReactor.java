@@ -131,6 +131,7 @@ public final class NettyReactor implements Reactor, AutoCloseable {
 
     /** Stops the thread after its queued tasks. The messengers on it must have been shut down before. */
     @Override
+    @SuppressWarnings("FutureReturnValueIgnored") // A caller that must wait uses awaitTermination.
     public void close() {
         group.shutdownGracefully(0, 2, TimeUnit.SECONDS);
     }

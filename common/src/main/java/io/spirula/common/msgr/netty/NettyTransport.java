@@ -100,6 +100,7 @@ public final class NettyTransport implements Transport {
                 new IOException("all are in use"));
     }
 
+    @SuppressWarnings("FutureReturnValueIgnored") // After a failed bind, a failure to close adds nothing.
     private EntityAddr listen(EntityAddr address, Acceptor acceptor) {
         ServerChannel server = reactor.usesEpoll() ? new EpollServerSocketChannel() : new NioServerSocketChannel();
         server.config().setOption(ChannelOption.SO_REUSEADDR, true);
@@ -111,6 +112,7 @@ public final class NettyTransport implements Transport {
         Throwable cause = registering.cause() != null ? registering.cause() : binding.cause();
         if (cause != null || !binding.isDone()) {
             server.close();
+
             throw new UncheckedIOException(
                     "cannot listen on " + address.host() + ":" + address.port() + ": "
                             + (cause == null
@@ -160,6 +162,7 @@ public final class NettyTransport implements Transport {
     }
 
     @Override
+    @SuppressWarnings("FutureReturnValueIgnored") // The port is released even if closing fails.
     public void close() {
         if (listening != null) {
             listening.close();

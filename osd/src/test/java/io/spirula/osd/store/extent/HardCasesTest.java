@@ -343,7 +343,7 @@ class HardCasesTest {
         commit(new ObjectChange.Write(FOO, 0, TEXT));
         Transaction changes = new Transaction();
         for (int i = 0; i < 4000; i++) {
-            changes.add(PG, new ObjectChange.Write(FOO, 4 * i, Bytes.of("text")));
+            changes.add(PG, new ObjectChange.Write(FOO, 4L * i, Bytes.of("text")));
         }
         long before = devices.data().counts().writtenBytes();
 
