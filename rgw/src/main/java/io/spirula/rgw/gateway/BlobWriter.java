@@ -41,7 +41,7 @@ final class BlobWriter {
     private static final String REMOVE = "remove the data of a failed upload";
 
     /**
-     * Stored data.
+     * The result of storing a stream.
      *
      * @param size the number of bytes before the encryption
      * @param md5 the MD5 of these bytes in hexadecimal digits
@@ -50,7 +50,7 @@ final class BlobWriter {
      */
     record Written(
             long size, String md5, Bytes inline, @Nullable BlobRef blob, Garbage.@Nullable Intent intent) {
-        /** Adds to a change what makes the blob part of an object. */
+        /** Adds the removal of the blob's garbage entry to the change that stores its object. */
         void adopt(RowChange change) {
             if (intent != null) {
                 intent.adopt(change);

@@ -231,7 +231,7 @@ public final class Buckets {
                 .thenApply(x -> sum.total());
     }
 
-    /** Returns a handler of failures that has the result {@code none} if a bucket is being removed, or was. */
+    /** Returns a handler for {@code exceptionally} that yields {@code none} if the bucket is removed or being removed. */
     static <T> Function<Throwable, T> ifRemoved(T none) {
         return error -> {
             if (isRemoved(error)) {
@@ -346,7 +346,7 @@ public final class Buckets {
         return byId;
     }
 
-    /** Returns some of the buckets that another zone has removed or renamed. They may still have objects here. */
+    /** Returns the first page of the orphans: buckets that another zone has removed or renamed. They may still have objects here. */
     public CompletableFuture<List<Bucket>> orphans() {
         return listed(ORPHAN, "");
     }

@@ -9,8 +9,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The contents of a bucket or a user's buckets, as far as this gateway knows: the usage when it was last read, and the
- * uploads of this gateway since. An upload is refused only because of a usage that was read after its start, so
+ * The cached usage of a bucket or a user for quota checks: the value that was last read, plus this gateway's uploads since. An upload is refused only because of a usage that was read after its start, so
  * deletions before it always count.
  */
 final class Consumption {
@@ -58,7 +57,7 @@ final class Consumption {
         return beginAfterRead(quota, upload, MAX_READS);
     }
 
-    /** The read may or may not have seen the uploads that ended meanwhile. If they decide, it is repeated. */
+    /** Checks an upload against a fresh read. Reads again if the result depends on uploads that ended during the read. */
     private CompletableFuture<Void> beginAfterRead(Quota quota, Amount upload, int readsLeft) {
         return nextRead().thenCompose(read -> {
             Amount least = read.usage.plus(running).plus(upload);

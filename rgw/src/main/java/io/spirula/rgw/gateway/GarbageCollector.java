@@ -80,7 +80,7 @@ public record GarbageCollector(GatewayStore store, Buckets buckets, Clock clock)
      */
     public record Waiting(String name, Instant due, Map<String, String> blobs) {}
 
-    /** Passes all garbage to {@code reader}, with that which is not due yet if {@code evenIfNotDue}. */
+    /** Passes the garbage entries that are due to {@code reader}, or all entries if {@code evenIfNotDue}. */
     public CompletableFuture<Void> list(boolean evenIfNotDue, Consumer<Waiting> reader) {
         Instant due = evenIfNotDue ? Instant.MAX : clock.now();
         Function<Bucket, CompletableFuture<Void>> lister =
@@ -116,7 +116,7 @@ public record GarbageCollector(GatewayStore store, Buckets buckets, Clock clock)
                 });
     }
 
-    /** Makes garbage of parts that arrived while their upload ended, if the gateway that ended it has failed to. */
+    /** Lists parts as garbage whose multipart upload has ended, in case the gateway that ended it has not done so. */
     private static CompletableFuture<Void> discardLateParts(Table table) {
         Map<Cell, CompletableFuture<Boolean>> lastUpload = new HashMap<>();
         return each(table, Section.PART, entry -> {

@@ -118,7 +118,7 @@ public final class ObjectGateway {
                 .thenApply(global -> new ObjectGateway(store, clock, random, garbageDelay, encryption, global));
     }
 
-    /** Remembers users, buckets and settings from now on, as a gateway does that serves many requests. */
+    /** Turns on the cache of users, buckets and settings. Short-lived tools leave it off. */
     public void remember() {
         root.remember();
     }
@@ -313,7 +313,7 @@ public final class ObjectGateway {
         return names.unique();
     }
 
-    /** Returns the queues in which this gateway does one kind of work in turn. */
+    /** Returns the queues that serialize one kind of work in this gateway, such as writing log objects. */
     public RowQueues queues(String kind) {
         return queues.ofTable(kind);
     }

@@ -52,18 +52,18 @@ record ObjectIndex(
     /** The number of times that a change starts again because the row has changed meanwhile. */
     private static final int MAX_ATTEMPTS = 100;
 
-    /** A version without its place in the order, and the other changes that belong to its insertion. */
+    /** A new version whose sort key is not known yet, with the other changes of the row that its insertion needs. */
     interface Draft {
-        /** Returns the version, and adds what belongs to it to the change of its row. */
+        /** Returns the version, and adds its other cells, such as its inline data, to the change of its row. */
         ObjectVersion finish(String order, RowChange change);
     }
 
-    /** Learns of a change before it is committed. Returns a task that runs when it is durable. */
+    /** Is called for a change before it is committed. Returns a task that runs when the change is durable. */
     interface Observer {
         Runnable observe(Kind kind, Bytes key, ObjectVersion version, RowChange change);
     }
 
-    /** A change of what is stored with a version. May add further changes of the row. */
+    /** A change of a version's metadata, such as its tags or its ACL. May add further changes of the row. */
     interface Edit {
         ObjectVersion apply(ObjectVersion version, RowChange change);
     }
@@ -245,7 +245,7 @@ record ObjectIndex(
                         x -> commit(change, new Deleted(version, null), observe(Kind.REMOVED, key, version, change)));
     }
 
-    /** Changes what is stored with a version. Fails with NoSuchKey or NoSuchVersion if it does not exist. */
+    /** Changes a version's metadata. Fails with NoSuchKey or NoSuchVersion if it does not exist. */
     CompletableFuture<ObjectVersion> update(Bytes key, @Nullable String id, Edit edit) {
         return change(key, (stored, row, removedNull) -> {
             RowChange change = new RowChange(key).expect(ObjectRow.CELL, stored);
@@ -267,7 +267,7 @@ record ObjectIndex(
         });
     }
 
-    /** Returns the order of a new version. Other zones must take it for newer than a removed version "null", too. */
+    /** Returns the sort key of a new version. In all zones, it must sort as newer than a deleted version "null". */
     private String nextOrder(@Nullable ObjectRow row, @Nullable Bytes removedNull, RowChange change, boolean yields) {
         Replication.Journal journal = journals.get();
         String newest = row == null ? "" : row.current().order();

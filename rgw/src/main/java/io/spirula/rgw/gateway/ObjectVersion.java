@@ -71,7 +71,7 @@ public record ObjectVersion(
     }
 
     /**
-     * The part of a version that lists show. Its texts are slices of the stored form, so it is read much faster than
+     * The part of a version that a bucket listing shows. Its texts are slices of the stored form, so it is read much faster than
      * the whole version.
      *
      * @param checksumAlgorithms the names of the algorithms of the version's checksums

@@ -48,7 +48,7 @@ public final class Quotas {
         return own.enabled() ? own : general.enabled() ? general : defaultOfBuckets;
     }
 
-    /** An upload that counts until it ends. */
+    /** The reservation of an upload in flight against the quotas. */
     final class Upload {
         private final Bucket bucket;
         private final @Nullable User owner;
@@ -102,7 +102,7 @@ public final class Quotas {
         }
     }
 
-    /** Stores something while it counts as an upload. */
+    /** Stores an object or a part, while its size is reserved against the quotas. */
     interface Storing<T> {
         CompletableFuture<T> run(Upload upload);
     }

@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
 final class BucketPass {
     private static final int PAGE = 1000;
 
-    /** Bounds the entries of a page times the length of the rules. */
+    /** The limit for the number of entries on a page times the characters of the rules, which bounds one reactor task. */
     private static final int STEP_CHARS = 20_000_000;
 
     /** The number of objects that are changed at the same time. */

@@ -20,7 +20,7 @@ public record LifecycleWorker(ObjectGateway gateway, Duration day) {
     private static final String KIND = "lifecycle";
     private static final String PROGRESS = "progress";
 
-    /** A gateway that has not renewed its progress for this time is taken for dead. */
+    /** Another gateway takes a bucket over if its progress has not been renewed for this time. */
     private static final Duration LEASE = Duration.ofMinutes(10);
 
     /** Returns the time after which to call {@link #run} again. */

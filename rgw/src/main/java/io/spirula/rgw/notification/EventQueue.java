@@ -89,7 +89,7 @@ public final class EventQueue implements ChangeObserver {
         int active;
     }
 
-    /** The sums of the lanes of one user. */
+    /** The queued bytes and the events in flight of all topics of one user. */
     private static final class Load {
         long bytes;
         int active;
@@ -316,7 +316,7 @@ public final class EventQueue implements ChangeObserver {
     }
 
     /**
-     * Sends the old events of a bucket. Those that were refused before come last, because a refusal pauses the topic:
+     * One pass over the stored events of a bucket. Events that were refused before are sent last, because a refusal pauses the topic:
      * an event that its endpoint never accepts would keep all that follow it from being sent.
      */
     private final class RetryPass {

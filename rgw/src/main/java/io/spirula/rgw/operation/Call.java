@@ -31,7 +31,7 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A request on its way through an operation.
+ * An authenticated S3 request with its bucket, its key and the services that an operation needs.
  *
  * @param sender the request with its decoded body
  * @param caller the sender with its rights

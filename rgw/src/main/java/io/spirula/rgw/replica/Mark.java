@@ -13,7 +13,7 @@ import java.time.Instant;
 import java.util.function.Consumer;
 
 /**
- * An entry of a bucket's log: the state of a version has changed, and a zone has not confirmed the change yet. It does
+ * An entry of a bucket's sync log, called a mark: the state of a version has changed, and a zone has not confirmed the change yet. It does
  * not contain the state, which is read when it is sent. So the log cannot name an object that is gone.
  *
  * @param zone the id of the zone that lacks the change

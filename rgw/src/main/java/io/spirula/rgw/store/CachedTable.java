@@ -16,9 +16,7 @@ import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A table whose cells this gateway remembers once {@link #remember} was called. Every change is told to the other
- * gateways before it is acknowledged, so none of them answers with an older value afterwards. Cells without a value are
- * not remembered: creating something concerns nobody else.
+ * A table with a read cache, which {@link #remember} turns on. Each change invalidates the caches of the other gateways before it is acknowledged, so none of them answers with an older value afterwards. Missing cells are not cached, so the creation of a cell needs no invalidation.
  */
 public final class CachedTable implements Table {
     private static final long MAX_BYTES = 32 << 20;
@@ -41,14 +39,13 @@ public final class CachedTable implements Table {
     private final LinkedHashMap<Place, Known> known = new LinkedHashMap<>(16, 0.75f, true);
 
     private long bytes;
-    /** Counts the changes that were learned of, because a read that began before one may return the old value. */
+    /** Counts invalidations. A read that overlaps one may return the old value, and must not be cached. */
     private long changes;
 
     private volatile Notices.@Nullable Subscription subscription;
 
     /**
-     * @param isOnlyListed whether a cell of a row is found by scans only, which always read the store. Nobody is told
-     *     of its changes.
+     * @param isOnlyListed whether a cell of a row is found by scans only, which always read the store. Its changes need no invalidation.
      */
     public CachedTable(Table table, Notices notices, Clock clock, BiPredicate<Bytes, Cell> isOnlyListed) {
         this.isOnlyListed = isOnlyListed;
@@ -57,7 +54,7 @@ public final class CachedTable implements Table {
         this.clock = clock;
     }
 
-    /** Remembers cells from now on. */
+    /** Turns the cache on. */
     public void remember() {
         subscription = notices.subscribe(this::learn);
     }

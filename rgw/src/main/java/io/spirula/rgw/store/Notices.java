@@ -4,7 +4,7 @@ import io.spirula.common.encoding.Bytes;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
-/** Messages to all gateways that share a store. They keep what a gateway remembers of the store up to date. */
+/** Messages to all gateways that share a store. They invalidate the gateways' caches. */
 public interface Notices {
     /** A gateway's subscription. It ends when the store is closed. */
     interface Subscription {

@@ -31,7 +31,7 @@ public final class RowQueues {
         }
     }
 
-    /** The changes that wait, for each row of which one is running. Each belongs to a request in progress. */
+    /** The queued changes of each row that has a change in flight. Each belongs to a request in flight. */
     private final Map<Row, Queue<Turn<?>>> queues;
 
     private final String table;

@@ -3,7 +3,7 @@ package io.spirula.rgw.stream;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
-/** Decides when a user's work may use the store and the reactor. Each user has one instance. */
+/** Throttles one user's use of the store and the reactor, so that users share them fairly. Each user has one instance. */
 public interface Pace {
     /** Delays nothing. */
     Pace NONE = new Pace() {};

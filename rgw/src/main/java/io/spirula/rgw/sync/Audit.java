@@ -20,7 +20,7 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Answers an operator's questions about the objects that zones lack. */
+/** Finds the objects that this zone or another one lacks, for the sync commands of {@code radosgw-admin}. */
 public final class Audit {
     private static final int MAX_LISTED = 100;
 
@@ -99,7 +99,7 @@ public final class Audit {
     }
 
     /**
-     * Waits until this zone has all that another one has of a bucket. Each page is compared until it lacks nothing, so
+     * Waits until this zone has all versions that another zone has in a bucket. Each page is compared until it lacks nothing, so
      * later changes hold up only their own page. Returns false if the time is over.
      */
     public CompletableFuture<Boolean> catchUp(Bucket bucket, String zone, Duration pause, Duration timeout) {

@@ -18,7 +18,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 
-/** Counts the marks in the logs of all buckets once. Removes those that no zone wants any more. */
+/** One pass over the sync logs of all buckets that computes the backlog of each zone. Removes the marks that the sync policy no longer selects. */
 final class Census {
     private static final int MAX_LISTED = 1000;
     private static final int MAX_BUCKETS = 20;
@@ -63,7 +63,7 @@ final class Census {
             changes = 0;
         }
 
-        /** @param complete false if a log could not be read. Then the count promises nothing. */
+        /** @param complete false if a log could not be read. Then no backlog is published. */
         void publish(long countedMs, boolean complete) {
             buckets.sort(Comparator.comparingLong(Backlog.OfBucket::oldestMs));
             long total = buckets.stream().mapToLong(Backlog.OfBucket::changes).sum();
@@ -103,7 +103,7 @@ final class Census {
                 .exceptionallyCompose(Failures.on(StoreException.Missing.class, () -> restoreTable(bucket)));
     }
 
-    /** Judges each page by the present policy. A full sync may have begun meanwhile, and relies on the marks. */
+    /** Counts a page of marks. Reads the bucket's sync policy again first, because a new full sync may rely on them. */
     private CompletableFuture<Void> count(Bucket listed, List<Mark> marks) {
         if (marks.isEmpty()) {
             return CompletableFuture.allOf();

@@ -19,8 +19,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 
 /**
- * Passes the marks in the logs to an {@link Outbox}: those of changes while the link was down, of gateways that have
- * died, and of changes that have failed. It takes a page from each bucket in turn, so no bucket waits for another one.
+ * Reads the buckets' sync logs and passes their marks to an {@link Outbox}. This retries changes that were made while the link was down, whose gateway has died, or whose transfer has failed. It takes a page from each bucket in turn, so no bucket waits for another one.
  */
 final class Feeder {
     /** Younger marks are left to the gateway that has made them. */
@@ -76,7 +75,7 @@ final class Feeder {
                     }
                     return true;
                 })
-                .exceptionally(error -> true); // The census reports a log that cannot be read.
+                .exceptionally(error -> true); // Census reports a log that cannot be read.
     }
 
     /** Returns whether a log waits after a failure. The wait has an end even if new changes fail all the time. */

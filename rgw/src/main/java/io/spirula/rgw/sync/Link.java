@@ -135,7 +135,7 @@ final class Link {
     }
 
     /**
-     * Tries a link that is down or silent with a small call. It does not wait for earlier calls, which may have been
+     * Sends a ping if the link is down or silent. It does not wait for earlier calls, which may have been
      * lost and end only with their long timeouts.
      */
     void probe() {
@@ -173,8 +173,7 @@ final class Link {
     }
 
     /**
-     * Fails the calls from before an outage. They may only be slow, and then share the link with their repetitions. So
-     * those get their full time: else each flap of a slow link would add to its load, until no call could end.
+     * Fails the calls from before an outage. They may only be slow, and then share the link with their repetitions. So no new outage is assumed until the retries have had their full timeout. Otherwise each flap of a slow link would add to its load, until no call could end.
      */
     private void abandonBefore(long number) {
         for (Open lost : List.copyOf(open.headMap(number).values())) {

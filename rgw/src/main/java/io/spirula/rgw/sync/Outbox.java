@@ -23,7 +23,7 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends the states that marks name to one zone, and removes the marks when that zone has stored them. It only holds
+ * Sends changed object versions to one zone, and removes their marks (the entries of the sync log) when that zone has stored them. It only holds
  * copies of marks, so it may drop any of them: the {@link Feeder} brings them back from the log.
  *
  * <p>Small versions travel many in a request. Large ones travel a piece in a request, and only in some of the requests
@@ -168,7 +168,7 @@ final class Outbox {
         return freeAtNanos - zones.nanoTime() > QUICK.toNanos();
     }
 
-    /** Returns whether marks from the log are welcome. Room is left for those of new changes. */
+    /** Returns whether there is room for more marks from the log. The remaining room is for new changes. */
     boolean wantsMore() {
         return held.size() < MAX_MARKS / 3 && !isPaused();
     }
@@ -181,7 +181,7 @@ final class Outbox {
         closed = true;
     }
 
-    /** While the link is down, only small calls try it. A request that is lost would hold its versions for long. */
+    /** Nothing is sent while the link is down, because a lost request would hold its versions until its timeout. */
     private boolean isPaused() {
         return closed || !link.problem().isEmpty() || zones.nanoTime() - pausedUntilNanos < 0;
     }

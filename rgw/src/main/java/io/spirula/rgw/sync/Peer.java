@@ -15,7 +15,7 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** The tasks of one gateway that concern one other zone. */
+/** The background tasks with which a gateway replicates to one other zone. */
 final class Peer {
     /** The time between two probes of a link that is down. */
     private static final Duration PROBING = Duration.ofMillis(250);
@@ -108,7 +108,7 @@ final class Peer {
         return "send everything to zone " + zones.nameOf(zone);
     }
 
-    /** Exchanges the periods, and tells the zone what it lacks if this gateway has counted that. */
+    /** Exchanges periods with the zone. The worker also sends it the backlog, if that was counted again. */
     private CompletableFuture<Duration> greet(boolean isWorker) {
         Backlog told = backlog;
         long start = zones.nanoTime();

@@ -87,7 +87,7 @@ final class Repair {
                 && (progress == null || progress.completeMs == 0 || !progress.scope.equals(scope(bucket)));
     }
 
-    /** Gives each bucket that is due a turn. Returns the pause before the next call. */
+    /** Compares the next pages of each bucket that is due. Returns the pause before the next call. */
     CompletableFuture<Duration> run() {
         Set<String> seen = new HashSet<>();
         hasMore = false;
@@ -217,7 +217,7 @@ final class Repair {
                 Math.min(LONGEST_INTERVAL.toMillis(), Math.max(2 * interval, 10 * took)));
     }
 
-    /** Forgets the old removals that all zones have been compared with. */
+    /** Removes old tombstones of deleted versions once all zones have been compared since the deletion. */
     private CompletableFuture<Void> forgetRemovals(Bucket bucket) {
         long nowMs = zones.nowMs();
         return Loop.map(zones.neighbours(), peer -> completeMs(bucket, peer))

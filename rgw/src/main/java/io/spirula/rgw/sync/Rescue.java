@@ -25,7 +25,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Ends the life of buckets that the master zone no longer has. Such a bucket may have objects here: a client has stored
+ * Removes orphans: buckets of this zone that the master zone no longer has. Such a bucket may have objects here: a client has stored
  * one just after all zones had agreed that it was empty, or a lost master had created the bucket and its successor
  * never heard of it. Those objects were acknowledged, so they move to a new bucket with the same settings, and with the
  * same name if that is free.

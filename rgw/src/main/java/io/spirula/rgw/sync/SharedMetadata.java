@@ -27,7 +27,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The users, buckets and settings, which are the same cells in all zones. Only the master zone decides on them. Another
+ * Keeps users, buckets and settings the same in all zones. Only the master zone commits changes of them. Another
  * zone forwards each conditional change to it as it is, so every operation works in every zone: those of S3, IAM and
  * SNS, and those of administrators. It then copies the master's values of the cells, so its clients see their own
  * changes at once. All other changes arrive by comparing pages, whenever the master's count of changes has moved.

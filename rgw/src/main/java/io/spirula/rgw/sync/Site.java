@@ -32,8 +32,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One gateway's part in the replication between zones. Each gateway sends its own changes and answers other zones. One
- * gateway of a zone, the worker, does all the rest. It shows that it is alive by rewriting the zone's status, and
+ * Runs multisite replication in one gateway. Each gateway sends its own changes and answers other zones. One gateway of a zone, the worker, also runs metadata sync, full sync and retries. It shows that it is alive by rewriting the zone's status, and
  * another one takes over if that stays the same for ten seconds. Two workers at a time only do some work twice.
  */
 public final class Site implements Replication, AutoCloseable {
@@ -43,7 +42,7 @@ public final class Site implements Replication, AutoCloseable {
     /** The time for which the deletion of a bucket waits for the deletions of its objects to reach all zones. */
     private static final Duration DRAINING = Duration.ofSeconds(20);
 
-    /** The pause after a census is this many times its duration. This bounds the load of many buckets. */
+    /** The pause after counting the sync logs is this many times the duration of the count. This bounds the load of many buckets. */
     private static final int REST = 20;
 
     private static final Duration LONGEST_REST = Duration.ofMinutes(1);
@@ -162,7 +161,7 @@ public final class Site implements Replication, AutoCloseable {
         return others.isEmpty() ? CompletableFuture.allOf() : Loop.whileTrue(() -> isDraining(bucket, others, start));
     }
 
-    /** Fails if a zone has objects of a bucket. Returns true, after a pause, if changes are still on their way. */
+    /** Fails if any zone has objects in the bucket. Returns true, after a pause, while changes are being replicated. */
     private CompletableFuture<Boolean> isDraining(Bucket bucket, List<String> others, long startNanos) {
         return SyncService.contents(zones.replica(bucket)).thenCompose(own -> {
             if (own.objects()) {
@@ -240,7 +239,7 @@ public final class Site implements Replication, AutoCloseable {
         }
     }
 
-    /** Starts and ends the tasks for the zones that have come and gone, and finds out who the worker is. */
+    /** Starts the tasks for zones that have joined the period, stops those of removed zones, and elects the worker. */
     private CompletableFuture<Void> follow(Membership membership) {
         for (String zone : List.copyOf(peers.keySet())) {
             if (!zones.peers().contains(zone)) {

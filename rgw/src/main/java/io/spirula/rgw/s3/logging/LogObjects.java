@@ -151,7 +151,7 @@ public final class LogObjects {
                 .thenCompose(x -> log.journal() ? finishIfEnded(source, log) : CompletableFuture.allOf());
     }
 
-    /** Makes an object of a record whose request has outlasted its journal, because nothing else will. */
+    /** Flushes the records if journal logging was turned off during the request, because no later flush will. */
     private CompletableFuture<Void> finishIfEnded(Bucket source, LoggingConfiguration log) {
         return gateway.buckets().find(source.tenant(), source.name()).thenCompose(now -> {
             LoggingConfiguration current = now == null ? null : LoggingConfiguration.of(now);
@@ -166,7 +166,7 @@ public final class LogObjects {
     }
 
     /**
-     * Makes an object of the records that wait.
+     * Writes the pending records to a log object.
      *
      * @param evenIfEmpty whether to make an object without records if there are none
      * @return the object's key, or an empty text if there is none
@@ -175,7 +175,7 @@ public final class LogObjects {
         return inTurn(source, () -> target(source, log).thenCompose(target -> flush(source, target, log, evenIfEmpty)));
     }
 
-    /** Makes one object at a time for each owner, because it takes megabytes that no request has counted. */
+    /** Writes one log object at a time for each owner, because that takes memory which no request has reserved. */
     private <T> CompletableFuture<T> inTurn(Bucket source, Supplier<CompletableFuture<T>> work) {
         return gateway.queues("logs").add(Bytes.of(source.owner()), work);
     }
@@ -256,7 +256,7 @@ public final class LogObjects {
         return gateway.buckets().each(source -> rollAndPause(source, reactor));
     }
 
-    /** Leaves most of the time to requests, because users choose how many logs there are and what each one costs. */
+    /** Flushes a bucket's due records, and pauses in proportion to the time it took, so that requests keep most of it. */
     private CompletableFuture<Void> rollAndPause(Bucket source, Reactor reactor) {
         if (source.document(LoggingConfiguration.DOCUMENT) == null) {
             return CompletableFuture.allOf();

@@ -9,8 +9,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Reads what another shard is to receive, page by page: the entries of all sections, also of those that this release
- * does not know, or a log of their changes.
+ * Reads the source shard of a split or a merge page by page: either its entries, including those of sections that this release does not know, or the log of their changes.
  */
 final class EntryReader {
     private static final int FIRST_PAGE = 64;

@@ -21,10 +21,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Notices as notifications of one object, which all gateways watch.
+ * Sends notices between gateways with RADOS watch/notify on one object, which all gateways watch.
  *
- * <p>The cluster waits for the replies of all watches, and ends one that has been silent for {@link #LIFE}. A gateway
- * takes itself for current only for a shorter time after the last sign of its watch. So when a notice has been sent,
+ * <p>The cluster waits for the replies of all watches, and ends one that has been silent for {@link #LIFE}. A gateway trusts its cache only for a shorter time after its watch was last confirmed. So when a notice has been sent,
  * every gateway has received it or knows that it may have missed some.
  */
 final class RadosNotices implements Notices {
@@ -32,7 +31,7 @@ final class RadosNotices implements Notices {
     private static final Bytes OBJECT = Bytes.of("notices");
     private static final Duration LIFE = Duration.ofSeconds(10);
     private static final Duration CURRENT = Duration.ofSeconds(8);
-    /** Longer than the life of a watch, so that none is left out that may still be current. */
+    /** The timeout of a notify. It exceeds that of a watch, so it covers each gateway that still trusts its cache. */
     private static final Duration PATIENCE = Duration.ofSeconds(15);
 
     private static final Duration RETRY = Duration.ofSeconds(2);

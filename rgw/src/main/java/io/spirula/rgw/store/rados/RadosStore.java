@@ -29,7 +29,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * The storage driver on a cluster, Spirula's or stock Ceph's. It runs on the reactor of the given client, and starts no
+ * The storage driver on a cluster, Spirula's or upstream Ceph's. It runs on the reactor of the given client, and starts no
  * thread. Several gateways can use the same cluster.
  */
 public final class RadosStore implements GatewayStore {

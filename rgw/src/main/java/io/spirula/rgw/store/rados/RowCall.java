@@ -10,8 +10,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /**
- * A call that concerns one row: finds the row's shard and tries again while the shard is another one than this gateway
- * knew, or cannot be written.
+ * A read or write of one row. Routes it to the row's shard, and retries until a deadline while resharding has moved the row or blocks writes.
  */
 final class RowCall<T> {
     private static final int QUICK_ATTEMPTS = 3;

@@ -112,7 +112,7 @@ final class ShardCare {
         };
     }
 
-    /** Completes the merge if the shard before this one takes part in it. Otherwise, this one is opened again. */
+    /** Finishes a merge if the preceding shard has joined it. Otherwise rolls it back and reopens this shard. */
     private CompletableFuture<Boolean> finishMerge(ShardMap shards, Shard shard, ShardState state) {
         Shard lower = shards.before(shard);
         ShardMerge merge = new ShardMerge(random, shards, lower);
@@ -125,7 +125,7 @@ final class ShardCare {
 
     /**
      * Finds out why a shard's object is missing. If it was merged into the one before it, this gateway completes the
-     * merge if necessary. Otherwise, it knows the shards of a table that was dropped since.
+     * merge if necessary. Otherwise the table was dropped, and the cached list of shards is discarded.
      */
     CompletableFuture<Boolean> lost(ShardMap shards, Shard shard) {
         Shard before = shards.before(shard);
@@ -142,7 +142,7 @@ final class ShardCare {
                 .exceptionallyCompose(StoreFailure.ifMissing(() -> Steps.done(false)));
     }
 
-    /** Measures a shard now and then while this gateway changes it, and splits or merges it if necessary. */
+    /** Accounts for a write. Measures the shard after enough writes, and splits or merges it if necessary. */
     void changed(ShardMap shards, Shard shard, long weight) {
         long limit = settings.shardBytes();
         shard.allowance -= Math.max(0, weight);
@@ -159,7 +159,7 @@ final class ShardCare {
         }
     }
 
-    /** Splits a shard at the row that shares its changes, unless it is small. */
+    /** Splits a busy shard at the row that halves its write load, unless the shard is small. */
     void overloaded(ShardMap shards, Shard shard, Bytes row) {
         if (!shard.busy && running < PARALLEL && !closed) {
             inBackground("split", shards, shard, () -> splitUnlessSmall(shards, shard, row));

@@ -16,7 +16,7 @@ import java.util.random.RandomGenerator;
  *   <li>The next shard becomes MERGING: from here on, writes to it wait. Its state has a unique name for this merge.
  *   <li>The lower one becomes ABSORBING, with the same name. It gets the other one's entries, which are not visible
  *       there as long as that one is the next shard, and its tallies.
- *   <li>The next shard is removed. Whoever misses it looks at the lower one, and completes the merge.
+ *   <li>The next shard is removed. A gateway that finds it missing reads the lower shard, and completes the merge.
  *   <li>The lower one becomes OPEN with a larger range.
  * </ol>
  *
@@ -67,7 +67,7 @@ record ShardMerge(RandomGenerator random, ShardMap shards, ShardObjects objects,
         return objects.write(upper, ShardWrite.of(merging).state(open)).thenApply(done -> false);
     }
 
-    /** Goes on with a merge that this or another gateway has begun. Returns false if another one was faster. */
+    /** Continues a merge that any gateway has started. Returns false if another gateway has advanced it first. */
     CompletableFuture<Boolean> finish(ShardState absorbing) {
         Link upper = absorbing.next();
         if (upper == null) {

@@ -106,14 +106,14 @@ record ShardSplit(RandomGenerator random, ShardMap shards, ShardObjects objects,
                 : failed;
     }
 
-    /** Returns something that changes while a gateway copies entries to the new shard. */
+    /** Returns the new shard's count of copied bytes, which shows whether the splitting gateway makes progress. */
     CompletableFuture<Bytes> progress(Link target) {
         return objects.read(target.object(), Set.of(COPIED))
                 .thenApply(found -> found.get(COPIED))
                 .exceptionallyCompose(StoreFailure.ifMissing(() -> CompletableFuture.completedFuture(Bytes.EMPTY)));
     }
 
-    /** Goes on with a split that this or another gateway has begun. Returns false if another one was faster. */
+    /** Continues a split that any gateway has started. Returns false if another gateway has advanced it first. */
     CompletableFuture<Boolean> finish(ShardState state) {
         Link target = state.moving();
         if (state.phase() == Phase.TRIMMING) {

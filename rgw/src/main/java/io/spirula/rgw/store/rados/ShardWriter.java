@@ -170,13 +170,13 @@ final class ShardWriter {
                 .exceptionally(error -> fail(batch, StoreFailure.of(error)));
     }
 
-    /** Takes a new tally. The old one remains a part of the sum, with or without the last changes. */
+    /** Switches to a new tally key. The old tally stays in the sum, whether or not the last write was applied. */
     private void renewTally() {
         tallyKey = Tally.newKey(context.random());
         tally = Bytes.EMPTY;
     }
 
-    /** Fails everything that waits, because its time is over, too, if the write has missed its deadline. */
+    /** Fails a batch and all queued changes: if the write has timed out, their deadlines have passed as well. */
     private @Nullable Void fail(List<Commit> batch, StoreException error) {
         List<Commit> all = new ArrayList<>(batch);
         all.addAll(waiting);

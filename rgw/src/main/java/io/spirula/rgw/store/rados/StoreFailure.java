@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 final class StoreFailure {
     private StoreFailure() {}
 
-    /** Returns a handler for a failed call: it goes on with {@code next} if what was called for does not exist. */
+    /** Returns a handler for a failed call: it continues with {@code next} if the object does not exist. */
     static <T> Function<Throwable, CompletableFuture<T>> ifMissing(Supplier<CompletableFuture<T>> next) {
         return error -> {
             StoreException failure = of(error);

@@ -58,7 +58,7 @@ final class TableSeal {
                         marked.isEmpty() ? Steps.done(true) : isEmpty(section).thenCompose(this::decide));
     }
 
-    /** Returns the shard's new state, or an older one if the shard was not marked and must be tried again. */
+    /** Sets a shard to SEALING. Returns that state, or the previous one if the caller must try this shard again. */
     private CompletableFuture<ShardState> mark(Shard shard, Link attempt) {
         return care.refresh(shards, shard).thenCompose(state -> {
             boolean isFirst = shard.object.equals(first);
