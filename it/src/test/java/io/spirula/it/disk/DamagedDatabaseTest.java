@@ -156,7 +156,7 @@ class DamagedDatabaseTest {
                 if (table.contains("name" + family)
                         && found.find()) { // The file's property rocksdb.column.family.name.
                     try (RandomAccessFile open = new RandomAccessFile(file.toFile(), "rw")) {
-                        open.seek(found.start() / SECTOR * SECTOR);
+                        open.seek((long) found.start() / SECTOR * SECTOR);
                         open.write(new byte[SECTOR]);
                     }
                     count++;

@@ -135,7 +135,7 @@ final class Link {
     }
 
     /**
-     * Tries a link that is down or silent with a small call. It does not wait for earlier calls, which may have been
+     * Sends a ping if the link is down or silent. It does not wait for earlier calls, which may have been
      * lost and end only with their long timeouts.
      */
     void probe() {
@@ -149,24 +149,31 @@ final class Link {
         }
         long number = ++calls;
         int tried = problem.isEmpty() ? turn : zones.gateway().uniqueName().hashCode();
-        send(endpoint(zone, tried), self, encode(Call.PING, "", self), PROBE_TIMEOUT, true)
-                .whenComplete((x, error) -> {
-                    if (error != null) {
-                        failedProbes += number > answered ? 1 : 0;
-                        return;
-                    }
-                    if (failedProbes >= OUTAGE_PROBES && zones.nanoTime() - patientUntilNanos >= 0) {
-                        outages++;
-                        zones.after(GRACE).thenRun(() -> abandonBefore(number));
-                    }
-                    turn = tried;
-                    gotThrough(number);
-                });
+        Bytes ping = encode(Call.PING, "", self);
+        // A probe without an answer is a result. The task that greets the zone reports that the link is down.
+        zones.background()
+                .start(
+                        "probe the link to zone " + zone.name(),
+                        () -> send(endpoint(zone, tried), self, ping, PROBE_TIMEOUT, true)
+                                .handle((x, error) -> error == null)
+                                .thenAccept(isAnswered -> probed(number, tried, isAnswered)));
+    }
+
+    private void probed(long number, int tried, boolean isAnswered) {
+        if (!isAnswered) {
+            failedProbes += number > answered ? 1 : 0;
+            return;
+        }
+        if (failedProbes >= OUTAGE_PROBES && zones.nanoTime() - patientUntilNanos >= 0) {
+            outages++;
+            zones.reactor().schedule(GRACE, () -> abandonBefore(number));
+        }
+        turn = tried;
+        gotThrough(number);
     }
 
     /**
-     * Fails the calls from before an outage. They may only be slow, and then share the link with their repetitions. So
-     * those get their full time: else each flap of a slow link would add to its load, until no call could end.
+     * Fails the calls from before an outage. They may only be slow, and then share the link with their repetitions. So no new outage is assumed until the retries have had their full timeout. Otherwise each flap of a slow link would add to its load, until no call could end.
      */
     private void abandonBefore(long number) {
         for (Open lost : List.copyOf(open.headMap(number).values())) {

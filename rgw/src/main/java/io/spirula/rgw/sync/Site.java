@@ -22,7 +22,6 @@ import io.spirula.rgw.zone.SyncStatus;
 import io.spirula.rgw.zone.ZoneStore;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -33,8 +32,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One gateway's part in the replication between zones. Each gateway sends its own changes and answers other zones. One
- * gateway of a zone, the worker, does all the rest. It shows that it is alive by rewriting the zone's status, and
+ * Runs multisite replication in one gateway. Each gateway sends its own changes and answers other zones. One gateway of a zone, the worker, also runs metadata sync, full sync and retries. It shows that it is alive by rewriting the zone's status, and
  * another one takes over if that stays the same for ten seconds. Two workers at a time only do some work twice.
  */
 public final class Site implements Replication, AutoCloseable {
@@ -44,7 +42,7 @@ public final class Site implements Replication, AutoCloseable {
     /** The time for which the deletion of a bucket waits for the deletions of its objects to reach all zones. */
     private static final Duration DRAINING = Duration.ofSeconds(20);
 
-    /** The pause after a census is this many times its duration. This bounds the load of many buckets. */
+    /** The pause after counting the sync logs is this many times the duration of the count. This bounds the load of many buckets. */
     private static final int REST = 20;
 
     private static final Duration LONGEST_REST = Duration.ofMinutes(1);
@@ -72,7 +70,7 @@ public final class Site implements Replication, AutoCloseable {
         zones = new Zones(gateway, reactor, transport, this::send);
         metadata = new SharedMetadata(zones);
         service = new SyncService(zones, metadata);
-        tasks = new Tasks(reactor);
+        tasks = new Tasks(reactor, gateway.background());
     }
 
     /**
@@ -163,30 +161,23 @@ public final class Site implements Replication, AutoCloseable {
         return others.isEmpty() ? CompletableFuture.allOf() : Loop.whileTrue(() -> isDraining(bucket, others, start));
     }
 
-    /** Fails if a zone has objects of a bucket. Returns true, after a pause, if changes are still on their way. */
+    /** Fails if any zone has objects in the bucket. Returns true, after a pause, while changes are being replicated. */
     private CompletableFuture<Boolean> isDraining(Bucket bucket, List<String> others, long startNanos) {
         return SyncService.contents(zones.replica(bucket)).thenCompose(own -> {
             if (own.objects()) {
                 throw S3Error.BUCKET_NOT_EMPTY.ofBucket(bucket.name());
             }
-            boolean[] pending = {own.pending()};
-            List<String> filled = new ArrayList<>();
-            CompletableFuture<Void> asked = Loop.each(
-                    others,
-                    zone -> contents(bucket, zone).thenAccept(contents -> {
-                        pending[0] |= contents.pending();
-                        if (contents.objects()) {
-                            filled.add(zones.nameOf(zone));
-                        }
-                    }));
-            return asked.thenCompose(x -> {
-                if (pending[0] && zones.nanoTime() - startNanos < DRAINING.toNanos()) {
+            return Loop.map(others, zone -> contents(bucket, zone)).thenCompose(answers -> {
+                boolean pending = own.pending() || answers.stream().anyMatch(Call.Contents::pending);
+                int filled =
+                        answers.stream().map(Call.Contents::objects).toList().indexOf(true);
+                if (pending && zones.nanoTime() - startNanos < DRAINING.toNanos()) {
                     return zones.after(POLL.dividedBy(4));
                 }
-                if (pending[0] || !filled.isEmpty()) {
-                    String reason = pending[0]
+                if (pending || filled >= 0) {
+                    String reason = pending
                             ? "Changes of the bucket are still being replicated."
-                            : "The bucket has objects in zone " + filled.getFirst() + ".";
+                            : "The bucket has objects in zone " + zones.nameOf(others.get(filled)) + ".";
                     throw S3Error.BUCKET_NOT_EMPTY.exception(reason).with("BucketName", bucket.name());
                 }
                 return completedFuture(false);
@@ -248,7 +239,7 @@ public final class Site implements Replication, AutoCloseable {
         }
     }
 
-    /** Starts and ends the tasks for the zones that have come and gone, and finds out who the worker is. */
+    /** Starts the tasks for zones that have joined the period, stops those of removed zones, and elects the worker. */
     private CompletableFuture<Void> follow(Membership membership) {
         for (String zone : List.copyOf(peers.keySet())) {
             if (!zones.peers().contains(zone)) {
@@ -313,10 +304,7 @@ public final class Site implements Replication, AutoCloseable {
                         tasks.report(RESCUE, "");
                     } else if (!isRescuing) {
                         isRescuing = true;
-                        new Rescue(zones).run(orphans).whenComplete((x, error) -> {
-                            isRescuing = false;
-                            tasks.report(RESCUE, error == null ? "" : SyncException.reason(error));
-                        });
+                        tasks.watch(RESCUE, new Rescue(zones).run(orphans), () -> isRescuing = false);
                     }
                     return (term.equals(copiedTerm)
                                     ? completedFuture(true)

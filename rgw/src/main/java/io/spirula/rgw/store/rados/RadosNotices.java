@@ -10,6 +10,7 @@ import io.spirula.librados.Watch;
 import io.spirula.librados.WatchHandler;
 import io.spirula.librados.WriteOperation;
 import io.spirula.rgw.store.Notices;
+import io.spirula.rgw.stream.BackgroundTasks;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -20,10 +21,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Notices as notifications of one object, which all gateways watch.
+ * Sends notices between gateways with RADOS watch/notify on one object, which all gateways watch.
  *
- * <p>The cluster waits for the replies of all watches, and ends one that has been silent for {@link #LIFE}. A gateway
- * takes itself for current only for a shorter time after the last sign of its watch. So when a notice has been sent,
+ * <p>The cluster waits for the replies of all watches, and ends one that has been silent for {@link #LIFE}. A gateway trusts its cache only for a shorter time after its watch was last confirmed. So when a notice has been sent,
  * every gateway has received it or knows that it may have missed some.
  */
 final class RadosNotices implements Notices {
@@ -31,16 +31,18 @@ final class RadosNotices implements Notices {
     private static final Bytes OBJECT = Bytes.of("notices");
     private static final Duration LIFE = Duration.ofSeconds(10);
     private static final Duration CURRENT = Duration.ofSeconds(8);
-    /** Longer than the life of a watch, so that none is left out that may still be current. */
+    /** The timeout of a notify. It exceeds that of a watch, so it covers each gateway that still trusts its cache. */
     private static final Duration PATIENCE = Duration.ofSeconds(15);
 
     private static final Duration RETRY = Duration.ofSeconds(2);
 
     private final AsyncIoCtx io;
     private final Reactor reactor;
+    private final BackgroundTasks background;
     private final List<Watcher> watchers = new CopyOnWriteArrayList<>();
 
-    RadosNotices(AsyncIoCtx io, Reactor reactor) {
+    RadosNotices(AsyncIoCtx io, Reactor reactor, BackgroundTasks background) {
+        this.background = background;
         this.io = io;
         this.reactor = reactor;
     }
@@ -59,21 +61,24 @@ final class RadosNotices implements Notices {
             if (closed) {
                 return;
             }
-            io.operate(OBJECT, new WriteOperation().create(false))
-                    .thenCompose(x -> io.watch(OBJECT, this, LIFE))
-                    .whenComplete((registered, error) -> {
-                        if (error != null) {
-                            LOG.warn(
-                                    "cannot watch for changes by other gateways: {}",
-                                    StoreFailure.of(error).getMessage());
-                            reactor.schedule(RETRY, this::register);
-                        } else if (closed) {
-                            registered.closeAsync();
-                        } else {
-                            receiver.accept(Bytes.EMPTY); // It may have missed notices until now.
-                            watch = registered;
-                        }
-                    });
+            background.start(
+                    "watch for changes by other gateways",
+                    () -> io.operate(OBJECT, new WriteOperation().create(false))
+                            .thenCompose(x -> io.watch(OBJECT, this, LIFE))
+                            .whenComplete((registered, error) -> {
+                                if (error != null) {
+                                    reactor.schedule(RETRY, this::register);
+                                } else if (closed) {
+                                    endLater(registered);
+                                } else {
+                                    receiver.accept(Bytes.EMPTY); // It may have missed notices until now.
+                                    watch = registered;
+                                }
+                            }));
+        }
+
+        private void endLater(Watch registered) {
+            background.start("end the watch for changes by other gateways", registered::closeAsync);
         }
 
         @Override
@@ -111,7 +116,7 @@ final class RadosNotices implements Notices {
         /** Ends the watch, so that the next notices need not wait for it. */
         private void end(Watch registered) {
             if (reactor.isCurrent()) {
-                registered.closeAsync();
+                endLater(registered);
                 return;
             }
             try {

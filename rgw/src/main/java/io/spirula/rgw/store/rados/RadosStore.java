@@ -29,7 +29,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * The storage driver on a cluster, Spirula's or stock Ceph's. It runs on the reactor of the given client, and starts no
+ * The storage driver on a cluster, Spirula's or upstream Ceph's. It runs on the reactor of the given client, and starts no
  * thread. Several gateways can use the same cluster.
  */
 public final class RadosStore implements GatewayStore {
@@ -51,7 +51,8 @@ public final class RadosStore implements GatewayStore {
         this.osdMap = () -> RadosInternals.osdMap(client);
         this.context = context;
         this.pools = pools;
-        this.notices = new RadosNotices(pool(StorePools.CONTROL), context.reactor());
+        this.notices = new RadosNotices(
+                pool(StorePools.CONTROL), context.reactor(), context.care().background());
     }
 
     /**
@@ -146,6 +147,11 @@ public final class RadosStore implements GatewayStore {
     @Override
     public Notices notices() {
         return notices;
+    }
+
+    @Override
+    public long backgroundFailures() {
+        return context.care().background().failures();
     }
 
     @Override
