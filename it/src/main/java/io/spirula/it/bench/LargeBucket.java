@@ -5,16 +5,16 @@ import io.spirula.common.msgr.netty.NettyReactor;
 import io.spirula.librados.Rados;
 import io.spirula.librados.RadosEnvironment;
 import io.spirula.rgw.crypt.EncryptionSettings;
-import io.spirula.rgw.crypt.LocalKeys;
+import io.spirula.rgw.crypt.ConfiguredKmsKeys;
 import io.spirula.rgw.gateway.Bucket;
-import io.spirula.rgw.gateway.Listing;
+import io.spirula.rgw.gateway.ObjectListing;
 import io.spirula.rgw.gateway.ObjectDraft;
 import io.spirula.rgw.gateway.ObjectGateway;
-import io.spirula.rgw.gateway.Objects;
+import io.spirula.rgw.gateway.BucketObjects;
 import io.spirula.rgw.gateway.User;
 import io.spirula.rgw.gateway.Versioning;
 import io.spirula.rgw.store.rados.RadosStore;
-import io.spirula.rgw.store.rados.StoreSettings;
+import io.spirula.rgw.store.rados.RadosStoreSettings;
 import io.spirula.rgw.stream.ByteSource;
 import io.spirula.rgw.stream.Loop;
 import java.nio.file.Path;
@@ -34,7 +34,7 @@ import java.util.function.Supplier;
  * Fills a bucket with many keys through the gateway's library, and measures lists of it. {@code it/bench/large-bucket}
  * starts this program.
  */
-public record LargeBucket(NettyReactor reactor, Objects objects, int keys) {
+public record LargeBucket(NettyReactor reactor, BucketObjects objects, int keys) {
     /** The keys are {@code data/DDDD/NNNNN}, with so many in each folder. */
     private static final int FOLDER = 10_000;
 
@@ -50,9 +50,9 @@ public record LargeBucket(NettyReactor reactor, Objects objects, int keys) {
                         .conf(Path.of(args[0]))
                         .environment(environment)
                         .connect();
-                RadosStore store = RadosStore.open(rados, environment, StoreSettings.DEFAULT)
+                RadosStore store = RadosStore.open(rados, environment, RadosStoreSettings.DEFAULT)
                         .get()) {
-            var encryption = new EncryptionSettings(false, LocalKeys.parse(""));
+            var encryption = new EncryptionSettings(false, ConfiguredKmsKeys.parse(""));
             ObjectGateway gateway = ObjectGateway.open(
                             store, reactor.clock(), new SecureRandom(), Duration.ofMinutes(5), encryption)
                     .get();
@@ -77,8 +77,8 @@ public record LargeBucket(NettyReactor reactor, Objects objects, int keys) {
 
         Function<Random, Bytes> folder = random -> Bytes.of(String.format("data/%04d/", random.nextInt(keys / FOLDER)));
         Bytes slash = Bytes.of("/");
-        report("a folder's first 1000 keys", folder.andThen(f -> new Listing.Range(f, slash, Bytes.EMPTY, null, 1000)));
-        report("10 common prefixes", folder.andThen(f -> new Listing.Range(Bytes.of("data/"), slash, f, null, 10)));
+        report("a folder's first 1000 keys", folder.andThen(f -> new ObjectListing.Range(f, slash, Bytes.EMPTY, null, 1000)));
+        report("10 common prefixes", folder.andThen(f -> new ObjectListing.Range(Bytes.of("data/"), slash, f, null, 10)));
     }
 
     private <T> T onReactor(Supplier<CompletableFuture<T>> work) throws Exception {
@@ -114,7 +114,7 @@ public record LargeBucket(NettyReactor reactor, Objects objects, int keys) {
     private CompletableFuture<Integer> listAll() {
         Bytes[] after = {Bytes.EMPTY};
         int[] found = {0};
-        return Loop.whileTrue(() -> objects.list(new Listing.Range(Bytes.EMPTY, Bytes.EMPTY, after[0], null, 1000))
+        return Loop.whileTrue(() -> objects.list(new ObjectListing.Range(Bytes.EMPTY, Bytes.EMPTY, after[0], null, 1000))
                         .thenApply(page -> {
                             found[0] += page.entries().size();
                             after[0] = page.last();
@@ -123,7 +123,7 @@ public record LargeBucket(NettyReactor reactor, Objects objects, int keys) {
                 .thenApply(x -> found[0]);
     }
 
-    private void report(String what, Function<Random, Listing.Range> choice) throws Exception {
+    private void report(String what, Function<Random, ObjectListing.Range> choice) throws Exception {
         Random random = new Random(1);
         double[] millis = new double[LISTS];
         for (int i = 0; i < LISTS; i++) {

@@ -5,23 +5,23 @@ import io.spirula.librados.Rados;
 import io.spirula.librados.RadosEnvironment;
 import io.spirula.rgw.admin.UserAdmin;
 import io.spirula.rgw.crypt.EncryptionSettings;
-import io.spirula.rgw.crypt.LocalKeys;
+import io.spirula.rgw.crypt.ConfiguredKmsKeys;
 import io.spirula.rgw.daemon.AllowedEndpoints;
 import io.spirula.rgw.daemon.Gateway;
 import io.spirula.rgw.daemon.GatewaySettings;
 import io.spirula.rgw.gateway.ObjectGateway;
 import io.spirula.rgw.gateway.User;
-import io.spirula.rgw.gateway.UserSettings;
+import io.spirula.rgw.gateway.UserSettingNames;
 import io.spirula.rgw.http.Certificate;
-import io.spirula.rgw.iam.Accounts;
-import io.spirula.rgw.operation.Api;
-import io.spirula.rgw.s3.ServiceOptions;
+import io.spirula.rgw.iam.AccountRegistry;
+import io.spirula.rgw.operation.GatewayApi;
+import io.spirula.rgw.s3.S3ServiceOptions;
 import io.spirula.rgw.s3.TrustedProxy;
 import io.spirula.rgw.store.GatewayStore;
 import io.spirula.rgw.store.MemoryStore;
 import io.spirula.rgw.store.file.FileStore;
 import io.spirula.rgw.store.rados.RadosStore;
-import io.spirula.rgw.store.rados.StoreSettings;
+import io.spirula.rgw.store.rados.RadosStoreSettings;
 import io.spirula.rgw.sync.SyncLimits;
 import java.io.File;
 import java.io.IOException;
@@ -53,10 +53,10 @@ public final class S3TestsGateway {
                 List.of(),
                 Duration.ofSeconds(10),
                 Duration.ofSeconds(10),
-                new EncryptionSettings(false, LocalKeys.parse(KMS_KEYS)),
+                new EncryptionSettings(false, ConfiguredKmsKeys.parse(KMS_KEYS)),
                 Duration.ofSeconds(Long.parseLong(args[0])),
-                new ServiceOptions(
-                        true, Duration.ofSeconds(1), "admin", UserAdmin.UserDefaults.NONE, TrustedProxy.NONE, Api.ALL),
+                new S3ServiceOptions(
+                        true, Duration.ofSeconds(1), "admin", UserAdmin.UserDefaults.NONE, TrustedProxy.NONE, GatewayApi.ALL),
                 SyncLimits.DEFAULT,
                 true,
                 AllowedEndpoints.ALL,
@@ -86,7 +86,7 @@ public final class S3TestsGateway {
             case "folder" -> FileStore.open(Path.of(args[3]), reactor, true);
             default -> {
                 var client = Rados.builder().conf(Path.of(args[3])).environment(environment);
-                yield RadosStore.open(client.connect(), environment, StoreSettings.DEFAULT)
+                yield RadosStore.open(client.connect(), environment, RadosStoreSettings.DEFAULT)
                         .join();
             }
         };
@@ -102,7 +102,7 @@ public final class S3TestsGateway {
     private static User withCapabilities(User user, String... types) {
         User capable = user;
         for (String type : types) {
-            capable = capable.withSetting(UserSettings.CAPABILITY + type, "*");
+            capable = capable.withSetting(UserSettingNames.CAPABILITY + type, "*");
         }
         return capable;
     }
@@ -117,12 +117,12 @@ public final class S3TestsGateway {
     /** Adds an account with its root user. The suite knows the user's keys, and the account's id and address. */
     private static void addAccount(ObjectGateway objects, String section, String id) {
         User root = user(section.replace(" ", ""));
-        User account = new Accounts(objects)
+        User account = new AccountRegistry(objects)
                 .create(id, "", "account" + id, id.toLowerCase(Locale.ROOT) + "@example.com")
                 .join();
         add(
                 objects,
-                Accounts.withRoot(Accounts.member(root, id, "/", objects.clock().now()), true));
+                AccountRegistry.withRoot(AccountRegistry.member(root, id, "/", objects.clock().now()), true));
         describe(section, account.withKeys(root.keys()));
     }
 

@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.msgr.netty.NettyReactor;
-import io.spirula.rgw.store.Blobs;
+import io.spirula.rgw.store.BlobStore;
 import io.spirula.rgw.store.Cell;
 import io.spirula.rgw.store.GatewayStore;
 import io.spirula.rgw.store.RowChange;
-import io.spirula.rgw.store.Section;
+import io.spirula.rgw.store.TableSection;
 import io.spirula.rgw.store.StoreException;
 import io.spirula.rgw.store.Table;
 import io.spirula.rgw.store.file.FileStore;
@@ -31,8 +31,8 @@ import org.junit.jupiter.api.io.TempDir;
  * a small file system.
  */
 class GatewayDiskTest {
-    private static final Cell CELL = new Cell(Section.CURRENT);
-    private static final Bytes PIECE = Bytes.zeros(Blobs.PIECE_BYTES);
+    private static final Cell CELL = new Cell(TableSection.CURRENT);
+    private static final Bytes PIECE = Bytes.zeros(BlobStore.PIECE_BYTES);
 
     @TempDir
     Path temp;
@@ -41,7 +41,7 @@ class GatewayDiskTest {
     private SmallDisk disk;
     private GatewayStore store;
     private Table table;
-    private Blobs blobs;
+    private BlobStore blobs;
 
     @BeforeEach
     void open() throws Exception {

@@ -3,7 +3,7 @@ package io.spirula.it.fuzz;
 import io.spirula.rgw.message.S3Exception;
 import io.spirula.rgw.policy.Action;
 import io.spirula.rgw.policy.Arn;
-import io.spirula.rgw.policy.Environment;
+import io.spirula.rgw.policy.ConditionContext;
 import io.spirula.rgw.policy.Identity;
 import io.spirula.rgw.policy.PolicyDocument;
 import java.util.List;
@@ -63,7 +63,7 @@ final class PolicyTarget {
         };
         policy.isPublic();
         for (Identity identity : IDENTITIES) {
-            Environment facts = new Environment().add("aws:Referer", value).add("aws:username", value);
+            ConditionContext facts = new ConditionContext().add("aws:Referer", value).add("aws:username", value);
             policy.evaluate(identity, Action.GET_OBJECT, Arn.ofObject("", "b", value), facts);
             policy.evaluate(identity, Action.ASSUME_ROLE, Arn.ofIam("RGW1", "role/role"), facts);
         }

@@ -4,7 +4,7 @@ import io.spirula.common.encoding.Bytes;
 import io.spirula.rgw.checksum.ChecksumAlgorithm;
 import io.spirula.rgw.checksum.Hmac;
 import io.spirula.rgw.message.S3Exception;
-import io.spirula.rgw.message.UriText;
+import io.spirula.rgw.message.UriEncoding;
 import io.spirula.rgw.s3.S3Fixture;
 import io.spirula.rgw.xml.XmlElement;
 import java.util.ArrayList;
@@ -84,7 +84,7 @@ final class S3Targets {
                 "GET /bucket/key?acl\ndate: " + DATE + "\nauthorization: AWS alice:"
                         + signV2("GET\n\n\n" + DATE + "\n/bucket/key?acl"),
                 "GET /bucket/key?AWSAccessKeyId=alice&Expires=1772366500&Signature="
-                        + UriText.encode(signV2("GET\n\n\n1772366500\n/bucket/key")));
+                        + UriEncoding.encode(signV2("GET\n\n\n1772366500\n/bucket/key")));
     }
 
     static FuzzTarget chunked() {
@@ -174,7 +174,7 @@ final class S3Targets {
         int status = s3.sendAs(
                         signer,
                         request.method(),
-                        UriText.toAscii(request.target()),
+                        UriEncoding.toAscii(request.target()),
                         request.body(),
                         headers.toArray(String[]::new))
                 .status();

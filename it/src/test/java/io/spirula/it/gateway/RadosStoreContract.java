@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.librados.RadosBuilder;
-import io.spirula.rgw.store.Blobs;
+import io.spirula.rgw.store.BlobStore;
 import io.spirula.rgw.store.GatewayStore;
 import io.spirula.rgw.store.GatewayStoreContract;
-import io.spirula.rgw.store.Placement;
-import io.spirula.rgw.store.rados.StoreSettings;
+import io.spirula.rgw.store.StorageClassPlacement;
+import io.spirula.rgw.store.rados.RadosStoreSettings;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
@@ -39,15 +39,15 @@ abstract class RadosStoreContract extends GatewayStoreContract {
             connected.clear();
             isOpened = true;
         }
-        return connected.open(StoreSettings.DEFAULT);
+        return connected.open(RadosStoreSettings.DEFAULT);
     }
 
     @Test
     void blobsGoToThePoolThatTheirPlaceNames() throws Exception {
         StoreClient connected = Objects.requireNonNull(client);
-        try (GatewayStore store = connected.open(StoreSettings.DEFAULT)) {
-            Blobs blobs = store.blobs(Placement.placeOfPool("default.rgw.log"));
-            Blobs nowhere = store.blobs(Placement.placeOfPool("missing"));
+        try (GatewayStore store = connected.open(RadosStoreSettings.DEFAULT)) {
+            BlobStore blobs = store.blobs(StorageClassPlacement.placeOfPool("default.rgw.log"));
+            BlobStore nowhere = store.blobs(StorageClassPlacement.placeOfPool("missing"));
 
             blobs.write("blob", 0, Bytes.of("cold")).get();
 

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.spirula.it.cluster.InProcessCluster;
 import io.spirula.it.cluster.SpirulaCluster;
 import io.spirula.rgw.store.rados.RadosStore;
-import io.spirula.rgw.store.rados.StoreSettings;
+import io.spirula.rgw.store.rados.RadosStoreSettings;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
@@ -19,7 +19,7 @@ class RadosStoreTest extends RadosStoreContract {
     @Test
     void theStoreNamesItsCluster(InProcessCluster cluster) throws Exception {
         try (StoreClient client = new StoreClient(cluster.client());
-                RadosStore store = client.open(StoreSettings.DEFAULT)) {
+                RadosStore store = client.open(RadosStoreSettings.DEFAULT)) {
             assertThat(store.cluster()).contains(cluster.fsid());
         }
     }

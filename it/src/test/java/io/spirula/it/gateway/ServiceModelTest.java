@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.rgw.checksum.ChecksumAlgorithm;
-import io.spirula.rgw.message.UriText;
+import io.spirula.rgw.message.UriEncoding;
 import io.spirula.rgw.s3.S3Fixture;
-import io.spirula.rgw.store.Section;
+import io.spirula.rgw.store.TableSection;
 import io.spirula.rgw.store.Table;
 import java.io.IOException;
 import java.lang.reflect.Field;
@@ -187,7 +187,7 @@ class ServiceModelTest {
                             .replace("/{Bucket}", "")
                             .replace("{Key+}", "a");
             StringBuilder target = new StringBuilder(uri.contains("?") ? uri : uri + "?x-id=test");
-            query.forEach((name, value) -> target.append("&" + name + "=" + UriText.encode(value)));
+            query.forEach((name, value) -> target.append("&" + name + "=" + UriEncoding.encode(value)));
             return s3.sendAs(
                     situation == Situation.STRANGER ? "bob" : "alice",
                     model.binding.httpMethod().name(),
@@ -202,7 +202,7 @@ class ServiceModelTest {
                     .table());
             List<Object> outcome = new ArrayList<>(List.of(send().toString()));
             for (Table table : List.of(s3.gateway.root(), objects)) {
-                for (Section section : Section.values()) {
+                for (TableSection section : TableSection.values()) {
                     outcome.add(table.scan(section, Bytes.EMPTY, Bytes.EMPTY, 100)
                             .join()
                             .entries());

@@ -10,9 +10,9 @@ import io.spirula.librados.Rados;
 import io.spirula.rgw.store.Cell;
 import io.spirula.rgw.store.GatewayStore;
 import io.spirula.rgw.store.RowChange;
-import io.spirula.rgw.store.Section;
+import io.spirula.rgw.store.TableSection;
 import io.spirula.rgw.store.Table;
-import io.spirula.rgw.store.rados.StoreSettings;
+import io.spirula.rgw.store.rados.RadosStoreSettings;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -32,10 +32,10 @@ import org.junit.jupiter.api.Test;
 class ShardSplitTest {
     private static final String TABLE = "bucket.split";
     private static final int PARALLEL = 16;
-    private static final Cell CURRENT = new Cell(Section.CURRENT);
-    private static final Cell BODY = new Cell(Section.BODY);
-    private static final StoreSettings SMALL_SHARDS =
-            StoreSettings.DEFAULT.withShardBytes(100 << 10).withTakeover(Duration.ofMillis(100));
+    private static final Cell CURRENT = new Cell(TableSection.CURRENT);
+    private static final Cell BODY = new Cell(TableSection.BODY);
+    private static final RadosStoreSettings SMALL_SHARDS =
+            RadosStoreSettings.DEFAULT.withShardBytes(100 << 10).withTakeover(Duration.ofMillis(100));
 
     private static <T> T get(CompletableFuture<T> future) throws Exception {
         return future.get(1, TimeUnit.MINUTES);
@@ -96,7 +96,7 @@ class ShardSplitTest {
         }
     }
 
-    private static List<Bytes> rows(Table table, Section section) throws Exception {
+    private static List<Bytes> rows(Table table, TableSection section) throws Exception {
         List<Bytes> rows = new ArrayList<>();
         Bytes from = Bytes.EMPTY;
         while (true) {
@@ -140,10 +140,10 @@ class ShardSplitTest {
             assertThat(lasting.failures).isEmpty();
             confirmed.addAll(lasting.confirmed);
 
-            List<Bytes> found = rows(table, Section.CURRENT);
+            List<Bytes> found = rows(table, TableSection.CURRENT);
             assertThat(found).containsAll(confirmed).isSorted().doesNotHaveDuplicates();
             assertThat(found.size() - confirmed.size()).isBetween(0, 3 * PARALLEL);
-            assertThat(rows(table, Section.BODY)).isEqualTo(found);
+            assertThat(rows(table, TableSection.BODY)).isEqualTo(found);
             assertThat(get(table.counters()))
                     .containsEntry("objects", (long) found.size())
                     .containsEntry(
@@ -156,7 +156,7 @@ class ShardSplitTest {
             }
             lasting.finish();
             assertThat(lasting.failures).isEmpty();
-            assertThat(rows(table, Section.BODY)).isEmpty();
+            assertThat(rows(table, TableSection.BODY)).isEmpty();
             assertThat(get(table.counters())).containsEntry("objects", 0L).containsEntry("bytes", 0L);
             assertThat(shards(client.rados)).isLessThan(shards / 2);
 

@@ -6,7 +6,7 @@ import io.spirula.librados.Rados;
 import io.spirula.librados.RadosBuilder;
 import io.spirula.librados.RadosEnvironment;
 import io.spirula.rgw.store.rados.RadosStore;
-import io.spirula.rgw.store.rados.StoreSettings;
+import io.spirula.rgw.store.rados.RadosStoreSettings;
 import java.util.concurrent.TimeUnit;
 
 /** A client of a cluster with the reactor on which stores run, like that of one gateway. */
@@ -19,7 +19,7 @@ final class StoreClient implements AutoCloseable {
         rados = client.environment(environment).connect();
     }
 
-    RadosStore open(StoreSettings settings) throws Exception {
+    RadosStore open(RadosStoreSettings settings) throws Exception {
         return RadosStore.open(rados, environment, settings).get(1, TimeUnit.MINUTES);
     }
 

@@ -16,7 +16,7 @@ import io.spirula.it.interop.VstartCluster;
 import io.spirula.it.tier.SystemTier;
 import io.spirula.librados.Rados;
 import io.spirula.rgw.checksum.Hmac;
-import io.spirula.rgw.message.UriText;
+import io.spirula.rgw.message.UriEncoding;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.net.URI;
@@ -227,7 +227,7 @@ class SecretsTest {
                         200,
                         "POST /",
                         "Action=CreateTopic&Name=a&Attributes.entry.1.key=push-endpoint&Attributes.entry.1.value="
-                                + UriText.encode("https://ann:" + MARKER + "endpoint@127.0.0.1:1/" + MARKER + "path")));
+                                + UriEncoding.encode("https://ann:" + MARKER + "endpoint@127.0.0.1:1/" + MARKER + "path")));
         user.send(
                 200,
                 "PUT /bucket?notification",
@@ -267,9 +267,9 @@ class SecretsTest {
                     Stream.of(sortedHeaders).map(header -> header + "\n").collect(Collectors.joining());
             String signature = Base64.getEncoder()
                     .encodeToString(Hmac.sha1(key, words[0] + "\n\n\n" + expires + "\n" + headers + words[1]));
-            Collections.addAll(secrets, signature, UriText.encode(signature));
+            Collections.addAll(secrets, signature, UriEncoding.encode(signature));
             String url = "http://127.0.0.1:%d%s%sAWSAccessKeyId=%s&Expires=%d&Signature=%s"
-                    .formatted(port, words[1], line.contains("?") ? "&" : "?", id, expires, UriText.encode(signature));
+                    .formatted(port, words[1], line.contains("?") ? "&" : "?", id, expires, UriEncoding.encode(signature));
             HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(line.equals("POST /") ? formUrl() : url))
                     .header("x-forwarded-proto", "https")
                     .timeout(Duration.ofMinutes(1))
@@ -286,7 +286,7 @@ class SecretsTest {
         private String formUrl() {
             String time = Instant.now().toString().replaceAll("[-:]|\\.\\d+", "");
             String scope = time.substring(0, 8) + "/default/s3/aws4_request";
-            String query = "X-Amz-Algorithm=AWS4-HMAC-SHA256&X-Amz-Credential=" + UriText.encode(id + "/" + scope)
+            String query = "X-Amz-Algorithm=AWS4-HMAC-SHA256&X-Amz-Credential=" + UriEncoding.encode(id + "/" + scope)
                     + "&X-Amz-Date=" + time + "&X-Amz-Expires=600&X-Amz-SignedHeaders=host";
             String hash = Hmac.hash("POST\n/\n" + query + "\nhost:127.0.0.1:" + port + "\n\nhost\nUNSIGNED-PAYLOAD");
             byte[] derived = Bytes.of("AWS4" + key).toArray();

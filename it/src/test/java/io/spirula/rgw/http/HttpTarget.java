@@ -7,7 +7,7 @@ import io.netty.handler.timeout.IdleStateHandler;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.it.fuzz.FuzzTarget;
 import io.spirula.rgw.message.Response;
-import io.spirula.rgw.stream.Gatherer;
+import io.spirula.rgw.stream.ByteAccumulator;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -28,7 +28,7 @@ public final class HttpTarget {
     private static boolean serve(Bytes input) {
         boolean[] served = {false};
         HttpHandler handler =
-                request -> Gatherer.all(request.body(), size -> {}).handle((body, error) -> {
+                request -> ByteAccumulator.all(request.body(), size -> {}).handle((body, error) -> {
                     served[0] = error == null;
                     return error == null ? Response.of(200, "text/plain", body) : Response.of(400);
                 });

@@ -14,7 +14,7 @@ public final class EnvelopeTarget {
     private EnvelopeTarget() {}
 
     public static FuzzTarget create() {
-        Envelope valid = new Envelope("key", 1000, 20, "a".repeat(32));
+        RpcEnvelope valid = new RpcEnvelope("key", 1000, 20, "a".repeat(32));
         Bytes seed = new Encoder()
                 .string(valid.header(SECRET))
                 .raw(valid.sealResponse(SECRET, "b".repeat(32), Bytes.of("text")))
@@ -22,7 +22,7 @@ public final class EnvelopeTarget {
         return new FuzzTarget(List.of(MalformedInput.class), List.of(seed), input -> {
             Decoder in = new Decoder(input);
             String header = in.string();
-            Envelope envelope = Envelope.parse(header);
+            RpcEnvelope envelope = RpcEnvelope.parse(header);
             return envelope != null
                     && envelope.isSigned(header, SECRET)
                     && !envelope.openResponse(SECRET, in.rest()).isEmpty();

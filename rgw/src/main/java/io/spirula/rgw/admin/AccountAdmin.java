@@ -4,18 +4,18 @@ import io.spirula.common.format.Formatter;
 import io.spirula.rgw.gateway.ObjectGateway;
 import io.spirula.rgw.gateway.Quota;
 import io.spirula.rgw.gateway.User;
-import io.spirula.rgw.iam.Accounts;
+import io.spirula.rgw.iam.AccountRegistry;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /** Creates, shows and removes IAM accounts, with the options and the document of Ceph 19. */
-public record AccountAdmin(ObjectGateway gateway, Accounts accounts) {
+public record AccountAdmin(ObjectGateway gateway, AccountRegistry accounts) {
     public AccountAdmin(ObjectGateway gateway) {
-        this(gateway, new Accounts(gateway));
+        this(gateway, new AccountRegistry(gateway));
     }
 
     /** Creates an account. Its ID is drawn and is also its name, unless the parameters name them. */
-    public CompletableFuture<User> create(Parameters parameters) {
+    public CompletableFuture<User> create(AdminParameters parameters) {
         return accounts.create(
                 parameters.get("account-id"),
                 parameters.text("tenant"),
@@ -24,7 +24,7 @@ public record AccountAdmin(ObjectGateway gateway, Accounts accounts) {
     }
 
     /** Returns the account with an ID or a name. */
-    public CompletableFuture<User> find(Parameters parameters) {
+    public CompletableFuture<User> find(AdminParameters parameters) {
         CompletableFuture<@Nullable User> found = parameters.has("account-id")
                 ? accounts.find(parameters.text("account-id"))
                 : gateway.users().findAccount(parameters.text("tenant"), parameters.text("account-name"));
@@ -32,19 +32,19 @@ public record AccountAdmin(ObjectGateway gateway, Accounts accounts) {
     }
 
     /** Removes an account that has no users, groups, roles and buckets. */
-    public CompletableFuture<Void> remove(Parameters parameters) {
+    public CompletableFuture<Void> remove(AdminParameters parameters) {
         return find(parameters).thenCompose(account -> accounts.remove(account.id()));
     }
 
     /** Returns a new user as a member of the account that the parameters name, or unchanged if they name none. */
-    CompletableFuture<User> join(User user, Parameters parameters) {
+    CompletableFuture<User> join(User user, AdminParameters parameters) {
         boolean root = parameters.isOn("account-root");
         if (!root && !parameters.has("account-id")) {
             return CompletableFuture.completedFuture(user);
         }
         return find(parameters)
                 .thenCompose(account -> join(user, account))
-                .thenApply(member -> Accounts.withRoot(member, root));
+                .thenApply(member -> AccountRegistry.withRoot(member, root));
     }
 
     private CompletableFuture<User> join(User user, User account) {
@@ -53,7 +53,7 @@ public record AccountAdmin(ObjectGateway gateway, Accounts accounts) {
                 throw AdminError.INVALID.exception("the user's tenant is not that of the account");
             }
             AdminError.USER_EXISTS.throwIf(other != null, "the account has a user with this display name");
-            return Accounts.member(user, account.id(), "/", gateway.clock().now());
+            return AccountRegistry.member(user, account.id(), "/", gateway.clock().now());
         });
     }
 
@@ -67,11 +67,11 @@ public record AccountAdmin(ObjectGateway gateway, Accounts accounts) {
         UserDocument document = new UserDocument(out);
         document.quota("quota", Quota.of(account.settings().get(Quota.OF_USER)));
         document.quota("bucket_quota", Quota.of(account.settings().get(Quota.OF_BUCKET)));
-        return out.put("max_users", Accounts.Limit.USERS.of(account))
-                .put("max_roles", Accounts.Limit.ROLES.of(account))
-                .put("max_groups", Accounts.Limit.GROUPS.of(account))
+        return out.put("max_users", AccountRegistry.Limit.USERS.of(account))
+                .put("max_roles", AccountRegistry.Limit.ROLES.of(account))
+                .put("max_groups", AccountRegistry.Limit.GROUPS.of(account))
                 .put("max_buckets", account.maxBuckets())
-                .put("max_access_keys", Accounts.Limit.ACCESS_KEYS_PER_USER.of(account))
+                .put("max_access_keys", AccountRegistry.Limit.ACCESS_KEYS_PER_USER.of(account))
                 .close();
     }
 }

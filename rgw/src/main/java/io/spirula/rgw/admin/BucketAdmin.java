@@ -6,7 +6,7 @@ import io.spirula.rgw.gateway.Bucket;
 import io.spirula.rgw.gateway.ObjectGateway;
 import io.spirula.rgw.gateway.ObjectVersion;
 import io.spirula.rgw.gateway.Quota;
-import io.spirula.rgw.gateway.Usage;
+import io.spirula.rgw.gateway.StorageUsage;
 import io.spirula.rgw.ratelimit.RateLimit;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -18,7 +18,7 @@ public record BucketAdmin(ObjectGateway gateway) {
     private static final String NOT_FOUND = "(2) No such file or directory";
 
     /** Returns the bucket that the parameters name as BUCKET or TENANT/BUCKET. */
-    public CompletableFuture<Bucket> find(Parameters parameters, AdminException missing) {
+    public CompletableFuture<Bucket> find(AdminParameters parameters, AdminException missing) {
         String name = parameters.text("bucket");
         int slash = name.indexOf('/');
         String tenant = slash < 0 ? parameters.text("tenant") : name.substring(0, slash);
@@ -31,7 +31,7 @@ public record BucketAdmin(ObjectGateway gateway) {
     }
 
     /** Passes buckets to {@code visitor} one after the other: those of the parameter uid, or all. */
-    public CompletableFuture<Void> each(Parameters parameters, Function<Bucket, CompletableFuture<Void>> visitor) {
+    public CompletableFuture<Void> each(AdminParameters parameters, Function<Bucket, CompletableFuture<Void>> visitor) {
         String id = parameters.user();
         return id.isEmpty()
                 ? gateway.buckets().each(visitor)
@@ -47,25 +47,25 @@ public record BucketAdmin(ObjectGateway gateway) {
     }
 
     public CompletableFuture<Void> statistics(Bucket bucket, Formatter out) {
-        return gateway.buckets().usage(bucket).thenAccept(usage -> new BucketDocument(out).statistics(bucket, usage));
+        return gateway.buckets().usage(bucket).thenAccept(usage -> new BucketInfoDocument(out).statistics(bucket, usage));
     }
 
     /** Compares a bucket's counters with its objects. */
     public CompletableFuture<Void> check(Bucket bucket, Formatter out) {
-        Usage.Sum sum = new Usage.Sum();
+        StorageUsage.Sum sum = new StorageUsage.Sum();
         return new BucketContents(gateway.objects(bucket))
                 .each(entry -> {
                     if (!entry.version().deleteMarker()) {
-                        sum.add(Usage.ofObject(entry.version().size()));
+                        sum.add(StorageUsage.ofObject(entry.version().size()));
                     }
                     return CompletableFuture.completedFuture(null);
                 })
                 .thenCompose(x -> gateway.buckets().usage(bucket))
                 .thenAccept(usage -> {
-                    BucketDocument document = new BucketDocument(out);
+                    BucketInfoDocument document = new BucketInfoDocument(out);
                     out.openObject("").openArray("invalid_multipart_entries").close();
                     out.openObject("check_result").openObject("existing_header");
-                    document.usage(new Usage(usage.objects(), usage.bytes(), usage.rounded(), 0, 0));
+                    document.usage(new StorageUsage(usage.objects(), usage.bytes(), usage.rounded(), 0, 0));
                     out.close().openObject("calculated_header");
                     document.usage(sum.total());
                     out.close().close().close();
@@ -73,7 +73,7 @@ public record BucketAdmin(ObjectGateway gateway) {
     }
 
     /** Gives a bucket to a user, and another name if the parameter bucket-new-name is there. */
-    public CompletableFuture<Bucket> link(Parameters parameters) {
+    public CompletableFuture<Bucket> link(AdminParameters parameters) {
         AdminError.INVALID.throwIf(parameters.user().isEmpty(), "(22) Invalid argument: empty user id");
         String message = NOT_FOUND + ": failed to fetch bucket info for bucket=" + parameters.text("bucket");
         return find(parameters, AdminError.NO_SUCH_ENTRY.exception(message))
@@ -94,7 +94,7 @@ public record BucketAdmin(ObjectGateway gateway) {
     }
 
     /** Gives a bucket and its objects to a user. Returns the number of versions. */
-    public CompletableFuture<Long> changeOwner(Parameters parameters) {
+    public CompletableFuture<Long> changeOwner(AdminParameters parameters) {
         return link(parameters)
                 .thenCompose(bucket -> new BucketContents(gateway.objects(bucket)).each(entry -> {
                     UnaryOperator<ObjectVersion> edit = version -> version.withOwner(bucket.owner());
@@ -103,7 +103,7 @@ public record BucketAdmin(ObjectGateway gateway) {
                 }));
     }
 
-    public CompletableFuture<Void> unlink(Parameters parameters) {
+    public CompletableFuture<Void> unlink(AdminParameters parameters) {
         AdminError.INVALID.throwIf(parameters.user().isEmpty(), "(22) Invalid argument");
         AdminException missing = AdminError.NO_SUCH_ENTRY.exception(NOT_FOUND);
         return find(parameters, missing).thenCompose(bucket -> {
@@ -113,7 +113,7 @@ public record BucketAdmin(ObjectGateway gateway) {
     }
 
     /** Removes a bucket. With the parameter purge-objects, removes its objects first. */
-    public CompletableFuture<Void> remove(Parameters parameters) {
+    public CompletableFuture<Void> remove(AdminParameters parameters) {
         AdminException missing = AdminError.NO_SUCH_BUCKET.exception(NOT_FOUND);
         return find(parameters, missing)
                 .thenCompose(bucket -> (parameters.isOn("purge-objects")
@@ -123,7 +123,7 @@ public record BucketAdmin(ObjectGateway gateway) {
     }
 
     /** Removes an object. */
-    public CompletableFuture<Void> removeObject(Parameters parameters) {
+    public CompletableFuture<Void> removeObject(AdminParameters parameters) {
         AdminException missing = AdminError.NO_SUCH_ENTRY.exception(NOT_FOUND);
         return find(parameters, missing)
                 .thenCompose(bucket -> gateway.objects(bucket)
@@ -134,7 +134,7 @@ public record BucketAdmin(ObjectGateway gateway) {
     }
 
     /** Changes the quota of one bucket. */
-    public CompletableFuture<Void> changeQuota(Parameters parameters, UnaryOperator<Quota> change) {
+    public CompletableFuture<Void> changeQuota(AdminParameters parameters, UnaryOperator<Quota> change) {
         return changeDocument(
                 parameters,
                 Quota.OF_BUCKET,
@@ -142,7 +142,7 @@ public record BucketAdmin(ObjectGateway gateway) {
     }
 
     /** Changes the rate limit of one bucket. */
-    public CompletableFuture<Void> changeRateLimit(Parameters parameters, UnaryOperator<RateLimit> change) {
+    public CompletableFuture<Void> changeRateLimit(AdminParameters parameters, UnaryOperator<RateLimit> change) {
         return changeDocument(
                 parameters,
                 RateLimit.SETTING,
@@ -150,7 +150,7 @@ public record BucketAdmin(ObjectGateway gateway) {
     }
 
     private CompletableFuture<Void> changeDocument(
-            Parameters parameters, String name, Function<@Nullable String, String> change) {
+            AdminParameters parameters, String name, Function<@Nullable String, String> change) {
         String message = "could not get bucket info for bucket=" + parameters.text("bucket") + ": " + NOT_FOUND;
         return find(parameters, AdminError.NO_SUCH_ENTRY.exception(message))
                 .thenCompose(bucket ->

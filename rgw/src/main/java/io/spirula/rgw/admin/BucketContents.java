@@ -1,9 +1,9 @@
 package io.spirula.rgw.admin;
 
 import io.spirula.common.encoding.Bytes;
-import io.spirula.rgw.gateway.Listing;
-import io.spirula.rgw.gateway.Objects;
-import io.spirula.rgw.gateway.Uploads;
+import io.spirula.rgw.gateway.ObjectListing;
+import io.spirula.rgw.gateway.BucketObjects;
+import io.spirula.rgw.gateway.MultipartUploads;
 import io.spirula.rgw.stream.Loop;
 import io.spirula.rgw.stream.Step;
 import java.util.List;
@@ -11,12 +11,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /** Works on all objects, versions and uploads of a bucket. */
-record BucketContents(Objects objects) {
-    private static final Listing.Range FIRST = Listing.Range.first(Bytes.EMPTY, 1000);
+record BucketContents(BucketObjects objects) {
+    private static final ObjectListing.Range FIRST = ObjectListing.Range.first(Bytes.EMPTY, 1000);
 
     /** Passes all versions and delete markers to {@code visitor}, one after the other. Returns their number. */
-    CompletableFuture<Long> each(Function<Listing.Entry, CompletableFuture<?>> visitor) {
-        record Cursor(Listing.Range range, long visited) {}
+    CompletableFuture<Long> each(Function<ObjectListing.Entry, CompletableFuture<?>> visitor) {
+        record Cursor(ObjectListing.Range range, long visited) {}
         return Loop.iterate(
                 new Cursor(FIRST, 0),
                 at -> objects.listVersions(at.range).thenCompose(page -> {
@@ -30,13 +30,13 @@ record BucketContents(Objects objects) {
 
     /** Removes all versions and aborts all uploads. */
     CompletableFuture<Void> purge() {
-        Uploads uploads = objects.uploads();
+        MultipartUploads uploads = objects.uploads();
         return Loop.whileTrue(() -> objects.listVersions(FIRST).thenCompose(page -> all(page.entries(), this::delete)))
                 .thenCompose(x -> Loop.whileTrue(() -> uploads.list(FIRST)
                         .thenCompose(page -> all(page.uploads(), e -> uploads.abort(e.key(), e.upload())))));
     }
 
-    private CompletableFuture<?> delete(Listing.Entry entry) {
+    private CompletableFuture<?> delete(ObjectListing.Entry entry) {
         return objects.delete(entry.key(), entry.version().id(), entry.version().owner(), version -> {});
     }
 

@@ -10,16 +10,16 @@ import io.spirula.common.encoding.MalformedInput;
 import io.spirula.rgw.gateway.Bucket;
 import io.spirula.rgw.gateway.ObjectGateway;
 import io.spirula.rgw.gateway.User;
-import io.spirula.rgw.iam.Records;
+import io.spirula.rgw.iam.IamEntityRegistry;
 import io.spirula.rgw.store.Cell;
-import io.spirula.rgw.store.Position;
+import io.spirula.rgw.store.ScanPosition;
 import io.spirula.rgw.store.RowChange;
-import io.spirula.rgw.store.Section;
+import io.spirula.rgw.store.TableSection;
 import io.spirula.rgw.store.StoreException;
 import io.spirula.rgw.store.Table;
 import io.spirula.rgw.stream.Failures;
 import io.spirula.rgw.stream.Loop;
-import io.spirula.rgw.zone.Documents;
+import io.spirula.rgw.zone.ZoneJson;
 import io.spirula.rgw.zone.ZoneStore;
 import java.util.ArrayList;
 import java.util.List;
@@ -38,7 +38,7 @@ public record GatewayBackup(List<Entry> entries) {
             (backup, out) -> out.struct(1, 1, body -> body.list(backup.entries, Entry::encode)),
             in -> in.struct(1, (body, version) -> new GatewayBackup(body.list(Entry::decode))));
 
-    private static final List<Section> SECTIONS = List.of(Section.USER, Section.SETTING, Section.BUCKET);
+    private static final List<TableSection> SECTIONS = List.of(TableSection.USER, TableSection.SETTING, TableSection.BUCKET);
     private static final Bytes SETTINGS = Bytes.of("setting.");
     private static final Bytes ENCRYPTION = Bytes.of("setting." + ObjectGateway.ENCRYPTION);
 
@@ -56,7 +56,7 @@ public record GatewayBackup(List<Entry> entries) {
         }
     }
 
-    private static Section section(String name) {
+    private static TableSection section(String name) {
         return SECTIONS.stream()
                 .filter(section -> section.name().equals(name))
                 .findFirst()
@@ -66,8 +66,8 @@ public record GatewayBackup(List<Entry> entries) {
     /** Reads the table {@link ObjectGateway#ROOT}, which may change meanwhile. */
     public static CompletableFuture<GatewayBackup> take(Table root) {
         List<Entry> entries = new ArrayList<>();
-        Function<Section, CompletableFuture<Void>> read =
-                section -> Position.start(section).eachPage(root, PAGE, page -> {
+        Function<TableSection, CompletableFuture<Void>> read =
+                section -> ScanPosition.start(section).eachPage(root, PAGE, page -> {
                     page.forEach(e -> entries.add(new Entry(new Cell(section, e.column()), e.row(), e.value())));
                     return CompletableFuture.allOf();
                 });
@@ -76,7 +76,7 @@ public record GatewayBackup(List<Entry> entries) {
 
     /** Returns the user with an id, or null if there is none. */
     public @Nullable User user(String id) {
-        Cell cell = new Cell(Section.USER, Bytes.of(id));
+        Cell cell = new Cell(TableSection.USER, Bytes.of(id));
         return entries.stream()
                 .filter(e -> e.cell.equals(cell))
                 .findFirst()
@@ -96,7 +96,7 @@ public record GatewayBackup(List<Entry> entries) {
         List<Entry> restored = new ArrayList<>();
         return take(gateway.root())
                 .thenCompose(present -> makeRoomForKey(gateway, present).thenCompose(x -> {
-                    Set<String> ids = present.in(Section.BUCKET).stream()
+                    Set<String> ids = present.in(TableSection.BUCKET).stream()
                             .map(entry -> Bucket.CODEC.fromBytes(entry.value).id())
                             .collect(Collectors.toSet());
                     return Loop.each(
@@ -114,7 +114,7 @@ public record GatewayBackup(List<Entry> entries) {
      */
     public CompletableFuture<Boolean> isOfAnotherZone(ObjectGateway gateway) {
         Cell self = ZoneStore.cell(ZoneStore.SELF);
-        List<Entry> buckets = in(Section.BUCKET);
+        List<Entry> buckets = in(TableSection.BUCKET);
         if (buckets.isEmpty() || in(ZoneStore.ROW).stream().noneMatch(entry -> entry.cell.equals(self))) {
             return completedFuture(false);
         }
@@ -138,7 +138,7 @@ public record GatewayBackup(List<Entry> entries) {
         if (old.isEmpty() || own.isEmpty() || old.equals(own)) {
             return CompletableFuture.allOf();
         }
-        if (!present.in(Section.BUCKET).isEmpty()) {
+        if (!present.in(TableSection.BUCKET).isEmpty()) {
             throw AdminError.INVALID.exception(
                     "the gateway has another key for SSE-S3 than the backup, and only one can stay:"
                             + " save the objects of its present buckets, and remove these buckets first");
@@ -148,10 +148,10 @@ public record GatewayBackup(List<Entry> entries) {
 
     /** @param ids the ids of the zone's buckets, which may have got other names */
     private static CompletableFuture<Boolean> restore(ObjectGateway gateway, Entry entry, Set<String> ids) {
-        if (entry.cell.section() == Section.USER) {
+        if (entry.cell.section() == TableSection.USER) {
             return gateway.users().replace(null, User.CODEC.fromBytes(entry.value));
         }
-        if (entry.cell.section() == Section.BUCKET) {
+        if (entry.cell.section() == TableSection.BUCKET) {
             Bucket bucket = Bucket.CODEC.fromBytes(entry.value);
             return ids.contains(bucket.id())
                     ? completedFuture(false)
@@ -160,7 +160,7 @@ public record GatewayBackup(List<Entry> entries) {
         if (!entry.row.startsWith(SETTINGS)) {
             return completedFuture(false);
         }
-        Records<?> entities = Records.ofKind(gateway, entry.row.utf8().substring(SETTINGS.size()));
+        IamEntityRegistry<?> entities = IamEntityRegistry.ofKind(gateway, entry.row.utf8().substring(SETTINGS.size()));
         if (entities != null) {
             return entities.restore(entry.cell.column().utf8(), entry.value.utf8());
         }
@@ -174,12 +174,12 @@ public record GatewayBackup(List<Entry> entries) {
         Cell copied = ZoneStore.cell(ZoneStore.COPIED);
         if (change.values().containsKey(copied)) {
             // The zone is behind the master of any period now, so its promotion needs the operator's consent.
-            change.put(copied, Documents.write(""));
+            change.put(copied, ZoneJson.write(""));
         }
         return change.putsValues() ? gateway.root().commit(change) : completedFuture(false);
     }
 
-    private List<Entry> in(Section section) {
+    private List<Entry> in(TableSection section) {
         return entries.stream().filter(entry -> entry.cell.section() == section).toList();
     }
 
@@ -189,6 +189,6 @@ public record GatewayBackup(List<Entry> entries) {
 
     @Override
     public String toString() {
-        return in(Section.USER).size() + " users and " + in(Section.BUCKET).size() + " buckets of the S3 gateway";
+        return in(TableSection.USER).size() + " users and " + in(TableSection.BUCKET).size() + " buckets of the S3 gateway";
     }
 }

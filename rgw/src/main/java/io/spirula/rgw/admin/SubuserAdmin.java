@@ -2,19 +2,19 @@ package io.spirula.rgw.admin;
 
 import io.spirula.rgw.gateway.ObjectGateway;
 import io.spirula.rgw.gateway.User;
-import io.spirula.rgw.gateway.UserSettings;
+import io.spirula.rgw.gateway.UserSettingNames;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /** Creates, changes and removes subusers: names with keys of their own, which may be allowed to do less. */
 public record SubuserAdmin(ObjectGateway gateway, UserAdmin users) {
-    private static String setting(Parameters parameters) {
+    private static String setting(AdminParameters parameters) {
         AdminError.INVALID.throwIf(parameters.subuser().isEmpty(), "unable to parse request, empty subuser name");
-        return UserSettings.SUBUSER + parameters.subuser();
+        return UserSettingNames.SUBUSER + parameters.subuser();
     }
 
     /** Returns the stored name of the parameter access, or null if it is missing. */
-    private static @Nullable String access(Parameters parameters) {
+    private static @Nullable String access(AdminParameters parameters) {
         return switch (parameters.get("access")) {
             case null -> null;
             case "read" -> "read";
@@ -26,11 +26,11 @@ public record SubuserAdmin(ObjectGateway gateway, UserAdmin users) {
     }
 
     /** Creates a subuser with a key, which is one for Swift unless the parameter key-type says s3. */
-    public CompletableFuture<User> create(Parameters parameters) {
+    public CompletableFuture<User> create(AdminParameters parameters) {
         String setting = setting(parameters);
         String access = access(parameters);
         String type = parameters.text("key-type").equals("s3") ? "s3" : "swift";
-        KeyChange key = new KeyChange(gateway, parameters.with("key-type", type).with("gen-secret", ""));
+        AccessKeyChange key = new AccessKeyChange(gateway, parameters.with("key-type", type).with("gen-secret", ""));
         return users.edit(parameters.user(), UserAdmin.notLoaded(), user -> {
             User changed = user.settings().containsKey(setting)
                     ? user
@@ -39,10 +39,10 @@ public record SubuserAdmin(ObjectGateway gateway, UserAdmin users) {
         });
     }
 
-    public CompletableFuture<User> modify(Parameters parameters) {
+    public CompletableFuture<User> modify(AdminParameters parameters) {
         String setting = setting(parameters);
         String access = access(parameters);
-        KeyChange key = new KeyChange(gateway, parameters);
+        AccessKeyChange key = new AccessKeyChange(gateway, parameters);
         return users.edit(parameters.user(), UserAdmin.notLoaded(), user -> {
             if (!user.settings().containsKey(setting)) {
                 throw AdminError.NO_SUCH_SUBUSER.exception("unable to modify subuser, subuser does not exist");
@@ -53,7 +53,7 @@ public record SubuserAdmin(ObjectGateway gateway, UserAdmin users) {
     }
 
     /** Removes a subuser with its keys. */
-    public CompletableFuture<User> remove(Parameters parameters) {
+    public CompletableFuture<User> remove(AdminParameters parameters) {
         String setting = setting(parameters);
         return users.edit(parameters.user(), UserAdmin.notLoaded(), user -> {
             if (!user.settings().containsKey(setting)) {
@@ -61,7 +61,7 @@ public record SubuserAdmin(ObjectGateway gateway, UserAdmin users) {
                         "unable to remove subuser, subuser not found: " + parameters.subuser());
             }
             return user.withSetting(setting, null)
-                    .withSetting(UserSettings.SWIFT_KEY + parameters.subuser(), null)
+                    .withSetting(UserSettingNames.SWIFT_KEY + parameters.subuser(), null)
                     .withKeys(user.keys().stream()
                             .filter(key -> !key.subuser().equals(parameters.subuser()))
                             .toList());

@@ -2,7 +2,7 @@ package io.spirula.rgw.admin;
 
 import io.spirula.common.format.Formatter;
 import io.spirula.common.format.Times;
-import io.spirula.rgw.usage.Traffic;
+import io.spirula.rgw.usage.UsageCounts;
 import io.spirula.rgw.usage.UsageEntry;
 import io.spirula.rgw.usage.UsageFilter;
 import io.spirula.rgw.usage.UsageLog;
@@ -18,7 +18,7 @@ import java.util.concurrent.CompletableFuture;
  */
 public record UsageDocument(UsageFilter filter, Set<String> categories, boolean entries, boolean summary) {
     public CompletableFuture<Void> write(UsageLog log, Formatter out) {
-        SortedMap<String, SortedMap<String, Traffic>> sums = new TreeMap<>();
+        SortedMap<String, SortedMap<String, UsageCounts>> sums = new TreeMap<>();
         out.openObject("usage");
         if (entries) {
             out.openArray("entries");
@@ -29,10 +29,10 @@ public record UsageDocument(UsageFilter filter, Set<String> categories, boolean 
                         endLastUser(out, sums.keySet());
                         out.openObject("user").put("user", entry.user()).openArray("buckets");
                     }
-                    SortedMap<String, Traffic> sum = sums.computeIfAbsent(entry.user(), x -> new TreeMap<>());
-                    SortedMap<String, Traffic> shown = new TreeMap<>(entry.categories());
+                    SortedMap<String, UsageCounts> sum = sums.computeIfAbsent(entry.user(), x -> new TreeMap<>());
+                    SortedMap<String, UsageCounts> shown = new TreeMap<>(entry.categories());
                     shown.keySet().removeIf(name -> !categories.isEmpty() && !categories.contains(name));
-                    shown.forEach((category, traffic) -> sum.merge(category, traffic, Traffic::plus));
+                    shown.forEach((category, traffic) -> sum.merge(category, traffic, UsageCounts::plus));
                     if (entries) {
                         write(entry, shown, out);
                     }
@@ -45,7 +45,7 @@ public record UsageDocument(UsageFilter filter, Set<String> categories, boolean 
                     if (summary) {
                         out.objects("summary", "user", sums.entrySet(), sum -> {
                             categories(sum.getValue(), out.put("user", sum.getKey()));
-                            Traffic total = sum.getValue().values().stream().reduce(Traffic.NONE, Traffic::plus);
+                            UsageCounts total = sum.getValue().values().stream().reduce(UsageCounts.NONE, UsageCounts::plus);
                             out.object("total", () -> counts(total, out));
                         });
                     }
@@ -59,7 +59,7 @@ public record UsageDocument(UsageFilter filter, Set<String> categories, boolean 
         }
     }
 
-    private static void write(UsageEntry entry, SortedMap<String, Traffic> shown, Formatter out) {
+    private static void write(UsageEntry entry, SortedMap<String, UsageCounts> shown, Formatter out) {
         out.openObject("bucket")
                 .put("bucket", entry.bucket())
                 .put("time", Times.utc(entry.hour()))
@@ -69,11 +69,11 @@ public record UsageDocument(UsageFilter filter, Set<String> categories, boolean 
         out.close();
     }
 
-    private static void categories(SortedMap<String, Traffic> all, Formatter out) {
+    private static void categories(SortedMap<String, UsageCounts> all, Formatter out) {
         out.objects("categories", "entry", all.entrySet(), e -> counts(e.getValue(), out.put("category", e.getKey())));
     }
 
-    private static void counts(Traffic traffic, Formatter out) {
+    private static void counts(UsageCounts traffic, Formatter out) {
         out.put("bytes_sent", traffic.bytesSent())
                 .put("bytes_received", traffic.bytesReceived())
                 .put("ops", traffic.requests())

@@ -13,7 +13,7 @@ import io.spirula.rgw.gateway.ObjectGateway;
 import io.spirula.rgw.gateway.OperationMask;
 import io.spirula.rgw.gateway.Quota;
 import io.spirula.rgw.gateway.User;
-import io.spirula.rgw.gateway.UserSettings;
+import io.spirula.rgw.gateway.UserSettingNames;
 import io.spirula.rgw.ratelimit.RateLimit;
 import io.spirula.rgw.stream.Attempt;
 import io.spirula.rgw.stream.Loop;
@@ -65,7 +65,7 @@ public record UserAdmin(ObjectGateway gateway, UserDefaults defaults) {
     }
 
     /** Returns the user that the parameters name by id or access key. */
-    public CompletableFuture<User> find(Parameters parameters) {
+    public CompletableFuture<User> find(AdminParameters parameters) {
         String key = parameters.text("access-key");
         CompletableFuture<@Nullable User> found = parameters.user().isEmpty() && !key.isEmpty()
                 ? gateway.users().findByKey(key)
@@ -73,8 +73,8 @@ public record UserAdmin(ObjectGateway gateway, UserDefaults defaults) {
         return found.thenApply(user -> AdminError.USER_NOT_LOADED.throwIfNull(user, "no user info saved"));
     }
 
-    public CompletableFuture<User> create(Parameters parameters) {
-        KeyChange key = new KeyChange(gateway, parameters);
+    public CompletableFuture<User> create(AdminParameters parameters) {
+        AccessKeyChange key = new AccessKeyChange(gateway, parameters);
         String id = parameters.user();
         if (parameters.text("display-name").isEmpty()) {
             throw invalidParameters("no display name specified");
@@ -88,15 +88,15 @@ public record UserAdmin(ObjectGateway gateway, UserDefaults defaults) {
             }
             User user =
                     apply(defaults.newUser(id, parameters.text("display-name")), parameters, "unable to create user");
-            KeyChange wanted =
-                    key.isWanted() ? key : new KeyChange(gateway, new Parameters(Map.of("gen-access-key", "")));
+            AccessKeyChange wanted =
+                    key.isWanted() ? key : new AccessKeyChange(gateway, new AdminParameters(Map.of("gen-access-key", "")));
             User complete = during("unable to create user, unable to create access key", wanted::add, user);
             return new AccountAdmin(gateway).join(complete, parameters).thenCompose(this::add);
         });
     }
 
     private CompletableFuture<User> add(User draft) {
-        User user = draft.withSetting(UserSettings.INCARNATION, gateway.uniqueName());
+        User user = draft.withSetting(UserSettingNames.INCARNATION, gateway.uniqueName());
         return checkAliases(null, user).thenCompose(x -> replace(null, user)).thenApply(x -> user);
     }
 
@@ -120,7 +120,7 @@ public record UserAdmin(ObjectGateway gateway, UserDefaults defaults) {
     }
 
     /** Applies the parameters that are simple values of a user, and adds capabilities. */
-    private static User apply(User user, Parameters parameters, String activity) {
+    private static User apply(User user, AdminParameters parameters, String activity) {
         User changed = user;
         if (!parameters.text("display-name").isEmpty()) {
             changed = changed.withDisplayName(parameters.text("display-name"));
@@ -132,10 +132,10 @@ public record UserAdmin(ObjectGateway gateway, UserDefaults defaults) {
         changed = changed.withSuspended(parameters.isOn("suspended", user.suspended()));
         if (parameters.has("op-mask")) {
             changed = changed.withSetting(
-                    UserSettings.OPERATIONS,
+                    UserSettingNames.OPERATIONS,
                     OperationMask.of(parameters.text("op-mask")).toString());
         }
-        for (String flag : new String[] {UserSettings.ADMIN, UserSettings.SYSTEM}) {
+        for (String flag : new String[] {UserSettingNames.ADMIN, UserSettingNames.SYSTEM}) {
             if (parameters.has(flag)) {
                 changed = changed.withSetting(flag, parameters.isOn(flag) ? "true" : null);
             }
@@ -143,7 +143,7 @@ public record UserAdmin(ObjectGateway gateway, UserDefaults defaults) {
         return parameters.has("caps")
                 ? during(
                         activity + ", unable to add user capabilities",
-                        u -> Capabilities.change(u, parameters.text("caps"), true),
+                        u -> UserCaps.change(u, parameters.text("caps"), true),
                         changed)
                 : changed;
     }
@@ -190,11 +190,11 @@ public record UserAdmin(ObjectGateway gateway, UserDefaults defaults) {
         error.throwIf(found != null && !found.id().equals(own.id()), message);
     }
 
-    public CompletableFuture<User> modify(Parameters parameters) {
+    public CompletableFuture<User> modify(AdminParameters parameters) {
         if (parameters.has("account-id") || parameters.has("account-root")) {
             throw invalidParameters("only new users can join an account");
         }
-        KeyChange key = new KeyChange(gateway, parameters);
+        AccessKeyChange key = new AccessKeyChange(gateway, parameters);
         return edit(parameters.user(), notFound(), user -> {
             User changed = apply(user, parameters, "unable to modify user");
             return key.isWanted()
@@ -207,12 +207,12 @@ public record UserAdmin(ObjectGateway gateway, UserDefaults defaults) {
         return AdminError.NO_SUCH_USER.exception("unable to modify user, user not found");
     }
 
-    public CompletableFuture<User> suspend(Parameters parameters, boolean suspended) {
+    public CompletableFuture<User> suspend(AdminParameters parameters, boolean suspended) {
         return edit(parameters.user(), notFound(), user -> user.withSuspended(suspended));
     }
 
     /** Removes a user. With the parameter purge-data, removes the user's buckets and objects first. */
-    public CompletableFuture<Void> remove(Parameters parameters) {
+    public CompletableFuture<Void> remove(AdminParameters parameters) {
         if (parameters.user().isEmpty()) {
             throw invalidParameters("unable to perform operations on the anonymous user");
         }
@@ -243,17 +243,17 @@ public record UserAdmin(ObjectGateway gateway, UserDefaults defaults) {
         });
     }
 
-    public CompletableFuture<User> addKey(Parameters parameters) {
-        KeyChange key = new KeyChange(gateway, parameters);
+    public CompletableFuture<User> addKey(AdminParameters parameters) {
+        AccessKeyChange key = new AccessKeyChange(gateway, parameters);
         return changeKey(parameters, key.isWanted() || key.isSwift(), key::add);
     }
 
-    public CompletableFuture<User> removeKey(Parameters parameters) {
-        KeyChange key = new KeyChange(gateway, parameters);
+    public CompletableFuture<User> removeKey(AdminParameters parameters) {
+        AccessKeyChange key = new AccessKeyChange(gateway, parameters);
         return changeKey(parameters, parameters.has("access-key") || key.isSwift(), key::remove);
     }
 
-    private CompletableFuture<User> changeKey(Parameters parameters, boolean namesKey, UnaryOperator<User> change) {
+    private CompletableFuture<User> changeKey(AdminParameters parameters, boolean namesKey, UnaryOperator<User> change) {
         AdminError.INVALID_ACCESS_KEY.throwUnless(namesKey, "unable to parse request, empty access key");
         return edit(parameters.user(), notLoaded(), change);
     }
@@ -262,10 +262,10 @@ public record UserAdmin(ObjectGateway gateway, UserDefaults defaults) {
         return AdminError.USER_NOT_LOADED.exception("unable to parse request, " + NOT_LOADED);
     }
 
-    public CompletableFuture<User> changeCapabilities(Parameters parameters, boolean add) {
+    public CompletableFuture<User> changeCapabilities(AdminParameters parameters, boolean add) {
         AdminError.INVALID_CAPABILITY.throwIf(parameters.text("caps").isEmpty(), "empty user caps");
         AdminException missing = AdminError.USER_NOT_LOADED.exception(NOT_LOADED);
-        return edit(parameters.user(), missing, user -> Capabilities.change(user, parameters.text("caps"), add));
+        return edit(parameters.user(), missing, user -> UserCaps.change(user, parameters.text("caps"), add));
     }
 
     /** Changes a user's quota. The setting is {@link Quota#OF_USER} or {@link Quota#OF_BUCKET}. */

@@ -3,10 +3,10 @@ package io.spirula.rgw.admin;
 import io.spirula.common.format.Formatter;
 import io.spirula.rgw.gateway.OperationMask;
 import io.spirula.rgw.gateway.Quota;
-import io.spirula.rgw.gateway.Usage;
+import io.spirula.rgw.gateway.StorageUsage;
 import io.spirula.rgw.gateway.User;
-import io.spirula.rgw.gateway.UserSettings;
-import io.spirula.rgw.iam.Accounts;
+import io.spirula.rgw.gateway.UserSettingNames;
+import io.spirula.rgw.iam.AccountRegistry;
 import io.spirula.rgw.ratelimit.RateLimit;
 import java.util.Comparator;
 import java.util.Map;
@@ -29,7 +29,7 @@ public record UserDocument(Formatter out) {
         out.put("max_buckets", user.maxBuckets());
         subusers(user);
         keys(user);
-        Map<String, String> swiftKeys = user.settingsUnder(UserSettings.SWIFT_KEY);
+        Map<String, String> swiftKeys = user.settingsUnder(UserSettingNames.SWIFT_KEY);
         out.objects("swift_keys", "key", swiftKeys.entrySet(), key -> {
             out.put("user", user.id() + ":" + key.getKey());
             out.put("secret_key", key.getValue());
@@ -37,8 +37,8 @@ public record UserDocument(Formatter out) {
         capabilities(user);
         out.put(
                 "op_mask",
-                OperationMask.of(user.settings().get(UserSettings.OPERATIONS)).toString());
-        for (String flag : new String[] {UserSettings.SYSTEM, UserSettings.ADMIN}) {
+                OperationMask.of(user.settings().get(UserSettingNames.OPERATIONS)).toString());
+        for (String flag : new String[] {UserSettingNames.SYSTEM, UserSettingNames.ADMIN}) {
             boolean set = user.settings().containsKey(flag);
             if (set || api) {
                 out.put(flag, Boolean.toString(set));
@@ -50,17 +50,17 @@ public record UserDocument(Formatter out) {
         quota("bucket_quota", Quota.of(user.settings().get(Quota.OF_BUCKET)));
         quota("user_quota", Quota.of(user.settings().get(Quota.OF_USER)));
         out.openArray("temp_url_keys").close();
-        out.put("type", Accounts.isRoot(user) ? "root" : "rgw");
+        out.put("type", AccountRegistry.isRoot(user) ? "root" : "rgw");
         out.openArray("mfa_ids").close();
         String account = user.account();
         if (account != null) {
-            out.put("account_id", account).put("path", Accounts.path(user));
+            out.put("account_id", account).put("path", AccountRegistry.path(user));
         }
     }
 
     public void subusers(User user) {
         out.objects(
-                "subusers", "subuser", user.settingsUnder(UserSettings.SUBUSER).entrySet(), subuser -> {
+                "subusers", "subuser", user.settingsUnder(UserSettingNames.SUBUSER).entrySet(), subuser -> {
                     out.put("id", user.id() + ":" + subuser.getKey());
                     out.put("permissions", subuser.getValue());
                 });
@@ -79,9 +79,9 @@ public record UserDocument(Formatter out) {
     }
 
     public void capabilities(User user) {
-        out.objects("caps", "cap", user.settingsUnder(UserSettings.CAPABILITY).keySet(), type -> {
+        out.objects("caps", "cap", user.settingsUnder(UserSettingNames.CAPABILITY).keySet(), type -> {
             out.put("type", type);
-            out.put("perm", Capabilities.name(Capabilities.of(user, type)));
+            out.put("perm", UserCaps.name(UserCaps.of(user, type)));
         });
     }
 
@@ -96,8 +96,8 @@ public record UserDocument(Formatter out) {
     }
 
     /** Writes the sum over a user's buckets. */
-    public void statistics(Usage usage) {
-        new BucketDocument(out).category("stats", usage.bytes(), usage.rounded(), usage.objects());
+    public void statistics(StorageUsage usage) {
+        new BucketInfoDocument(out).category("stats", usage.bytes(), usage.rounded(), usage.objects());
     }
 
     public void quota(String name, Quota quota) {
@@ -105,7 +105,7 @@ public record UserDocument(Formatter out) {
                 .put("enabled", quota.enabled())
                 .put("check_on_raw", false)
                 .put("max_size", quota.maxSize())
-                .put("max_size_kb", quota.maxSize() < 0 ? 0 : BucketDocument.kib(quota.maxSize()))
+                .put("max_size_kb", quota.maxSize() < 0 ? 0 : BucketInfoDocument.kib(quota.maxSize()))
                 .put("max_objects", quota.maxObjects())
                 .close();
     }

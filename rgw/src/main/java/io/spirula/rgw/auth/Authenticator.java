@@ -5,9 +5,9 @@ import io.spirula.rgw.checksum.ChecksumAlgorithm;
 import io.spirula.rgw.checksum.Hmac;
 import io.spirula.rgw.checksum.RunningChecksum;
 import io.spirula.rgw.checksum.VerifiedSource;
-import io.spirula.rgw.message.DocumentMemory;
+import io.spirula.rgw.message.RequestBodyBudget;
 import io.spirula.rgw.message.Headers;
-import io.spirula.rgw.message.Query;
+import io.spirula.rgw.message.QueryParameters;
 import io.spirula.rgw.message.Request;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.message.S3Exception;
@@ -38,13 +38,13 @@ public final class Authenticator {
     /** The largest body that is kept in memory because the request does not name its hash. */
     private static final int UNNAMED_BODY_MAX = 1 << 20;
 
-    private final KeyStore keys;
+    private final SecretKeyLookup keys;
     private final Clock clock;
-    private final SigningKeys signingKeys = new SigningKeys();
+    private final SigningKeyCache signingKeys = new SigningKeyCache();
     /** For the bodies that must be read before their signature can be checked. */
-    private final DocumentMemory unverified = new DocumentMemory();
+    private final RequestBodyBudget unverified = new RequestBodyBudget();
 
-    public Authenticator(KeyStore keys, Clock clock) {
+    public Authenticator(SecretKeyLookup keys, Clock clock) {
         this.keys = keys;
         this.clock = clock;
     }
@@ -54,7 +54,7 @@ public final class Authenticator {
      *
      * @param bucket the bucket that the Host header names; null if the path contains the bucket
      */
-    public CompletableFuture<Authenticated> authenticate(Request request, @Nullable String bucket) {
+    public CompletableFuture<AuthenticatedRequest> authenticate(Request request, @Nullable String bucket) {
         return Failures.attempt(() -> check(request, bucket));
     }
 
@@ -65,16 +65,16 @@ public final class Authenticator {
      * @param request the request that contains the form
      * @param bucket the bucket that the form is sent to
      */
-    public CompletableFuture<Authenticated> authenticate(Request request, FormUpload form, String bucket) {
+    public CompletableFuture<AuthenticatedRequest> authenticate(Request request, FormUpload form, String bucket) {
         Request file = request.withHeaders(form.fields()).withBody(form.file());
         return Failures.attempt(() -> check(file, bucket, form.fields()));
     }
 
-    private CompletableFuture<Authenticated> check(Request file, String bucket, Headers fields) {
+    private CompletableFuture<AuthenticatedRequest> check(Request file, String bucket, Headers fields) {
         String policy = fields.get("policy");
         if (policy == null) {
             return CompletableFuture.completedFuture(
-                    new Authenticated(null, null, null, AuthType.ANONYMOUS, file, -1, new Headers()));
+                    new AuthenticatedRequest(null, null, null, AuthType.ANONYMOUS, file, -1, new Headers()));
         }
         boolean version4 = fields.has("x-amz-signature");
         CredentialScope scope = version4 ? CredentialScope.parse(fields.get("x-amz-credential", "")) : null;
@@ -90,11 +90,11 @@ public final class Authenticator {
                     ? Hmac.hex(Hmac.sha256(scope.signingKey(key.secret()), policy))
                     : Base64.getEncoder().encodeToString(Hmac.sha1(key.secret(), policy));
             if (!Hmac.same(expected, signature)) {
-                throw Mismatch.of(accessKey, signature, policy);
+                throw SignatureMismatch.of(accessKey, signature, policy);
             }
             PostPolicy allowed = PostPolicy.parse(policy);
             allowed.check(fields, bucket, clock.now());
-            return new Authenticated(
+            return new AuthenticatedRequest(
                     key.user(),
                     accessKey,
                     key.sessionToken(),
@@ -113,9 +113,9 @@ public final class Authenticator {
                         size < policy.lengthMin(), "The file is smaller than the policy allows."));
     }
 
-    private CompletableFuture<Authenticated> check(Request request, @Nullable String bucket) {
+    private CompletableFuture<AuthenticatedRequest> check(Request request, @Nullable String bucket) {
         String authorization = request.headers().get("authorization");
-        Query query = request.query();
+        QueryParameters query = request.query();
         boolean v4Query = query.has("X-Amz-Algorithm") || query.has("X-Amz-Signature");
         boolean v2Query = query.has("AWSAccessKeyId") || query.has("Signature");
         if (authorization != null && (v4Query || v2Query)) {
@@ -141,24 +141,24 @@ public final class Authenticator {
         throw S3Error.INVALID_ARGUMENT.exception("Unsupported Authorization Type");
     }
 
-    private CompletableFuture<Authenticated> version2(Request request, SignatureV2 signature, @Nullable String bucket) {
+    private CompletableFuture<AuthenticatedRequest> version2(Request request, SignatureV2 signature, @Nullable String bucket) {
         return key(signature.accessKey(), signature.sessionToken(request)).thenApply(key -> {
             signature.verify(request, bucket, key.secret());
-            Request complete = signature.presigned() ? UrlHeaders.added(request) : request;
+            Request complete = signature.presigned() ? PresignedUrlHeaders.added(request) : request;
             AuthType type = signature.presigned() ? AuthType.QUERY_V2 : AuthType.HEADER_V2;
             String hash = request.headers().get(CONTENT_HASH, UNSIGNED);
             return opened(complete, key, signature.accessKey(), type, hash, null);
         });
     }
 
-    private CompletableFuture<Authenticated> version4(Request request, SignatureV4 signature) {
+    private CompletableFuture<AuthenticatedRequest> version4(Request request, SignatureV4 signature) {
         String accessKey = signature.scope().accessKey();
         return key(accessKey, signature.sessionToken(request)).thenCompose(key -> {
             String named = payload(request, signature);
             if (named != null) {
                 return CompletableFuture.completedFuture(signed(request, signature, key, named));
             }
-            DocumentMemory.Share memory = unverified.share();
+            RequestBodyBudget.Share memory = unverified.share();
             return memory.read(request.body(), UNNAMED_BODY_MAX)
                     .whenComplete((body, error) -> memory.release())
                     .thenApply(body -> {
@@ -168,12 +168,12 @@ public final class Authenticator {
         });
     }
 
-    private Authenticated signed(Request request, SignatureV4 signature, SecretKey key, String payload) {
+    private AuthenticatedRequest signed(Request request, SignatureV4 signature, UserSecretKey key, String payload) {
         byte[] signingKey = signingKeys.derive(signature.scope(), key.secret());
         signature.verify(request, payload, signingKey);
         String hash = payload.equals(UNSIGNED) ? request.headers().get(CONTENT_HASH, payload) : payload;
         return opened(
-                signature.presigned() ? UrlHeaders.preferred(request, signature.signedHeaders()) : request,
+                signature.presigned() ? PresignedUrlHeaders.preferred(request, signature.signedHeaders()) : request,
                 key,
                 signature.scope().accessKey(),
                 signature.presigned() ? AuthType.QUERY_V4 : AuthType.HEADER_V4,
@@ -199,7 +199,7 @@ public final class Authenticator {
         return signature.scope().service().equals("s3") ? UNSIGNED : null;
     }
 
-    private CompletableFuture<SecretKey> key(String accessKey, @Nullable String token) {
+    private CompletableFuture<UserSecretKey> key(String accessKey, @Nullable String token) {
         return keys.find(accessKey, token).thenApply(key -> {
             if (key == null) {
                 throw S3Error.INVALID_ACCESS_KEY_ID.exception().with("AWSAccessKeyId", accessKey);
@@ -213,9 +213,9 @@ public final class Authenticator {
     }
 
     /** Returns the request with the decoded body, as the value of x-amz-content-sha256 says. */
-    private static Authenticated opened(
+    private static AuthenticatedRequest opened(
             Request request,
-            @Nullable SecretKey key,
+            @Nullable UserSecretKey key,
             @Nullable String accessKey,
             AuthType type,
             String hash,
@@ -237,7 +237,7 @@ public final class Authenticator {
             body = verified(body, hash);
         }
         Request decoded = request.withBody(body);
-        return new Authenticated(
+        return new AuthenticatedRequest(
                 key == null ? null : key.user(),
                 accessKey,
                 key == null ? null : key.sessionToken(),

@@ -4,7 +4,7 @@ import io.spirula.common.encoding.Bytes;
 import io.spirula.rgw.message.Headers;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.stream.ByteSource;
-import io.spirula.rgw.stream.EndingSource;
+import io.spirula.rgw.stream.AbstractByteSource;
 import io.spirula.rgw.stream.Loop;
 import java.util.HashSet;
 import java.util.Locale;
@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * and a line end; the last chunk has the size 0, and the lines of the trailer follow it. Data is passed on before its
  * chunk's signature has arrived, so that large chunks need no memory. The stream fails if the signature is wrong.
  */
-final class AwsChunkedBody extends EndingSource {
+final class AwsChunkedBody extends AbstractByteSource {
     private static final int HEADER_MAX = 256;
     private static final int TRAILER_LINE_MAX = 2048;
     private static final int TRAILER_LINES_MAX = 32;

@@ -5,9 +5,9 @@ import io.spirula.rgw.message.Headers;
 import io.spirula.rgw.message.Request;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.message.S3Exception;
-import io.spirula.rgw.message.UriText;
+import io.spirula.rgw.message.UriEncoding;
 import io.spirula.rgw.stream.ByteSource;
-import io.spirula.rgw.stream.EndingSource;
+import io.spirula.rgw.stream.AbstractByteSource;
 import io.spirula.rgw.stream.Loop;
 import io.spirula.rgw.stream.Step;
 import java.io.ByteArrayOutputStream;
@@ -165,12 +165,12 @@ public record FormUpload(Headers fields, ByteSource file) {
         }
 
         private static String utf8(byte[] bytes) {
-            return UriText.utf8(bytes, () -> S3Error.MALFORMED_POST_REQUEST.exception("A form must be in UTF-8."));
+            return UriEncoding.utf8(bytes, () -> S3Error.MALFORMED_POST_REQUEST.exception("A form must be in UTF-8."));
         }
     }
 
     /** The file in a form. It ends when the whole form has been read. */
-    private static final class FileContent extends EndingSource {
+    private static final class FileContent extends AbstractByteSource {
         private final BodyReader in;
         private final Bytes delimiter;
 

@@ -2,10 +2,10 @@ package io.spirula.rgw.auth;
 
 import io.spirula.rgw.checksum.Hmac;
 import io.spirula.rgw.message.Headers;
-import io.spirula.rgw.message.Query;
+import io.spirula.rgw.message.QueryParameters;
 import io.spirula.rgw.message.Request;
 import io.spirula.rgw.message.S3Error;
-import io.spirula.rgw.message.UriText;
+import io.spirula.rgw.message.UriEncoding;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -58,7 +58,7 @@ record SignatureV2(String accessKey, String signature, String date, boolean pres
     }
 
     /** Reads the signature of a presigned URL, and checks that the URL is valid now. */
-    static SignatureV2 ofQuery(Query query, Instant now) {
+    static SignatureV2 ofQuery(QueryParameters query, Instant now) {
         String accessKey = query.get("AWSAccessKeyId", "");
         String signature = query.get("Signature", "");
         String expires = query.get("Expires", "");
@@ -82,7 +82,7 @@ record SignatureV2(String accessKey, String signature, String date, boolean pres
      * @param bucket the bucket that the Host header names; null if it names none
      */
     void verify(Request request, @Nullable String bucket, String secret) {
-        Headers headers = presigned ? UrlHeaders.signed(request) : request.headers();
+        Headers headers = presigned ? PresignedUrlHeaders.signed(request) : request.headers();
         String resource = (bucket == null ? "" : "/" + bucket) + request.path();
         String contentType = headers.get("content-type", "");
         String subresources = subresources(request.rawQuery(), true);
@@ -101,7 +101,7 @@ record SignatureV2(String accessKey, String signature, String date, boolean pres
                 }
             }
         }
-        throw Mismatch.of(accessKey, signature, signedText(request, headers, resource + subresources, contentType));
+        throw SignatureMismatch.of(accessKey, signature, signedText(request, headers, resource + subresources, contentType));
     }
 
     /** Returns the session token that came with the request, or null if there is none. */
@@ -132,16 +132,16 @@ record SignatureV2(String accessKey, String signature, String date, boolean pres
     }
 
     private static String subresources(String rawQuery, boolean withNewer) {
-        List<Query.Parameter> signed = new ArrayList<>();
+        List<QueryParameters.Parameter> signed = new ArrayList<>();
         for (String part : rawQuery.split("&")) {
             int equals = part.indexOf('=');
             String name = decoded(equals < 0 ? part : part.substring(0, equals));
             if (SUBRESOURCES.contains(name) || withNewer && NEWER_SUBRESOURCES.contains(name)) {
                 String value = equals < 0 ? "" : "=" + decoded(part.substring(equals + 1));
-                signed.add(new Query.Parameter(name, value));
+                signed.add(new QueryParameters.Parameter(name, value));
             }
         }
-        signed.sort(Comparator.comparing(Query.Parameter::name));
+        signed.sort(Comparator.comparing(QueryParameters.Parameter::name));
         StringJoiner out = new StringJoiner("&", "?", "").setEmptyValue("");
         signed.forEach(p -> out.add(p.name() + p.value()));
         return out.toString();
@@ -149,6 +149,6 @@ record SignatureV2(String accessKey, String signature, String date, boolean pres
 
     /** Returns a decoded value with one character for each byte, as headers have it. */
     private static String decoded(String value) {
-        return Headers.encode(UriText.decode(value, true));
+        return Headers.encode(UriEncoding.decode(value, true));
     }
 }

@@ -2,10 +2,10 @@ package io.spirula.rgw.auth;
 
 import io.spirula.rgw.checksum.Hmac;
 import io.spirula.rgw.message.Headers;
-import io.spirula.rgw.message.Query;
+import io.spirula.rgw.message.QueryParameters;
 import io.spirula.rgw.message.Request;
 import io.spirula.rgw.message.S3Error;
-import io.spirula.rgw.message.UriText;
+import io.spirula.rgw.message.UriEncoding;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
@@ -58,7 +58,7 @@ record SignatureV4(
     }
 
     /** Reads the signature of a presigned URL, and checks that the URL is valid now. */
-    static SignatureV4 ofQuery(Query query, Instant now) {
+    static SignatureV4 ofQuery(QueryParameters query, Instant now) {
         CredentialScope scope = CredentialScope.parse(query.get("X-Amz-Credential", ""));
         String signature = query.get("X-Amz-Signature", "");
         List<String> signed = names(query.get("X-Amz-SignedHeaders", ""));
@@ -104,8 +104,8 @@ record SignatureV4(
         String canonical = canonicalRequest(request, payload);
         String toSign = ALGORITHM + "\n" + time + "\n" + scope.text() + "\n" + Hmac.hash(canonical);
         if (!Hmac.same(Hmac.hex(Hmac.sha256(signingKey, toSign)), signature)) {
-            throw Mismatch.of(scope.accessKey(), signature, toSign)
-                    .with("CanonicalRequest", Mismatch.hidden(canonical));
+            throw SignatureMismatch.of(scope.accessKey(), signature, toSign)
+                    .with("CanonicalRequest", SignatureMismatch.hidden(canonical));
         }
         Set<String> signed = new HashSet<>(signedHeaders);
         Set<String> unsigned = new LinkedHashSet<>();
@@ -128,7 +128,7 @@ record SignatureV4(
     private String canonicalRequest(Request request, String payload) {
         StringBuilder out = new StringBuilder(512);
         out.append(request.method()).append('\n');
-        out.append(UriText.normalPath(request.path())).append('\n');
+        out.append(UriEncoding.normalPath(request.path())).append('\n');
         out.append(canonicalQuery(request.rawQuery())).append('\n');
         for (String name : signedHeaders) {
             out.append(name).append(':');
@@ -147,10 +147,10 @@ record SignatureV4(
     }
 
     private String canonicalQuery(String raw) {
-        List<Query.Parameter> parameters = new Query(raw, UriText::normalParameter).all();
-        parameters.sort(Comparator.comparing(Query.Parameter::name).thenComparing(Query.Parameter::value));
+        List<QueryParameters.Parameter> parameters = new QueryParameters(raw, UriEncoding::normalParameter).all();
+        parameters.sort(Comparator.comparing(QueryParameters.Parameter::name).thenComparing(QueryParameters.Parameter::value));
         StringBuilder out = new StringBuilder();
-        for (Query.Parameter p : parameters) {
+        for (QueryParameters.Parameter p : parameters) {
             if (!presigned || !p.name().equals("X-Amz-Signature")) {
                 out.append(out.isEmpty() ? "" : "&").append(p.name());
                 out.append('=').append(p.value());

@@ -2,7 +2,7 @@ package io.spirula.rgw.checksum;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.rgw.stream.ByteSource;
-import io.spirula.rgw.stream.EndingSource;
+import io.spirula.rgw.stream.AbstractByteSource;
 import java.nio.ByteBuffer;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -13,7 +13,7 @@ import java.util.function.LongConsumer;
  * throws, the stream fails in place of the piece or the end. A reader that stops before the empty piece has verified
  * nothing.
  */
-public final class VerifiedSource extends EndingSource {
+public final class VerifiedSource extends AbstractByteSource {
     private final ByteSource in;
     private final Consumer<Bytes> observer;
     private final Runnable check;

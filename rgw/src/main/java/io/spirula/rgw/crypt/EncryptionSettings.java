@@ -8,7 +8,7 @@ import java.util.Map;
  * @param requireTls whether clients may send keys only over TLS (rgw_crypt_require_ssl)
  * @param keys the master keys of SSE-KMS
  */
-public record EncryptionSettings(boolean requireTls, LocalKeys keys) {
+public record EncryptionSettings(boolean requireTls, ConfiguredKmsKeys keys) {
     /** The defaults, without a master key. */
-    public static final EncryptionSettings DEFAULT = new EncryptionSettings(true, new LocalKeys(Map.of()));
+    public static final EncryptionSettings DEFAULT = new EncryptionSettings(true, new ConfiguredKmsKeys(Map.of()));
 }

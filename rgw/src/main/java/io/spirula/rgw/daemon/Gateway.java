@@ -9,19 +9,19 @@ import io.spirula.rgw.http.Certificate;
 import io.spirula.rgw.http.HttpFrontend;
 import io.spirula.rgw.http.WebhookClient;
 import io.spirula.rgw.http.ZoneClient;
-import io.spirula.rgw.iam.Keys;
+import io.spirula.rgw.iam.CredentialLookup;
 import io.spirula.rgw.kafka.KafkaSender;
 import io.spirula.rgw.lifecycle.LifecycleWorker;
 import io.spirula.rgw.message.Request;
 import io.spirula.rgw.message.Response;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.notification.EventQueue;
-import io.spirula.rgw.operation.Access;
-import io.spirula.rgw.s3.Addressing;
+import io.spirula.rgw.operation.Authorizer;
+import io.spirula.rgw.s3.RequestTargetParser;
 import io.spirula.rgw.s3.S3Service;
-import io.spirula.rgw.s3.logging.LogObjects;
+import io.spirula.rgw.s3.logging.LogObjectWriter;
 import io.spirula.rgw.store.GatewayStore;
-import io.spirula.rgw.sync.Site;
+import io.spirula.rgw.sync.MultisiteAgent;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadMXBean;
@@ -50,7 +50,7 @@ public final class Gateway implements AutoCloseable {
     private final ObjectGateway gateway;
     private final S3Service service;
     private final HealthEndpoint health;
-    private final Site site;
+    private final MultisiteAgent site;
     private final ZoneClient otherZones;
     private final KafkaSender kafka;
     private final WorkerThreads workers;
@@ -58,7 +58,7 @@ public final class Gateway implements AutoCloseable {
     private final Map<String, Reactor.Timer> timers = new ConcurrentHashMap<>();
     private volatile boolean closed;
 
-    private Gateway(NettyReactor reactor, Site site, ZoneClient otherZones, GatewaySettings settings) {
+    private Gateway(NettyReactor reactor, MultisiteAgent site, ZoneClient otherZones, GatewaySettings settings) {
         this.reactor = reactor;
         this.site = site;
         this.otherZones = otherZones;
@@ -68,8 +68,8 @@ public final class Gateway implements AutoCloseable {
         gateway.limitPuts(settings.maxPutBytes());
         gateway.remember();
         site.start();
-        Authenticator authenticator = new Authenticator(new Keys(gateway), reactor.clock());
-        Addressing addressing = new Addressing(settings.domains(), settings.websites());
+        Authenticator authenticator = new Authenticator(new CredentialLookup(gateway), reactor.clock());
+        RequestTargetParser addressing = new RequestTargetParser(settings.domains(), settings.websites());
         health = new HealthEndpoint(addressing, settings.healthDisablingFile(), workers);
         this.service =
                 new S3Service(gateway, reactor, authenticator, addressing, settings.service(), Gateway::cpuNanos);
@@ -79,7 +79,7 @@ public final class Gateway implements AutoCloseable {
                     settings.garbagePeriod(),
                     () -> gateway.garbageCollector().collect(false));
         }
-        LogObjects logs = new LogObjects(gateway, new Access());
+        LogObjectWriter logs = new LogObjectWriter(gateway, new Authorizer());
         repeat("write access logs", LOG_PERIOD, () -> logs.rollAll(reactor));
         LifecycleWorker lifecycle = new LifecycleWorker(gateway, settings.lifecycleDay());
         AllowedEndpoints allowed = settings.allowedEndpoints();
@@ -113,7 +113,7 @@ public final class Gateway implements AutoCloseable {
         ZoneClient otherZones = new ZoneClient(reactor, settings.verifyZones());
         return ObjectGateway.open(
                         store, reactor.clock(), new SecureRandom(), settings.garbageDelay(), settings.encryption())
-                .thenCompose(gateway -> Site.open(gateway, reactor, otherZones, settings.sync()))
+                .thenCompose(gateway -> MultisiteAgent.open(gateway, reactor, otherZones, settings.sync()))
                 .thenApply(site -> new Gateway(reactor, site, otherZones, settings));
     }
 
@@ -129,7 +129,7 @@ public final class Gateway implements AutoCloseable {
         if (health.serves(request)) {
             return health.answer();
         }
-        return Site.serves(request) ? serveZone(request) : service.handle(request);
+        return MultisiteAgent.serves(request) ? serveZone(request) : service.handle(request);
     }
 
     private CompletableFuture<Response> serveZone(Request request) {
@@ -167,7 +167,7 @@ public final class Gateway implements AutoCloseable {
         return gateway;
     }
 
-    public Site site() {
+    public MultisiteAgent site() {
         return site;
     }
 

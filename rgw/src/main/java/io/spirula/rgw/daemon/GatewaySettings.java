@@ -27,10 +27,10 @@ import io.spirula.common.config.Config;
 import io.spirula.common.config.ConfigException;
 import io.spirula.rgw.admin.UserAdmin.UserDefaults;
 import io.spirula.rgw.crypt.EncryptionSettings;
-import io.spirula.rgw.crypt.LocalKeys;
+import io.spirula.rgw.crypt.ConfiguredKmsKeys;
 import io.spirula.rgw.gateway.ObjectGateway;
-import io.spirula.rgw.operation.Api;
-import io.spirula.rgw.s3.ServiceOptions;
+import io.spirula.rgw.operation.GatewayApi;
+import io.spirula.rgw.s3.S3ServiceOptions;
 import io.spirula.rgw.s3.TrustedProxy;
 import io.spirula.rgw.sync.SyncLimits;
 import java.nio.file.Path;
@@ -64,7 +64,7 @@ public record GatewaySettings(
         Duration garbagePeriod,
         EncryptionSettings encryption,
         Duration lifecycleDay,
-        ServiceOptions service,
+        S3ServiceOptions service,
         SyncLimits sync,
         boolean verifyZones,
         AllowedEndpoints allowedEndpoints,
@@ -80,7 +80,7 @@ public record GatewaySettings(
             Duration.ofMinutes(1),
             EncryptionSettings.DEFAULT,
             Duration.ofDays(1),
-            ServiceOptions.DEFAULT,
+            S3ServiceOptions.DEFAULT,
             SyncLimits.DEFAULT,
             true,
             AllowedEndpoints.ALL,
@@ -105,15 +105,15 @@ public record GatewaySettings(
                         : config.get(RGW_GC_PROCESSOR_PERIOD),
                 new EncryptionSettings(
                         config.get(RGW_CRYPT_REQUIRE_SSL),
-                        LocalKeys.parse(config.get(RGW_CRYPT_S3_KMS_ENCRYPTION_KEYS))),
+                        ConfiguredKmsKeys.parse(config.get(RGW_CRYPT_S3_KMS_ENCRYPTION_KEYS))),
                 lifecycleDay(config.get(RGW_LC_DEBUG_INTERVAL)),
-                new ServiceOptions(
+                new S3ServiceOptions(
                         config.get(RGW_ENABLE_USAGE_LOG),
                         config.get(RGW_USAGE_LOG_TICK_INTERVAL),
                         config.get(RGW_ADMIN_ENTRY),
                         UserDefaults.of(config),
                         TrustedProxy.of(config.get(RGW_TRUST_FORWARDED_HTTPS), config.get(RGW_REMOTE_ADDR_PARAM)),
-                        Api.named(RgwMain.words(apis.replace(';', ',')))),
+                        GatewayApi.named(RgwMain.words(apis.replace(';', ',')))),
                 new SyncLimits(
                         Math.clamp(config.get(RGW_SYNC_MAX_REQUESTS), 1, 256), config.get(RGW_SYNC_MAX_BYTES_PER_SEC)),
                 config.get(RGW_VERIFY_SSL),

@@ -3,7 +3,7 @@ package io.spirula.rgw.daemon;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.rgw.message.Request;
 import io.spirula.rgw.message.Response;
-import io.spirula.rgw.s3.Addressing;
+import io.spirula.rgw.s3.RequestTargetParser;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param disablingFile the file whose existence makes the check fail, so that a balancer drains this gateway
  */
-record HealthEndpoint(Addressing addressing, @Nullable Path disablingFile, WorkerThreads workers) {
+record HealthEndpoint(RequestTargetParser addressing, @Nullable Path disablingFile, WorkerThreads workers) {
     /** Returns whether a request is a probe. Signed requests are for an object in the bucket {@code swift}. */
     boolean serves(Request request) {
         return request.path().equals("/swift/healthcheck")

@@ -32,8 +32,8 @@ import io.spirula.rgw.store.GatewayStore;
 import io.spirula.rgw.store.StoreException;
 import io.spirula.rgw.store.file.FileStore;
 import io.spirula.rgw.store.rados.RadosStore;
-import io.spirula.rgw.store.rados.StoreSettings;
-import io.spirula.rgw.zone.Membership;
+import io.spirula.rgw.store.rados.RadosStoreSettings;
+import io.spirula.rgw.zone.RealmMembership;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -65,7 +65,7 @@ public final class RgwMain {
     /** A gateway has a page with metrics only if the configuration names its port, because no manager lists it. */
     private static final Map<String, String> NO_METRICS = Map.of("exporter_http_port", "-1");
 
-    /** The weight of a usual entry of an index: see {@link StoreSettings#shardBytes}. */
+    /** The weight of a usual entry of an index: see {@link RadosStoreSettings#shardBytes}. */
     private static final long ENTRY_BYTES = 700;
 
     private static final Duration PATIENCE = Duration.ofSeconds(60);
@@ -167,11 +167,11 @@ public final class RgwMain {
         return new User.AccessKey(accessKey, secretKey, "", true);
     }
 
-    private StoreSettings storeSettings() {
+    private RadosStoreSettings storeSettings() {
         long entries = config.get(RGW_MAX_OBJS_PER_SHARD);
         return entries <= 0
-                ? StoreSettings.DEFAULT
-                : StoreSettings.DEFAULT.withShardBytes(Math.clamp(entries, 100, 200_000) * ENTRY_BYTES);
+                ? RadosStoreSettings.DEFAULT
+                : RadosStoreSettings.DEFAULT.withShardBytes(Math.clamp(entries, 100, 200_000) * ENTRY_BYTES);
     }
 
     /** @param rados null for a standalone gateway */
@@ -192,9 +192,9 @@ public final class RgwMain {
                     metrics(MetricsPage.counters(reactor, gateway.counters(), Labels.of("instance_id", instance())));
             metrics.show(() -> SyncMetrics.add(own.read(), gateway.site(), instance()));
             if (rados != null) {
-                new SyncReports(reactor, rados, gateway.site(), description()).start();
+                new SyncStatusReporter(reactor, rados, gateway.site(), description()).start();
             }
-            FirstUser first = new FirstUser(gateway.objects(), standalone);
+            InitialAdminUser first = new InitialAdminUser(gateway.objects(), standalone);
             boolean generates = standalone && given == null && !await(first.hasKey());
             // Clients that wait for the port can use the key as soon as it is open.
             // In a zone that is not the master, the users are those of the master.
@@ -231,7 +231,7 @@ public final class RgwMain {
     }
 
     /** A store holds one zone. The gateways of another one would mix their data with it. */
-    private void requireZone(Membership membership) {
+    private void requireZone(RealmMembership membership) {
         String wanted = config.get(RGW_ZONE);
         var zone = membership.period().zone(membership.self().id());
         if (!wanted.isEmpty() && zone != null && !zone.name().equals(wanted)) {

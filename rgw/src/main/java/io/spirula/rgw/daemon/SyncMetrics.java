@@ -3,16 +3,16 @@ package io.spirula.rgw.daemon;
 import io.spirula.common.metrics.text.Labels;
 import io.spirula.common.metrics.text.MetricType;
 import io.spirula.common.metrics.text.MetricsText;
-import io.spirula.rgw.sync.Site;
-import io.spirula.rgw.zone.Backlog;
+import io.spirula.rgw.sync.MultisiteAgent;
+import io.spirula.rgw.zone.SyncBacklog;
 import io.spirula.rgw.zone.SyncStatus;
 import java.util.List;
 import java.util.function.ToDoubleFunction;
 
 /** The status of the replication between zones as metrics. All gateways of a zone show the same values. */
-record SyncMetrics(MetricsText out, Site site, SyncStatus status, String instance) {
+record SyncMetrics(MetricsText out, MultisiteAgent site, SyncStatus status, String instance) {
     /** Adds the metrics to a page, if the zone belongs to a realm. */
-    static MetricsText add(MetricsText out, Site site, String instance) {
+    static MetricsText add(MetricsText out, MultisiteAgent site, String instance) {
         SyncStatus status = site.status();
         if (status != null) {
             new SyncMetrics(out, site, status, instance).add();
@@ -44,10 +44,10 @@ record SyncMetrics(MetricsText out, Site site, SyncStatus status, String instanc
                 "period_conflict",
                 "Whether the zone has a period from a split past",
                 peer -> peer.periodProblem().isEmpty() ? 0 : 1);
-        ofBacklogs("behind_seconds", "Age of the oldest change that the zone lacks", Backlog::behindSeconds);
-        ofBacklogs("pending_changes", "Changes that the zone lacks", Backlog::changes);
-        ofBacklogs("pending_bytes", "Bytes of the changes that the zone lacks", Backlog::bytes);
-        ofBacklogs("full_sync_buckets", "Buckets whose full sync has not looked at all objects", Backlog::uncompared);
+        ofBacklogs("behind_seconds", "Age of the oldest change that the zone lacks", SyncBacklog::behindSeconds);
+        ofBacklogs("pending_changes", "Changes that the zone lacks", SyncBacklog::changes);
+        ofBacklogs("pending_bytes", "Bytes of the changes that the zone lacks", SyncBacklog::bytes);
+        ofBacklogs("full_sync_buckets", "Buckets whose full sync has not looked at all objects", SyncBacklog::uncompared);
         ofPeers("mended_versions", "Versions that comparisons have found missing in the zone", SyncStatus.Peer::mended);
         ofPeers("clock_ahead_seconds", "Time by which the zone's clock is ahead", peer -> peer.clockAheadMs() / 1e3);
     }
@@ -59,7 +59,7 @@ record SyncMetrics(MetricsText out, Site site, SyncStatus status, String instanc
     /**
      * Leaves out the zones whose changes have not been counted yet, because a zero would say that they lack nothing.
      */
-    private void ofBacklogs(String name, String help, ToDoubleFunction<Backlog> value) {
+    private void ofBacklogs(String name, String help, ToDoubleFunction<SyncBacklog> value) {
         List<SyncStatus.Peer> counted = status.peers().stream()
                 .filter(peer -> peer.backlog().countedMs() != 0)
                 .toList();

@@ -1,6 +1,6 @@
 package io.spirula.rgw.daemon;
 
-import io.spirula.rgw.stream.Workers;
+import io.spirula.rgw.stream.WorkerPool;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -9,7 +9,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /** Runs a gateway's computations on up to one thread for each processor. Idle threads end. */
-final class WorkerThreads implements Workers, AutoCloseable {
+final class WorkerThreads implements WorkerPool, AutoCloseable {
     /** The number of tasks that may wait for a thread. The caller runs further ones itself. */
     private static final int QUEUE = 256;
 

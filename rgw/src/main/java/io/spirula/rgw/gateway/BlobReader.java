@@ -3,9 +3,9 @@ package io.spirula.rgw.gateway;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.LentBuffer;
 import io.spirula.common.env.Futures;
-import io.spirula.rgw.store.Blobs;
+import io.spirula.rgw.store.BlobStore;
 import io.spirula.rgw.store.StoreException;
-import io.spirula.rgw.stream.EndingSource;
+import io.spirula.rgw.stream.AbstractByteSource;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,24 +14,24 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /** Reads a range of bytes that lies in one or more blobs. The next reads run while the reader uses the last one. */
-final class BlobReader extends EndingSource {
+final class BlobReader extends AbstractByteSource {
     /** The most reads ahead of the reader, if there is memory for them. */
     private static final int WINDOW = 4;
 
     /** The largest read while users compete: its data is decrypted and checked in one step. */
     private static final int STEP_BYTES = 1 << 20;
 
-    private final DataStore store;
+    private final ObjectDataStore store;
     private final List<BlobRef> blobs = new ArrayList<>();
     private int blob;
     private long offset;
     private long left;
     private boolean abandoned;
     private final Queue<CompletableFuture<Bytes>> ahead = new ArrayDeque<>();
-    private StreamMemory.@Nullable Share memory;
+    private StreamMemoryBudget.@Nullable Share memory;
 
     /** @param from the first byte of the range, counted over all blobs */
-    BlobReader(DataStore store, List<BlobRef> all, long from, long length) {
+    BlobReader(ObjectDataStore store, List<BlobRef> all, long from, long length) {
         this.store = store;
         long skip = from;
         for (BlobRef ref : all) {
@@ -64,11 +64,11 @@ final class BlobReader extends EndingSource {
 
     private void readAhead() {
         if (memory == null) {
-            memory = store.memory().download(Blobs.PIECE_BYTES, left);
+            memory = store.memory().download(BlobStore.PIECE_BYTES, left);
         }
-        StreamMemory.Share share = memory;
+        StreamMemoryBudget.Share share = memory;
         while (!abandoned && left > 0 && ahead.size() < WINDOW && share.borrow(ahead.size())) {
-            ahead.add(read(Math.min(share.pieceBytes(), store.pace().isContended() ? STEP_BYTES : Blobs.PIECE_BYTES)));
+            ahead.add(read(Math.min(share.pieceBytes(), store.pace().isContended() ? STEP_BYTES : BlobStore.PIECE_BYTES)));
         }
     }
 

@@ -5,17 +5,17 @@ import io.spirula.common.env.Futures;
 import io.spirula.rgw.checksum.ChecksumAlgorithm;
 import io.spirula.rgw.checksum.RunningChecksum;
 import io.spirula.rgw.crypt.ChunkCipher;
-import io.spirula.rgw.crypt.Sealer;
+import io.spirula.rgw.crypt.StreamEncryptor;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.message.S3Exception;
-import io.spirula.rgw.store.Blobs;
+import io.spirula.rgw.store.BlobStore;
 import io.spirula.rgw.store.RowChange;
 import io.spirula.rgw.store.Table;
 import io.spirula.rgw.stream.ByteSource;
 import io.spirula.rgw.stream.Failures;
-import io.spirula.rgw.stream.Gatherer;
+import io.spirula.rgw.stream.ByteAccumulator;
 import io.spirula.rgw.stream.Loop;
-import io.spirula.rgw.stream.Workers;
+import io.spirula.rgw.stream.WorkerPool;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
@@ -49,7 +49,7 @@ final class BlobWriter {
      * @param intent lists the blob as garbage until then
      */
     record Written(
-            long size, String md5, Bytes inline, @Nullable BlobRef blob, Garbage.@Nullable Intent intent) {
+            long size, String md5, Bytes inline, @Nullable BlobRef blob, GarbageEntry.@Nullable Intent intent) {
         /** Adds the removal of the blob's garbage entry to the change that stores its object. */
         void adopt(RowChange change) {
             if (intent != null) {
@@ -58,19 +58,19 @@ final class BlobWriter {
         }
     }
 
-    private final DataStore store;
+    private final ObjectDataStore store;
     private final Table table;
-    private final Names names;
+    private final IdGenerator names;
     private final Bytes key;
     private final String place;
     private final ByteSource source;
-    private final @Nullable Sealer sealer;
+    private final @Nullable StreamEncryptor sealer;
     private final RunningChecksum md5 = ChecksumAlgorithm.MD5.start();
     /** Completes when {@link #md5} has all pieces so far. */
     private CompletableFuture<Void> digested = CompletableFuture.allOf();
 
     /** The incomplete piece. */
-    private Gatherer piece = new Gatherer(0);
+    private ByteAccumulator piece = new ByteAccumulator(0);
     /** Bytes that have arrived and did not fit into the piece. */
     private Bytes rest = Bytes.EMPTY;
 
@@ -83,13 +83,13 @@ final class BlobWriter {
     private final Queue<CompletableFuture<Void>> writes = new ArrayDeque<>();
 
     BlobWriter(
-            DataStore store,
+            ObjectDataStore store,
             Table table,
-            Names names,
+            IdGenerator names,
             Bytes key,
             String storageClass,
             ByteSource source,
-            @Nullable Sealer sealer) {
+            @Nullable StreamEncryptor sealer) {
         this.sealer = sealer;
         this.store = store;
         this.table = table;
@@ -121,7 +121,7 @@ final class BlobWriter {
     /**
      * Removes the blob unless an object uses it, because the answer to a change may be lost. Fails with {@code error}.
      */
-    private <T> CompletableFuture<T> discard(Garbage.Intent intent, Throwable error) {
+    private <T> CompletableFuture<T> discard(GarbageEntry.Intent intent, Throwable error) {
         return table.commit(intent.withdraw(key))
                 .exceptionally(failure -> {
                     store.background().failed(REMOVE, failure);
@@ -144,7 +144,7 @@ final class BlobWriter {
 
     private CompletableFuture<Written> write(long expectedLength, int inlineLimit) {
         S3Error.ENTITY_TOO_LARGE.throwIf(expectedLength > MAX_BYTES);
-        piece = new Gatherer((int) Math.min(inlineLimit + 1, expectedLength < 0 ? 0 : stored(expectedLength)));
+        piece = new ByteAccumulator((int) Math.min(inlineLimit + 1, expectedLength < 0 ? 0 : stored(expectedLength)));
         return fill(inlineLimit + 1)
                 .thenCompose(x -> piece.size() <= inlineLimit
                         ? digest(piece.toBytes())
@@ -161,14 +161,14 @@ final class BlobWriter {
 
     private CompletableFuture<Written> writeBlob(long expectedLength) {
         long expected = stored(expectedLength < 0 ? MAX_BYTES : expectedLength);
-        StreamMemory.Share memory = store.memory().upload(Blobs.PIECE_BYTES, expected);
+        StreamMemoryBudget.Share memory = store.memory().upload(BlobStore.PIECE_BYTES, expected);
         int pieceBytes = memory.pieceBytes();
         String id = names.unique();
-        Garbage.Intent intent = Garbage.Intent.of(new BlobRef(place, id, expected, pieceBytes), names.now());
-        Blobs blobs = store.blobs(place);
+        GarbageEntry.Intent intent = GarbageEntry.Intent.of(new BlobRef(place, id, expected, pieceBytes), names.now());
+        BlobStore blobs = store.blobs(place);
         if (expectedLength >= 0) { // Otherwise the first piece grows, because most objects are short.
             Bytes begun = piece.toBytes();
-            piece = new Gatherer((int) Math.min(pieceBytes, expected));
+            piece = new ByteAccumulator((int) Math.min(pieceBytes, expected));
             piece.add(begun);
         }
         CompletableFuture<Written> result = table.commit(intent.announce(key))
@@ -181,7 +181,7 @@ final class BlobWriter {
                     CompletableFuture<Void> digest = digest(piece.toBytes());
                     return room(memory).thenApply(z -> {
                         track(CompletableFuture.allOf(writePiece(blobs, id), digest), memory);
-                        piece = new Gatherer(
+                        piece = new ByteAccumulator(
                                 ended && rest.isEmpty() ? 0 : Math.clamp(expected - storedSize, 0, pieceBytes));
                         return true;
                     });
@@ -202,7 +202,7 @@ final class BlobWriter {
         return result;
     }
 
-    private CompletableFuture<Void> writePiece(Blobs blobs, String id) {
+    private CompletableFuture<Void> writePiece(BlobStore blobs, String id) {
         long index = pieces++;
         Bytes data = piece.toBytes();
         return store.pace().call(data.size(), () -> blobs.write(id, index, data));
@@ -211,21 +211,21 @@ final class BlobWriter {
     /** Adds a piece to the MD5, behind those before it. Encrypted pieces were added before their encryption. */
     private CompletableFuture<Void> digest(Bytes complete) {
         if (sealer == null) {
-            Workers workers = complete.size() < WORKER_BYTES ? Workers.NONE : store.workers();
+            WorkerPool workers = complete.size() < WORKER_BYTES ? WorkerPool.NONE : store.workers();
             digested = digested.thenCompose(x -> workers.run(() -> md5.update(complete)));
         }
         return digested;
     }
 
     /** Removes the blob. It would be collected later, but its space may be needed now. */
-    private CompletableFuture<Boolean> remove(Garbage.Intent intent) {
+    private CompletableFuture<Boolean> remove(GarbageEntry.Intent intent) {
         return store.blobs(place)
                 .remove(intent.cell().column().utf8(), pieces)
                 .thenCompose(x -> table.commit(new RowChange(key).remove(intent.cell())));
     }
 
     /** Completes when another piece may be written. */
-    private CompletableFuture<Void> room(StreamMemory.Share memory) {
+    private CompletableFuture<Void> room(StreamMemoryBudget.Share memory) {
         return Loop.whileTrue(() -> {
             CompletableFuture<Void> oldest = writes.peek();
             return oldest == null || !oldest.isDone() && writes.size() < WINDOW && memory.borrow(writing)
@@ -235,7 +235,7 @@ final class BlobWriter {
     }
 
     /** Adds a write to the running ones. All of them but one need borrowed memory. */
-    private void track(CompletableFuture<Void> write, StreamMemory.Share memory) {
+    private void track(CompletableFuture<Void> write, StreamMemoryBudget.Share memory) {
         writing++;
         writes.add(write.whenComplete((x, error) -> {
             writing--;

@@ -3,7 +3,7 @@ package io.spirula.rgw.gateway;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.rgw.store.Cell;
 import io.spirula.rgw.store.RowChange;
-import io.spirula.rgw.store.Section;
+import io.spirula.rgw.store.TableSection;
 import io.spirula.rgw.store.Table;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -26,7 +26,7 @@ public record ChangeLog(Table table) {
     /** Returns up to {@code max} records that follow the one with this key and name. */
     public CompletableFuture<Page> list(Bytes key, String name, int max) {
         Bytes column = name.isEmpty() ? Bytes.EMPTY : Bytes.concat(List.of(Bytes.of(name), AFTER));
-        return table.scan(Section.LOG, key, column, max)
+        return table.scan(TableSection.LOG, key, column, max)
                 .thenApply(page -> new Page(
                         page.entries().stream()
                                 .map(e -> new Entry(e.row(), e.column().utf8(), e.value()))
@@ -51,6 +51,6 @@ public record ChangeLog(Table table) {
     }
 
     private static Cell cell(String name) {
-        return new Cell(Section.LOG, Bytes.of(name));
+        return new Cell(TableSection.LOG, Bytes.of(name));
     }
 }

@@ -23,5 +23,5 @@ public interface ChangeObserver {
      * @param change the change, to which records of a {@link ChangeLog} may be added
      * @return a task that runs when the change is durable
      */
-    Runnable observe(Bucket bucket, Cause cause, Kind kind, Bytes key, ObjectVersion version, RowChange change);
+    Runnable observe(Bucket bucket, EventCause cause, Kind kind, Bytes key, ObjectVersion version, RowChange change);
 }

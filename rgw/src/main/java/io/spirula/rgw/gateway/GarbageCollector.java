@@ -4,9 +4,9 @@ import io.spirula.common.encoding.Bytes;
 import io.spirula.common.env.Clock;
 import io.spirula.rgw.store.Cell;
 import io.spirula.rgw.store.GatewayStore;
-import io.spirula.rgw.store.Position;
+import io.spirula.rgw.store.ScanPosition;
 import io.spirula.rgw.store.RowChange;
-import io.spirula.rgw.store.Section;
+import io.spirula.rgw.store.TableSection;
 import io.spirula.rgw.store.Table;
 import io.spirula.rgw.stream.Failures;
 import io.spirula.rgw.stream.Loop;
@@ -24,7 +24,7 @@ import java.util.function.Supplier;
  * Removes blobs that no object refers to once they are due, and the tables of removed buckets. Several gateways may
  * collect at the same time.
  */
-public record GarbageCollector(GatewayStore store, Buckets buckets, Clock clock) {
+public record GarbageCollector(GatewayStore store, BucketRegistry buckets, Clock clock) {
     private static final int PAGE = 1000;
 
     /** The number of entries that are collected at the same time. */
@@ -84,9 +84,9 @@ public record GarbageCollector(GatewayStore store, Buckets buckets, Clock clock)
     public CompletableFuture<Void> list(boolean evenIfNotDue, Consumer<Waiting> reader) {
         Instant due = evenIfNotDue ? Instant.MAX : clock.now();
         Function<Bucket, CompletableFuture<Void>> lister =
-                bucket -> Position.start(Section.GARBAGE).eachPage(store.table(bucket.table()), PAGE, page -> {
+                bucket -> ScanPosition.start(TableSection.GARBAGE).eachPage(store.table(bucket.table()), PAGE, page -> {
                     for (Table.Entry entry : page) {
-                        Garbage garbage = Garbage.CODEC.fromBytes(entry.value());
+                        GarbageEntry garbage = GarbageEntry.CODEC.fromBytes(entry.value());
                         if (!garbage.due().isAfter(due)) {
                             Map<String, String> places = new LinkedHashMap<>();
                             garbage.blobs().forEach(blob -> places.put(blob.id(), blob.place()));
@@ -103,12 +103,12 @@ public record GarbageCollector(GatewayStore store, Buckets buckets, Clock clock)
      * nevertheless, and the returned future fails at the end.
      */
     private static CompletableFuture<Void> each(
-            Table table, Section section, Function<Table.Entry, CompletableFuture<Void>> action) {
+            Table table, TableSection section, Function<Table.Entry, CompletableFuture<Void>> action) {
         CompletableFuture<Void> result = new CompletableFuture<>();
         Function<Table.Entry, CompletableFuture<Boolean>> attempt = entry -> CompletableFuture.completedFuture(entry)
                 .thenCompose(action)
                 .handle((x, error) -> error == null || result.completeExceptionally(Failures.cause(error)));
-        return Position.start(section)
+        return ScanPosition.start(section)
                 .eachPage(table, PAGE, page -> Loop.each(page, CONCURRENT, attempt))
                 .thenCompose(x -> {
                     result.complete(null);
@@ -119,8 +119,8 @@ public record GarbageCollector(GatewayStore store, Buckets buckets, Clock clock)
     /** Lists parts as garbage whose multipart upload has ended, in case the gateway that ended it has not done so. */
     private static CompletableFuture<Void> discardLateParts(Table table) {
         Map<Cell, CompletableFuture<Boolean>> lastUpload = new HashMap<>();
-        return each(table, Section.PART, entry -> {
-            Cell upload = Uploads.uploadOfPart(entry.column());
+        return each(table, TableSection.PART, entry -> {
+            Cell upload = MultipartUploads.uploadOfPart(entry.column());
             lastUpload.keySet().retainAll(List.of(upload));
             return lastUpload
                     .computeIfAbsent(
@@ -132,31 +132,31 @@ public record GarbageCollector(GatewayStore store, Buckets buckets, Clock clock)
 
     /** Does nothing if the part has become a part of an object since it was read, because then its cell is gone. */
     private static CompletableFuture<Void> discardPart(Table table, Table.Entry entry) {
-        Cell cell = new Cell(Section.PART, entry.column());
+        Cell cell = new Cell(TableSection.PART, entry.column());
         Part part = Part.CODEC.fromBytes(entry.value());
-        Garbage garbage = new Garbage(Instant.EPOCH, List.of(part.blob()));
+        GarbageEntry garbage = new GarbageEntry(Instant.EPOCH, List.of(part.blob()));
         return table.commit(new RowChange(entry.row())
                         .remove(cell, entry.value())
                         .add(ObjectIndex.PARTS, -Quota.rounded(part.size()))
-                        .put(Garbage.cell(entry.column().utf8()), Garbage.CODEC.toBytes(garbage)))
+                        .put(GarbageEntry.cell(entry.column().utf8()), GarbageEntry.CODEC.toBytes(garbage)))
                 .thenAccept(x -> {});
     }
 
     /** Collects the garbage of a removed bucket, to which the parts of its uploads belong. */
     private CompletableFuture<Collected> collectDropped(Table table, Instant due) {
-        return each(table, Section.PART, entry -> {
+        return each(table, TableSection.PART, entry -> {
                     BlobRef blob = Part.CODEC.fromBytes(entry.value()).blob();
-                    return remove(table, entry.row(), new Cell(Section.PART, entry.column()), List.of(blob));
+                    return remove(table, entry.row(), new Cell(TableSection.PART, entry.column()), List.of(blob));
                 })
                 .thenCompose(x -> collect(table, due, true))
-                .exceptionally(Buckets.ifRemoved(new Collected(0, 0)));
+                .exceptionally(BucketRegistry.ifRemoved(new Collected(0, 0)));
     }
 
     /** @param isSealed whether no upload can use the blobs that are listed as garbage */
     private CompletableFuture<Collected> collect(Table table, Instant due, boolean isSealed) {
         Tally tally = new Tally();
-        return each(table, Section.GARBAGE, entry -> {
-                    Garbage garbage = Garbage.CODEC.fromBytes(entry.value());
+        return each(table, TableSection.GARBAGE, entry -> {
+                    GarbageEntry garbage = GarbageEntry.CODEC.fromBytes(entry.value());
                     if (garbage.due().isAfter(due)) {
                         tally.waiting += garbage.blobs().size();
                         return CompletableFuture.completedFuture(null);
@@ -171,14 +171,14 @@ public record GarbageCollector(GatewayStore store, Buckets buckets, Clock clock)
      * Removes the blobs of one entry. Changes the entry of an upload first, so that the upload cannot use its blob any
      * more. If the upload may still write to the blob, the entry stays until it is due.
      */
-    private CompletableFuture<Void> collect(Table table, Table.Entry entry, Garbage garbage, boolean isSealed) {
-        Cell cell = new Cell(Section.GARBAGE, entry.column());
-        if (isSealed || !Garbage.Intent.isListedBy(cell, garbage)) {
+    private CompletableFuture<Void> collect(Table table, Table.Entry entry, GarbageEntry garbage, boolean isSealed) {
+        Cell cell = new Cell(TableSection.GARBAGE, entry.column());
+        if (isSealed || !GarbageEntry.Intent.isListedBy(cell, garbage)) {
             return remove(table, entry.row(), cell, garbage.blobs());
         }
         boolean isUpload = garbage.due().isAfter(clock.now());
         Instant due = isUpload ? garbage.due().plusSeconds(1) : Instant.EPOCH;
-        Bytes doomed = Garbage.CODEC.toBytes(new Garbage(due, garbage.blobs()));
+        Bytes doomed = GarbageEntry.CODEC.toBytes(new GarbageEntry(due, garbage.blobs()));
         return table.commit(new RowChange(entry.row()).replace(cell, entry.value(), doomed))
                 .thenCompose(held -> {
                     if (!held) {

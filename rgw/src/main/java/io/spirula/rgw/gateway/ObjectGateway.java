@@ -4,19 +4,19 @@ import io.spirula.common.encoding.Bytes;
 import io.spirula.common.env.Clock;
 import io.spirula.rgw.crypt.DataKey;
 import io.spirula.rgw.crypt.EncryptionSettings;
-import io.spirula.rgw.message.Denials;
+import io.spirula.rgw.message.AccessDeniedLog;
 import io.spirula.rgw.store.CachedTable;
 import io.spirula.rgw.store.GatewayStore;
-import io.spirula.rgw.store.PacedTable;
-import io.spirula.rgw.store.Placement;
-import io.spirula.rgw.store.RoutedTable;
+import io.spirula.rgw.store.ThrottledTable;
+import io.spirula.rgw.store.StorageClassPlacement;
+import io.spirula.rgw.store.WriteForwardingTable;
 import io.spirula.rgw.store.RowQueues;
 import io.spirula.rgw.store.StoreException;
 import io.spirula.rgw.store.Table;
 import io.spirula.rgw.stream.BackgroundTasks;
 import io.spirula.rgw.stream.Failures;
-import io.spirula.rgw.stream.Pace;
-import io.spirula.rgw.stream.Workers;
+import io.spirula.rgw.stream.UserThrottle;
+import io.spirula.rgw.stream.WorkerPool;
 import io.spirula.rgw.usage.UsageLog;
 import java.time.Duration;
 import java.util.Locale;
@@ -52,22 +52,22 @@ public final class ObjectGateway {
     private static final int HEAP_PER_UPLOADS = 8;
 
     private final GatewayStore store;
-    private volatile DataStore data;
+    private volatile ObjectDataStore data;
     private volatile long maxPutBytes = MAX_PUT_BYTES;
     private final CachedTable root;
-    private final Names names;
+    private final IdGenerator names;
     private final Duration garbageDelay;
     private final Clock clock;
-    private final Users users;
-    private final Buckets buckets;
-    private final Settings settings;
-    private volatile Replication replication;
+    private final UserRegistry users;
+    private final BucketRegistry buckets;
+    private final DocumentStore settings;
+    private volatile ReplicationHooks replication;
     private final EncryptionSettings encryption;
     private volatile ChangeObserver observer = ChangeObserver.NONE;
-    private final Quotas quotas;
+    private final QuotaEnforcer quotas;
     private final RowQueues queues = new RowQueues();
     private final UsageLog usageLog;
-    private final Denials denials;
+    private final AccessDeniedLog denials;
     private final Map<String, String> global;
 
     private ObjectGateway(
@@ -78,26 +78,26 @@ public final class ObjectGateway {
             EncryptionSettings encryption,
             Map<String, String> global) {
         this.store = store;
-        this.data = new DataStore(
+        this.data = new ObjectDataStore(
                 store,
-                Placement.of(global),
-                new StreamMemory(Runtime.getRuntime().maxMemory() / HEAP_PER_UPLOADS),
-                Workers.NONE,
+                StorageClassPlacement.of(global),
+                new StreamMemoryBudget(Runtime.getRuntime().maxMemory() / HEAP_PER_UPLOADS),
+                WorkerPool.NONE,
                 new BackgroundTasks(clock));
         this.clock = clock;
-        this.names = new Names(clock, random);
+        this.names = new IdGenerator(clock, random);
         this.garbageDelay = garbageDelay;
-        this.root = new CachedTable(store.table(ROOT), store.notices(), clock, Buckets::isOnlyListed);
+        this.root = new CachedTable(store.table(ROOT), store.notices(), clock, BucketRegistry::isOnlyListed);
         this.replication = root::commit;
-        Table routed = new RoutedTable(root, change -> replication.commit(change));
-        this.users = new Users(routed);
-        this.buckets = new Buckets(store, routed, names, bucket -> replication.checkEmpty(bucket));
-        this.settings = new Settings(routed);
+        Table routed = new WriteForwardingTable(root, change -> replication.commit(change));
+        this.users = new UserRegistry(routed);
+        this.buckets = new BucketRegistry(store, routed, names, bucket -> replication.checkEmpty(bucket));
+        this.settings = new DocumentStore(routed);
         this.encryption = encryption;
         this.global = global;
-        this.denials = new Denials(clock);
+        this.denials = new AccessDeniedLog(clock);
         this.usageLog = new UsageLog(store.table(ROOT), clock);
-        this.quotas = new Quotas(
+        this.quotas = new QuotaEnforcer(
                 users, buckets, clock, Quota.of(global.get(Quota.OF_USER)), Quota.of(global.get(Quota.OF_BUCKET)));
     }
 
@@ -114,7 +114,7 @@ public final class ObjectGateway {
             Duration garbageDelay,
             EncryptionSettings encryption) {
         return store.createTable(ROOT)
-                .thenCompose(x -> new Settings(store.table(ROOT)).list(GLOBAL, "", MAX_GLOBAL))
+                .thenCompose(x -> new DocumentStore(store.table(ROOT)).list(GLOBAL, "", MAX_GLOBAL))
                 .thenApply(global -> new ObjectGateway(store, clock, random, garbageDelay, encryption, global));
     }
 
@@ -124,8 +124,8 @@ public final class ObjectGateway {
     }
 
     /** Computes the MD5 of large uploads on these workers from now on, instead of on the reactor. */
-    public void computeOn(Workers workers) {
-        data = new DataStore(store, data.placement(), data.memory(), workers, data.background());
+    public void computeOn(WorkerPool workers) {
+        data = new ObjectDataStore(store, data.placement(), data.memory(), workers, data.background());
     }
 
     /** Lowers the size that one request of a client may upload or copy. */
@@ -169,27 +169,27 @@ public final class ObjectGateway {
         return new User.AccessKey(access, (names.unique() + names.unique()).substring(0, 40), "", true);
     }
 
-    public Users users() {
+    public UserRegistry users() {
         return users;
     }
 
     /** Returns the buckets for a request whose work counts against a user. */
-    public Buckets buckets(Pace pace) {
-        return new Buckets(store, new PacedTable(users.table(), pace), names, bucket -> replication.checkEmpty(bucket));
+    public BucketRegistry buckets(UserThrottle pace) {
+        return new BucketRegistry(store, new ThrottledTable(users.table(), pace), names, bucket -> replication.checkEmpty(bucket));
     }
 
-    public Buckets buckets() {
+    public BucketRegistry buckets() {
         return buckets;
     }
 
     /** Returns the settings of the whole gateway, such as roles and topics. */
-    public Settings settings() {
+    public DocumentStore settings() {
         return settings;
     }
 
     /** Returns documents that the gateway itself keeps with a bucket. They are removed with it. */
-    public Settings settings(Bucket bucket) {
-        return new Settings(store.table(bucket.table()));
+    public DocumentStore settings(Bucket bucket) {
+        return new DocumentStore(store.table(bucket.table()));
     }
 
     /** Returns the settings of the kind {@link #GLOBAL} as they were when this gateway started. */
@@ -198,13 +198,13 @@ public final class ObjectGateway {
     }
 
     /** Returns the storage classes that were defined when this gateway started. */
-    public Placement placement() {
+    public StorageClassPlacement placement() {
         return data.placement();
     }
 
     /** Fails with a StoreException unless the store can read from a pool. */
     public CompletableFuture<Void> checkPool(String pool) {
-        return store.blobs(Placement.placeOfPool(pool))
+        return store.blobs(StorageClassPlacement.placeOfPool(pool))
                 .read(names.unique(), 0, 0, 1)
                 .exceptionallyCompose(
                         Failures.on(StoreException.Missing.class, () -> CompletableFuture.completedFuture(Bytes.EMPTY)))
@@ -221,7 +221,7 @@ public final class ObjectGateway {
         return background().failures() + store.backgroundFailures();
     }
 
-    public Denials denials() {
+    public AccessDeniedLog denials() {
         return denials;
     }
 
@@ -229,13 +229,13 @@ public final class ObjectGateway {
         return usageLog;
     }
 
-    public Quotas quotas() {
+    public QuotaEnforcer quotas() {
         return quotas;
     }
 
     /** Returns the objects of a bucket, whose versioning is as in {@code bucket}. */
-    public Objects objects(Bucket bucket) {
-        return objects(bucket, Cause.NONE, null);
+    public BucketObjects objects(Bucket bucket) {
+        return objects(bucket, EventCause.NONE, null);
     }
 
     /**
@@ -244,22 +244,22 @@ public final class ObjectGateway {
      * @param cause why the objects change, for observers
      * @param sender the user whose request it is; spares the quotas to read the bucket's owner
      */
-    public Objects objects(Bucket bucket, Cause cause, @Nullable User sender) {
-        return objects(bucket, cause, sender, Pace.NONE);
+    public BucketObjects objects(Bucket bucket, EventCause cause, @Nullable User sender) {
+        return objects(bucket, cause, sender, UserThrottle.NONE);
     }
 
     /** Returns the objects of a bucket for a request whose work counts against a user. */
-    public Objects objects(Bucket bucket, Cause cause, @Nullable User sender, Pace pace) {
+    public BucketObjects objects(Bucket bucket, EventCause cause, @Nullable User sender, UserThrottle pace) {
         ChangeObserver told = observer;
-        Replication zones = replication;
+        ReplicationHooks zones = replication;
         ObjectIndex index = new ObjectIndex(
-                new PacedTable(store.table(bucket.table()), pace),
+                new ThrottledTable(store.table(bucket.table()), pace),
                 queues.ofTable(bucket.id()),
                 names,
                 garbageDelay,
                 (kind, key, version, change) -> told.observe(bucket, cause, kind, key, version, change),
                 () -> zones.journal(bucket));
-        return new Objects(data.of(pace, sender == null), bucket, index, quotas, sender);
+        return new BucketObjects(data.of(pace, sender == null), bucket, index, quotas, sender);
     }
 
     /** Registers the observer of all changes that this gateway makes. It replaces an earlier one. */
@@ -268,16 +268,16 @@ public final class ObjectGateway {
     }
 
     /** Replicates the changes of this gateway from now on. */
-    public void replicate(Replication zones) {
+    public void replicate(ReplicationHooks zones) {
         replication = zones;
     }
 
-    public Replication replication() {
+    public ReplicationHooks replication() {
         return replication;
     }
 
     /** Returns where a bucket's objects are. */
-    public Replication.Location location(Bucket bucket) {
+    public ReplicationHooks.Location location(Bucket bucket) {
         return replication.location(bucket);
     }
 

@@ -5,15 +5,15 @@ import static java.util.Objects.requireNonNull;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.rgw.gateway.ChangeObserver.Kind;
 import io.spirula.rgw.gateway.ObjectVersion.Place;
-import io.spirula.rgw.gateway.Objects.Deleted;
-import io.spirula.rgw.gateway.Objects.Rank;
-import io.spirula.rgw.message.ReplacedVersion;
+import io.spirula.rgw.gateway.BucketObjects.Deleted;
+import io.spirula.rgw.gateway.BucketObjects.Rank;
+import io.spirula.rgw.message.VersionReplacedException;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.message.S3Exception;
 import io.spirula.rgw.store.Cell;
 import io.spirula.rgw.store.RowChange;
 import io.spirula.rgw.store.RowQueues;
-import io.spirula.rgw.store.Section;
+import io.spirula.rgw.store.TableSection;
 import io.spirula.rgw.store.Table;
 import io.spirula.rgw.stream.Attempt;
 import io.spirula.rgw.stream.Loop;
@@ -36,10 +36,10 @@ import org.jspecify.annotations.Nullable;
 record ObjectIndex(
         Table table,
         RowQueues queues,
-        Names names,
+        IdGenerator names,
         Duration garbageDelay,
         Observer observer,
-        Supplier<Replication.@Nullable Journal> journals) {
+        Supplier<ReplicationHooks.@Nullable Journal> journals) {
     static final String OBJECTS = "objects";
     static final String BYTES = "bytes";
     static final String ROUNDED = "rounded";
@@ -230,7 +230,7 @@ record ObjectIndex(
     /** Removes the current version. The next older one takes its place. */
     private CompletableFuture<Attempt<Deleted>> deleteCurrent(Bytes key, ObjectRow row, Rank rank, RowChange change) {
         S3Error.PRECONDITION_FAILED.throwIf(rank == Rank.OLDER);
-        return table.scanUpTo(Section.VERSION, key, Bytes.EMPTY, key, 1).thenCompose(page -> {
+        return table.scanUpTo(TableSection.VERSION, key, Bytes.EMPTY, key, 1).thenCompose(page -> {
             S3Error.PRECONDITION_FAILED.throwIf(
                     rank == Rank.ONLY && !page.entries().isEmpty());
             ObjectRow rest = row.withoutCurrent(page, change);
@@ -269,12 +269,12 @@ record ObjectIndex(
 
     /** Returns the sort key of a new version. In all zones, it must sort as newer than a deleted version "null". */
     private String nextOrder(@Nullable ObjectRow row, @Nullable Bytes removedNull, RowChange change, boolean yields) {
-        Replication.Journal journal = journals.get();
+        ReplicationHooks.Journal journal = journals.get();
         String newest = row == null ? "" : row.current().order();
         if (journal == null) {
             return names.order(newest);
         }
-        change.expect(Replication.REMOVED_NULL, removedNull);
+        change.expect(ReplicationHooks.REMOVED_NULL, removedNull);
         String removed = removedNull == null ? newest : journal.removedOrder(removedNull);
         String last = newest.isEmpty() || removed.compareTo(newest) < 0 ? removed : newest;
         return yields && !last.isEmpty() ? names.orderJustAfter(last) : names.order(last);
@@ -282,12 +282,12 @@ record ObjectIndex(
 
     private ObjectVersion edit(ObjectVersion version, Edit edit, RowChange change) {
         ObjectVersion edited = edit.apply(version, change);
-        Replication.Journal journal = journals.get();
+        ReplicationHooks.Journal journal = journals.get();
         return journal == null ? edited : journal.stamp(version, edited);
     }
 
     private Runnable observe(Kind kind, Bytes key, ObjectVersion version, RowChange change) {
-        Replication.Journal journal = journals.get();
+        ReplicationHooks.Journal journal = journals.get();
         Runnable observed = observer.observe(kind, key, version, change);
         if (journal == null) {
             return observed;
@@ -304,14 +304,14 @@ record ObjectIndex(
         return body(key, version).thenApply(Part::all);
     }
 
-    /** Returns the value of a version's cell in the section BODY. Fails with {@link ReplacedVersion} if it is gone. */
+    /** Returns the value of a version's cell in the section BODY. Fails with {@link VersionReplacedException} if it is gone. */
     CompletableFuture<Bytes> body(Bytes key, ObjectVersion version) {
         Bytes known = version.content().body();
         return known != null
                 ? CompletableFuture.completedFuture(known)
                 : findBody(key, version).thenApply(value -> {
                     if (value == null) {
-                        throw new ReplacedVersion();
+                        throw new VersionReplacedException();
                     }
                     return value;
                 });
@@ -358,8 +358,8 @@ record ObjectIndex(
     /** Lists blobs as garbage. */
     void discard(List<BlobRef> blobs, RowChange change) {
         if (!blobs.isEmpty()) {
-            Garbage garbage = new Garbage(names.now().plus(garbageDelay), new ArrayList<>(blobs));
-            change.put(Garbage.cell(names.unique()), Garbage.CODEC.toBytes(garbage));
+            GarbageEntry garbage = new GarbageEntry(names.now().plus(garbageDelay), new ArrayList<>(blobs));
+            change.put(GarbageEntry.cell(names.unique()), GarbageEntry.CODEC.toBytes(garbage));
         }
     }
 
@@ -385,11 +385,11 @@ record ObjectIndex(
 
     private <T> CompletableFuture<Attempt<T>> once(Bytes key, Mutation<T> attempt) {
         boolean isAlone = journals.get() == null;
-        return table.read(key, isAlone ? List.of(ObjectRow.CELL) : List.of(ObjectRow.CELL, Replication.REMOVED_NULL))
+        return table.read(key, isAlone ? List.of(ObjectRow.CELL) : List.of(ObjectRow.CELL, ReplicationHooks.REMOVED_NULL))
                 .thenCompose(cells -> attempt.run(
                         stored(cells),
                         ObjectRow.of(stored(cells)),
-                        isAlone ? null : cells.get(Replication.REMOVED_NULL)));
+                        isAlone ? null : cells.get(ReplicationHooks.REMOVED_NULL)));
     }
 
     /** Makes attempts until one has a result. Fails with OperationAborted if they are too many. */

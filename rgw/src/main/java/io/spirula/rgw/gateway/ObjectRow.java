@@ -5,7 +5,7 @@ import io.spirula.common.encoding.Decoder;
 import io.spirula.common.encoding.Encoder;
 import io.spirula.rgw.store.Cell;
 import io.spirula.rgw.store.RowChange;
-import io.spirula.rgw.store.Section;
+import io.spirula.rgw.store.TableSection;
 import io.spirula.rgw.store.Table;
 import org.jspecify.annotations.Nullable;
 
@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param olderNull the order of the version "null" if it is not the current one; otherwise empty
  */
 public record ObjectRow(ObjectVersion current, String olderNull) {
-    public static final Cell CELL = new Cell(Section.CURRENT);
+    public static final Cell CELL = new Cell(TableSection.CURRENT);
 
     public Bytes toBytes() {
         return new Encoder().put(ObjectVersion.CODEC, current).string(olderNull).toBytes();
@@ -54,7 +54,7 @@ public record ObjectRow(ObjectVersion current, String olderNull) {
 
     /** Returns the cell of an older version. */
     public static Cell older(String order) {
-        return new Cell(Section.VERSION, Bytes.of(order));
+        return new Cell(TableSection.VERSION, Bytes.of(order));
     }
 
     /** Returns the cell of a version's inline data or its list of parts. */
@@ -63,7 +63,7 @@ public record ObjectRow(ObjectVersion current, String olderNull) {
     }
 
     public static Cell body(String versionId) {
-        return new Cell(Section.BODY, Bytes.of(versionId));
+        return new Cell(TableSection.BODY, Bytes.of(versionId));
     }
 
     /** Adds a version to the bucket's counters, or subtracts it if {@code sign} is -1. */

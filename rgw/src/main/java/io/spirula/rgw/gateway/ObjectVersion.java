@@ -4,7 +4,7 @@ import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Codec;
 import io.spirula.common.encoding.Decoder;
 import io.spirula.common.encoding.Encoder;
-import io.spirula.rgw.message.Query;
+import io.spirula.rgw.message.QueryParameters;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * @param owner the id of the user who owns the version
  * @param acl the encoded access control list
  * @param headers the headers that a GET returns, such as Content-Type and x-amz-meta-*, by their names in lower case
- * @param attributes everything else that S3 keeps with a version, such as tags and retention, by {@link Attributes}
+ * @param attributes everything else that S3 keeps with a version, such as tags and retention, by {@link ObjectAttributeNames}
  * @param content where the data is
  */
 public record ObjectVersion(
@@ -75,7 +75,7 @@ public record ObjectVersion(
      * the whole version.
      *
      * @param checksumAlgorithms the names of the algorithms of the version's checksums
-     * @param checksumType the attribute {@link Attributes#CHECKSUM_TYPE}; empty if there is none
+     * @param checksumType the attribute {@link ObjectAttributeNames#CHECKSUM_TYPE}; empty if there is none
      */
     public record Summary(
             Bytes order,
@@ -88,8 +88,8 @@ public record ObjectVersion(
             Bytes storageClass,
             List<Bytes> checksumAlgorithms,
             Bytes checksumType) {
-        private static final Bytes CHECKSUM = Bytes.of(Attributes.CHECKSUM);
-        private static final Bytes CHECKSUM_TYPE = Bytes.of(Attributes.CHECKSUM_TYPE);
+        private static final Bytes CHECKSUM = Bytes.of(ObjectAttributeNames.CHECKSUM);
+        private static final Bytes CHECKSUM_TYPE = Bytes.of(ObjectAttributeNames.CHECKSUM_TYPE);
 
         /** Returns the version's id as clients know it. */
         public String id() {
@@ -141,15 +141,15 @@ public record ObjectVersion(
 
     /** Returns whether the version has a retention or a legal hold, even one that has ended. */
     public boolean hasLock() {
-        return attribute(Attributes.RETENTION_MODE) != null
-                || attribute(Attributes.LEGAL_HOLD) != null
-                || attribute(Attributes.EVENT_HOLD) != null;
+        return attribute(ObjectAttributeNames.RETENTION_MODE) != null
+                || attribute(ObjectAttributeNames.LEGAL_HOLD) != null
+                || attribute(ObjectAttributeNames.EVENT_HOLD) != null;
     }
 
     /** Returns the version's tags in the order of their keys. */
     public SortedMap<String, String> tags() {
         SortedMap<String, String> tags = new TreeMap<>();
-        new Query(attributes.getOrDefault(Attributes.TAGS, "")).all().forEach(tag -> tags.put(tag.name(), tag.value()));
+        new QueryParameters(attributes.getOrDefault(ObjectAttributeNames.TAGS, "")).all().forEach(tag -> tags.put(tag.name(), tag.value()));
         return tags;
     }
 

@@ -73,7 +73,7 @@ public record User(
 
     /** Returns whether the user may do everything with all buckets and users. */
     public boolean isAdministrator() {
-        return settings.containsKey(UserSettings.ADMIN) || settings.containsKey(UserSettings.SYSTEM);
+        return settings.containsKey(UserSettingNames.ADMIN) || settings.containsKey(UserSettingNames.SYSTEM);
     }
 
     /** Returns the settings whose names have a prefix, by the rest of their names. */

@@ -28,7 +28,7 @@ import io.spirula.rgw.message.Request;
 import io.spirula.rgw.message.Response;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.message.S3Exception;
-import io.spirula.rgw.message.UriText;
+import io.spirula.rgw.message.UriEncoding;
 import io.spirula.rgw.stream.ByteSource;
 import io.spirula.rgw.stream.Failures;
 import io.spirula.rgw.stream.Loop;
@@ -348,7 +348,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
     }
 
     private Request toRequest(Channel channel, HttpRequest request, Headers headers, ByteSource source) {
-        String uri = UriText.toAscii(request.uri());
+        String uri = UriEncoding.toAscii(request.uri());
         int scheme = uri.startsWith("/") ? -1 : uri.indexOf("://");
         if (scheme >= 0) { // a proxy's form of the request line
             int path = uri.indexOf('/', scheme + 3);

@@ -67,9 +67,9 @@ public final class HttpFrontend implements AutoCloseable {
             throws IOException {
         SslContext tls = certificate == null ? null : certificate.context();
         ChannelGroup connections = new DefaultChannelGroup(reactor.loop());
-        ConnectionShares<Channel> shares =
-                new ConnectionShares<>(limits.maxConnections, HttpFrontend::isIdle, HttpFrontend::isSilent);
-        HeadMemory heads = new HeadMemory(Runtime.getRuntime().maxMemory() / 16);
+        FairConnectionLimit<Channel> shares =
+                new FairConnectionLimit<>(limits.maxConnections, HttpFrontend::isIdle, HttpFrontend::isSilent);
+        HeaderMemoryBudget heads = new HeaderMemoryBudget(Runtime.getRuntime().maxMemory() / 16);
         ServerBootstrap bootstrap = new ServerBootstrap()
                 .group(reactor.loop())
                 .channel(reactor.usesEpoll() ? EpollServerSocketChannel.class : NioServerSocketChannel.class)
@@ -91,7 +91,7 @@ public final class HttpFrontend implements AutoCloseable {
                         IdleStateHandler idle =
                                 new IdleStateHandler(0, 0, limits.patience.toMillis(), TimeUnit.MILLISECONDS);
                         var connection = new HttpConnection(assigning(handler, shares, channel), idle, tls != null);
-                        channel.config().setRecvByteBufAllocator(new ReadSizes(connection::readBytes));
+                        channel.config().setRecvByteBufAllocator(new ReadSizeAllocator(connection::readBytes));
                         channel.pipeline()
                                 .addLast(
                                         idle,
@@ -115,7 +115,7 @@ public final class HttpFrontend implements AutoCloseable {
     }
 
     /** Makes room for a new connection, or closes it and returns false. */
-    private static boolean admit(ConnectionShares<Channel> shares, Channel channel) {
+    private static boolean admit(FairConnectionLimit<Channel> shares, Channel channel) {
         Channel evicted = channel.remoteAddress() instanceof InetSocketAddress peer
                 ? shares.admit(channel, peer.getAddress())
                 : channel;
@@ -127,7 +127,7 @@ public final class HttpFrontend implements AutoCloseable {
     }
 
     /** Returns a handler that counts the connection for the sender of its last request. */
-    private static HttpHandler assigning(HttpHandler handler, ConnectionShares<Channel> shares, Channel channel) {
+    private static HttpHandler assigning(HttpHandler handler, FairConnectionLimit<Channel> shares, Channel channel) {
         return request -> {
             CompletableFuture<Response> response = handler.handle(request);
             String sender = request.headers().get(Request.SENDER);

@@ -1,9 +1,9 @@
 package io.spirula.rgw.iam;
 
 import io.spirula.rgw.gateway.User;
-import io.spirula.rgw.gateway.UserSettings;
+import io.spirula.rgw.gateway.UserSettingNames;
 import io.spirula.rgw.policy.Arn;
-import io.spirula.rgw.policy.Environment;
+import io.spirula.rgw.policy.ConditionContext;
 import io.spirula.rgw.policy.Identity;
 import io.spirula.rgw.policy.Requester;
 import java.util.List;
@@ -72,12 +72,12 @@ public record Caller(
         if (user == null || !(identity() instanceof Identity.User) || identity().account() != null) {
             return false;
         }
-        String allowed = user.settings().getOrDefault(UserSettings.CAPABILITY + type, "");
+        String allowed = user.settings().getOrDefault(UserSettingNames.CAPABILITY + type, "");
         return allowed.equals("*") || allowed.equals(changes ? "write" : "read");
     }
 
     /** Adds what the conditions of policies may ask about the sender. */
-    public void describe(Environment facts) {
+    public void describe(ConditionContext facts) {
         if (user != null) {
             facts.add("aws:userid", id).add("sts:authentication", Boolean.toString(temporary));
             switch (identity()) {
@@ -100,7 +100,7 @@ public record Caller(
         tags.forEach((key, value) -> facts.add("aws:PrincipalTag/" + key, value));
     }
 
-    private void describe(Environment facts, String type, String resource) {
+    private void describe(ConditionContext facts, String type, String resource) {
         String account = Objects.requireNonNullElse(identity().account(), tenant);
         facts.add("aws:PrincipalType", type)
                 .add("aws:PrincipalArn", Arn.ofIam(account, resource).toString())

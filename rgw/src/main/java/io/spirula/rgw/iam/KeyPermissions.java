@@ -2,7 +2,7 @@ package io.spirula.rgw.iam;
 
 import io.spirula.rgw.gateway.OperationMask;
 import io.spirula.rgw.gateway.User;
-import io.spirula.rgw.gateway.UserSettings;
+import io.spirula.rgw.gateway.UserSettingNames;
 import io.spirula.rgw.policy.Action;
 import io.spirula.rgw.policy.Permission;
 
@@ -18,8 +18,8 @@ public record KeyPermissions(OperationMask mask, String subuser, String access) 
     static final KeyPermissions ALL = new KeyPermissions(OperationMask.ALL, "", FULL);
 
     static KeyPermissions of(User user, String subuser) {
-        String access = subuser.isEmpty() ? FULL : user.settings().getOrDefault(UserSettings.SUBUSER + subuser, "");
-        return new KeyPermissions(OperationMask.of(user.settings().get(UserSettings.OPERATIONS)), subuser, access);
+        String access = subuser.isEmpty() ? FULL : user.settings().getOrDefault(UserSettingNames.SUBUSER + subuser, "");
+        return new KeyPermissions(OperationMask.of(user.settings().get(UserSettingNames.OPERATIONS)), subuser, access);
     }
 
     public boolean hasFullControl() {

@@ -24,9 +24,9 @@ public record Role(
         String trustPolicy,
         String description,
         int maxSessionSeconds,
-        Policies policies,
+        IdentityPolicies policies,
         SortedMap<String, String> tags)
-        implements Records.Entity {
+        implements IamEntityRegistry.Entity {
     /** Returns the key of the role with a name in an account or a tenant. */
     public static String key(String owner, String name) {
         return owner + "/" + name.toLowerCase(Locale.ROOT);
@@ -56,7 +56,7 @@ public record Role(
                 id, tenant, account, path, name, createdMs, trustPolicy, other, newMaxSessionSeconds, policies, tags);
     }
 
-    public Role withPolicies(Policies other) {
+    public Role withPolicies(IdentityPolicies other) {
         return new Role(
                 id, tenant, account, path, name, createdMs, trustPolicy, description, maxSessionSeconds, other, tags);
     }

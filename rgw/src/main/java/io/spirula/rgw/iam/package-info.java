@@ -1,6 +1,6 @@
 /**
  * IAM accounts, their users, groups and roles, and temporary credentials: who sends a request, and which policies
- * apply. {@link io.spirula.rgw.iam.Callers} answers this for each request. The operations of IAM and STS are in
+ * apply. {@link io.spirula.rgw.iam.CallerResolver} answers this for each request. The operations of IAM and STS are in
  * {@code io.spirula.rgw.iam.action}.
  */
 @org.jspecify.annotations.NullMarked

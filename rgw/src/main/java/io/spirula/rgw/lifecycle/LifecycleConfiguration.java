@@ -3,7 +3,7 @@ package io.spirula.rgw.lifecycle;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.rgw.gateway.Bucket;
 import io.spirula.rgw.gateway.ObjectVersion;
-import io.spirula.rgw.gateway.Upload;
+import io.spirula.rgw.gateway.MultipartUpload;
 import io.spirula.rgw.message.S3Exception;
 import io.spirula.rgw.xml.XmlElement;
 import java.time.Duration;
@@ -26,7 +26,7 @@ public final class LifecycleConfiguration {
     private static final int MAX_RULES = 1000;
 
     private final List<LifecycleRule> rules;
-    private final MinimumSize minimum;
+    private final TransitionMinimumSize minimum;
 
     /** The time at which a rule will remove an object or an upload. */
     public record Expiry(Instant date, String rule) {}
@@ -39,13 +39,13 @@ public final class LifecycleConfiguration {
         record Move(String storageClass) implements Action {}
     }
 
-    private LifecycleConfiguration(List<LifecycleRule> rules, MinimumSize minimum) {
+    private LifecycleConfiguration(List<LifecycleRule> rules, TransitionMinimumSize minimum) {
         this.minimum = minimum;
         this.rules = rules;
     }
 
     /** Reads a document in which each rule has an ID. Fails with S3's errors if it is not valid. */
-    public static LifecycleConfiguration of(XmlElement document, MinimumSize minimum) {
+    public static LifecycleConfiguration of(XmlElement document, TransitionMinimumSize minimum) {
         List<LifecycleRule> rules =
                 document.all("Rule").stream().map(LifecycleRule::of).toList();
         if (rules.isEmpty() || rules.size() > MAX_RULES) {
@@ -65,7 +65,7 @@ public final class LifecycleConfiguration {
         String stored = bucket.document(DOCUMENT);
         return stored == null
                 ? null
-                : of(XmlElement.ofStored(stored, ROOT), MinimumSize.of(bucket.document(MinimumSize.HEADER)));
+                : of(XmlElement.ofStored(stored, ROOT), TransitionMinimumSize.of(bucket.document(TransitionMinimumSize.HEADER)));
     }
 
     /** Returns the storage classes that objects may get. */
@@ -84,19 +84,19 @@ public final class LifecycleConfiguration {
         Expiry first = null;
         for (LifecycleRule rule : rules) {
             if (rule.enabled() && rule.expiration() != null && rule.filter().matches(key, version, tags)) {
-                first = earlier(first, rule, rule.expiration().after(version.modified(), Due.DAY));
+                first = earlier(first, rule, rule.expiration().after(version.modified(), LifecycleDueDate.DAY));
             }
         }
         return first;
     }
 
     /** Returns when an upload in progress will be aborted, or null if no rule says that. */
-    public @Nullable Expiry expiry(Bytes key, Upload upload) {
-        return expiry(key, upload, Due.DAY);
+    public @Nullable Expiry expiry(Bytes key, MultipartUpload upload) {
+        return expiry(key, upload, LifecycleDueDate.DAY);
     }
 
     @Nullable
-    Expiry expiry(Bytes key, Upload upload, Duration day) {
+    Expiry expiry(Bytes key, MultipartUpload upload, Duration day) {
         Expiry first = null;
         for (LifecycleRule rule : rules) {
             if (rule.enabled()
@@ -140,7 +140,7 @@ public final class LifecycleConfiguration {
      * transitions the one that was due last counts.
      */
     @Nullable
-    Action action(Candidate candidate, Instant now, Duration day) {
+    Action action(LifecycleCandidate candidate, Instant now, Duration day) {
         ObjectVersion version = candidate.version();
         String storageClass = version.storageClass();
         Map<String, String> tags = version.tags();

@@ -20,19 +20,19 @@ import org.jspecify.annotations.Nullable;
 record LifecycleRule(
         String id,
         boolean enabled,
-        Filter filter,
-        @Nullable Due expiration,
+        LifecycleFilter filter,
+        @Nullable LifecycleDueDate expiration,
         boolean expiresMarkers,
         List<Move> moves,
-        @Nullable Due olderExpiration,
+        @Nullable LifecycleDueDate olderExpiration,
         int keptOlder,
         List<Move> olderMoves,
-        @Nullable Due uploadExpiration) {
+        @Nullable LifecycleDueDate uploadExpiration) {
     private static final int MAX_ID = 255;
     private static final int MAX_KEPT = 100;
 
     /** A transition to a storage class, which leaves out the {@code kept} newest of the older versions. */
-    record Move(Due due, String storageClass, int kept) {}
+    record Move(LifecycleDueDate due, String storageClass, int kept) {}
 
     static LifecycleRule of(XmlElement rule) {
         String id = rule.required("ID");
@@ -41,25 +41,25 @@ record LifecycleRule(
         if (!status.equals("Enabled") && !status.equals("Disabled")) {
             throw XmlElement.malformed("A rule's status must be Enabled or Disabled.");
         }
-        Filter filter = Filter.of(rule);
+        LifecycleFilter filter = LifecycleFilter.of(rule);
         XmlElement expiration = rule.child("Expiration");
         boolean markers = false;
-        Due due = null;
+        LifecycleDueDate due = null;
         if (expiration != null) {
             markers = expiration.child("ExpiredObjectDeleteMarker") != null;
             if (markers && (expiration.child("Days") != null || expiration.child("Date") != null)) {
                 throw XmlElement.malformed("ExpiredObjectDeleteMarker cannot be combined with Days or Date.");
             }
-            due = markers ? null : Due.of(expiration, 1);
+            due = markers ? null : LifecycleDueDate.of(expiration, 1);
         }
         XmlElement older = rule.child("NoncurrentVersionExpiration");
         XmlElement uploads = rule.child("AbortIncompleteMultipartUpload");
         List<Move> moves = new ArrayList<>();
-        rule.all("Transition").forEach(t -> moves.add(new Move(Due.of(t, 0), t.required("StorageClass"), 0)));
+        rule.all("Transition").forEach(t -> moves.add(new Move(LifecycleDueDate.of(t, 0), t.required("StorageClass"), 0)));
         List<Move> olderMoves = new ArrayList<>();
         rule.all("NoncurrentVersionTransition")
                 .forEach(t -> olderMoves.add(new Move(
-                        new Due(Due.number(t, "NoncurrentDays", 0), null), t.required("StorageClass"), kept(t))));
+                        new LifecycleDueDate(LifecycleDueDate.number(t, "NoncurrentDays", 0), null), t.required("StorageClass"), kept(t))));
         if (expiration == null && older == null && uploads == null && moves.isEmpty() && olderMoves.isEmpty()) {
             throw S3Error.INVALID_REQUEST.exception("A rule needs at least one action.");
         }
@@ -73,23 +73,23 @@ record LifecycleRule(
                 due,
                 expiration != null && "true".equals(expiration.value("ExpiredObjectDeleteMarker")),
                 moves,
-                older == null ? null : new Due(Due.number(older, "NoncurrentDays", 1), null),
+                older == null ? null : new LifecycleDueDate(LifecycleDueDate.number(older, "NoncurrentDays", 1), null),
                 older == null ? 0 : kept(older),
                 olderMoves,
-                uploads == null ? null : new Due(Due.number(uploads, "DaysAfterInitiation", 1), null));
+                uploads == null ? null : new LifecycleDueDate(LifecycleDueDate.number(uploads, "DaysAfterInitiation", 1), null));
     }
 
     private static int kept(XmlElement older) {
         if (older.child("NewerNoncurrentVersions") == null) {
             return 0;
         }
-        int kept = Due.number(older, "NewerNoncurrentVersions", 1);
+        int kept = LifecycleDueDate.number(older, "NewerNoncurrentVersions", 1);
         S3Error.INVALID_ARGUMENT.throwIf(kept > MAX_KEPT, "NewerNoncurrentVersions can be up to " + MAX_KEPT + ".");
         return kept;
     }
 
     /** Returns whether this rule removes a version that its filter selects. */
-    boolean expires(Candidate candidate, Instant now, Duration day) {
+    boolean expires(LifecycleCandidate candidate, Instant now, Duration day) {
         if (!candidate.latest()) {
             return candidate.newer() >= keptOlder && isDue(olderExpiration, candidate, now, day);
         }
@@ -97,7 +97,7 @@ record LifecycleRule(
         return candidate.version().deleteMarker() ? candidate.only() && (expiresMarkers || due) : due;
     }
 
-    private static boolean isDue(@Nullable Due due, Candidate candidate, Instant now, Duration day) {
+    private static boolean isDue(@Nullable LifecycleDueDate due, LifecycleCandidate candidate, Instant now, Duration day) {
         return due != null && !due.after(candidate.since(), day).isAfter(now);
     }
 }

@@ -3,7 +3,7 @@ package io.spirula.rgw.lifecycle;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.rgw.gateway.Bucket;
 import io.spirula.rgw.gateway.ObjectGateway;
-import io.spirula.rgw.gateway.Settings;
+import io.spirula.rgw.gateway.DocumentStore;
 import io.spirula.rgw.lifecycle.LifecycleProgress.Status;
 import java.time.Duration;
 import java.time.Instant;
@@ -57,7 +57,7 @@ public record LifecycleWorker(ObjectGateway gateway, Duration day) {
         if (bucket.document(LifecycleConfiguration.DOCUMENT) == null) {
             return CompletableFuture.completedFuture(null);
         }
-        Settings settings = gateway.settings(bucket);
+        DocumentStore settings = gateway.settings(bucket);
         return settings.find(KIND, PROGRESS).thenCompose(stored -> {
             LifecycleProgress begun = begin(LifecycleProgress.of(stored), now);
             if (begun == null) {
@@ -70,7 +70,7 @@ public record LifecycleWorker(ObjectGateway gateway, Duration day) {
     }
 
     private CompletableFuture<Void> process(Bucket bucket, Lease lease) {
-        CompletableFuture<Void> pass = new BucketPass(gateway, bucket, day, lease).run();
+        CompletableFuture<Void> pass = new BucketLifecyclePass(gateway, bucket, day, lease).run();
         return pass.handle((x, error) -> error == null ? Status.COMPLETE : Status.FAILED)
                 .thenCompose(lease::end)
                 .thenCompose(x -> pass);
@@ -94,10 +94,10 @@ public record LifecycleWorker(ObjectGateway gateway, Duration day) {
 
     /** This gateway's right to process a bucket, which ends when another one changes the stored progress. */
     final class Lease {
-        private final Settings settings;
+        private final DocumentStore settings;
         private LifecycleProgress progress;
 
-        private Lease(Settings settings, LifecycleProgress progress) {
+        private Lease(DocumentStore settings, LifecycleProgress progress) {
             this.settings = settings;
             this.progress = progress;
         }

@@ -15,7 +15,7 @@ public record Request(
         String method,
         String path,
         String rawQuery,
-        Query query,
+        QueryParameters query,
         Headers headers,
         ByteSource body,
         String peer,
@@ -34,7 +34,7 @@ public record Request(
             ByteSource body,
             String peer,
             boolean secure) {
-        this(method, path, rawQuery, new Query(rawQuery), headers, body, peer, secure);
+        this(method, path, rawQuery, new QueryParameters(rawQuery), headers, body, peer, secure);
     }
 
     /** Estimates the memory of the request without its body. Its texts exist in several forms. */

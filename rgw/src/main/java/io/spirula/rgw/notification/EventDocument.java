@@ -4,12 +4,12 @@ import io.spirula.common.encoding.Bytes;
 import io.spirula.common.format.Formatter;
 import io.spirula.common.json.JsonFormatter;
 import io.spirula.rgw.gateway.Bucket;
-import io.spirula.rgw.gateway.Cause;
+import io.spirula.rgw.gateway.EventCause;
 import io.spirula.rgw.gateway.ObjectGateway;
 import io.spirula.rgw.gateway.ObjectVersion;
 import io.spirula.rgw.gateway.Versioning;
 import io.spirula.rgw.message.Headers;
-import io.spirula.rgw.message.UriText;
+import io.spirula.rgw.message.UriEncoding;
 import io.spirula.rgw.policy.Arn;
 import io.spirula.rgw.xml.XmlWriter;
 import java.time.Instant;
@@ -21,7 +21,7 @@ final class EventDocument {
 
     static Bytes of(
             Bucket bucket,
-            Cause cause,
+            EventCause cause,
             String event,
             String rule,
             Bytes key,
@@ -47,7 +47,7 @@ final class EventDocument {
                 .put("id", bucket.id())
                 .close();
         out.openObject("object")
-                .put("key", UriText.encodePath(key.utf8()).replace("%20", "+"))
+                .put("key", UriEncoding.encodePath(key.utf8()).replace("%20", "+"))
                 .put("size", version.size())
                 .put("eTag", version.etag())
                 .put("versionId", bucket.versioning() == Versioning.OFF ? "" : version.id())

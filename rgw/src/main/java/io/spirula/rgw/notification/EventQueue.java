@@ -2,13 +2,13 @@ package io.spirula.rgw.notification;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.rgw.gateway.Bucket;
-import io.spirula.rgw.gateway.Cause;
+import io.spirula.rgw.gateway.EventCause;
 import io.spirula.rgw.gateway.ChangeLog;
 import io.spirula.rgw.gateway.ChangeObserver;
 import io.spirula.rgw.gateway.ObjectGateway;
 import io.spirula.rgw.gateway.ObjectVersion;
-import io.spirula.rgw.gateway.Settings;
-import io.spirula.rgw.message.Query;
+import io.spirula.rgw.gateway.DocumentStore;
+import io.spirula.rgw.message.QueryParameters;
 import io.spirula.rgw.policy.Arn;
 import io.spirula.rgw.store.RowChange;
 import io.spirula.rgw.stream.Loop;
@@ -100,7 +100,7 @@ public final class EventQueue implements ChangeObserver {
     private record Destination(String topic, String owner) {}
 
     private final ObjectGateway gateway;
-    private final Topics topics;
+    private final TopicRegistry topics;
     private final Sender sender;
     private final Map<Destination, Lane> lanes = new HashMap<>();
     private final Map<String, Load> loads = new HashMap<>();
@@ -117,12 +117,12 @@ public final class EventQueue implements ChangeObserver {
 
     public EventQueue(ObjectGateway gateway, Sender sender) {
         this.gateway = gateway;
-        this.topics = new Topics(gateway);
+        this.topics = new TopicRegistry(gateway);
         this.sender = sender;
     }
 
     @Override
-    public Runnable observe(Bucket bucket, Cause cause, Kind kind, Bytes key, ObjectVersion version, RowChange change) {
+    public Runnable observe(Bucket bucket, EventCause cause, Kind kind, Bytes key, ObjectVersion version, RowChange change) {
         String event = switch (kind) {
             case CREATED, UPDATED -> cause.event();
             case REMOVED -> cause.removal() + ":Delete";
@@ -131,7 +131,7 @@ public final class EventQueue implements ChangeObserver {
         List<Held> events = new ArrayList<>();
         if (!event.isEmpty() && bucket.document(NotificationRule.DOCUMENT) != null) {
             Instant now = gateway.clock().now();
-            Query owners = new Query(bucket.documents().getOrDefault(NotificationRule.OWNERS, ""));
+            QueryParameters owners = new QueryParameters(bucket.documents().getOrDefault(NotificationRule.OWNERS, ""));
             Map<String, String> tags = version.tags();
             int bytes = 0;
             for (NotificationRule rule : NotificationRule.of(bucket)) {
@@ -307,7 +307,7 @@ public final class EventQueue implements ChangeObserver {
 
     /** Sends the old events of a bucket, unless another gateway does it. */
     private CompletableFuture<Void> retry(Bucket bucket, Map<String, Duration> spentByOwner) {
-        Settings settings = gateway.settings(bucket);
+        DocumentStore settings = gateway.settings(bucket);
         Instant now = gateway.clock().now();
         boolean hasTurn =
                 spentByOwner.getOrDefault(bucket.owner(), Duration.ZERO).compareTo(OWNERS_TURN) < 0;

@@ -1,9 +1,9 @@
 package io.spirula.rgw.notification;
 
 import io.spirula.rgw.gateway.ObjectGateway;
-import io.spirula.rgw.message.Query;
+import io.spirula.rgw.message.QueryParameters;
 import io.spirula.rgw.message.S3Error;
-import io.spirula.rgw.message.UriText;
+import io.spirula.rgw.message.UriEncoding;
 import io.spirula.rgw.policy.Arn;
 import java.util.Map;
 import java.util.StringJoiner;
@@ -43,8 +43,8 @@ public record Topic(String region, String tenant, String name, String owner, Map
     /** Fails with InvalidArgument if the topic is too large to be read for each event. */
     String toDocument() {
         StringJoiner text = new StringJoiner("&");
-        text.add(OWNER + "=" + UriText.encode(owner));
-        attributes.forEach((key, value) -> text.add("." + UriText.encode(key) + "=" + UriText.encode(value)));
+        text.add(OWNER + "=" + UriEncoding.encode(owner));
+        attributes.forEach((key, value) -> text.add("." + UriEncoding.encode(key) + "=" + UriEncoding.encode(value)));
         S3Error.INVALID_ARGUMENT.throwIf(
                 attributes.size() > MAX_ATTRIBUTES || text.length() > MAX_STORED_CHARS,
                 "The topic has too many or too long attributes.");
@@ -54,7 +54,7 @@ public record Topic(String region, String tenant, String name, String owner, Map
     static Topic of(Arn arn, String document) {
         Map<String, String> attributes = new TreeMap<>();
         String owner = "";
-        for (Query.Parameter parameter : new Query(document).all()) {
+        for (QueryParameters.Parameter parameter : new QueryParameters(document).all()) {
             if (parameter.name().equals(OWNER)) {
                 owner = parameter.value();
             } else {

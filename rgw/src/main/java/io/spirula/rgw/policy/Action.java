@@ -227,9 +227,9 @@ public enum Action {
     /**
      * Returns the actions that a pattern such as {@code s3:Get*} matches, without regard to case.
      *
-     * @throws Budget.Exhausted if the budget does not cover a pattern with other wildcards than a last asterisk
+     * @throws EvaluationBudget.Exhausted if the budget does not cover a pattern with other wildcards than a last asterisk
      */
-    static Set<Action> matching(String pattern, Budget budget) {
+    static Set<Action> matching(String pattern, EvaluationBudget budget) {
         Predicate<String> matches = matcher(pattern.toLowerCase(Locale.ROOT), budget);
         Set<Action> matching = EnumSet.noneOf(Action.class);
         for (Action action : values()) {
@@ -241,7 +241,7 @@ public enum Action {
         return matching;
     }
 
-    private static Predicate<String> matcher(String pattern, Budget budget) {
+    private static Predicate<String> matcher(String pattern, EvaluationBudget budget) {
         String start = pattern.endsWith("*") ? pattern.substring(0, pattern.length() - 1) : pattern;
         if (start.contains("*") || start.contains("?")) {
             WildcardPattern wildcards = WildcardPattern.of(pattern);

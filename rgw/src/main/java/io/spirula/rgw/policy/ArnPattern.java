@@ -5,7 +5,7 @@ import java.util.List;
 
 /** An ARN whose parts may contain wildcards and variables. Each part is compared on its own. */
 record ArnPattern(
-        PolicyText partition, PolicyText service, PolicyText region, PolicyText account, PolicyText resource) {
+        PolicyTemplate partition, PolicyTemplate service, PolicyTemplate region, PolicyTemplate account, PolicyTemplate resource) {
 
     /**
      * Parses a pattern; {@code *} alone matches every ARN. Throws {@link IllegalArgumentException} if it is not one.
@@ -15,8 +15,8 @@ record ArnPattern(
         if (parts.size() != 6 || !parts.getFirst().equals("arn")) {
             throw new IllegalArgumentException("not an ARN");
         }
-        List<PolicyText> texts =
-                parts.stream().map(part -> PolicyText.of(part, variables)).toList();
+        List<PolicyTemplate> texts =
+                parts.stream().map(part -> PolicyTemplate.of(part, variables)).toList();
         return new ArnPattern(texts.get(1), texts.get(2), texts.get(3), texts.get(4), texts.get(5));
     }
 
@@ -39,10 +39,10 @@ record ArnPattern(
 
     /** Returns this pattern with another account, which may be a wildcard. */
     ArnPattern ofAccount(String pattern) {
-        return new ArnPattern(partition, service, region, PolicyText.of(pattern, false), resource);
+        return new ArnPattern(partition, service, region, PolicyTemplate.of(pattern, false), resource);
     }
 
-    boolean matches(Arn arn, Environment environment) {
+    boolean matches(Arn arn, ConditionContext environment) {
         return partition.matches(arn.partition(), environment)
                 && service.matches(arn.service(), environment)
                 && region.matches(arn.region(), environment)

@@ -37,7 +37,7 @@ record Condition(ConditionOperator operator, Quantifier quantifier, boolean ifEx
             "s3:dataaccesspointarn",
             "s3:dataaccesspointaccount");
 
-    boolean holds(Environment environment) {
+    boolean holds(ConditionContext environment) {
         List<String> actual = environment.values(key);
         if (operator == ConditionOperator.NULL) {
             return matches(Boolean.toString(actual.isEmpty()), environment);
@@ -50,11 +50,11 @@ record Condition(ConditionOperator operator, Quantifier quantifier, boolean ifEx
         return all ? actual.stream().allMatch(passes) : actual.stream().anyMatch(passes);
     }
 
-    private boolean matches(String actual, Environment environment) {
+    private boolean matches(String actual, ConditionContext environment) {
         return values.stream().anyMatch(value -> {
             environment
                     .budget()
-                    .spend(4L * Budget.ITEM_STEPS
+                    .spend(4L * EvaluationBudget.ITEM_STEPS
                             + actual.length()
                             + value.source().length());
             return value.parsed().matches(actual, environment);

@@ -49,7 +49,7 @@ enum ConditionOperator {
 
     /** A value of the policy, ready to be compared with one of a request. */
     interface Value {
-        boolean matches(String actual, Environment environment);
+        boolean matches(String actual, ConditionContext environment);
     }
 
     /** Parses a value of the policy. Throws {@link IllegalArgumentException} if it is not valid. */
@@ -87,14 +87,14 @@ enum ConditionOperator {
 
     private static Parser string(BiPredicate<String, String> same) {
         return (source, variables) -> {
-            PolicyText text = PolicyText.of(source, variables);
+            PolicyTemplate text = PolicyTemplate.of(source, variables);
             return (actual, environment) ->
                     text.expand(environment).stream().anyMatch(value -> same.test(value.text(), actual));
         };
     }
 
     private static Value like(String source, boolean variables) {
-        return PolicyText.of(source, variables)::matches;
+        return PolicyTemplate.of(source, variables)::matches;
     }
 
     private static Value arn(String source, boolean variables) {
@@ -143,7 +143,7 @@ enum ConditionOperator {
             T value = type.apply(source);
             return (actual, environment) -> {
                 long length = (long) actual.length() + source.length();
-                environment.budget().spend(length * length / Budget.ITEM_STEPS); // Decimal numbers take quadratic time.
+                environment.budget().spend(length * length / EvaluationBudget.ITEM_STEPS); // Decimal numbers take quadratic time.
                 try {
                     return accepted.test(type.apply(actual).compareTo(value));
                 } catch (IllegalArgumentException e) {

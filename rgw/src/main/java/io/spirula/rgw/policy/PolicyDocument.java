@@ -67,7 +67,7 @@ public final class PolicyDocument {
         return text;
     }
 
-    public Decision evaluate(Identity identity, Action action, Arn resource, Environment environment) {
+    public PolicyDecision evaluate(Identity identity, Action action, Arn resource, ConditionContext environment) {
         return evaluate(identity, action, resource, environment, statement -> true);
     }
 
@@ -75,39 +75,39 @@ public final class PolicyDocument {
      * Evaluates the policy without the statements that allow something to the identity's IAM account as a whole. These
      * delegate: the account passes the right on with its own policies (IAM User Guide, "AWS account principals").
      */
-    Decision evaluateWithoutDelegation(Identity identity, Action action, Arn resource, Environment environment) {
-        Predicate<Statement> considered = s -> s.effect() == Decision.DENY || s.namesDirectly(identity);
+    PolicyDecision evaluateWithoutDelegation(Identity identity, Action action, Arn resource, ConditionContext environment) {
+        Predicate<Statement> considered = s -> s.effect() == PolicyDecision.DENY || s.namesDirectly(identity);
         return evaluate(identity, action, resource, environment, considered);
     }
 
     /** Evaluates only statements that deny, or that name the session of a role itself. */
-    Decision evaluateForSession(Identity identity, Action action, Arn resource, Environment environment) {
-        Predicate<Statement> considered = s -> s.effect() == Decision.DENY || s.namesSession(identity);
+    PolicyDecision evaluateForSession(Identity identity, Action action, Arn resource, ConditionContext environment) {
+        Predicate<Statement> considered = s -> s.effect() == PolicyDecision.DENY || s.namesSession(identity);
         return evaluate(identity, action, resource, environment, considered);
     }
 
-    private Decision evaluate(
-            Identity identity, Action action, Arn resource, Environment environment, Predicate<Statement> considered) {
-        Decision decision = Decision.PASS;
+    private PolicyDecision evaluate(
+            Identity identity, Action action, Arn resource, ConditionContext environment, Predicate<Statement> considered) {
+        PolicyDecision decision = PolicyDecision.PASS;
         try {
             for (Statement statement : statements) {
                 environment.budget().spend(statement.steps());
-                if (decision != Decision.DENY && considered.test(statement)) {
+                if (decision != PolicyDecision.DENY && considered.test(statement)) {
                     decision = decision.and(statement.evaluate(identity, action, resource, environment));
                 }
             }
-        } catch (Budget.Exhausted e) {
-            return Decision.DENY; // One of the remaining statements may deny.
+        } catch (EvaluationBudget.Exhausted e) {
+            return PolicyDecision.DENY; // One of the remaining statements may deny.
         }
         return decision;
     }
 
     /** Evaluates several policies as one. */
-    static Decision evaluate(
-            List<PolicyDocument> policies, Identity identity, Action action, Arn resource, Environment environment) {
-        Decision decision = Decision.PASS;
+    static PolicyDecision evaluate(
+            List<PolicyDocument> policies, Identity identity, Action action, Arn resource, ConditionContext environment) {
+        PolicyDecision decision = PolicyDecision.PASS;
         for (PolicyDocument policy : policies) {
-            if (decision != Decision.DENY) {
+            if (decision != PolicyDecision.DENY) {
                 decision = decision.and(policy.evaluate(identity, action, resource, environment));
             }
         }

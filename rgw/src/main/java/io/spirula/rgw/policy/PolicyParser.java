@@ -58,7 +58,7 @@ final class PolicyParser {
 
     private final Kind kind;
     /** A policy may be parsed again for any decision, so that must not cost more than its evaluation. */
-    private final Budget budget = Budget.ofRequest().forDecision();
+    private final EvaluationBudget budget = EvaluationBudget.ofRequest().forDecision();
 
     /** True if the document's version has policy variables. */
     private boolean variables;
@@ -111,9 +111,9 @@ final class PolicyParser {
             throw invalid("Invalid Statement: " + node);
         }
         requireKnown(node, STATEMENT);
-        Decision effect = switch (node.path("Effect").asText()) {
-            case "Allow" -> Decision.ALLOW;
-            case "Deny" -> Decision.DENY;
+        PolicyDecision effect = switch (node.path("Effect").asText()) {
+            case "Allow" -> PolicyDecision.ALLOW;
+            case "Deny" -> PolicyDecision.DENY;
             case "" -> throw missing("Effect");
             default -> throw invalid("Invalid effect: " + node.get("Effect").asText());
         };
@@ -138,7 +138,7 @@ final class PolicyParser {
         return new Selection<>(listed == null, members.apply(listed == null ? excluded : listed));
     }
 
-    private Selection<Principal> principals(JsonNode statement, Decision effect) {
+    private Selection<Principal> principals(JsonNode statement, PolicyDecision effect) {
         if (kind instanceof Kind.OfIdentity identity) {
             if (!identity.ofRole()) {
                 forbid(statement, "Principal");
@@ -146,7 +146,7 @@ final class PolicyParser {
             return Selection.everything();
         }
         Selection<Principal> principals = selection(statement, "Principal", this::principals);
-        if (principals.inverted() && effect == Decision.ALLOW) {
+        if (principals.inverted() && effect == PolicyDecision.ALLOW) {
             throw invalid("Allow with NotPrincipal is not allowed");
         }
         return principals;
@@ -180,7 +180,7 @@ final class PolicyParser {
         Set<Action> actions;
         try {
             actions = pattern.equals("*") || pattern.contains(":") ? Action.matching(pattern, budget) : Set.of();
-        } catch (Budget.Exhausted e) {
+        } catch (EvaluationBudget.Exhausted e) {
             throw invalid("The policy's actions have too many wildcards");
         }
         if (actions.isEmpty()) {

@@ -26,7 +26,7 @@ public record Requester(Identity identity, List<PolicyDocument> policies, List<P
      * buckets. The answer is PASS if no policy mentions the action: users outside IAM accounts may then list and create
      * buckets.
      */
-    public Decision decide(Action action, Arn resource, Environment environment) {
+    public PolicyDecision decide(Action action, Arn resource, ConditionContext environment) {
         return decide(action, resource, environment, null);
     }
 
@@ -35,11 +35,11 @@ public record Requester(Identity identity, List<PolicyDocument> policies, List<P
      * object does not exist or the action is one on the bucket.
      */
     public boolean mayAccess(
-            BucketAccess bucket,
+            BucketAccessSettings bucket,
             @Nullable AccessControlList objectAcl,
             Action action,
             Arn resource,
-            Environment environment) {
+            ConditionContext environment) {
         if (bucket.isRestricted(identity)) {
             return false;
         }
@@ -48,25 +48,25 @@ public record Requester(Identity identity, List<PolicyDocument> policies, List<P
                 bucket.effective(objectAcl != null && action.usesObjectAcl() ? objectAcl : bucket.acl());
         if (identity.account() == null
                 && (policies.isEmpty() || !ACCOUNT_ID.matcher(bucket.owner()).matches())) {
-            Decision decision = decide(action, resource, environment, policy);
-            return decision == Decision.ALLOW || decision == Decision.PASS && allows(acl, action);
+            PolicyDecision decision = decide(action, resource, environment, policy);
+            return decision == PolicyDecision.ALLOW || decision == PolicyDecision.PASS && allows(acl, action);
         }
         if (identity.account() != null && identity.owns(acl.owner())) {
-            return decide(action, resource, environment, policy) == Decision.ALLOW; // ACLs are for other accounts.
+            return decide(action, resource, environment, policy) == PolicyDecision.ALLOW; // ACLs are for other accounts.
         }
-        Decision own = decide(action, resource, environment);
-        if (own == Decision.DENY || own == Decision.PASS && identity.account() != null) {
+        PolicyDecision own = decide(action, resource, environment);
+        if (own == PolicyDecision.DENY || own == PolicyDecision.PASS && identity.account() != null) {
             return false; // Both accounts have to agree.
         }
-        Decision other = policy == null ? Decision.PASS : policy.evaluate(identity, action, resource, environment);
-        return other == Decision.ALLOW || other == Decision.PASS && allows(acl, action);
+        PolicyDecision other = policy == null ? PolicyDecision.PASS : policy.evaluate(identity, action, resource, environment);
+        return other == PolicyDecision.ALLOW || other == PolicyDecision.PASS && allows(acl, action);
     }
 
     /**
      * Returns false if {@link #mayAccess} refuses an action for all keys of a bucket. The action must be one that does
      * not depend on the ACLs of objects.
      */
-    public boolean couldAccess(BucketAccess bucket, Action action) {
+    public boolean couldAccess(BucketAccessSettings bucket, Action action) {
         PolicyDocument policy = bucket.policyFor(identity, action);
         AccessControlList acl = bucket.effective(bucket.acl());
         return allows(acl, action)
@@ -76,24 +76,24 @@ public record Requester(Identity identity, List<PolicyDocument> policies, List<P
     }
 
     /** Returns whether an action that {@link #mayAccess} allows is allowed by an ACL alone. */
-    public boolean needsAcl(BucketAccess bucket, Action action, Arn resource, Environment environment) {
+    public boolean needsAcl(BucketAccessSettings bucket, Action action, Arn resource, ConditionContext environment) {
         if (action.permission() == null || identity.owns(bucket.owner())) {
             return false;
         }
         PolicyDocument policy = bucket.policyFor(identity, action);
         return identity.account() == null
-                ? decide(action, resource, environment, policy) != Decision.ALLOW
-                : policy == null || policy.evaluate(identity, action, resource, environment) != Decision.ALLOW;
+                ? decide(action, resource, environment, policy) != PolicyDecision.ALLOW
+                : policy == null || policy.evaluate(identity, action, resource, environment) != PolicyDecision.ALLOW;
     }
 
     /**
      * Returns whether a role's trust policy lets this requester do an action. If it trusts only the requester's IAM
      * account, the requester's own policies must allow the action, too. They can always deny it.
      */
-    public boolean isTrusted(PolicyDocument trust, Action action, Arn role, Environment environment) {
+    public boolean isTrusted(PolicyDocument trust, Action action, Arn role, ConditionContext environment) {
         return switch (decide(action, role, environment)) {
-            case ALLOW -> trust.evaluate(identity, action, role, environment) == Decision.ALLOW;
-            case PASS -> trust.evaluateWithoutDelegation(identity, action, role, environment) == Decision.ALLOW;
+            case ALLOW -> trust.evaluate(identity, action, role, environment) == PolicyDecision.ALLOW;
+            case PASS -> trust.evaluateWithoutDelegation(identity, action, role, environment) == PolicyDecision.ALLOW;
             case DENY -> false;
         };
     }
@@ -103,25 +103,25 @@ public record Requester(Identity identity, List<PolicyDocument> policies, List<P
         return permission != null && acl.allows(identity, permission);
     }
 
-    private Decision decide(
-            Action action, Arn resource, Environment environment, @Nullable PolicyDocument resourcePolicy) {
-        Decision own = PolicyDocument.evaluate(policies, identity, action, resource, environment);
-        Decision other = resourcePolicy == null
-                ? Decision.PASS
+    private PolicyDecision decide(
+            Action action, Arn resource, ConditionContext environment, @Nullable PolicyDocument resourcePolicy) {
+        PolicyDecision own = PolicyDocument.evaluate(policies, identity, action, resource, environment);
+        PolicyDecision other = resourcePolicy == null
+                ? PolicyDecision.PASS
                 : resourcePolicy.evaluateWithoutDelegation(identity, action, resource, environment);
-        if (own == Decision.DENY || other == Decision.DENY) {
-            return Decision.DENY;
+        if (own == PolicyDecision.DENY || other == PolicyDecision.DENY) {
+            return PolicyDecision.DENY;
         }
-        boolean allowed = own == Decision.ALLOW && reaches(resource) || other == Decision.ALLOW || identity.isRoot();
+        boolean allowed = own == PolicyDecision.ALLOW && reaches(resource) || other == PolicyDecision.ALLOW || identity.isRoot();
         if (!sessionPolicies.isEmpty()) {
-            Decision session = PolicyDocument.evaluate(sessionPolicies, identity, action, resource, environment);
+            PolicyDecision session = PolicyDocument.evaluate(sessionPolicies, identity, action, resource, environment);
             boolean named = resourcePolicy != null
-                    && resourcePolicy.evaluateForSession(identity, action, resource, environment) == Decision.ALLOW;
-            return session == Decision.ALLOW && allowed || session == Decision.PASS && named
-                    ? Decision.ALLOW
-                    : Decision.DENY;
+                    && resourcePolicy.evaluateForSession(identity, action, resource, environment) == PolicyDecision.ALLOW;
+            return session == PolicyDecision.ALLOW && allowed || session == PolicyDecision.PASS && named
+                    ? PolicyDecision.ALLOW
+                    : PolicyDecision.DENY;
         }
-        return allowed ? Decision.ALLOW : Decision.PASS;
+        return allowed ? PolicyDecision.ALLOW : PolicyDecision.PASS;
     }
 
     /** Returns whether the requester's own policies can allow anything on a resource: they end at its tenant. */
@@ -135,17 +135,17 @@ public record Requester(Identity identity, List<PolicyDocument> policies, List<P
     }
 
     /** Returns whether a statement of any policy denies an action. */
-    public boolean isDenied(BucketAccess bucket, Action action, Arn resource, Environment environment) {
+    public boolean isDenied(BucketAccessSettings bucket, Action action, Arn resource, ConditionContext environment) {
         return all(bucket)
-                .anyMatch(policy -> policy.evaluate(identity, action, resource, environment) == Decision.DENY);
+                .anyMatch(policy -> policy.evaluate(identity, action, resource, environment) == PolicyDecision.DENY);
     }
 
     /** Returns whether a condition of any policy depends on the tags that an object has. */
-    public boolean asksForExistingTags(BucketAccess bucket) {
+    public boolean asksForExistingTags(BucketAccessSettings bucket) {
         return all(bucket).anyMatch(PolicyDocument::asksForExistingTags);
     }
 
-    private Stream<PolicyDocument> all(BucketAccess bucket) {
+    private Stream<PolicyDocument> all(BucketAccessSettings bucket) {
         return Stream.concat(
                 Stream.concat(policies.stream(), sessionPolicies.stream()), Stream.ofNullable(bucket.policy()));
     }

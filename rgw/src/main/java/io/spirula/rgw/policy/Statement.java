@@ -5,7 +5,7 @@ import java.util.function.Predicate;
 
 /** One statement of a policy: it allows or denies some actions on some resources for some principals. */
 record Statement(
-        Decision effect,
+        PolicyDecision effect,
         Selection<Principal> principals,
         Selection<Action> actions,
         Selection<ArnPattern> resources,
@@ -23,25 +23,25 @@ record Statement(
         }
     }
 
-    /** Returns the cost of searching the actions and the principals: see {@link Budget}. */
+    /** Returns the cost of searching the actions and the principals: see {@link EvaluationBudget}. */
     long steps() {
         return actions.members().size()
-                + Budget.ITEM_STEPS * (1L + principals.members().size());
+                + EvaluationBudget.ITEM_STEPS * (1L + principals.members().size());
     }
 
     /** Returns the effect of this statement on a request, or PASS if it does not apply. */
-    Decision evaluate(Identity identity, Action action, Arn resource, Environment environment) {
+    PolicyDecision evaluate(Identity identity, Action action, Arn resource, ConditionContext environment) {
         return actions.includes(action::equals)
                         && principals.includes(principal -> principal.matches(identity))
                         && resources.includes(pattern -> pattern.matches(resource, environment))
                         && conditions.stream().allMatch(condition -> condition.holds(environment))
                 ? effect
-                : Decision.PASS;
+                : PolicyDecision.PASS;
     }
 
     /** Returns whether this statement allows an action on some resource and under some conditions. */
     boolean couldAllow(Identity identity, Action action) {
-        return effect == Decision.ALLOW
+        return effect == PolicyDecision.ALLOW
                 && actions.includes(action::equals)
                 && principals.includes(principal -> principal.matches(identity));
     }
@@ -60,7 +60,7 @@ record Statement(
 
     /** Returns whether this statement allows something to everyone, with no condition that restricts the requesters. */
     boolean isPublic() {
-        return effect == Decision.ALLOW
+        return effect == PolicyDecision.ALLOW
                 && principals.members().contains(new Principal.Everyone())
                 && conditions.stream().noneMatch(Condition::restrictsToFixedValues);
     }

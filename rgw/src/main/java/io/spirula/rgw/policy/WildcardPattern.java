@@ -36,11 +36,11 @@ final class WildcardPattern {
 
     /** Matches a short text, such as the name of an action or a bucket, which bounds the work by itself. */
     boolean matches(String text) {
-        return matches(text, Budget.ofRequest());
+        return matches(text, EvaluationBudget.ofRequest());
     }
 
-    boolean matches(String text, Budget budget) {
-        budget.spend(Budget.ITEM_STEPS);
+    boolean matches(String text, EvaluationBudget budget) {
+        budget.spend(EvaluationBudget.ITEM_STEPS);
         int at = 0;
         int next = 0;
         int star = -1; // The last wildcard for any characters, which matches the text from starAt to at.

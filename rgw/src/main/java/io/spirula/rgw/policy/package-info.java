@@ -5,7 +5,7 @@
  * radosgw does not support, they are those of AWS.
  *
  * <p>{@link io.spirula.rgw.policy.Requester} answers whether a request is allowed, from the settings in
- * {@link io.spirula.rgw.policy.BucketAccess}.
+ * {@link io.spirula.rgw.policy.BucketAccessSettings}.
  */
 @org.jspecify.annotations.NullMarked
 package io.spirula.rgw.policy;

@@ -15,7 +15,7 @@ public final class RateLimiter {
     private final Clock clock;
     private final Map<String, Subject> subjects = new RecentlyUsed<>(MAX_SUBJECTS);
 
-    private record Subject(Allowance requests, Allowance bytes) {}
+    private record Subject(TokenBucket requests, TokenBucket bytes) {}
 
     public RateLimiter(Clock clock) {
         this.clock = clock;
@@ -32,7 +32,7 @@ public final class RateLimiter {
             bytes = read ? limit.readBytes() : limit.writeBytes();
             subject = subjects.computeIfAbsent((read ? "read " : "write ") + name, x -> {
                 long now = clock.nanoTime();
-                return new Subject(new Allowance(requests, now), new Allowance(bytes, now));
+                return new Subject(new TokenBucket(requests, now), new TokenBucket(bytes, now));
             });
         }
 

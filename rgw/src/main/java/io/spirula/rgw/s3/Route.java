@@ -1,6 +1,6 @@
 package io.spirula.rgw.s3;
 
-import io.spirula.rgw.operation.Operation;
+import io.spirula.rgw.operation.S3Operation;
 import io.spirula.rgw.policy.Action;
 import org.jspecify.annotations.Nullable;
 
@@ -10,4 +10,4 @@ import org.jspecify.annotations.Nullable;
  * @param action what the sender must be allowed to do; null if the operation checks it
  * @param category the name of such requests in the usage log
  */
-record Route(Operation operation, @Nullable Action action, String category) {}
+record Route(S3Operation operation, @Nullable Action action, String category) {}

@@ -2,19 +2,19 @@ package io.spirula.rgw.s3;
 
 import static io.spirula.rgw.policy.Action.*;
 
-import io.spirula.rgw.iam.action.QueryProtocol;
-import io.spirula.rgw.message.Query;
+import io.spirula.rgw.iam.action.AwsQueryProtocol;
+import io.spirula.rgw.message.QueryParameters;
 import io.spirula.rgw.message.Request;
 import io.spirula.rgw.message.Response;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.message.S3Exception;
-import io.spirula.rgw.operation.Api;
-import io.spirula.rgw.operation.BucketDocument;
-import io.spirula.rgw.operation.Call;
-import io.spirula.rgw.operation.Operation;
-import io.spirula.rgw.operation.Target;
+import io.spirula.rgw.operation.GatewayApi;
+import io.spirula.rgw.operation.BucketXmlConfiguration;
+import io.spirula.rgw.operation.RequestContext;
+import io.spirula.rgw.operation.S3Operation;
+import io.spirula.rgw.operation.RequestTarget;
 import io.spirula.rgw.policy.Action;
-import io.spirula.rgw.s3.access.Acls;
+import io.spirula.rgw.s3.access.AclOperations;
 import io.spirula.rgw.s3.access.BucketPolicy;
 import io.spirula.rgw.s3.access.BucketPublicAccess;
 import io.spirula.rgw.s3.access.OwnershipControls;
@@ -29,7 +29,7 @@ import io.spirula.rgw.s3.bucket.ListBuckets;
 import io.spirula.rgw.s3.bucket.ListObjectVersions;
 import io.spirula.rgw.s3.bucket.ListObjects;
 import io.spirula.rgw.s3.configuration.RequestPayment;
-import io.spirula.rgw.s3.configuration.Unsupported;
+import io.spirula.rgw.s3.configuration.UnsupportedConfiguration;
 import io.spirula.rgw.s3.cors.Cors;
 import io.spirula.rgw.s3.encryption.BucketEncryption;
 import io.spirula.rgw.s3.lifecycle.BucketLifecycle;
@@ -86,13 +86,13 @@ final class Routes {
 
     private final Map<String, Route> routes = new HashMap<>();
 
-    private final Set<Api> apis;
+    private final Set<GatewayApi> apis;
 
-    Routes(Executor reactor, Set<Api> apis) {
+    Routes(Executor reactor, Set<GatewayApi> apis) {
         this.apis = apis;
         add("service GET", new ListBuckets(), LIST_ALL_MY_BUCKETS, "list_buckets");
         add("service HEAD", new ListBuckets(), LIST_ALL_MY_BUCKETS, "list_buckets"); // Load balancers probe with it.
-        add("service POST", new QueryProtocol(apis, TopicOperations::run), null);
+        add("service POST", new AwsQueryProtocol(apis, TopicOperations::run), null);
 
         add("service GET usage", new AccountUsage(), LIST_ALL_MY_BUCKETS, "get_self_usage");
 
@@ -115,7 +115,7 @@ final class Routes {
                 PUT_BUCKET_REQUEST_PAYMENT,
                 "set_request_payment");
         add("bucket GET replication", Routes::noReplication, GET_REPLICATION_CONFIGURATION);
-        Unsupported accelerate = new Unsupported("AccelerateConfiguration");
+        UnsupportedConfiguration accelerate = new UnsupportedConfiguration("AccelerateConfiguration");
         add("bucket GET accelerate", accelerate::get, GET_ACCELERATE_CONFIGURATION);
         add("bucket PUT accelerate", accelerate::put, PUT_ACCELERATE_CONFIGURATION);
         add("bucket GET logging", BucketLogging::get, GET_BUCKET_LOGGING);
@@ -134,8 +134,8 @@ final class Routes {
         add("bucket DELETE notification", BucketNotification::delete, PUT_BUCKET_NOTIFICATION);
         add("bucket POST delete", new DeleteObjects(), null, "multi_object_delete");
 
-        add("bucket GET acl", Acls::getOfBucket, GET_BUCKET_ACL);
-        add("bucket PUT acl", Acls::putOfBucket, PUT_BUCKET_ACL);
+        add("bucket GET acl", AclOperations::getOfBucket, GET_BUCKET_ACL);
+        add("bucket PUT acl", AclOperations::putOfBucket, PUT_BUCKET_ACL);
         add("bucket GET policy", BucketPolicy::get, GET_BUCKET_POLICY);
         add("bucket PUT policy", BucketPolicy::put, PUT_BUCKET_POLICY);
         add("bucket DELETE policy", BucketPolicy::delete, DELETE_BUCKET_POLICY);
@@ -153,8 +153,8 @@ final class Routes {
         add("object PUT copy", new CopyObject(), PUT_OBJECT, "copy_obj");
         add("object DELETE", new DeleteObject(), DELETE_OBJECT);
 
-        add("object GET acl", Acls::getOfObject, GET_OBJECT_ACL);
-        add("object PUT acl", Acls::putOfObject, PUT_OBJECT_ACL);
+        add("object GET acl", AclOperations::getOfObject, GET_OBJECT_ACL);
+        add("object PUT acl", AclOperations::putOfObject, PUT_OBJECT_ACL);
 
         add("object GET attributes", new GetObjectAttributes(), GET_OBJECT_ATTRIBUTES);
         add("object GET tagging", ObjectTagging::get, GET_OBJECT_TAGGING);
@@ -173,7 +173,7 @@ final class Routes {
         add("object GET uploadId", new ListParts(), null, "list_multipart");
     }
 
-    private void document(BucketDocument document, Action read, Action write) {
+    private void document(BucketXmlConfiguration document, Action read, Action write) {
         add("bucket GET " + document.name(), document::get, read);
         add("bucket PUT " + document.name(), document::put, write);
         add("bucket DELETE " + document.name(), document::delete, write);
@@ -183,12 +183,12 @@ final class Routes {
      * Sync policies decide on the replication, and this document does not. Terraform asks for this configuration of
      * each bucket.
      */
-    private static CompletableFuture<Response> noReplication(Call call) {
+    private static CompletableFuture<Response> noReplication(RequestContext call) {
         throw S3Error.REPLICATION_CONFIGURATION_NOT_FOUND.ofBucket(call.bucket().name());
     }
 
     /** Adds a route whose name in the usage log follows from its request, as most names of Ceph's gateway do. */
-    private void add(String request, Operation operation, @Nullable Action action) {
+    private void add(String request, S3Operation operation, @Nullable Action action) {
         String[] words = request.split(" ");
         String kind = words[0].equals("bucket") ? "bucket" : "obj";
         String subresource = words.length > 2 ? words[2] : "";
@@ -203,7 +203,7 @@ final class Routes {
     }
 
     /** @param request the kind of the target, the method, and the subresource if there is one */
-    private void add(String request, Operation operation, @Nullable Action action, String category) {
+    private void add(String request, S3Operation operation, @Nullable Action action, String category) {
         routes.put(request, new Route(operation, action, category));
     }
 
@@ -213,13 +213,13 @@ final class Routes {
     }
 
     /** Returns the route of a request. Fails with NotImplemented or MethodNotAllowed if there is none. */
-    Route find(Request request, Target target) {
+    Route find(Request request, RequestTarget target) {
         String subresource = subresource(request.query());
         if (!target.isService() || !request.method().equals("POST")) {
-            Api.S3.require(apis);
+            GatewayApi.S3.require(apis);
         }
         if (subresource.equals("notification")) {
-            Api.NOTIFICATIONS.require(apis);
+            GatewayApi.NOTIFICATIONS.require(apis);
         }
         PutObject.checkKey(target.key());
         if (target.isService() && !target.key().isEmpty()) {
@@ -253,18 +253,18 @@ final class Routes {
             throw new S3Exception(subresource.isEmpty() ? S3Error.METHOD_NOT_ALLOWED : S3Error.NOT_IMPLEMENTED);
         }
         if (!target.isService() && !request.isRead()) {
-            ChangeInputs.check(name, subresource(request.query()), request);
+            AllowedWriteInputs.check(name, subresource(request.query()), request);
         }
         return route;
     }
 
     /** Refuses a request for a change that has a part of another operation than its route's. */
-    private static void checkChange(Request request, Target target, String subresource) {
-        Query query = request.query();
+    private static void checkChange(Request request, RequestTarget target, String subresource) {
+        QueryParameters query = request.query();
         if (subresource.isEmpty() && hasUnknownSubresource(query)) {
             throw S3Error.NOT_IMPLEMENTED.exception();
         }
-        for (Query.Parameter parameter : query.all()) {
+        for (QueryParameters.Parameter parameter : query.all()) {
             if (SUBRESOURCES.contains(parameter.name()) && !parameter.name().equals(subresource)) {
                 throw misplaced(parameter.name());
             }
@@ -290,11 +290,11 @@ final class Routes {
      * Returns whether a query has an unknown parameter without a value. That is how operations are named, also those
      * that S3 gets in the future. Taken for a plain request, they would overwrite or delete objects.
      */
-    private static boolean hasUnknownSubresource(Query query) {
+    private static boolean hasUnknownSubresource(QueryParameters query) {
         return hasUnknownSubresource(query, Set.of());
     }
 
-    private static boolean hasUnknownSubresource(Query query, Set<String> known) {
+    private static boolean hasUnknownSubresource(QueryParameters query, Set<String> known) {
         return query.all().stream()
                 .anyMatch(p -> p.value().isEmpty()
                         && !known.contains(p.name())
@@ -303,7 +303,7 @@ final class Routes {
     }
 
     /** Returns whether a request contains a form that uploads an object. */
-    static boolean isForm(Request request, Target target) {
+    static boolean isForm(Request request, RequestTarget target) {
         return request.method().equals("POST")
                 && target.isBucket()
                 && subresource(request.query()).isEmpty()
@@ -311,8 +311,8 @@ final class Routes {
     }
 
     /** Returns the subresource that a query names, or an empty text. */
-    static String subresource(Query query) {
-        for (Query.Parameter parameter : query.all()) {
+    static String subresource(QueryParameters query) {
+        for (QueryParameters.Parameter parameter : query.all()) {
             if (SUBRESOURCES.contains(parameter.name())) {
                 return parameter.name();
             }

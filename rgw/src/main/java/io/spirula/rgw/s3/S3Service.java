@@ -8,38 +8,38 @@ import io.spirula.common.metrics.PerfCounters;
 import io.spirula.rgw.admin.UserAdmin;
 import io.spirula.rgw.admin.rest.AdminApi;
 import io.spirula.rgw.auth.AuthType;
-import io.spirula.rgw.auth.Authenticated;
+import io.spirula.rgw.auth.AuthenticatedRequest;
 import io.spirula.rgw.auth.Authenticator;
 import io.spirula.rgw.auth.FormUpload;
 import io.spirula.rgw.gateway.Bucket;
 import io.spirula.rgw.gateway.ObjectGateway;
 import io.spirula.rgw.gateway.User;
-import io.spirula.rgw.gateway.UserSettings;
+import io.spirula.rgw.gateway.UserSettingNames;
 import io.spirula.rgw.iam.Caller;
-import io.spirula.rgw.iam.Callers;
-import io.spirula.rgw.iam.action.QueryProtocol;
-import io.spirula.rgw.message.DocumentMemory;
+import io.spirula.rgw.iam.CallerResolver;
+import io.spirula.rgw.iam.action.AwsQueryProtocol;
+import io.spirula.rgw.message.RequestBodyBudget;
 import io.spirula.rgw.message.Headers;
-import io.spirula.rgw.message.ReplacedVersion;
+import io.spirula.rgw.message.VersionReplacedException;
 import io.spirula.rgw.message.Request;
 import io.spirula.rgw.message.Response;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.message.S3Exception;
-import io.spirula.rgw.message.UriText;
-import io.spirula.rgw.operation.Access;
-import io.spirula.rgw.operation.Api;
-import io.spirula.rgw.operation.Call;
-import io.spirula.rgw.operation.Causes;
-import io.spirula.rgw.operation.KeepAlive;
-import io.spirula.rgw.operation.Target;
+import io.spirula.rgw.message.UriEncoding;
+import io.spirula.rgw.operation.Authorizer;
+import io.spirula.rgw.operation.GatewayApi;
+import io.spirula.rgw.operation.RequestContext;
+import io.spirula.rgw.operation.EventCauses;
+import io.spirula.rgw.operation.ResponseKeepAlive;
+import io.spirula.rgw.operation.RequestTarget;
 import io.spirula.rgw.policy.Action;
-import io.spirula.rgw.policy.Budget;
+import io.spirula.rgw.policy.EvaluationBudget;
 import io.spirula.rgw.ratelimit.RateLimiter;
-import io.spirula.rgw.ratelimit.Turns;
+import io.spirula.rgw.ratelimit.FairScheduler;
 import io.spirula.rgw.s3.configuration.RequestPayment;
 import io.spirula.rgw.s3.cors.Cors;
 import io.spirula.rgw.s3.logging.AccessLog;
-import io.spirula.rgw.s3.logging.LogObjects;
+import io.spirula.rgw.s3.logging.LogObjectWriter;
 import io.spirula.rgw.s3.object.GetObject;
 import io.spirula.rgw.s3.object.HttpTime;
 import io.spirula.rgw.s3.object.PostObject;
@@ -71,25 +71,25 @@ public final class S3Service {
     private final ObjectGateway gateway;
     private final Reactor reactor;
     private final Authenticator authenticator;
-    private final Addressing addressing;
-    private final Access access = new Access();
-    private final Callers callers;
+    private final RequestTargetParser addressing;
+    private final Authorizer access = new Authorizer();
+    private final CallerResolver callers;
     private final Routes routes;
     private final AdminApi admin;
     private final RateLimiter limiter;
-    private final ServiceOptions options;
+    private final S3ServiceOptions options;
     private final AccessLog log;
     private final RequestCounters counters;
-    private final Admission admission;
-    private final DocumentMemory anonymousDocuments = new DocumentMemory();
+    private final AdmissionControl admission;
+    private final RequestBodyBudget anonymousDocuments = new RequestBodyBudget();
 
     /** @param reactor the reactor on which the gateway's store completes its futures */
     public S3Service(
             ObjectGateway gateway,
             Reactor reactor,
             Authenticator authenticator,
-            Addressing addressing,
-            ServiceOptions options) {
+            RequestTargetParser addressing,
+            S3ServiceOptions options) {
         this(gateway, reactor, authenticator, addressing, options, null);
     }
 
@@ -98,10 +98,10 @@ public final class S3Service {
             ObjectGateway gateway,
             Reactor reactor,
             Authenticator authenticator,
-            Addressing addressing,
-            ServiceOptions options,
+            RequestTargetParser addressing,
+            S3ServiceOptions options,
             @Nullable LongSupplier cpuNanos) {
-        this.admission = new Admission(reactor, cpuNanos, Runtime.getRuntime().maxMemory());
+        this.admission = new AdmissionControl(reactor, cpuNanos, Runtime.getRuntime().maxMemory());
         this.reactor = reactor;
         this.routes = new Routes(reactor, options.apis());
         this.options = options;
@@ -110,8 +110,8 @@ public final class S3Service {
         this.gateway = gateway;
         this.authenticator = authenticator;
         this.addressing = addressing;
-        this.callers = new Callers(gateway);
-        this.log = new AccessLog(new LogObjects(gateway, access));
+        this.callers = new CallerResolver(gateway);
+        this.log = new AccessLog(new LogObjectWriter(gateway, access));
         this.counters = new RequestCounters(gateway::backgroundFailures);
     }
 
@@ -124,8 +124,8 @@ public final class S3Service {
     public CompletableFuture<Response> handle(Request received) {
         Request request = options.proxy().original(received);
         String id = requestId();
-        request.headers().set(Causes.REQUEST_ID, id);
-        Meter meter = new Meter(request, gateway, limiter, options.usageLog(), counters);
+        request.headers().set(EventCauses.REQUEST_ID, id);
+        RequestMeter meter = new RequestMeter(request, gateway, limiter, options.usageLog(), counters);
         return Failures.attempt(() -> run(meter.counted(), meter))
                 .exceptionally(error -> refuse(request, id, Failures.cause(error)))
                 .thenApply(meter::finish)
@@ -135,26 +135,26 @@ public final class S3Service {
                         .with("date", HttpTime.format(gateway.clock().now())));
     }
 
-    private CompletableFuture<Response> run(Request request, Meter meter) {
+    private CompletableFuture<Response> run(Request request, RequestMeter meter) {
         if (request.method().equals("OPTIONS")) {
-            Api.S3.require(options.apis());
+            GatewayApi.S3.require(options.apis());
             return admit(
                     anonymous(request), addressing.target(request, ""), meter, (caller, ticket) -> preflight(request));
         }
         String site = addressing.bucketOfWebsite(request);
         if (!site.isEmpty()) {
-            Api.S3WEBSITE.require(options.apis());
+            GatewayApi.S3WEBSITE.require(options.apis());
             return visit(request, site, meter);
         }
-        Target addressed = addressing.target(request, "");
+        RequestTarget addressed = addressing.target(request, "");
         if (Routes.isForm(request, addressed)) {
-            Api.S3.require(options.apis());
+            GatewayApi.S3.require(options.apis());
             return FormUpload.read(request)
                     .thenCompose(form -> authenticator.authenticate(request, form, addressing.bucketAsWritten(request)))
                     .exceptionallyCompose(error -> failWithCors(request, error))
                     .thenCompose(form -> {
-                        Authenticated upload = PostObject.asUpload(form, request);
-                        ChangeInputs.check("object PUT", "", upload.request());
+                        AuthenticatedRequest upload = PostObject.asUpload(form, request);
+                        AllowedWriteInputs.check("object PUT", "", upload.request());
                         Bytes key = Bytes.of(upload.request().headers().get("key", ""));
                         return run(
                                 upload, addressed.withKey(key), meter, target -> target.withKey(key), target -> FORM);
@@ -176,10 +176,10 @@ public final class S3Service {
 
     /** Finds the sender's rights and runs its request, both on the sender's account. */
     private CompletableFuture<Response> admit(
-            Authenticated sender,
-            Target addressed,
-            Meter meter,
-            BiFunction<Caller, Admission.Ticket, CompletableFuture<Response>> work) {
+            AuthenticatedRequest sender,
+            RequestTarget addressed,
+            RequestMeter meter,
+            BiFunction<Caller, AdmissionControl.Ticket, CompletableFuture<Response>> work) {
         String id = sender.user();
         if (id == null) {
             return admission.run(
@@ -195,13 +195,13 @@ public final class S3Service {
                                 .thenCompose(caller -> work.apply(caller, ticket))));
     }
 
-    private static Authenticated anonymous(Request request) {
-        return new Authenticated(null, null, null, AuthType.ANONYMOUS, request, 0, new Headers());
+    private static AuthenticatedRequest anonymous(Request request) {
+        return new AuthenticatedRequest(null, null, null, AuthType.ANONYMOUS, request, 0, new Headers());
     }
 
-    private CompletableFuture<Response> administer(Authenticated sender, Meter meter) {
-        Api.ADMIN.require(options.apis());
-        return admit(sender, new Target("", "", Bytes.EMPTY, null), meter, (caller, ticket) -> {
+    private CompletableFuture<Response> administer(AuthenticatedRequest sender, RequestMeter meter) {
+        GatewayApi.ADMIN.require(options.apis());
+        return admit(sender, new RequestTarget("", "", Bytes.EMPTY, null), meter, (caller, ticket) -> {
             User user = caller.ownUser(); // A role does not have the capabilities of the user who assumed it.
             // Even reading is too much for a limited key, because the answers contain other keys.
             S3Error.ACCESS_DENIED.throwUnless(caller.key().hasFullControl() && !caller.isUserSession());
@@ -210,29 +210,29 @@ public final class S3Service {
     }
 
     private CompletableFuture<Response> run(
-            Authenticated sender,
-            Target addressed,
-            Meter meter,
-            UnaryOperator<Target> address,
-            Function<Target, Route> find) {
+            AuthenticatedRequest sender,
+            RequestTarget addressed,
+            RequestMeter meter,
+            UnaryOperator<RequestTarget> address,
+            Function<RequestTarget, Route> find) {
         return admit(sender, addressed, meter, (caller, ticket) -> {
-            Target target = address.apply(addressing.target(sender.request(), caller.tenant()));
+            RequestTarget target = address.apply(addressing.target(sender.request(), caller.tenant()));
             Route route = find.apply(target);
             return call(sender, caller, target, ticket).thenCompose(call -> Cors.added(call, run(call, route, meter)));
         });
     }
 
-    private CompletableFuture<Response> run(Call call, Route route, Meter meter) {
+    private CompletableFuture<Response> run(RequestContext call, Route route, RequestMeter meter) {
         CompletableFuture<Response> result = log.record(
                 call, route.action(), Routes.subresource(call.query()), () -> runUnrecorded(call, route, meter));
         return call.keepAlive()
                 .answer(
                         result.whenComplete((response, error) -> call.memory().release()),
                         error -> refuse(
-                                call.request(), call.headers().get(Causes.REQUEST_ID, ""), Failures.cause(error)));
+                                call.request(), call.headers().get(EventCauses.REQUEST_ID, ""), Failures.cause(error)));
     }
 
-    private CompletableFuture<Response> runUnrecorded(Call call, Route route, Meter meter) {
+    private CompletableFuture<Response> runUnrecorded(RequestContext call, Route route, RequestMeter meter) {
         return CompletableFuture.completedFuture(call).thenCompose(x -> {
             meter.start(call, route);
             checkZone(call, route.action());
@@ -244,7 +244,7 @@ public final class S3Service {
     }
 
     /** Fails if the bucket is in another zone group, or if the request would change it in a read-only zone. */
-    private void checkZone(Call call, @Nullable Action action) {
+    private void checkZone(RequestContext call, @Nullable Action action) {
         Request request = call.request();
         Bucket bucket = call.found();
         String elsewhere = bucket == null ? null : gateway.location(bucket).elsewhere();
@@ -265,32 +265,32 @@ public final class S3Service {
         if (gateway.replication().isReadOnly()
                 && !call.target().isService()
                 && !request.isRead()
-                && (sender == null || !sender.settings().containsKey(UserSettings.SYSTEM))) {
+                && (sender == null || !sender.settings().containsKey(UserSettingNames.SYSTEM))) {
             throw S3Error.ACCESS_DENIED.exception("This zone is read-only.");
         }
     }
 
-    private static boolean isCreation(Call call) {
+    private static boolean isCreation(RequestContext call) {
         return call.request().method().equals("PUT")
                 && call.target().isBucket()
                 && Routes.subresource(call.query()).isEmpty();
     }
 
     /** Runs the operation, and starts again if the version that it reads is replaced at the same time. */
-    private CompletableFuture<Response> run(Call call, Route route, int attempts) {
+    private CompletableFuture<Response> run(RequestContext call, Route route, int attempts) {
         Action action = route.action();
-        CompletableFuture<Call> authorized =
+        CompletableFuture<RequestContext> authorized =
                 action == null ? CompletableFuture.completedFuture(call) : access.authorize(call, action);
         return authorized
                 .thenCompose(route.operation()::run)
-                .exceptionallyCompose(error -> attempts > 1 && Failures.cause(error) instanceof ReplacedVersion
+                .exceptionallyCompose(error -> attempts > 1 && Failures.cause(error) instanceof VersionReplacedException
                         ? run(call, route, attempts - 1)
                         : CompletableFuture.failedFuture(error))
                 .exceptionallyCompose(error -> checkBucket(call, Failures.cause(error)));
     }
 
     /** Fails with NoSuchBucket if the bucket was deleted while the request was carried out, and otherwise as before. */
-    private CompletableFuture<Response> checkBucket(Call call, Throwable error) {
+    private CompletableFuture<Response> checkBucket(RequestContext call, Throwable error) {
         Bucket bucket = call.found();
         CompletableFuture<Boolean> exists = CompletableFuture.completedFuture(true);
         if (bucket != null && error instanceof StoreException.Sealed) {
@@ -303,10 +303,10 @@ public final class S3Service {
     }
 
     /** Answers a browser that visits a website. */
-    private CompletableFuture<Response> visit(Request request, String bucket, Meter meter) {
-        String key = UriText.decode(request.path().replaceFirst("^/", ""), false);
-        Authenticated visitor = anonymous(request);
-        Target target = new Target("", bucket, Bytes.of(key), null);
+    private CompletableFuture<Response> visit(Request request, String bucket, RequestMeter meter) {
+        String key = UriEncoding.decode(request.path().replaceFirst("^/", ""), false);
+        AuthenticatedRequest visitor = anonymous(request);
+        RequestTarget target = new RequestTarget("", bucket, Bytes.of(key), null);
         // Even an empty key leads to an object.
         return admit(
                 visitor,
@@ -328,7 +328,7 @@ public final class S3Service {
     }
 
     /** Fails with an error of the authentication, such as an expired URL, which the bucket's rules let pages read. */
-    private CompletableFuture<Authenticated> failWithCors(Request request, Throwable error) {
+    private CompletableFuture<AuthenticatedRequest> failWithCors(Request request, Throwable error) {
         if (!request.headers().has("origin") || !(Failures.cause(error) instanceof S3Exception refused)) {
             return CompletableFuture.failedFuture(error);
         }
@@ -345,7 +345,7 @@ public final class S3Service {
     }
 
     /** Returns the target of a request whose sender is not known. Only a presigned URL tells its bucket's tenant. */
-    private CompletableFuture<Target> unverifiedTarget(Request request) {
+    private CompletableFuture<RequestTarget> unverifiedTarget(Request request) {
         String credential =
                 request.query().get("X-Amz-Credential", request.query().get("AWSAccessKeyId", ""));
         return gateway.users()
@@ -353,24 +353,24 @@ public final class S3Service {
                 .thenApply(user -> addressing.target(request, user == null ? "" : user.tenant()));
     }
 
-    private CompletableFuture<@Nullable Bucket> bucket(Target target) {
+    private CompletableFuture<@Nullable Bucket> bucket(RequestTarget target) {
         return gateway.buckets().find(target.tenant(), target.bucket());
     }
 
-    private CompletableFuture<Call> call(Authenticated sender, Caller caller, Target target, Admission.Ticket ticket) {
+    private CompletableFuture<RequestContext> call(AuthenticatedRequest sender, Caller caller, RequestTarget target, AdmissionControl.Ticket ticket) {
         ticket.count(caller);
-        Turns.Lane lane = ticket.share().lane();
-        DocumentMemory memory = sender.type() == AuthType.ANONYMOUS
+        FairScheduler.Lane lane = ticket.share().lane();
+        RequestBodyBudget memory = sender.type() == AuthType.ANONYMOUS
                 ? anonymousDocuments
                 : ticket.share().documents();
-        Call call = new Call(
+        RequestContext call = new RequestContext(
                 gateway,
                 access,
                 sender.withBody(sender.request().body().through(lane::resume)),
                 caller,
                 memory.share(),
-                new KeepAlive(reactor),
-                Budget.ofRequest(),
+                new ResponseKeepAlive(reactor),
+                EvaluationBudget.ofRequest(),
                 lane,
                 target,
                 null,
@@ -407,8 +407,8 @@ public final class S3Service {
         if (request.method().equals("HEAD") || status == 304) {
             return new Response(status, known.headers(), ByteSource.EMPTY, 0);
         }
-        if (QueryProtocol.includes(request) && addressing.bucketOfHost(request).isEmpty()) {
-            return QueryProtocol.refuse(known, id);
+        if (AwsQueryProtocol.includes(request) && addressing.bucketOfHost(request).isEmpty()) {
+            return AwsQueryProtocol.refuse(known, id);
         }
         if (admin.serves(request)
                 && addressing.bucketOfHost(request).isEmpty()

@@ -32,7 +32,7 @@ public final class CachedTable implements Table {
     private record Known(Bytes value, long sinceNanos) {}
 
     private final Table table;
-    private final Notices notices;
+    private final GatewayNotifier notices;
     private final Clock clock;
     private final BiPredicate<Bytes, Cell> isOnlyListed;
     /** The least recently used comes first. */
@@ -42,12 +42,12 @@ public final class CachedTable implements Table {
     /** Counts invalidations. A read that overlaps one may return the old value, and must not be cached. */
     private long changes;
 
-    private volatile Notices.@Nullable Subscription subscription;
+    private volatile GatewayNotifier.@Nullable Subscription subscription;
 
     /**
      * @param isOnlyListed whether a cell of a row is found by scans only, which always read the store. Its changes need no invalidation.
      */
-    public CachedTable(Table table, Notices notices, Clock clock, BiPredicate<Bytes, Cell> isOnlyListed) {
+    public CachedTable(Table table, GatewayNotifier notices, Clock clock, BiPredicate<Bytes, Cell> isOnlyListed) {
         this.isOnlyListed = isOnlyListed;
         this.table = table;
         this.notices = notices;
@@ -61,7 +61,7 @@ public final class CachedTable implements Table {
 
     @Override
     public CompletableFuture<Map<Cell, Bytes>> read(Bytes row, Collection<Cell> cells) {
-        Notices.Subscription subscribed = subscription;
+        GatewayNotifier.Subscription subscribed = subscription;
         if (subscribed == null || !subscribed.isCurrent()) {
             return table.read(row, cells);
         }
@@ -115,7 +115,7 @@ public final class CachedTable implements Table {
     }
 
     @Override
-    public CompletableFuture<Page> scan(Section section, Bytes fromRow, Bytes fromColumn, int max) {
+    public CompletableFuture<Page> scan(TableSection section, Bytes fromRow, Bytes fromColumn, int max) {
         return table.scan(section, fromRow, fromColumn, max);
     }
 
@@ -141,7 +141,7 @@ public final class CachedTable implements Table {
     }
 
     @Override
-    public CompletableFuture<Boolean> seal(Section section) {
+    public CompletableFuture<Boolean> seal(TableSection section) {
         return table.seal(section);
     }
 
@@ -166,7 +166,7 @@ public final class CachedTable implements Table {
         }
         Decoder in = new Decoder(notice);
         Bytes row = in.bytes();
-        learn(row, in.list(i -> new Cell(Section.valueOf(i.string()), i.bytes())));
+        learn(row, in.list(i -> new Cell(TableSection.valueOf(i.string()), i.bytes())));
     }
 
     private synchronized void learn(Bytes row, Collection<Cell> changed) {

@@ -22,8 +22,8 @@ public interface GatewayStore extends AutoCloseable {
     /** Returns a table that exists. Access to a missing table fails with {@link StoreException.Missing}. */
     Table table(String name);
 
-    /** Returns the data of objects in one place of a {@link Placement}, such as STANDARD. */
-    Blobs blobs(String place);
+    /** Returns the data of objects in one place of a {@link StorageClassPlacement}, such as STANDARD. */
+    BlobStore blobs(String place);
 
     /**
      * Refuses a new object if a table or a place is known to be full. A full store still accepts small changes of its
@@ -34,7 +34,7 @@ public interface GatewayStore extends AutoCloseable {
     default void requireSpace(String table, String place) {}
 
     /** Returns the messages between the gateways that share this store. */
-    Notices notices();
+    GatewayNotifier notices();
 
     /** Returns the fsid of the cluster that holds this store. A store in a folder or in memory has none. */
     default Optional<Uuid> cluster() {

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * only one thread may use it.
  */
 public final class MemoryStore implements GatewayStore {
-    private record Key(Section section, Bytes row, Bytes column) {
+    private record Key(TableSection section, Bytes row, Bytes column) {
         static final Comparator<Key> ORDER =
                 Comparator.comparing(Key::section).thenComparing(Key::row).thenComparing(Key::column);
     }
@@ -31,7 +31,7 @@ public final class MemoryStore implements GatewayStore {
         long changes;
     }
 
-    private record TableRevision(Contents table, long changes) implements Revision {
+    private record ChangeCount(Contents table, long changes) implements TableRevision {
         @Override
         public CompletableFuture<Boolean> isCurrent() {
             return CompletableFuture.completedFuture(table.changes == changes);
@@ -42,11 +42,11 @@ public final class MemoryStore implements GatewayStore {
 
     private final Map<String, Contents> tables = new HashMap<>();
     private final Map<String, Map<Piece, Bytes>> places = new HashMap<>();
-    private final Notices notices = new LocalNotices();
+    private final GatewayNotifier notices = new LocalNotifier();
 
     @Override
     public CompletableFuture<Void> createTable(String name) {
-        tables.computeIfAbsent(Names.check(name), _ -> new Contents());
+        tables.computeIfAbsent(NameValidator.check(name), _ -> new Contents());
         return CompletableFuture.allOf();
     }
 
@@ -61,16 +61,16 @@ public final class MemoryStore implements GatewayStore {
 
     @Override
     public Table table(String name) {
-        return new MemoryTable(tables, Names.check(name));
+        return new MemoryTable(tables, NameValidator.check(name));
     }
 
     @Override
-    public Blobs blobs(String place) {
-        return new MemoryBlobs(places.computeIfAbsent(Names.check(place), _ -> new HashMap<>()));
+    public BlobStore blobs(String place) {
+        return new MemoryBlobs(places.computeIfAbsent(NameValidator.check(place), _ -> new HashMap<>()));
     }
 
     @Override
-    public Notices notices() {
+    public GatewayNotifier notices() {
         return notices;
     }
 
@@ -89,9 +89,9 @@ public final class MemoryStore implements GatewayStore {
         }
 
         @Override
-        public CompletableFuture<Page> scan(Section section, Bytes fromRow, Bytes fromColumn, int max) {
+        public CompletableFuture<Page> scan(TableSection section, Bytes fromRow, Bytes fromColumn, int max) {
             return contents().thenApply(table -> {
-                Set<Revision> revisions = Set.of(new TableRevision(table, table.changes));
+                Set<TableRevision> revisions = Set.of(new ChangeCount(table, table.changes));
                 List<Entry> page = new ArrayList<>();
                 long bytes = 0;
                 Key first = new Key(section, fromRow, fromColumn);
@@ -133,7 +133,7 @@ public final class MemoryStore implements GatewayStore {
         }
 
         @Override
-        public CompletableFuture<Boolean> seal(Section section) {
+        public CompletableFuture<Boolean> seal(TableSection section) {
             return contents().thenApply(table -> {
                 Key next = table.entries.ceilingKey(new Key(section, Bytes.EMPTY, Bytes.EMPTY));
                 table.sealed |= next == null || next.section() != section;
@@ -158,10 +158,10 @@ public final class MemoryStore implements GatewayStore {
         }
     }
 
-    private record MemoryBlobs(Map<Piece, Bytes> pieces) implements Blobs {
+    private record MemoryBlobs(Map<Piece, Bytes> pieces) implements BlobStore {
         @Override
         public CompletableFuture<Void> write(String id, long index, Bytes data) {
-            pieces.put(new Piece(Names.check(id), index), data.compact());
+            pieces.put(new Piece(NameValidator.check(id), index), data.compact());
             return CompletableFuture.allOf();
         }
 

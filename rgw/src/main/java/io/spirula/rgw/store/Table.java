@@ -33,10 +33,10 @@ public interface Table {
      * @param more whether entries may follow after the last one; a page with {@code more} has at least one entry
      * @param revisions as long as all of them are current, the same scan has the same result
      */
-    record Page(List<Entry> entries, boolean more, Set<Revision> revisions) {
+    record Page(List<Entry> entries, boolean more, Set<TableRevision> revisions) {
         /** Creates a page of an unknown revision. */
         public Page(List<Entry> entries, boolean more) {
-            this(entries, more, Set.of(Revision.UNKNOWN));
+            this(entries, more, Set.of(TableRevision.UNKNOWN));
         }
 
         /** Returns this page up to the entry with which its rows, columns and values reach a size. */
@@ -93,13 +93,13 @@ public interface Table {
      * Returns up to {@code max} entries of a section from a row and column on, including an entry at exactly this
      * place. May return fewer, to bound the size of a page: see {@link #PAGE_BYTES}.
      */
-    CompletableFuture<Page> scan(Section section, Bytes fromRow, Bytes fromColumn, int max);
+    CompletableFuture<Page> scan(TableSection section, Bytes fromRow, Bytes fromColumn, int max);
 
     /**
      * Returns entries like {@link #scan}, as if the section ended with the row {@code lastRow}. A scan of a section
      * with few entries would otherwise search all the rest of a large table.
      */
-    default CompletableFuture<Page> scanUpTo(Section section, Bytes fromRow, Bytes fromColumn, Bytes lastRow, int max) {
+    default CompletableFuture<Page> scanUpTo(TableSection section, Bytes fromRow, Bytes fromColumn, Bytes lastRow, int max) {
         return scan(section, fromRow, fromColumn, max).thenApply(page -> page.upTo(lastRow));
     }
 
@@ -116,7 +116,7 @@ public interface Table {
      *
      * @return false if the section has entries
      */
-    CompletableFuture<Boolean> seal(Section section);
+    CompletableFuture<Boolean> seal(TableSection section);
 
     /** Returns the table's counters: the sums of all amounts that changes have added. */
     CompletableFuture<Map<String, Long>> counters();

@@ -10,20 +10,20 @@ import io.spirula.common.encoding.MalformedInput;
 import io.spirula.rgw.gateway.Bucket;
 import io.spirula.rgw.gateway.OperationMask;
 import io.spirula.rgw.gateway.User;
-import io.spirula.rgw.gateway.UserSettings;
+import io.spirula.rgw.gateway.UserSettingNames;
 import io.spirula.rgw.message.Request;
 import io.spirula.rgw.message.Response;
-import io.spirula.rgw.replica.Item;
-import io.spirula.rgw.replica.Replica;
-import io.spirula.rgw.replica.Shipment;
-import io.spirula.rgw.store.Section;
+import io.spirula.rgw.replica.VersionState;
+import io.spirula.rgw.replica.BucketReplica;
+import io.spirula.rgw.replica.VersionTransfer;
+import io.spirula.rgw.store.TableSection;
 import io.spirula.rgw.store.StoreException;
 import io.spirula.rgw.stream.Failures;
-import io.spirula.rgw.stream.Gatherer;
+import io.spirula.rgw.stream.ByteAccumulator;
 import io.spirula.rgw.stream.Loop;
 import io.spirula.rgw.stream.RecentlyUsed;
-import io.spirula.rgw.zone.Backlog;
-import io.spirula.rgw.zone.Membership;
+import io.spirula.rgw.zone.SyncBacklog;
+import io.spirula.rgw.zone.RealmMembership;
 import io.spirula.rgw.zone.ZoneStore;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -55,43 +55,43 @@ final class SyncService {
     /** @param period the id of the sender's period */
     private record Sender(String zone, String period) {}
 
-    private final Zones zones;
-    private final SharedMetadata metadata;
+    private final RealmView zones;
+    private final MetadataSync metadata;
     private final Map<String, BiFunction<Sender, Decoder, CompletableFuture<Bytes>>> handlers = new HashMap<>();
     private final Set<String> accepted = Collections.newSetFromMap(new RecentlyUsed<>(REMEMBERED_CALLS));
     private long memory;
 
-    SyncService(Zones zones, SharedMetadata metadata) {
+    SyncService(RealmView zones, MetadataSync metadata) {
         this.zones = zones;
         this.metadata = metadata;
-        serve(Call.HELLO, this::greet);
-        serve(Call.PING, (sender, nothing) -> completedFuture(""));
+        serve(ZoneRpc.HELLO, this::greet);
+        serve(ZoneRpc.PING, (sender, nothing) -> completedFuture(""));
         serve(
-                Call.PERIOD,
-                (sender, draft) -> zones.refresh().thenCompose(x -> new Periods(zones).commitAsMaster(draft)));
-        serve(Call.COMMIT, (sender, change) -> asMaster(sender).thenCompose(x -> metadata.decide(change)));
-        serve(Call.GENERATION, (sender, nothing) -> asMaster(sender).thenCompose(x -> metadata.generation()));
-        serve(Call.METADATA, (sender, range) -> asMaster(sender).thenCompose(x -> metadata.page(range)));
-        serve(Call.OFFER, (sender, parcels) -> asPeer(sender).thenCompose(x -> receive(sender, parcels)));
+                ZoneRpc.PERIOD,
+                (sender, draft) -> zones.refresh().thenCompose(x -> new PeriodAdmin(zones).commitAsMaster(draft)));
+        serve(ZoneRpc.COMMIT, (sender, change) -> asMaster(sender).thenCompose(x -> metadata.decide(change)));
+        serve(ZoneRpc.GENERATION, (sender, nothing) -> asMaster(sender).thenCompose(x -> metadata.generation()));
+        serve(ZoneRpc.METADATA, (sender, range) -> asMaster(sender).thenCompose(x -> metadata.page(range)));
+        serve(ZoneRpc.OFFER, (sender, parcels) -> asPeer(sender).thenCompose(x -> receive(sender, parcels)));
         serve(
-                Call.COMPARE,
-                (sender, probe) -> replica(sender, probe).thenCompose(replica -> Comparison.judge(replica, probe)));
+                ZoneRpc.COMPARE,
+                (sender, probe) -> replica(sender, probe).thenCompose(replica -> BucketComparison.judge(replica, probe)));
         serve(
-                Call.ITEMS,
+                ZoneRpc.ITEMS,
                 (sender, probe) -> replica(sender, probe)
                         .thenCompose(replica -> replica.items(probe.from()))
-                        .thenApply(page -> new Call.Items(
-                                page.entries().stream().map(Item::shared).toList(), page.next())));
+                        .thenApply(page -> new ZoneRpc.Items(
+                                page.entries().stream().map(VersionState::shared).toList(), page.next())));
         serve(
-                Call.CONTENTS,
+                ZoneRpc.CONTENTS,
                 (sender, name) -> asPeer(sender)
                         .thenCompose(x -> find(name))
                         .thenCompose(bucket -> bucket == null
-                                ? completedFuture(new Call.Contents(false, false))
+                                ? completedFuture(new ZoneRpc.Contents(false, false))
                                 : contents(zones.replica(bucket))));
     }
 
-    private <Q, A> void serve(Call<Q, A> call, BiFunction<Sender, Q, CompletableFuture<A>> handler) {
+    private <Q, A> void serve(ZoneRpc<Q, A> call, BiFunction<Sender, Q, CompletableFuture<A>> handler) {
         handlers.put(
                 call.name(),
                 (sender, in) -> handler.apply(sender, in.get(call.question()))
@@ -103,7 +103,7 @@ final class SyncService {
 
     CompletableFuture<Response> handle(Request request) {
         String header = request.headers().get("authorization", "");
-        Envelope envelope = Envelope.parse(header);
+        RpcEnvelope envelope = RpcEnvelope.parse(header);
         if (envelope == null || envelope.length() > Transport.MAX_BYTES) {
             return completedFuture(text(400, "this path is for the gateways of other zones"));
         }
@@ -120,7 +120,7 @@ final class SyncService {
                     }
                     if (Math.abs(envelope.timeMs() - zones.nowMs()) > MAX_SKEW.toMillis()) {
                         return completedFuture(
-                                sealed(Link.SKEWED, envelope, key.secretKey(), Bytes.of(Long.toString(zones.nowMs()))));
+                                sealed(ZoneLink.SKEWED, envelope, key.secretKey(), Bytes.of(Long.toString(zones.nowMs()))));
                     }
                     if (!accepted.add(envelope.salt() + envelope.timeMs())) {
                         return completedFuture(text(403, "this call has arrived before"));
@@ -137,13 +137,13 @@ final class SyncService {
     private static User.@Nullable AccessKey systemKey(User user, String accessKey) {
         User.AccessKey key = user.key(accessKey);
         boolean isUnlimited = !user.suspended()
-                && user.settings().containsKey(UserSettings.SYSTEM)
-                && OperationMask.of(user.settings().get(UserSettings.OPERATIONS))
+                && user.settings().containsKey(UserSettingNames.SYSTEM)
+                && OperationMask.of(user.settings().get(UserSettingNames.OPERATIONS))
                         .equals(OperationMask.ALL);
         return isUnlimited && key != null && key.active() && key.subuser().isEmpty() ? key : null;
     }
 
-    private Response sealed(int status, Envelope envelope, String secret, Bytes answer) {
+    private Response sealed(int status, RpcEnvelope envelope, String secret, Bytes answer) {
         return Response.of(
                 status,
                 "application/octet-stream",
@@ -154,9 +154,9 @@ final class SyncService {
         return Response.of(status, "text/plain; charset=utf-8", Bytes.of(text));
     }
 
-    private CompletableFuture<Response> answer(Request request, Envelope envelope, String secret) {
+    private CompletableFuture<Response> answer(Request request, RpcEnvelope envelope, String secret) {
         memory += envelope.length();
-        return Gatherer.all(request.body(), size -> {
+        return ByteAccumulator.all(request.body(), size -> {
                     if (size > envelope.length()) {
                         throw new MalformedInput("the request is longer than its header says");
                     }
@@ -201,8 +201,8 @@ final class SyncService {
     }
 
     /** Fails unless the sender is in this zone's period. */
-    private CompletableFuture<Membership> asPeer(Sender sender) {
-        CompletableFuture<Membership> known =
+    private CompletableFuture<RealmMembership> asPeer(Sender sender) {
+        CompletableFuture<RealmMembership> known =
                 zones.peers().contains(sender.zone) ? completedFuture(zones.membership()) : zones.refresh();
         return known.thenApply(membership -> {
             if (!zones.peers().contains(sender.zone)) {
@@ -222,15 +222,15 @@ final class SyncService {
         });
     }
 
-    private CompletableFuture<Call.Greeting> greet(Sender sender, Call.Hello hello) {
+    private CompletableFuture<ZoneRpc.Greeting> greet(Sender sender, ZoneRpc.Hello hello) {
         return zones.refresh()
                 .thenCompose(x -> zones.adopt(hello.period()))
                 .thenCompose(membership -> keepBacklog(sender.zone, hello.backlog())
-                        .thenApply(x -> new Call.Greeting(membership.period(), zones.nowMs())));
+                        .thenApply(x -> new ZoneRpc.Greeting(membership.period(), zones.nowMs())));
     }
 
     /** Never fails: a zone whose disk is full must still be reachable. Its older copy of the backlog stays true. */
-    private CompletableFuture<Void> keepBacklog(String zone, @Nullable Backlog backlog) {
+    private CompletableFuture<Void> keepBacklog(String zone, @Nullable SyncBacklog backlog) {
         if (backlog == null || !zones.peers().contains(zone)) {
             return CompletableFuture.allOf();
         }
@@ -240,14 +240,14 @@ final class SyncService {
                         () -> zones.store().put(ZoneStore.BACKLOG + zone, backlog));
     }
 
-    private CompletableFuture<@Nullable Bucket> find(Call.BucketName name) {
+    private CompletableFuture<@Nullable Bucket> find(ZoneRpc.BucketName name) {
         return zones.buckets()
                 .find(name.tenant(), name.name())
-                .thenApply(bucket -> bucket != null && bucket.id().equals(name.id()) ? Zones.brief(bucket) : null);
+                .thenApply(bucket -> bucket != null && bucket.id().equals(name.id()) ? RealmView.brief(bucket) : null);
     }
 
     /** Returns a bucket. Asks the master zone for it if it is new. */
-    private CompletableFuture<Bucket> require(Call.BucketName name) {
+    private CompletableFuture<Bucket> require(ZoneRpc.BucketName name) {
         return find(name)
                 .thenCompose(known -> known != null
                         ? CompletableFuture.<@Nullable Bucket>completedFuture(known)
@@ -260,20 +260,20 @@ final class SyncService {
                 });
     }
 
-    private CompletableFuture<Replica> replica(Sender sender, Call.Probe probe) {
+    private CompletableFuture<BucketReplica> replica(Sender sender, ZoneRpc.Probe probe) {
         return asPeer(sender).thenCompose(x -> require(probe.bucket())).thenApply(zones::replica);
     }
 
-    static CompletableFuture<Call.Contents> contents(Replica replica) {
-        return replica.has(Section.CURRENT)
+    static CompletableFuture<ZoneRpc.Contents> contents(BucketReplica replica) {
+        return replica.has(TableSection.CURRENT)
                 .thenCompose(objects ->
-                        replica.has(Section.PENDING).thenApply(pending -> new Call.Contents(objects, pending)));
+                        replica.has(TableSection.PENDING).thenApply(pending -> new ZoneRpc.Contents(objects, pending)));
     }
 
     /** Stores each parcel on its own, so that one failure does not concern the others. */
-    private CompletableFuture<List<Call.Receipt>> receive(Sender sender, List<Call.Parcel> parcels) {
-        Map<Call.BucketName, CompletableFuture<Bucket>> buckets = new HashMap<>();
-        Call.Receipt[] receipts = new Call.Receipt[parcels.size()];
+    private CompletableFuture<List<ZoneRpc.Receipt>> receive(Sender sender, List<ZoneRpc.Parcel> parcels) {
+        Map<ZoneRpc.BucketName, CompletableFuture<Bucket>> buckets = new HashMap<>();
+        ZoneRpc.Receipt[] receipts = new ZoneRpc.Receipt[parcels.size()];
         // The versions of one key take turns, because only one of several concurrent changes of a row succeeds.
         Map<Bytes, List<Integer>> byKey = new LinkedHashMap<>();
         for (int i = 0; i < parcels.size(); i++) {
@@ -281,19 +281,19 @@ final class SyncService {
                     .add(i);
         }
         Function<Integer, CompletableFuture<?>> store = i -> {
-            Call.Parcel parcel = parcels.get(i);
+            ZoneRpc.Parcel parcel = parcels.get(i);
             return buckets.computeIfAbsent(parcel.bucket(), this::require)
                     .thenCompose(bucket -> merge(bucket, parcel.shipment(), sender))
                     .handle((next, error) -> receipts[i] = error == null
-                            ? new Call.Receipt(next, "")
-                            : new Call.Receipt(0, SyncException.reason(error)));
+                            ? new ZoneRpc.Receipt(next, "")
+                            : new ZoneRpc.Receipt(0, SyncException.reason(error)));
         };
         return Loop.each(byKey.values(), PARALLEL, ofKey -> Loop.each(ofKey, store))
                 .thenApply(x -> List.of(receipts));
     }
 
     /** Completes an interrupted deletion of the bucket, as a client's write does. The sender rescues its objects. */
-    private CompletableFuture<Long> merge(Bucket bucket, Shipment shipment, Sender sender) {
+    private CompletableFuture<Long> merge(Bucket bucket, VersionTransfer shipment, Sender sender) {
         return zones.replica(bucket)
                 .merge(shipment, sender.zone)
                 .exceptionallyCompose(Failures.on(

@@ -11,4 +11,4 @@ import java.util.SortedMap;
  * @param hour the beginning of the hour
  * @param categories the traffic by the kind of request, such as get_obj
  */
-public record UsageEntry(String user, String bucket, Instant hour, SortedMap<String, Traffic> categories) {}
+public record UsageEntry(String user, String bucket, Instant hour, SortedMap<String, UsageCounts> categories) {}

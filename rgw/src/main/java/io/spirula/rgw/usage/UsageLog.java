@@ -5,9 +5,9 @@ import io.spirula.common.encoding.Decoder;
 import io.spirula.common.encoding.Encoder;
 import io.spirula.common.env.Clock;
 import io.spirula.rgw.store.Cell;
-import io.spirula.rgw.store.Position;
+import io.spirula.rgw.store.ScanPosition;
 import io.spirula.rgw.store.RowChange;
-import io.spirula.rgw.store.Section;
+import io.spirula.rgw.store.TableSection;
 import io.spirula.rgw.store.Table;
 import io.spirula.rgw.stream.Loop;
 import java.time.Instant;
@@ -38,7 +38,7 @@ public final class UsageLog {
     private final Table table;
     private final Clock clock;
     /** By user, then by the column of the hour and the bucket. */
-    private Map<String, Map<Bytes, SortedMap<String, Traffic>>> waiting = new HashMap<>();
+    private Map<String, Map<Bytes, SortedMap<String, UsageCounts>>> waiting = new HashMap<>();
 
     private int size;
 
@@ -48,14 +48,14 @@ public final class UsageLog {
     }
 
     /** Counts traffic of a user's bucket. */
-    public void add(String user, String bucket, String category, Traffic traffic) {
+    public void add(String user, String bucket, String category, UsageCounts traffic) {
         long hour = clock.now().getEpochSecond() / HOUR_SECONDS * HOUR_SECONDS;
         add(user, Bytes.of(String.format(Locale.ROOT, "%011d/", hour) + bucket), category, traffic);
     }
 
-    private void add(String user, Bytes column, String category, Traffic traffic) {
-        Map<Bytes, SortedMap<String, Traffic>> cells = waiting.computeIfAbsent(user, x -> new HashMap<>());
-        SortedMap<String, Traffic> categories = cells.get(column);
+    private void add(String user, Bytes column, String category, UsageCounts traffic) {
+        Map<Bytes, SortedMap<String, UsageCounts>> cells = waiting.computeIfAbsent(user, x -> new HashMap<>());
+        SortedMap<String, UsageCounts> categories = cells.get(column);
         if (categories == null) {
             if (size == MAX_WAITING) {
                 return;
@@ -64,12 +64,12 @@ public final class UsageLog {
             categories = new TreeMap<>();
             cells.put(column, categories);
         }
-        categories.merge(category, traffic, Traffic::plus);
+        categories.merge(category, traffic, UsageCounts::plus);
     }
 
     /** Adds the counts since the last flush to the log. Keeps those of users whose rows cannot be written. */
     public CompletableFuture<Void> flush() {
-        Map<String, Map<Bytes, SortedMap<String, Traffic>>> all = waiting;
+        Map<String, Map<Bytes, SortedMap<String, UsageCounts>>> all = waiting;
         waiting = new HashMap<>();
         size = 0;
         return Loop.each(
@@ -79,17 +79,17 @@ public final class UsageLog {
                         categories.forEach((category, traffic) -> add(user, column, category, traffic)))));
     }
 
-    private CompletableFuture<Void> write(String user, Map<Bytes, SortedMap<String, Traffic>> counted) {
+    private CompletableFuture<Void> write(String user, Map<Bytes, SortedMap<String, UsageCounts>> counted) {
         Bytes row = Bytes.of(ROW + user);
         List<Cell> cells = new ArrayList<>();
-        counted.keySet().forEach(column -> cells.add(new Cell(Section.LOG, column)));
+        counted.keySet().forEach(column -> cells.add(new Cell(TableSection.LOG, column)));
         return Loop.whileTrue(() -> table.read(row, cells).thenCompose(found -> {
             RowChange change = new RowChange(row);
             for (Cell cell : cells) {
                 Bytes stored = found.get(cell);
-                SortedMap<String, Traffic> sum = stored == null ? new TreeMap<>() : decode(stored);
+                SortedMap<String, UsageCounts> sum = stored == null ? new TreeMap<>() : decode(stored);
                 counted.getOrDefault(cell.column(), new TreeMap<>())
-                        .forEach((category, traffic) -> sum.merge(category, traffic, Traffic::plus));
+                        .forEach((category, traffic) -> sum.merge(category, traffic, UsageCounts::plus));
                 change.replace(cell, stored, encode(sum));
             }
             return table.commit(change).thenApply(held -> !held);
@@ -109,7 +109,7 @@ public final class UsageLog {
         return visit(
                 filter,
                 (place, entry) ->
-                        table.commit(new RowChange(place.row()).remove(new Cell(Section.LOG, place.column()))));
+                        table.commit(new RowChange(place.row()).remove(new Cell(TableSection.LOG, place.column()))));
     }
 
     private CompletableFuture<Void> visit(
@@ -120,7 +120,7 @@ public final class UsageLog {
             return filter.selects(entry) ? visitor.apply(place, entry) : CompletableFuture.allOf();
         };
         Predicate<Table.Entry> hasPrefix = place -> place.row().startsWith(prefix);
-        return new Position(Section.LOG, prefix, Bytes.EMPTY)
+        return new ScanPosition(TableSection.LOG, prefix, Bytes.EMPTY)
                 .eachPageWhile(table, PAGE, hasPrefix, places -> Loop.each(places, ifSelected));
     }
 
@@ -134,13 +134,13 @@ public final class UsageLog {
                 decode(place.value()));
     }
 
-    private static Bytes encode(SortedMap<String, Traffic> categories) {
+    private static Bytes encode(SortedMap<String, UsageCounts> categories) {
         return new Encoder()
-                .map(categories, (name, out) -> out.string(name), (traffic, out) -> out.put(Traffic.CODEC, traffic))
+                .map(categories, (name, out) -> out.string(name), (traffic, out) -> out.put(UsageCounts.CODEC, traffic))
                 .toBytes();
     }
 
-    private static SortedMap<String, Traffic> decode(Bytes value) {
-        return new TreeMap<>(new Decoder(value).map(Decoder::string, in -> in.get(Traffic.CODEC)));
+    private static SortedMap<String, UsageCounts> decode(Bytes value) {
+        return new TreeMap<>(new Decoder(value).map(Decoder::string, in -> in.get(UsageCounts.CODEC)));
     }
 }

@@ -27,7 +27,7 @@ public record XmlElement(String name, Map<String, String> attributes, List<XmlEl
 
     private static final XMLInputFactory FACTORY = factory();
     private static final XmlElement EMPTY = new XmlElement("", Map.of(), List.of(), "");
-    private static final ParsedDocuments STORED = new ParsedDocuments(1 << 20);
+    private static final XmlDocumentCache STORED = new XmlDocumentCache(1 << 20);
 
     /** Creates an element that has only children. */
     public XmlElement(String name, List<XmlElement> children) {
@@ -49,7 +49,7 @@ public record XmlElement(String name, Map<String, String> attributes, List<XmlEl
      */
     public static XmlElement parse(Bytes document, String root) {
         try {
-            XMLStreamReader reader = new LimitedReader(FACTORY.createXMLStreamReader(XmlCharacters.of(document)));
+            XMLStreamReader reader = new LimitedReader(FACTORY.createXMLStreamReader(XmlCharsetDecoder.of(document)));
             while (reader.next() != XMLStreamConstants.START_ELEMENT) {
                 if (reader.getEventType() == XMLStreamConstants.DTD) {
                     throw malformed("A document type declaration is not allowed.");

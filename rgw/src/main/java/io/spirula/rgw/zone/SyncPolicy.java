@@ -71,7 +71,7 @@ public record SyncPolicy(List<Group> groups) {
     }
 
     public static SyncPolicy of(@Nullable String document) {
-        return document == null ? NONE : Documents.read(Bytes.of(document), SyncPolicy.class);
+        return document == null ? NONE : ZoneJson.read(Bytes.of(document), SyncPolicy.class);
     }
 
     /**

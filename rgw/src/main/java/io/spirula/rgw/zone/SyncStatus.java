@@ -33,5 +33,5 @@ public record SyncStatus(
             String delay,
             long clockAheadMs,
             long mended,
-            Backlog backlog) {}
+            SyncBacklog backlog) {}
 }

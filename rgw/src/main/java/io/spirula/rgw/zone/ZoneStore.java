@@ -5,7 +5,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.rgw.store.Cell;
 import io.spirula.rgw.store.RowChange;
-import io.spirula.rgw.store.Section;
+import io.spirula.rgw.store.TableSection;
 import io.spirula.rgw.store.StoreException;
 import io.spirula.rgw.store.Table;
 import java.util.List;
@@ -21,13 +21,13 @@ public record ZoneStore(Table table) {
     /** The period with the changes that have not been committed. */
     public static final String DRAFT = "draft";
 
-    /** The {@link Membership.Self} of this zone. */
+    /** The {@link RealmMembership.Self} of this zone. */
     public static final String SELF = "self";
 
     /** The {@link SyncStatus}. */
     public static final String STATUS = "status";
 
-    /** Followed by the id of a zone: its last {@link Backlog} for this zone. */
+    /** Followed by the id of a zone: its last {@link SyncBacklog} for this zone. */
     public static final String BACKLOG = "backlog/";
 
     /** The id of the last period in which this zone had all of the master zone's metadata. */
@@ -46,11 +46,11 @@ public record ZoneStore(Table table) {
 
     /** Returns a document, or null if there is none. */
     public <T> CompletableFuture<@Nullable T> find(String name, Class<T> type) {
-        return read(name).thenApply(stored -> stored == null ? null : Documents.read(stored, type));
+        return read(name).thenApply(stored -> stored == null ? null : ZoneJson.read(stored, type));
     }
 
     public CompletableFuture<Boolean> put(String name, Object document) {
-        return table.commit(new RowChange(ROW).put(cell(name), Documents.write(document)));
+        return table.commit(new RowChange(ROW).put(cell(name), ZoneJson.write(document)));
     }
 
     public CompletableFuture<Boolean> remove(String name) {
@@ -59,15 +59,15 @@ public record ZoneStore(Table table) {
 
     /** Replaces a document. Returns false if it is not {@code before} any more. */
     public CompletableFuture<Boolean> replace(String name, @Nullable Bytes before, Object document) {
-        return table.commit(new RowChange(ROW).replace(cell(name), before, Documents.write(document)));
+        return table.commit(new RowChange(ROW).replace(cell(name), before, ZoneJson.write(document)));
     }
 
-    public CompletableFuture<Membership> membership() {
+    public CompletableFuture<RealmMembership> membership() {
         return table.read(ROW, List.of(cell(PERIOD), cell(SELF))).thenApply(cells -> {
             Bytes self = cells.get(cell(SELF));
-            return new Membership(
+            return new RealmMembership(
                     period(cells.get(cell(PERIOD))),
-                    self == null ? Membership.Self.DEFAULT : Documents.read(self, Membership.Self.class));
+                    self == null ? RealmMembership.Self.DEFAULT : ZoneJson.read(self, RealmMembership.Self.class));
         });
     }
 
@@ -86,12 +86,12 @@ public record ZoneStore(Table table) {
             RowChange change = new RowChange(ROW);
             before.zones().stream()
                     .filter(zone -> !before.realmId().isEmpty() && after.zone(zone.id()) == null)
-                    .forEach(zone -> change.put(cell(REMOVED + zone.id()), Documents.write(zone.name())));
+                    .forEach(zone -> change.put(cell(REMOVED + zone.id()), ZoneJson.write(zone.name())));
             return after.equals(before)
                     ? completedFuture(before)
-                    : table.commit(change.replace(cell(PERIOD), stored, Documents.write(after))
-                                    .put(cell(past(after.id(), 0)), Documents.write(after))
-                                    .put(cell(past(after.id(), after.epoch())), Documents.write(after)))
+                    : table.commit(change.replace(cell(PERIOD), stored, ZoneJson.write(after))
+                                    .put(cell(past(after.id(), 0)), ZoneJson.write(after))
+                                    .put(cell(past(after.id(), after.epoch())), ZoneJson.write(after)))
                             .thenCompose(held -> held ? completedFuture(after) : change(edit));
         });
     }
@@ -113,7 +113,7 @@ public record ZoneStore(Table table) {
     }
 
     private static Period period(@Nullable Bytes stored) {
-        Period period = stored == null ? Period.DEFAULT : Documents.read(stored, Period.class);
+        Period period = stored == null ? Period.DEFAULT : ZoneJson.read(stored, Period.class);
         if (period.groups() == null) {
             throw new StoreException(
                     "this realm was made by a build without zone groups, and only that build can serve it");
@@ -123,6 +123,6 @@ public record ZoneStore(Table table) {
 
     /** Returns the cell of a document. */
     public static Cell cell(String name) {
-        return new Cell(Section.SETTING, Bytes.of(name));
+        return new Cell(TableSection.SETTING, Bytes.of(name));
     }
 }

@@ -7,11 +7,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.spirula.rgw.gateway.Bucket;
 import io.spirula.rgw.gateway.ObjectGateway;
 import io.spirula.rgw.gateway.User;
-import io.spirula.rgw.iam.Group;
-import io.spirula.rgw.iam.Policies;
-import io.spirula.rgw.iam.Records;
+import io.spirula.rgw.iam.IamGroup;
+import io.spirula.rgw.iam.IdentityPolicies;
+import io.spirula.rgw.iam.IamEntityRegistry;
 import io.spirula.rgw.s3.S3Fixture;
-import io.spirula.rgw.zone.Membership;
+import io.spirula.rgw.zone.RealmMembership;
 import io.spirula.rgw.zone.Period;
 import io.spirula.rgw.zone.ZoneStore;
 import java.time.Duration;
@@ -34,7 +34,7 @@ class GatewayBackupTest {
     private static void join(S3Fixture gateway, String zone) {
         zone(gateway).put(ZoneStore.PERIOD, Period.first("r", "earth", "p")).join();
         zone(gateway)
-                .put(ZoneStore.SELF, new Membership.Self(zone, "key", "secret"))
+                .put(ZoneStore.SELF, new RealmMembership.Self(zone, "key", "secret"))
                 .join();
     }
 
@@ -107,15 +107,15 @@ class GatewayBackupTest {
 
     @Test
     void aGroupIsRestoredWithItsNameOrNotAtAll() {
-        Records<Group> groups = Records.groups(s3.gateway);
-        Group replaced = groups.create(group("1", "replaced")).join();
-        Group removed = groups.create(group("2", "removed")).join();
+        IamEntityRegistry<IamGroup> groups = IamEntityRegistry.groups(s3.gateway);
+        IamGroup replaced = groups.create(group("1", "replaced")).join();
+        IamGroup removed = groups.create(group("2", "removed")).join();
         groups.create(group("3", "old")).join();
         GatewayBackup backup = take();
         groups.remove(replaced).join();
         groups.remove(removed).join();
-        Group renamed = groups.update("3", group -> group.withName("/", "new")).join();
-        Group successor = groups.create(group("4", "replaced")).join();
+        IamGroup renamed = groups.update("3", group -> group.withName("/", "new")).join();
+        IamGroup successor = groups.create(group("4", "replaced")).join();
 
         backup.restore(s3.gateway).join();
 
@@ -123,8 +123,8 @@ class GatewayBackupTest {
         assertThat(groups.list("account").join()).containsExactly(renamed, removed, successor);
     }
 
-    private static Group group(String id, String name) {
-        return new Group(id, "account", "/", name, 0, Policies.NONE);
+    private static IamGroup group(String id, String name) {
+        return new IamGroup(id, "account", "/", name, 0, IdentityPolicies.NONE);
     }
 
     @Test

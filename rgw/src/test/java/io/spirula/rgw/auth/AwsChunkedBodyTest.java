@@ -32,7 +32,7 @@ class AwsChunkedBodyTest {
                         + "SignedHeaders=" + signed + ",Signature=" + signature);
     }
 
-    private static Authenticated signedChunks(ByteSource body) {
+    private static AuthenticatedRequest signedChunks(ByteSource body) {
         return Requests.get(Requests.at("2013-05-24T00:00:00Z")
                 .authenticate(
                         example(
@@ -44,7 +44,7 @@ class AwsChunkedBodyTest {
                         null));
     }
 
-    private static Authenticated signedTrailer(ByteSource body) {
+    private static AuthenticatedRequest signedTrailer(ByteSource body) {
         Request request = example(
                 "STREAMING-AWS4-HMAC-SHA256-PAYLOAD-TRAILER",
                 "content-encoding;host;x-amz-content-sha256;x-amz-date;x-amz-decoded-content-length;"
@@ -80,17 +80,17 @@ class AwsChunkedBodyTest {
         Random random = new Random(1);
         for (int i = 0; i < 50; i++) {
             int[] ends = random.ints(i, 0, SIGNED.size()).sorted().toArray();
-            Authenticated plain = signedChunks(Requests.pieces(SIGNED, ends));
+            AuthenticatedRequest plain = signedChunks(Requests.pieces(SIGNED, ends));
             assertThat(Requests.readAll(plain.request().body())).isEqualTo(Bytes.of(DATA));
             assertThat(plain.length()).isEqualTo(66560);
             assertThat(plain.request().headers().has("content-encoding")).isFalse();
-            Authenticated trailed = signedTrailer(Requests.pieces(WITH_TRAILER, ends));
+            AuthenticatedRequest trailed = signedTrailer(Requests.pieces(WITH_TRAILER, ends));
             assertThat(Requests.readAll(trailed.request().body())).isEqualTo(Bytes.of(DATA));
             assertThat(trailed.trailer().get("x-amz-checksum-crc32c")).isEqualTo("sOO8/Q==");
         }
     }
 
-    private static Authenticated unsigned(ByteSource body, String... headers) {
+    private static AuthenticatedRequest unsigned(ByteSource body, String... headers) {
         Request request = Requests.of(
                 "PUT",
                 "/b/k",
@@ -109,7 +109,7 @@ class AwsChunkedBodyTest {
         Bytes body = Bytes.of("5\r\nhello\r\n00b\r\n\r\n0\r\n world\r\n0\r\nX-Amz-Checksum-CRC32: sP8MEw==\r\n\r\n");
         for (int first = 0; first < body.size(); first++) {
             for (int second = first; second < body.size(); second++) {
-                Authenticated request = unsigned(
+                AuthenticatedRequest request = unsigned(
                         Requests.pieces(body, first, second),
                         "x-amz-trailer:x-amz-checksum-crc32",
                         "x-amz-decoded-content-length:16");
@@ -229,7 +229,7 @@ class AwsChunkedBodyTest {
                 ByteSource.of(Bytes.of("3\r\nabc\r\n0\r\n\r\n")),
                 "content-encoding: gzip, aws-chunked",
                 "x-amz-decoded-content-length: 3");
-        Authenticated sender = Requests.get(Requests.at("2026-01-01T00:00:00Z").authenticate(request, null));
+        AuthenticatedRequest sender = Requests.get(Requests.at("2026-01-01T00:00:00Z").authenticate(request, null));
         assertThat(sender.user()).isNull();
         assertThat(Requests.readAll(sender.request().body())).isEqualTo(Bytes.of("abc"));
         assertThat(sender.request().headers().get("content-encoding")).isEqualTo("gzip");

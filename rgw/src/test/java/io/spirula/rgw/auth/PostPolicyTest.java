@@ -49,7 +49,7 @@ class PostPolicyTest {
         return new FormUpload(fields, ByteSource.of(Bytes.of("data")));
     }
 
-    private static Authenticated send(FormUpload form, String bucket) {
+    private static AuthenticatedRequest send(FormUpload form, String bucket) {
         Request request = Requests.of("POST", "/" + bucket, ByteSource.EMPTY, "content-type: multipart/form-data");
         return Requests.get(Requests.at("2026-05-04T03:30:00Z").authenticate(request, form, bucket));
     }
@@ -61,7 +61,7 @@ class PostPolicyTest {
 
     @Test
     void signedFormsAreLikePuts() {
-        Authenticated sender = send(signedV4("data"), "b");
+        AuthenticatedRequest sender = send(signedV4("data"), "b");
         assertThat(sender.user()).isEqualTo("example");
         assertThat(sender.type()).isEqualTo(AuthType.FORM_V4);
         assertThat(sender.request().headers().get("acl")).isEqualTo("private");

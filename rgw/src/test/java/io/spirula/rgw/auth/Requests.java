@@ -35,10 +35,10 @@ final class Requests {
     }
 
     static Authenticator at(String now) {
-        KeyStore keys = (accessKey, token) -> CompletableFuture.completedFuture(
+        SecretKeyLookup keys = (accessKey, token) -> CompletableFuture.completedFuture(
                 switch (accessKey) {
-                    case ACCESS_KEY -> new SecretKey("example", SECRET, null);
-                    case "TEMPORARY" -> new SecretKey("role", SECRET, "token/+=");
+                    case ACCESS_KEY -> new UserSecretKey("example", SECRET, null);
+                    case "TEMPORARY" -> new UserSecretKey("role", SECRET, "token/+=");
                     default -> null;
                 });
         return new Authenticator(keys, clock(now));

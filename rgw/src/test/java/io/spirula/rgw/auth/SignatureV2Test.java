@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.rgw.checksum.Hmac;
 import io.spirula.rgw.message.Request;
-import io.spirula.rgw.message.UriText;
+import io.spirula.rgw.message.UriEncoding;
 import io.spirula.rgw.stream.ByteSource;
 import java.util.Base64;
 import org.junit.jupiter.api.Test;
@@ -39,7 +39,7 @@ class SignatureV2Test {
     void theBucketOfTheHostIsSigned(String target, String date, String signature) {
         Request request = signed(target, "Tue, " + date, signature);
         Authenticator authenticator = Requests.at("2007-03-27T19:40:00Z");
-        Authenticated sender = Requests.get(authenticator.authenticate(request, "johnsmith"));
+        AuthenticatedRequest sender = Requests.get(authenticator.authenticate(request, "johnsmith"));
         assertThat(sender.user()).isEqualTo("example");
         assertThat(sender.type()).isEqualTo(AuthType.HEADER_V2);
         assertThat(Requests.error(() -> Requests.get(authenticator.authenticate(request, "other"))))
@@ -114,7 +114,7 @@ class SignatureV2Test {
                 "/b/k?AWSAccessKeyId=AKIAIOSFODNN7EXAMPLE&Signature=QhPIH8hs6Ez61Ve1hqgMUCPNXsY%3D&x-amz-acl=private"
                         + "&content-type=text%2Fplain&Expires=1777863781",
                 ByteSource.of(Bytes.of("data")));
-        Authenticated sender = Requests.get(in2026.authenticate(request, null));
+        AuthenticatedRequest sender = Requests.get(in2026.authenticate(request, null));
         assertThat(sender.request().headers().get("x-amz-acl")).isEqualTo("private");
         assertThat(sender.request().headers().get("content-type")).isEqualTo("text/plain");
         request.headers().set("content-type", "text/html");
@@ -141,7 +141,7 @@ class SignatureV2Test {
         return Requests.of(
                 "PUT",
                 "/b/k?AWSAccessKeyId=" + Requests.ACCESS_KEY + "&Expires=1777863781&Signature="
-                        + UriText.encode(signature) + query,
+                        + UriEncoding.encode(signature) + query,
                 ByteSource.EMPTY,
                 headers);
     }

@@ -41,7 +41,7 @@ class SignatureV4Test {
                 "x-amz-date: 20130524T000000Z",
                 "x-amz-content-sha256: " + EMPTY_HASH,
                 authorization("host;x-amz-content-sha256;x-amz-date", signature));
-        Authenticated sender = Requests.get(authenticator.authenticate(request, "examplebucket"));
+        AuthenticatedRequest sender = Requests.get(authenticator.authenticate(request, "examplebucket"));
         assertThat(sender.user()).isEqualTo("example");
         assertThat(sender.accessKey()).isEqualTo(Requests.ACCESS_KEY);
         assertThat(sender.type()).isEqualTo(AuthType.HEADER_V4);
@@ -63,7 +63,7 @@ class SignatureV4Test {
                 authorization(
                         "date;host;x-amz-content-sha256;x-amz-date;x-amz-storage-class",
                         "98ad721746da40c64f1a55b78f14c238d841ea1380cd77a1b5971af0ece108bd"));
-        Authenticated sender = Requests.get(authenticator.authenticate(request, null));
+        AuthenticatedRequest sender = Requests.get(authenticator.authenticate(request, null));
         assertThat(sender.length()).isEqualTo(21);
         assertThat(Requests.readAll(sender.request().body())).isEqualTo(Bytes.of("Welcome to Amazon S3."));
     }
@@ -239,7 +239,7 @@ class SignatureV4Test {
                 "host: s3.test:8080",
                 "content-type: text/plain",
                 "x-amz-content-sha256: UNSIGNED-PAYLOAD");
-        Authenticated sender = Requests.get(in2026.authenticate(request, null));
+        AuthenticatedRequest sender = Requests.get(in2026.authenticate(request, null));
         assertThat(Requests.readAll(sender.request().body())).isEqualTo(Bytes.of("data"));
         request.headers().add("x-amz-acl", "public-read");
         assertThat(error(request)).isEqualTo("AccessDenied");
@@ -281,7 +281,7 @@ class SignatureV4Test {
                     + "Signature=d9cfc4cc95a40d8484149f1dcc16140a4ca272571fb2455b509c05113d736fad"
         };
         Bytes body = Bytes.of("Action=ListUsers&Version=2010-05-08");
-        Authenticated sender =
+        AuthenticatedRequest sender =
                 Requests.get(in2026.authenticate(Requests.of("POST", "/", Requests.pieces(body, 7), headers), null));
         assertThat(Requests.readAll(sender.request().body())).isEqualTo(body);
         assertThat(error(Requests.of("POST", "/", ByteSource.of(Bytes.of("Action=DeleteUser")), headers)))

@@ -8,11 +8,11 @@ import io.spirula.common.metrics.text.MetricsText;
 import io.spirula.rgw.crypt.EncryptionSettings;
 import io.spirula.rgw.gateway.ObjectGateway;
 import io.spirula.rgw.store.MemoryStore;
-import io.spirula.rgw.sync.Site;
+import io.spirula.rgw.sync.MultisiteAgent;
 import io.spirula.rgw.sync.SyncLimits;
 import io.spirula.rgw.sync.Transport;
-import io.spirula.rgw.zone.Backlog;
-import io.spirula.rgw.zone.Membership;
+import io.spirula.rgw.zone.SyncBacklog;
+import io.spirula.rgw.zone.RealmMembership;
 import io.spirula.rgw.zone.Period;
 import io.spirula.rgw.zone.SyncStatus;
 import io.spirula.rgw.zone.ZoneStore;
@@ -64,9 +64,9 @@ class SyncMetricsTest {
 
     private final Frozen reactor = new Frozen();
     private final Transport silent = (endpoint, authorization, body, timeout) -> new CompletableFuture<>();
-    private final Site site = ObjectGateway.open(
+    private final MultisiteAgent site = ObjectGateway.open(
                     new MemoryStore(), reactor, new Random(1), Duration.ZERO, EncryptionSettings.DEFAULT)
-            .thenCompose(gateway -> Site.open(gateway, reactor, silent, SyncLimits.DEFAULT))
+            .thenCompose(gateway -> MultisiteAgent.open(gateway, reactor, silent, SyncLimits.DEFAULT))
             .join();
 
     private String page() {
@@ -86,14 +86,14 @@ class SyncMetricsTest {
                 .with(new Period.Member("e", "east", List.of()))
                 .with(new Period.Member("w", "west", List.of()))
                 .withMaster("e");
-        Backlog backlog = new Backlog(97_000, 412, 5000, 4_000, 0, List.of(), List.of());
+        SyncBacklog backlog = new SyncBacklog(97_000, 412, 5000, 4_000, 0, List.of(), List.of());
         SyncStatus.Peer east = new SyncStatus.Peer("e", "no answer", "", "", 0, 0, backlog);
-        SyncStatus.Peer uncounted = new SyncStatus.Peer("north", "", "", "", 0, 0, Backlog.UNKNOWN);
+        SyncStatus.Peer uncounted = new SyncStatus.Peer("north", "", "", "", 0, 0, SyncBacklog.UNKNOWN);
         site.store()
                 .put(ZoneStore.PERIOD, Period.first("r", "earth", "p").with(group))
                 .join();
         site.store()
-                .put(ZoneStore.SELF, new Membership.Self("w", "key", "secret"))
+                .put(ZoneStore.SELF, new RealmMembership.Self("w", "key", "secret"))
                 .join();
         site.store()
                 .put(

@@ -24,7 +24,7 @@ class CollectedUploadTest {
 
     private final S3Fixture s3 = new S3Fixture();
     private final List<String> blobs = new ArrayList<>();
-    private Objects objects;
+    private BucketObjects objects;
 
     @BeforeEach
     void createBucket() {
@@ -58,8 +58,8 @@ class CollectedUploadTest {
     @Test
     void aPartIsRefusedAndLeavesNothing() {
         ObjectDraft draft = new ObjectDraft("alice", "STANDARD", 0, Bytes.EMPTY, Map.of(), Map::of);
-        Uploads uploads = objects.uploads();
-        Upload upload = uploads.start(KEY, draft, "alice").join();
+        MultipartUploads uploads = objects.uploads();
+        MultipartUpload upload = uploads.start(KEY, draft, "alice").join();
         assertFailsAndLeavesNothing(uploads.putPart(KEY, upload, 1, 2 * PIECE, body, null, md5 -> Map.of()));
     }
 

@@ -51,7 +51,7 @@ class GarbageCollectorTest {
     @Test
     void allRemovedBucketsAreCollectedAtOnce() {
         s3.send("PUT", "/bucket");
-        Buckets buckets = s3.gateway.buckets();
+        BucketRegistry buckets = s3.gateway.buckets();
         Bucket draft = buckets.find("", "bucket").join();
         buckets.remove(draft).join();
         List<Bucket> removed = new ArrayList<>();

@@ -7,7 +7,7 @@ import io.spirula.rgw.store.Cell;
 import io.spirula.rgw.store.MemoryStore;
 import io.spirula.rgw.store.RowChange;
 import io.spirula.rgw.store.RowQueues;
-import io.spirula.rgw.store.Section;
+import io.spirula.rgw.store.TableSection;
 import io.spirula.rgw.store.Table;
 import java.time.Duration;
 import java.time.Instant;
@@ -25,7 +25,7 @@ class ObjectIndexTest {
     private static final Bytes KEY = Bytes.of("key");
 
     private final MemoryStore store = new MemoryStore();
-    private final Names names = new Names(new FixedClock(), new Random(1));
+    private final IdGenerator names = new IdGenerator(new FixedClock(), new Random(1));
     private ObjectIndex index;
     private ObjectIndex other;
     private String first = "";
@@ -92,7 +92,7 @@ class ObjectIndexTest {
         }
 
         @Override
-        public CompletableFuture<Page> scan(Section section, Bytes fromRow, Bytes fromColumn, int max) {
+        public CompletableFuture<Page> scan(TableSection section, Bytes fromRow, Bytes fromColumn, int max) {
             return next().scan(section, fromRow, fromColumn, max);
         }
 
@@ -102,7 +102,7 @@ class ObjectIndexTest {
         }
 
         @Override
-        public CompletableFuture<Boolean> seal(Section section) {
+        public CompletableFuture<Boolean> seal(TableSection section) {
             return next().seal(section);
         }
 
@@ -121,8 +121,8 @@ class ObjectIndexTest {
     @ValueSource(ints = {0, 1, 2})
     void versionsThatAreDeletedAtTheSameTimeAreBothGone(int at) {
         interrupt(
-                at, () -> other.delete(KEY, first, Objects.Rank.ANY, any -> {}).join());
-        index.delete(KEY, second, Objects.Rank.ANY, any -> {}).join();
+                at, () -> other.delete(KEY, first, BucketObjects.Rank.ANY, any -> {}).join());
+        index.delete(KEY, second, BucketObjects.Rank.ANY, any -> {}).join();
         assertThat(other.find(KEY, null, false).join()).isNull();
     }
 
@@ -130,8 +130,8 @@ class ObjectIndexTest {
     @ValueSource(ints = {0, 1, 2})
     void anOlderVersionIsDeletedWhileItBecomesTheCurrentOne(int at) {
         interrupt(
-                at, () -> other.delete(KEY, second, Objects.Rank.ANY, any -> {}).join());
-        index.delete(KEY, first, Objects.Rank.ANY, any -> {}).join();
+                at, () -> other.delete(KEY, second, BucketObjects.Rank.ANY, any -> {}).join());
+        index.delete(KEY, first, BucketObjects.Rank.ANY, any -> {}).join();
         assertThat(other.find(KEY, null, false).join()).isNull();
     }
 
@@ -149,15 +149,15 @@ class ObjectIndexTest {
     @Test
     void anOlderVersionIsFoundWhileItBecomesTheCurrentOne() {
         interrupt(
-                1, () -> other.delete(KEY, second, Objects.Rank.ANY, any -> {}).join());
+                1, () -> other.delete(KEY, second, BucketObjects.Rank.ANY, any -> {}).join());
         assertThat(index.find(KEY, first, false).join().id()).isEqualTo(first);
     }
 
     @Test
     void aListShowsNoVersionTwiceIfItsKeyIsWrittenMeanwhile() {
         interrupt(1, this::write);
-        Listing.Range all = new Listing.Range(Bytes.EMPTY, Bytes.EMPTY, Bytes.EMPTY, null, 10);
-        assertThat(Listing.versions(new Interrupted(store.table("bucket")), all)
+        ObjectListing.Range all = new ObjectListing.Range(Bytes.EMPTY, Bytes.EMPTY, Bytes.EMPTY, null, 10);
+        assertThat(ObjectListing.versions(new Interrupted(store.table("bucket")), all)
                         .join()
                         .entries())
                 .extracting(entry -> entry.summary().id())

@@ -12,7 +12,7 @@ import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.LastHttpContent;
 import io.netty.handler.timeout.IdleStateHandler;
 import io.spirula.rgw.message.Response;
-import io.spirula.rgw.stream.Gatherer;
+import io.spirula.rgw.stream.ByteAccumulator;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -22,7 +22,7 @@ class SlowBodyTest {
     @CsvSource({"1, 400", "10000, 400", "30000, 200"})
     void aBodyMustArriveAtSomeHundredBytesASecond(int bytesPerMinute, int status) {
         IdleStateHandler idle = new IdleStateHandler(0, 0, 65);
-        HttpHandler handler = request -> Gatherer.all(request.body(), size -> {})
+        HttpHandler handler = request -> ByteAccumulator.all(request.body(), size -> {})
                 .handle((body, error) -> Response.of(error == null ? 200 : 400));
         EmbeddedChannel channel = new EmbeddedChannel(idle, new HttpConnection(handler, idle, false));
         channel.freezeTime();

@@ -3,9 +3,9 @@ package io.spirula.rgw.iam;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.rgw.checksum.Hmac;
-import io.spirula.rgw.gateway.UserSettings;
-import io.spirula.rgw.iam.action.QueryProtocol;
-import io.spirula.rgw.operation.Api;
+import io.spirula.rgw.gateway.UserSettingNames;
+import io.spirula.rgw.iam.action.AwsQueryProtocol;
+import io.spirula.rgw.operation.GatewayApi;
 import io.spirula.rgw.ratelimit.RateLimit;
 import io.spirula.rgw.s3.S3Fixture;
 import io.spirula.rgw.s3.notification.TopicOperations;
@@ -26,7 +26,7 @@ class BoundariesTest {
     private void attach(String user, String policy) {
         s3.gateway
                 .users()
-                .update(user, Policies.NONE.with("p", policy)::storedIn)
+                .update(user, IdentityPolicies.NONE.with("p", policy)::storedIn)
                 .join();
     }
 
@@ -92,7 +92,7 @@ class BoundariesTest {
                 .flatMap(parameter -> Stream.of(parameter.getKey(), parameter.getValue()))
                 .toArray(String[]::new);
 
-        assertThat(new QueryProtocol(Api.ALL, (call, query) -> new CompletableFuture<>()).names())
+        assertThat(new AwsQueryProtocol(GatewayApi.ALL, (call, query) -> new CompletableFuture<>()).names())
                 .filteredOn(name -> iam.send(ann, name, form).status() != 403)
                 .containsExactly("AssumeRoleWithWebIdentity", "GetCallerIdentity", "GetSessionToken");
     }
@@ -170,7 +170,7 @@ class BoundariesTest {
         iam.allow("alice", "users");
         s3.gateway
                 .users()
-                .update("alice", user -> user.withSetting(UserSettings.OPERATIONS, "read"))
+                .update("alice", user -> user.withSetting(UserSettingNames.OPERATIONS, "read"))
                 .join();
 
         assertThat(s3.send("DELETE", "/admin/user?uid=bob").status()).isEqualTo(403);

@@ -3,7 +3,7 @@ package io.spirula.rgw.iam;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.rgw.gateway.User;
-import io.spirula.rgw.message.UriText;
+import io.spirula.rgw.message.UriEncoding;
 import io.spirula.rgw.s3.S3Fixture;
 import io.spirula.rgw.s3.S3Fixture.Answer;
 import io.spirula.rgw.xml.XmlElement;
@@ -24,13 +24,13 @@ final class IamFixture {
     }
 
     private void account(String id, String root) {
-        new Accounts(s3.gateway)
+        new AccountRegistry(s3.gateway)
                 .create(id, "", "account of " + root, root + "@example.com")
                 .join();
         s3.user(root);
         s3.gateway
                 .users()
-                .update(root, user -> Accounts.withRoot(Accounts.member(user, id, "/", s3.now), true))
+                .update(root, user -> AccountRegistry.withRoot(AccountRegistry.member(user, id, "/", s3.now), true))
                 .join();
     }
 
@@ -46,7 +46,7 @@ final class IamFixture {
     Answer send(String accessKey, String action, String... parameters) {
         List<String> form = new ArrayList<>(List.of("Action=" + action));
         for (int i = 0; i < parameters.length; i += 2) {
-            form.add(parameters[i] + "=" + UriText.encode(parameters[i + 1]));
+            form.add(parameters[i] + "=" + UriEncoding.encode(parameters[i + 1]));
         }
         return s3.sendAs(accessKey, "POST", "/", String.join("&", form));
     }

@@ -6,7 +6,7 @@ import io.spirula.common.encoding.Bytes;
 import io.spirula.rgw.gateway.Bucket;
 import io.spirula.rgw.s3.S3Fixture;
 import io.spirula.rgw.s3.S3Fixture.Answer;
-import io.spirula.rgw.store.Section;
+import io.spirula.rgw.store.TableSection;
 import io.spirula.rgw.xml.XmlElement;
 import java.time.Duration;
 import java.util.List;
@@ -283,7 +283,7 @@ class LifecycleTest {
     /** Sends requests once, between the scans of current and older versions. */
     private void whileListing(Runnable requests) {
         s3.slow.beforeScan = section -> {
-            if (section == Section.VERSION) {
+            if (section == TableSection.VERSION) {
                 s3.slow.beforeScan = other -> {};
                 requests.run();
             }

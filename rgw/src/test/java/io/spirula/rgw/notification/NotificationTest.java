@@ -8,11 +8,11 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.rgw.gateway.Bucket;
-import io.spirula.rgw.gateway.Cause;
+import io.spirula.rgw.gateway.EventCause;
 import io.spirula.rgw.gateway.ObjectDraft;
-import io.spirula.rgw.gateway.Objects;
+import io.spirula.rgw.gateway.BucketObjects;
 import io.spirula.rgw.lifecycle.LifecycleWorker;
-import io.spirula.rgw.message.UriText;
+import io.spirula.rgw.message.UriEncoding;
 import io.spirula.rgw.s3.S3Fixture;
 import io.spirula.rgw.s3.S3Fixture.Answer;
 import io.spirula.rgw.stream.ByteSource;
@@ -64,7 +64,7 @@ class NotificationTest {
     }
 
     private static String endpoint(String url) {
-        return "Attributes.entry.1.key=push-endpoint&Attributes.entry.1.value=" + UriText.encode(url);
+        return "Attributes.entry.1.key=push-endpoint&Attributes.entry.1.value=" + UriEncoding.encode(url);
     }
 
     private Answer topic(String user, String action, String... parameters) {
@@ -204,7 +204,7 @@ class NotificationTest {
                 "SetTopicAttributes",
                 "TopicArn=" + ARN,
                 "AttributeName=Policy",
-                "AttributeValue=" + UriText.encode(policy));
+                "AttributeValue=" + UriEncoding.encode(policy));
         assertThat(s3.sendAs("bob", "PUT", "/bobs?notification", rule).status()).isEqualTo(200);
         assertThat(topic("alice", "GetTopicAttributes", "TopicArn=" + ARN).body())
                 .contains("http://events.example/");
@@ -280,8 +280,8 @@ class NotificationTest {
             depths.add(StackWalker.getInstance().walk(Stream::count));
             return first;
         }));
-        Objects objects = s3.gateway.objects(
-                s3.gateway.buckets().find("", "bkt").join(), new Cause("", "", "", "ObjectCreated:Put", ""), null);
+        BucketObjects objects = s3.gateway.objects(
+                s3.gateway.buckets().find("", "bkt").join(), new EventCause("", "", "", "ObjectCreated:Put", ""), null);
         ObjectDraft draft = new ObjectDraft("alice", "STANDARD", 0, Bytes.EMPTY, Map.of(), Map::of);
         for (int i = 0; i < 200; i++) {
             objects.put(Bytes.of("key" + i), draft, ByteSource.EMPTY, version -> {})
@@ -322,8 +322,8 @@ class NotificationTest {
     }
 
     private void putAll(String bucket, int count) {
-        Objects objects = s3.gateway.objects(
-                s3.gateway.buckets().find("", bucket).join(), new Cause("", "", "", "ObjectCreated:Put", ""), null);
+        BucketObjects objects = s3.gateway.objects(
+                s3.gateway.buckets().find("", bucket).join(), new EventCause("", "", "", "ObjectCreated:Put", ""), null);
         ObjectDraft draft =
                 new ObjectDraft("alice", "STANDARD", 0, Bytes.EMPTY, Map.of("x-amz-meta-m", "x".repeat(8000)), Map::of);
         for (int i = 0; i < count; i++) {

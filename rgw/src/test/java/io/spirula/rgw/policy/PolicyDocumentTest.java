@@ -30,10 +30,10 @@ class PolicyDocumentTest {
         return "{'Version': '2012-10-17', 'Statement': %s}".formatted(statement).replace('\'', '"');
     }
 
-    private static Decision evaluate(PolicyDocument policy, Identity identity, Action action, String resource) {
+    private static PolicyDecision evaluate(PolicyDocument policy, Identity identity, Action action, String resource) {
         Arn arn = Arn.parse(resource);
         assertThat(arn).isNotNull();
-        return policy.evaluate(identity, action, arn, new Environment());
+        return policy.evaluate(identity, action, arn, new ConditionContext());
     }
 
     @Test
@@ -44,14 +44,14 @@ class PolicyDocumentTest {
                   'Resource': 'arn:aws:s3:::b/kept/*'}]""");
 
         assertThat(evaluate(policy, ANN, Action.GET_OBJECT, "arn:aws:s3:::b/kept/x"))
-                .isEqualTo(Decision.ALLOW);
+                .isEqualTo(PolicyDecision.ALLOW);
         assertThat(evaluate(policy, ANN, Action.DELETE_OBJECT, "arn:aws:s3:::b/x"))
-                .isEqualTo(Decision.ALLOW);
+                .isEqualTo(PolicyDecision.ALLOW);
         assertThat(evaluate(policy, ANN, Action.DELETE_OBJECT, "arn:aws:s3:::b/kept/x"))
-                .isEqualTo(Decision.DENY);
+                .isEqualTo(PolicyDecision.DENY);
         assertThat(evaluate(policy, ANN, Action.PUT_OBJECT, "arn:aws:s3:::b/kept/x"))
-                .isEqualTo(Decision.DENY);
-        assertThat(evaluate(policy, ANN, Action.LIST_BUCKET, "arn:aws:s3:::b")).isEqualTo(Decision.PASS);
+                .isEqualTo(PolicyDecision.DENY);
+        assertThat(evaluate(policy, ANN, Action.LIST_BUCKET, "arn:aws:s3:::b")).isEqualTo(PolicyDecision.PASS);
     }
 
     @Test
@@ -61,12 +61,12 @@ class PolicyDocumentTest {
                  'NotResource': 'arn:aws:s3:::b/open/*'}""");
 
         assertThat(evaluate(policy, MEMBER, Action.PUT_OBJECT, "arn:aws:s3:::b/x"))
-                .isEqualTo(Decision.DENY);
-        assertThat(evaluate(policy, ANN, Action.PUT_OBJECT, "arn:aws:s3:::b/x")).isEqualTo(Decision.PASS);
+                .isEqualTo(PolicyDecision.DENY);
+        assertThat(evaluate(policy, ANN, Action.PUT_OBJECT, "arn:aws:s3:::b/x")).isEqualTo(PolicyDecision.PASS);
         assertThat(evaluate(policy, MEMBER, Action.GET_OBJECT, "arn:aws:s3:::b/x"))
-                .isEqualTo(Decision.PASS);
+                .isEqualTo(PolicyDecision.PASS);
         assertThat(evaluate(policy, MEMBER, Action.PUT_OBJECT, "arn:aws:s3:::b/open/x"))
-                .isEqualTo(Decision.PASS);
+                .isEqualTo(PolicyDecision.PASS);
     }
 
     @ParameterizedTest
@@ -106,7 +106,7 @@ class PolicyDocumentTest {
         identities
                 .values()
                 .removeIf(identity ->
-                        evaluate(policy, identity, Action.GET_OBJECT, "arn:aws:s3:::b/x") != Decision.ALLOW);
+                        evaluate(policy, identity, Action.GET_OBJECT, "arn:aws:s3:::b/x") != PolicyDecision.ALLOW);
 
         assertThat(String.join(" ", identities.keySet())).isEqualTo(expected == null ? "" : expected);
     }
@@ -182,7 +182,7 @@ class PolicyDocumentTest {
                 "'StringEquals': {'k': 'a'}, 'Bool': {'aws:SecureTransport': 'true'} | a | false",
             })
     void conditionsHoldAsTheirOperatorSays(String condition, @Nullable String value, boolean expected) {
-        Environment environment = new Environment()
+        ConditionContext environment = new ConditionContext()
                 .add("aws:username", "ann")
                 .add("aws:SecureTransport", "false")
                 .add("team", "a")
@@ -194,24 +194,24 @@ class PolicyDocumentTest {
             }
         }
 
-        Decision decision = bucketPolicy(
+        PolicyDecision decision = bucketPolicy(
                         "{'Effect': 'Allow', 'Principal': '*', 'Action': '*', 'Resource': '*', 'Condition': {%s}}"
                                 .formatted(condition))
                 .evaluate(ANN, Action.GET_OBJECT, Arn.ofObject("", "b", "x"), environment);
 
-        assertThat(decision).isEqualTo(expected ? Decision.ALLOW : Decision.PASS);
+        assertThat(decision).isEqualTo(expected ? PolicyDecision.ALLOW : PolicyDecision.PASS);
     }
 
     @Test
     void resourcesMayContainVariables() {
         PolicyDocument policy = bucketPolicy("""
                 {'Effect': 'Allow', 'Principal': '*', 'Action': '*', 'Resource': 'arn:aws:s3:::b/${aws:username}/*'}""");
-        Environment environment = new Environment().add("aws:UserName", "ann");
+        ConditionContext environment = new ConditionContext().add("aws:UserName", "ann");
 
         assertThat(policy.evaluate(ANN, Action.GET_OBJECT, Arn.ofObject("", "b", "ann/x"), environment))
-                .isEqualTo(Decision.ALLOW);
+                .isEqualTo(PolicyDecision.ALLOW);
         assertThat(policy.evaluate(ANN, Action.GET_OBJECT, Arn.ofObject("", "b", "bob/x"), environment))
-                .isEqualTo(Decision.PASS);
+                .isEqualTo(PolicyDecision.PASS);
     }
 
     @Test
@@ -220,12 +220,12 @@ class PolicyDocumentTest {
                 {"Statement": {"Effect": "Allow", "Principal": "*", "Action": "*", "Resource": "arn:aws:s3:::b/${x}"}}""", "", "b");
 
         assertThat(evaluate(policy, ANN, Action.GET_OBJECT, "arn:aws:s3:::b/${x}"))
-                .isEqualTo(Decision.ALLOW);
+                .isEqualTo(PolicyDecision.ALLOW);
     }
 
     @Test
     void tagsInKeysKeepTheirCase() {
-        Environment environment = new Environment().add("S3:ExistingObjectTag/Colour", "red");
+        ConditionContext environment = new ConditionContext().add("S3:ExistingObjectTag/Colour", "red");
 
         assertThat(environment.values("s3:existingobjecttag/Colour")).containsExactly("red");
         assertThat(environment.values("s3:ExistingObjectTag/colour")).isEmpty();
@@ -311,9 +311,9 @@ class PolicyDocumentTest {
         PolicyDocument policy = PolicyDocument.ofIdentity(document(statement.formatted("")), "t");
 
         assertThat(evaluate(policy, TENANT_ANN, Action.GET_OBJECT, "arn:aws:s3::t:b/x"))
-                .isEqualTo(Decision.ALLOW);
+                .isEqualTo(PolicyDecision.ALLOW);
         assertThat(evaluate(policy, TENANT_ANN, Action.GET_OBJECT, "arn:aws:s3:::b/x"))
-                .isEqualTo(Decision.PASS);
+                .isEqualTo(PolicyDecision.PASS);
         for (String wrong : new String[] {
             statement.formatted(", 'Principal': '*'"),
             "[" + statement.formatted("") + "," + statement.formatted("") + "]"
@@ -332,14 +332,14 @@ class PolicyDocumentTest {
                  'Condition': {'StringEquals': {'id.example:app_id': 'x'}}}"""));
         Identity user = new Identity.WebIdentity("id.example");
         Arn role = Arn.ofIam("", "role/r");
-        Environment environment = new Environment().add("id.example:app_id", "x");
+        ConditionContext environment = new ConditionContext().add("id.example:app_id", "x");
 
         assertThat(policy.evaluate(user, Action.ASSUME_ROLE_WITH_WEB_IDENTITY, role, environment))
-                .isEqualTo(Decision.ALLOW);
-        assertThat(policy.evaluate(user, Action.ASSUME_ROLE_WITH_WEB_IDENTITY, role, new Environment()))
-                .isEqualTo(Decision.PASS);
+                .isEqualTo(PolicyDecision.ALLOW);
+        assertThat(policy.evaluate(user, Action.ASSUME_ROLE_WITH_WEB_IDENTITY, role, new ConditionContext()))
+                .isEqualTo(PolicyDecision.PASS);
         assertThat(policy.evaluate(ANN, Action.ASSUME_ROLE_WITH_WEB_IDENTITY, role, environment))
-                .isEqualTo(Decision.PASS);
+                .isEqualTo(PolicyDecision.PASS);
     }
 
     @ParameterizedTest

@@ -60,17 +60,17 @@ class RequesterTest {
                 "b");
     }
 
-    private static BucketAccess bucket(String owner, CannedAcl acl, @Nullable PolicyDocument policy) {
-        return new BucketAccess(
+    private static BucketAccessSettings bucket(String owner, CannedAcl acl, @Nullable PolicyDocument policy) {
+        return new BucketAccessSettings(
                 acl.forOwner(owner, owner), policy, false, PublicAccessBlock.NONE, ObjectOwnership.OBJECT_WRITER);
     }
 
-    private static boolean mayList(Requester requester, BucketAccess bucket) {
+    private static boolean mayList(Requester requester, BucketAccessSettings bucket) {
         return may(requester, bucket, Action.LIST_BUCKET);
     }
 
-    private static boolean may(Requester requester, BucketAccess bucket, Action action) {
-        return requester.mayAccess(bucket, null, action, Arn.ofBucket("", "b"), new Environment());
+    private static boolean may(Requester requester, BucketAccessSettings bucket, Action action) {
+        return requester.mayAccess(bucket, null, action, Arn.ofBucket("", "b"), new ConditionContext());
     }
 
     /**
@@ -112,7 +112,7 @@ class RequesterTest {
     })
     void bothSidesDecide(
             String owner, String who, @Nullable String own, String acl, @Nullable String policy, boolean expected) {
-        BucketAccess bucket = bucket(
+        BucketAccessSettings bucket = bucket(
                 owner.equals("ann") ? OWNER : ACCOUNT,
                 CannedAcl.named(acl),
                 policy == null ? null : bucketPolicy(policy, "*"));
@@ -139,7 +139,7 @@ class RequesterTest {
                                 CannedAcl.named(objectAcl).forOwner(OWNER, OWNER),
                                 action,
                                 Arn.ofObject("", "b", "x"),
-                                new Environment()))
+                                new ConditionContext()))
                 .isEqualTo(expected);
     }
 
@@ -167,8 +167,8 @@ class RequesterTest {
     @Test
     void aPolicyCannotKeepTheOwnerFromChangingItUnlessConfirmed() {
         PolicyDocument policy = bucketPolicy("Deny", "*");
-        BucketAccess bucket = bucket(ACCOUNT, CannedAcl.PRIVATE, policy);
-        BucketAccess confirmed = new BucketAccess(bucket.acl(), policy, true, bucket.block(), bucket.ownership());
+        BucketAccessSettings bucket = bucket(ACCOUNT, CannedAcl.PRIVATE, policy);
+        BucketAccessSettings confirmed = new BucketAccessSettings(bucket.acl(), policy, true, bucket.block(), bucket.ownership());
 
         assertThat(may(requester("root1", null), bucket, Action.DELETE_BUCKET_POLICY))
                 .isTrue();
@@ -205,16 +205,16 @@ class RequesterTest {
         assertThatExceptionOfType(S3Exception.class).isThrownBy(() -> ignoring.requireAllowed(everyone));
     }
 
-    private static BucketAccess blocked(
+    private static BucketAccessSettings blocked(
             AccessControlList acl, @Nullable PolicyDocument policy, PublicAccessBlock block) {
-        return new BucketAccess(acl, policy, false, block, ObjectOwnership.OBJECT_WRITER);
+        return new BucketAccessSettings(acl, policy, false, block, ObjectOwnership.OBJECT_WRITER);
     }
 
     @Test
     void enforcedOwnershipIgnoresAcls() {
         AccessControlList acl = CannedAcl.PUBLIC_READ.forOwner(OWNER, OWNER);
-        BucketAccess bucket =
-                new BucketAccess(acl, null, false, PublicAccessBlock.NONE, ObjectOwnership.BUCKET_OWNER_ENFORCED);
+        BucketAccessSettings bucket =
+                new BucketAccessSettings(acl, null, false, PublicAccessBlock.NONE, ObjectOwnership.BUCKET_OWNER_ENFORCED);
 
         assertThat(mayList(requester("bob", null), bucket)).isFalse();
         assertThat(mayList(requester("ann", null), bucket)).isTrue();
@@ -224,14 +224,14 @@ class RequesterTest {
     void actionsWithoutABucketNeedAPolicyOnlyInAccounts() {
         Arn all = Arn.ofBucket("", "*");
 
-        assertThat(requester("bob", null).decide(Action.LIST_ALL_MY_BUCKETS, all, new Environment()))
-                .isEqualTo(Decision.PASS);
-        assertThat(requester("user1", null).decide(Action.LIST_ALL_MY_BUCKETS, all, new Environment()))
-                .isEqualTo(Decision.PASS);
-        assertThat(requester("root1", null).decide(Action.LIST_ALL_MY_BUCKETS, all, new Environment()))
-                .isEqualTo(Decision.ALLOW);
-        assertThat(requester("user1", "Deny").decide(Action.LIST_ALL_MY_BUCKETS, all, new Environment()))
-                .isEqualTo(Decision.DENY);
+        assertThat(requester("bob", null).decide(Action.LIST_ALL_MY_BUCKETS, all, new ConditionContext()))
+                .isEqualTo(PolicyDecision.PASS);
+        assertThat(requester("user1", null).decide(Action.LIST_ALL_MY_BUCKETS, all, new ConditionContext()))
+                .isEqualTo(PolicyDecision.PASS);
+        assertThat(requester("root1", null).decide(Action.LIST_ALL_MY_BUCKETS, all, new ConditionContext()))
+                .isEqualTo(PolicyDecision.ALLOW);
+        assertThat(requester("user1", "Deny").decide(Action.LIST_ALL_MY_BUCKETS, all, new ConditionContext()))
+                .isEqualTo(PolicyDecision.DENY);
     }
 
     @ParameterizedTest
@@ -254,7 +254,7 @@ class RequesterTest {
     @ParameterizedTest
     @CsvSource({"arn:aws:iam:::role/backup", "arn:aws:sts:::assumed-role/backup/monday"})
     void theRoleOfAnAccountIsNotThatOfItsTenant(String principal) {
-        BucketAccess bucket = bucket(OWNER, CannedAcl.PRIVATE, bucketPolicy("Allow", principal));
+        BucketAccessSettings bucket = bucket(OWNER, CannedAcl.PRIVATE, bucketPolicy("Allow", principal));
         Identity named = new Identity.RoleSession("", null, "/", "backup", "monday");
 
         assertThat(mayList(new Requester(named, List.of(), List.of()), bucket)).isTrue();

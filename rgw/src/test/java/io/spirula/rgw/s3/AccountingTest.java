@@ -3,7 +3,7 @@ package io.spirula.rgw.s3;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.rgw.gateway.User;
-import io.spirula.rgw.gateway.UserSettings;
+import io.spirula.rgw.gateway.UserSettingNames;
 import io.spirula.rgw.ratelimit.RateLimit;
 import io.spirula.rgw.s3.S3Fixture.Answer;
 import io.spirula.rgw.xml.XmlElement;
@@ -70,7 +70,7 @@ class AccountingTest {
         User alice = s3.gateway.users().find("alice").join();
         s3.gateway
                 .users()
-                .replace(alice, alice.withSetting(UserSettings.CAPABILITY + "usage", "*"))
+                .replace(alice, alice.withSetting(UserSettingNames.CAPABILITY + "usage", "*"))
                 .join();
         s3.send("PUT", "/bk1");
         for (String key : new String[] {"k0", "k1", "k2"}) {

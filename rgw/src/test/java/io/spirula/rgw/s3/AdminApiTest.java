@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.common.types.Uuid;
 import io.spirula.rgw.gateway.User;
-import io.spirula.rgw.gateway.UserSettings;
+import io.spirula.rgw.gateway.UserSettingNames;
 import io.spirula.rgw.s3.S3Fixture.Answer;
-import io.spirula.rgw.zone.Backlog;
-import io.spirula.rgw.zone.Membership;
+import io.spirula.rgw.zone.SyncBacklog;
+import io.spirula.rgw.zone.RealmMembership;
 import io.spirula.rgw.zone.SyncStatus;
 import io.spirula.rgw.zone.ZoneStore;
 import java.util.List;
@@ -31,14 +31,14 @@ class AdminApiTest {
         User reader = s3.user("reader");
         s3.gateway
                 .users()
-                .replace(reader, reader.withSetting(UserSettings.CAPABILITY + "users", "read"))
+                .replace(reader, reader.withSetting(UserSettingNames.CAPABILITY + "users", "read"))
                 .join();
     }
 
     private void grant(User user, String... types) {
         User changed = user;
         for (String type : types) {
-            changed = changed.withSetting(UserSettings.CAPABILITY + type, "*");
+            changed = changed.withSetting(UserSettingNames.CAPABILITY + type, "*");
         }
         s3.gateway.users().replace(user, changed).join();
     }
@@ -231,7 +231,7 @@ class AdminApiTest {
         User bob = s3.gateway.users().find("bob").join();
         s3.gateway
                 .users()
-                .replace(bob, bob.withSetting(UserSettings.ADMIN, "true"))
+                .replace(bob, bob.withSetting(UserSettingNames.ADMIN, "true"))
                 .join();
         assertThat(s3.sendAs("bob", "GET", "/shop", "").status()).isEqualTo(200);
     }
@@ -287,9 +287,9 @@ class AdminApiTest {
     @Test
     void theZoneShowsItsStatusAndNotItsSecret() {
         ZoneStore store = new ZoneStore(s3.gateway.root());
-        Backlog backlog =
-                new Backlog(9_000, 2, 50, 4_000, 0, List.of(new Backlog.OfBucket("photos", 2, 4_000, "")), List.of());
-        store.put(ZoneStore.SELF, new Membership.Self("west", "SYNCKEY", "SYNCSECRET"))
+        SyncBacklog backlog =
+                new SyncBacklog(9_000, 2, 50, 4_000, 0, List.of(new SyncBacklog.OfBucket("photos", 2, 4_000, "")), List.of());
+        store.put(ZoneStore.SELF, new RealmMembership.Self("west", "SYNCKEY", "SYNCSECRET"))
                 .join();
         store.put(
                         ZoneStore.STATUS,
@@ -313,7 +313,7 @@ class AdminApiTest {
         s3.send("PUT", "/shop");
         s3.gateway
                 .users()
-                .update("bob", bob -> bob.withSetting(UserSettings.ADMIN, "true"))
+                .update("bob", bob -> bob.withSetting(UserSettingNames.ADMIN, "true"))
                 .join();
         assertThat(s3.sendAs("bob", "GET", "/shop/missing", "").code()).isEqualTo("NoSuchKey");
     }

@@ -6,7 +6,7 @@ import io.spirula.rgw.gateway.Bucket;
 import io.spirula.rgw.gateway.GarbageCollector.Collected;
 import io.spirula.rgw.message.Response;
 import io.spirula.rgw.s3.S3Fixture.Answer;
-import io.spirula.rgw.store.Section;
+import io.spirula.rgw.store.TableSection;
 import io.spirula.rgw.xml.XmlElement;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -337,7 +337,7 @@ class ObjectsTest {
     void theNextWriteCompletesAnInterruptedDeletionOfABucket() {
         assertThat(s3.send("PUT", "/doomed").status()).isEqualTo(200);
         Bucket bucket = s3.gateway.buckets().find("", "doomed").join();
-        assertThat(s3.store.table("bucket." + bucket.id()).seal(Section.CURRENT).join())
+        assertThat(s3.store.table("bucket." + bucket.id()).seal(TableSection.CURRENT).join())
                 .isTrue();
 
         assertThat(s3.sendAs("alice", "PUT", "/doomed/key", "data").code()).isEqualTo("NoSuchBucket");

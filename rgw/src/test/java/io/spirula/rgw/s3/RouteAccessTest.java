@@ -3,8 +3,8 @@ package io.spirula.rgw.s3;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.rgw.gateway.User;
-import io.spirula.rgw.gateway.UserSettings;
-import io.spirula.rgw.operation.Api;
+import io.spirula.rgw.gateway.UserSettingNames;
+import io.spirula.rgw.operation.GatewayApi;
 import io.spirula.rgw.xml.XmlElement;
 import java.util.Map;
 import java.util.Set;
@@ -37,7 +37,7 @@ class RouteAccessTest {
             "<LegalHold><Status>ON</Status></LegalHold>");
 
     static Set<String> routes() {
-        return new Routes(Runnable::run, Api.ALL).all().keySet();
+        return new Routes(Runnable::run, GatewayApi.ALL).all().keySet();
     }
 
     /** Returns a gateway in which alice has a subuser with the key sub. */
@@ -47,7 +47,7 @@ class RouteAccessTest {
                 .users()
                 .update("alice", user -> user.withKey(new User.AccessKey("sub", "secret-of-sub", "s", true)))
                 .join();
-        set(s3, UserSettings.SUBUSER + "s", access);
+        set(s3, UserSettingNames.SUBUSER + "s", access);
         return s3;
     }
 
@@ -65,7 +65,7 @@ class RouteAccessTest {
         String upload = s3.send("POST", "/bucket/a?uploads")
                 .xml("InitiateMultipartUploadResult")
                 .required("UploadId");
-        set(s3, UserSettings.OPERATIONS, mask);
+        set(s3, UserSettingNames.OPERATIONS, mask);
         String[] words = (route + " ").split(" ", -1);
         String path = words[0].equals("service") ? "/" : words[0].equals("bucket") ? "/bucket" : "/bucket/a";
         String query = words[2].replaceAll("[+]?copy", "").replace("uploadId", "partNumber=1&uploadId=" + upload);
@@ -98,7 +98,7 @@ class RouteAccessTest {
     @CsvSource({"read, 403", "read-write, 403", "full-control, 200"})
     void theAdministrationNeedsFullControl(String access, int status) {
         S3Fixture s3 = gateway(access);
-        set(s3, UserSettings.CAPABILITY + "users", "*");
+        set(s3, UserSettingNames.CAPABILITY + "users", "*");
         assertThat(s3.sendAs("sub", "GET", "/admin/user?uid=bob", "").status()).isEqualTo(status);
     }
 
@@ -113,7 +113,7 @@ class RouteAccessTest {
         s3.secrets.put(key, keys.required("SecretAccessKey"));
         String[] token = {"x-amz-security-token", keys.required("SessionToken")};
         assertThat(s3.sendAs(key, "PUT", "/one", "", token).status()).isEqualTo(200);
-        set(s3, UserSettings.SUBUSER + "s", "read");
+        set(s3, UserSettingNames.SUBUSER + "s", "read");
         assertThat(s3.sendAs(key, "PUT", "/two", "", token).status()).isEqualTo(403);
     }
 }

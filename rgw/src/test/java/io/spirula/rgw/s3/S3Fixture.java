@@ -10,15 +10,15 @@ import io.spirula.rgw.admin.UserAdmin.UserDefaults;
 import io.spirula.rgw.auth.Authenticator;
 import io.spirula.rgw.crypt.DataKey;
 import io.spirula.rgw.crypt.EncryptionSettings;
-import io.spirula.rgw.crypt.LocalKeys;
+import io.spirula.rgw.crypt.ConfiguredKmsKeys;
 import io.spirula.rgw.gateway.ObjectGateway;
 import io.spirula.rgw.gateway.User;
-import io.spirula.rgw.iam.Keys;
+import io.spirula.rgw.iam.CredentialLookup;
 import io.spirula.rgw.message.Headers;
 import io.spirula.rgw.message.Request;
 import io.spirula.rgw.message.Response;
-import io.spirula.rgw.message.UriText;
-import io.spirula.rgw.operation.Api;
+import io.spirula.rgw.message.UriEncoding;
+import io.spirula.rgw.operation.GatewayApi;
 import io.spirula.rgw.store.MemoryStore;
 import io.spirula.rgw.store.SlowStore;
 import io.spirula.rgw.store.VirtualReactor;
@@ -49,18 +49,18 @@ public final class S3Fixture {
             DateTimeFormatter.ofPattern("yyyyMMdd'T'HHmmss'Z'").withZone(ZoneOffset.UTC);
 
     private static final EncryptionSettings ENCRYPTION = new EncryptionSettings(
-            true, LocalKeys.parse("kms-key=" + Base64.getEncoder().encodeToString(new byte[DataKey.BYTES])));
+            true, ConfiguredKmsKeys.parse("kms-key=" + Base64.getEncoder().encodeToString(new byte[DataKey.BYTES])));
 
     /** True if requests seem to come over TLS. */
     public boolean secure;
 
-    private static final ServiceOptions OPTIONS = new ServiceOptions(
+    private static final S3ServiceOptions OPTIONS = new S3ServiceOptions(
             true,
             Duration.ofSeconds(30),
             "admin",
             UserDefaults.NONE,
             TrustedProxy.of(true, "HTTP_X_FORWARDED_FOR"),
-            Api.ALL);
+            GatewayApi.ALL);
 
     /** The clock's time. Tests may change it. */
     public Instant now = Instant.parse("2026-03-01T12:00:00Z");
@@ -93,7 +93,7 @@ public final class S3Fixture {
         this(OPTIONS);
     }
 
-    public S3Fixture(ServiceOptions options) {
+    public S3Fixture(S3ServiceOptions options) {
         this(new MemoryStore(), 1, options);
         user("alice");
         user("bob");
@@ -104,7 +104,7 @@ public final class S3Fixture {
         this(other.store, 2, OPTIONS);
     }
 
-    private S3Fixture(MemoryStore store, int seed, ServiceOptions options) {
+    private S3Fixture(MemoryStore store, int seed, S3ServiceOptions options) {
         this.store = store;
         slow = new SlowStore(store);
         gateway = ObjectGateway.open(slow, clock, new Random(seed), Duration.ZERO, ENCRYPTION)
@@ -113,8 +113,8 @@ public final class S3Fixture {
         service = new S3Service(
                 gateway,
                 reactor,
-                new Authenticator(new Keys(gateway), clock),
-                new Addressing(List.of("s3.example"), List.of("web.example")),
+                new Authenticator(new CredentialLookup(gateway), clock),
+                new RequestTargetParser(List.of("s3.example"), List.of("web.example")),
                 options);
     }
 
@@ -235,10 +235,10 @@ public final class S3Fixture {
             int equals = part.indexOf('=');
             String name = equals < 0 ? part : part.substring(0, equals);
             String value = equals < 0 ? "" : part.substring(equals + 1);
-            parameters.add(UriText.normalParameter(name) + "=" + UriText.normalParameter(value));
+            parameters.add(UriEncoding.normalParameter(name) + "=" + UriEncoding.normalParameter(value));
         }
         parameters.sort(Comparator.comparing(p -> p.replace('=', '\0'))); // by name, then by value
-        String canonicalPath = UriText.normalPath(path);
+        String canonicalPath = UriEncoding.normalPath(path);
         String signed = String.join(";", names);
         String text = String.join(
                 "\n",
@@ -258,7 +258,7 @@ public final class S3Fixture {
     public String presign(String path) {
         String time = TIME.format(now);
         String scope = time.substring(0, 8) + "/us-east-1/s3/aws4_request";
-        String query = "X-Amz-Algorithm=AWS4-HMAC-SHA256&X-Amz-Credential=" + UriText.encode("alice/" + scope)
+        String query = "X-Amz-Algorithm=AWS4-HMAC-SHA256&X-Amz-Credential=" + UriEncoding.encode("alice/" + scope)
                 + "&X-Amz-Date=" + time + "&X-Amz-Expires=3600&X-Amz-SignedHeaders=host";
         String text = String.join("\n", "GET", path, query, "host:localhost\n", "host", "UNSIGNED-PAYLOAD");
         return path + "?" + query + "&X-Amz-Signature=" + signature("alice", time, scope, text);

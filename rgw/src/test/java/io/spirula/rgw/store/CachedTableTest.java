@@ -15,12 +15,12 @@ import org.junit.jupiter.api.Test;
 
 class CachedTableTest {
     private static final Bytes ROW = Bytes.of("buckets");
-    private static final Cell PHOTOS = new Cell(Section.BUCKET, Bytes.of("photos"));
+    private static final Cell PHOTOS = new Cell(TableSection.BUCKET, Bytes.of("photos"));
     private static final Bytes OLD = Bytes.of("private");
     private static final Bytes NEW = Bytes.of("public");
 
     private final MemoryStore store = new MemoryStore();
-    private final LocalNotices notices = new LocalNotices();
+    private final LocalNotifier notices = new LocalNotifier();
     private long seconds;
     private boolean isCurrent = true;
     private int reads;
@@ -39,7 +39,7 @@ class CachedTableTest {
     }
 
     private CachedTable table() {
-        Notices unreliable = new Notices() {
+        GatewayNotifier unreliable = new GatewayNotifier() {
             @Override
             public Subscription subscribe(Consumer<Bytes> receiver) {
                 notices.subscribe(receiver);
@@ -80,7 +80,7 @@ class CachedTableTest {
         }
 
         @Override
-        public CompletableFuture<Page> scan(Section section, Bytes fromRow, Bytes fromColumn, int max) {
+        public CompletableFuture<Page> scan(TableSection section, Bytes fromRow, Bytes fromColumn, int max) {
             return table.scan(section, fromRow, fromColumn, max);
         }
 
@@ -90,7 +90,7 @@ class CachedTableTest {
         }
 
         @Override
-        public CompletableFuture<Boolean> seal(Section section) {
+        public CompletableFuture<Boolean> seal(TableSection section) {
             return table.seal(section);
         }
 

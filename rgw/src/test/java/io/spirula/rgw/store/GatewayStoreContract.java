@@ -29,12 +29,12 @@ import org.junit.jupiter.api.Test;
 
 /** Checks the gateway's expectations of a storage driver. A test class for a driver extends this one. */
 public abstract class GatewayStoreContract {
-    private static final Cell CURRENT = new Cell(Section.CURRENT);
-    private static final Cell BODY = new Cell(Section.BODY);
+    private static final Cell CURRENT = new Cell(TableSection.CURRENT);
+    private static final Cell BODY = new Cell(TableSection.BODY);
 
     private GatewayStore store;
     private Table table;
-    private Blobs blobs;
+    private BlobStore blobs;
 
     /**
      * Opens the store that is tested. It is empty when a test begins. If the driver is durable, a later call in the
@@ -114,7 +114,7 @@ public abstract class GatewayStoreContract {
     }
 
     /** Reads a whole section in pages of up to {@code max} entries. */
-    private List<Entry> all(Section section, int max) throws Exception {
+    private List<Entry> all(TableSection section, int max) throws Exception {
         List<Entry> entries = new ArrayList<>();
         Bytes row = Bytes.EMPTY;
         Bytes column = Bytes.EMPTY;
@@ -137,14 +137,14 @@ public abstract class GatewayStoreContract {
 
     @Test
     void aRowsCellsAreReadTogetherAndMissingOnesAreLeftOut() throws Exception {
-        Cell version = new Cell(Section.VERSION, Bytes.of("7"));
+        Cell version = new Cell(TableSection.VERSION, Bytes.of("7"));
         RowChange change = new RowChange(Bytes.of("photo"))
                 .put(CURRENT, Bytes.of("now"))
                 .put(version, Bytes.of("before"))
                 .put(BODY, Bytes.EMPTY);
         assertThat(get(table.commit(change))).isTrue();
 
-        Cell absent = new Cell(Section.VERSION, Bytes.of("8"));
+        Cell absent = new Cell(TableSection.VERSION, Bytes.of("8"));
         assertThat(get(table.read(Bytes.of("photo"), List.of(CURRENT, absent, version, BODY))))
                 .isEqualTo(Map.of(CURRENT, Bytes.of("now"), version, Bytes.of("before"), BODY, Bytes.EMPTY));
         assertThat(get(table.read(Bytes.of("phot"), List.of(CURRENT)))).isEmpty();
@@ -159,12 +159,12 @@ public abstract class GatewayStoreContract {
         assertThat(get(table.commit(new RowChange(Bytes.of("a"))
                         .put(CURRENT, Bytes.of("2"))
                         .remove(BODY)
-                        .remove(new Cell(Section.UPLOAD)))))
+                        .remove(new Cell(TableSection.UPLOAD)))))
                 .isTrue();
 
         assertThat(value("a", CURRENT)).isEqualTo(Bytes.of("2"));
         assertThat(value("a", BODY)).isNull();
-        assertThat(all(Section.BODY, 10)).isEmpty();
+        assertThat(all(TableSection.BODY, 10)).isEmpty();
     }
 
     @Test
@@ -181,16 +181,16 @@ public abstract class GatewayStoreContract {
         Collections.shuffle(shuffled, new Random(1));
         for (String place : shuffled) {
             String[] parts = place.split("/", -1);
-            put(hex(parts[0]), new Cell(Section.VERSION, hex(parts[1])), Bytes.of(place));
+            put(hex(parts[0]), new Cell(TableSection.VERSION, hex(parts[1])), Bytes.of(place));
         }
         // Neighbours of the section must not appear in it.
-        for (Section section : List.of(Section.UPLOAD, Section.CURRENT, Section.BODY)) {
+        for (TableSection section : List.of(TableSection.UPLOAD, TableSection.CURRENT, TableSection.BODY)) {
             put(Bytes.EMPTY, new Cell(section), Bytes.of("another section"));
             put(hex("ffff"), new Cell(section, hex("ffff")), Bytes.of("another section"));
         }
 
         for (int max : new int[] {1000, 1, 7}) {
-            List<Entry> entries = all(Section.VERSION, max);
+            List<Entry> entries = all(TableSection.VERSION, max);
             assertThat(places(entries)).isEqualTo(expected);
             assertThat(entries)
                     .allSatisfy(e -> assertThat(e.value().utf8())
@@ -198,7 +198,7 @@ public abstract class GatewayStoreContract {
         }
         for (int i = 0; i < expected.size(); i++) {
             String[] parts = expected.get(i).split("/", -1);
-            Page page = get(table.scan(Section.VERSION, hex(parts[0]), hex(parts[1]), 2));
+            Page page = get(table.scan(TableSection.VERSION, hex(parts[0]), hex(parts[1]), 2));
             assertThat(places(page.entries()))
                     .as("from %s", expected.get(i))
                     .isEqualTo(expected.subList(i, Math.min(i + 2, expected.size())));
@@ -209,27 +209,27 @@ public abstract class GatewayStoreContract {
     void aScanBeginsAtAPlaceThatNeedNotExist() throws Exception {
         for (String row : List.of("b", "d", "f")) {
             for (String column : List.of("2", "4")) {
-                put(Bytes.of(row), new Cell(Section.PART, Bytes.of(column)), Bytes.of("part"));
+                put(Bytes.of(row), new Cell(TableSection.PART, Bytes.of(column)), Bytes.of("part"));
             }
         }
 
-        assertThat(places(get(table.scan(Section.PART, Bytes.of("c"), Bytes.of("9"), 2))
+        assertThat(places(get(table.scan(TableSection.PART, Bytes.of("c"), Bytes.of("9"), 2))
                         .entries()))
                 .containsExactly("64/32", "64/34");
-        assertThat(places(get(table.scan(Section.PART, Bytes.of("d"), Bytes.of("3"), 2))
+        assertThat(places(get(table.scan(TableSection.PART, Bytes.of("d"), Bytes.of("3"), 2))
                         .entries()))
                 .containsExactly("64/34", "66/32");
-        assertThat(places(get(table.scan(Section.PART, Bytes.of("d"), Bytes.of("5"), 1))
+        assertThat(places(get(table.scan(TableSection.PART, Bytes.of("d"), Bytes.of("5"), 1))
                         .entries()))
                 .containsExactly("66/32");
-        Page end = get(table.scan(Section.PART, Bytes.of("f"), Bytes.of("5"), 10));
+        Page end = get(table.scan(TableSection.PART, Bytes.of("f"), Bytes.of("5"), 10));
         assertThat(end.entries()).isEmpty();
         assertThat(end.more()).isFalse();
     }
 
     private boolean isCurrent(Page page) throws Exception {
         boolean current = true;
-        for (Revision revision : page.revisions()) {
+        for (TableRevision revision : page.revisions()) {
             current &= get(revision.isCurrent());
         }
         return current;
@@ -237,13 +237,13 @@ public abstract class GatewayStoreContract {
 
     @Test
     void aPageIsCurrentUntilItsTableChanges() throws Exception {
-        Page empty = get(table.scan(Section.CURRENT, Bytes.EMPTY, Bytes.EMPTY, 10));
-        assertThat(isCurrent(empty)).isEqualTo(!empty.revisions().contains(Revision.UNKNOWN));
+        Page empty = get(table.scan(TableSection.CURRENT, Bytes.EMPTY, Bytes.EMPTY, 10));
+        assertThat(isCurrent(empty)).isEqualTo(!empty.revisions().contains(TableRevision.UNKNOWN));
 
         put(Bytes.of("a"), CURRENT, Bytes.of("1"));
         assertThat(isCurrent(empty)).isFalse();
 
-        Page one = get(table.scan(Section.CURRENT, Bytes.EMPTY, Bytes.EMPTY, 10));
+        Page one = get(table.scan(TableSection.CURRENT, Bytes.EMPTY, Bytes.EMPTY, 10));
         get(store.dropTable("bucket.1"));
         assertThat(isCurrent(one)).isFalse();
 
@@ -260,12 +260,12 @@ public abstract class GatewayStoreContract {
             put(Bytes.of("row" + (10 + i)), BODY, random(size, i));
         }
 
-        Page page = get(table.scan(Section.BODY, Bytes.EMPTY, Bytes.EMPTY, 1000));
+        Page page = get(table.scan(TableSection.BODY, Bytes.EMPTY, Bytes.EMPTY, 1000));
         assertThat(page.more()).isTrue();
         long bytes = page.entries().stream().mapToLong(e -> e.value().size()).sum();
         assertThat(bytes).isPositive().isLessThan(Table.PAGE_BYTES + size);
 
-        List<Entry> entries = all(Section.BODY, 1000);
+        List<Entry> entries = all(TableSection.BODY, 1000);
         assertThat(entries).hasSize(40);
         for (int i = 0; i < 40; i++) {
             assertThat(entries.get(i)).isEqualTo(new Entry(Bytes.of("row" + (10 + i)), Bytes.EMPTY, random(size, i)));
@@ -359,7 +359,7 @@ public abstract class GatewayStoreContract {
 
         assertThat(get(table.counters())).isEqualTo(Map.of("objects", 50L, "bytes", 5050L << 40));
         assertThat(get(store.table("bucket.2").counters())).isEmpty();
-        assertThat(all(Section.CURRENT, 10)).isEmpty();
+        assertThat(all(TableSection.CURRENT, 10)).isEmpty();
     }
 
     @Test
@@ -368,7 +368,7 @@ public abstract class GatewayStoreContract {
         Table other = store.table("bucket.10");
         assertThatThrownBy(() -> get(other.read(Bytes.of("a"), List.of(CURRENT))))
                 .isInstanceOf(StoreException.Missing.class);
-        assertThatThrownBy(() -> get(other.scan(Section.CURRENT, Bytes.EMPTY, Bytes.EMPTY, 1)))
+        assertThatThrownBy(() -> get(other.scan(TableSection.CURRENT, Bytes.EMPTY, Bytes.EMPTY, 1)))
                 .isInstanceOf(StoreException.Missing.class);
         assertThatThrownBy(() -> get(other.commit(new RowChange(Bytes.of("a")).put(CURRENT, Bytes.EMPTY))))
                 .isInstanceOf(StoreException.Missing.class);
@@ -376,7 +376,7 @@ public abstract class GatewayStoreContract {
 
         get(store.createTable("bucket.10"));
         assertThat(get(other.read(Bytes.of("a"), List.of(CURRENT)))).isEmpty();
-        assertThat(get(other.scan(Section.CURRENT, Bytes.EMPTY, Bytes.EMPTY, 1)).entries())
+        assertThat(get(other.scan(TableSection.CURRENT, Bytes.EMPTY, Bytes.EMPTY, 1)).entries())
                 .isEmpty();
     }
 
@@ -394,13 +394,13 @@ public abstract class GatewayStoreContract {
 
         get(store.createTable("bucket.1"));
         assertThat(value("a", CURRENT)).isNull();
-        assertThat(all(Section.CURRENT, 10)).isEmpty();
+        assertThat(all(TableSection.CURRENT, 10)).isEmpty();
         assertThat(get(table.counters())).isEmpty();
     }
 
     @Test
     void aBlobsPiecesAreWrittenInAnyOrder() throws Exception {
-        int piece = Blobs.PIECE_BYTES;
+        int piece = BlobStore.PIECE_BYTES;
         Bytes data = random(2 * piece + 1000, 1);
         List<CompletableFuture<Void>> writes = new ArrayList<>();
         for (int index : new int[] {2, 0, 1}) {
@@ -520,19 +520,19 @@ public abstract class GatewayStoreContract {
     @Test
     void aSealedTableRefusesNewValues() throws Exception {
         put("kept", "value");
-        assertThat(get(table.seal(Section.CURRENT))).isFalse();
+        assertThat(get(table.seal(TableSection.CURRENT))).isFalse();
         put("kept", "other value");
         put(Bytes.of("kept"), BODY, Bytes.of("body"));
         assertThat(get(table.commit(new RowChange(Bytes.of("kept")).remove(CURRENT))))
                 .isTrue();
 
-        assertThat(get(table.seal(Section.CURRENT))).isTrue();
+        assertThat(get(table.seal(TableSection.CURRENT))).isTrue();
         assertThatThrownBy(() -> put("late", "value")).isInstanceOf(StoreException.Sealed.class);
         assertThat(value("kept", BODY)).isEqualTo(Bytes.of("body"));
         assertThat(get(table.commit(new RowChange(Bytes.of("kept")).remove(BODY).add("objects", -1))))
                 .isTrue();
         assertThat(get(table.counters())).containsEntry("objects", -1L);
-        assertThat(get(table.seal(Section.CURRENT))).isTrue();
+        assertThat(get(table.seal(TableSection.CURRENT))).isTrue();
 
         get(store.dropTable("bucket.1"));
         get(store.createTable("bucket.1"));
@@ -543,7 +543,7 @@ public abstract class GatewayStoreContract {
     void aChangeBeforeASealIsSeenByIt() throws Exception {
         CompletableFuture<Boolean> change =
                 table.commit(new RowChange(Bytes.of("new")).put(CURRENT, Bytes.of("value")));
-        CompletableFuture<Boolean> seal = table.seal(Section.CURRENT);
+        CompletableFuture<Boolean> seal = table.seal(TableSection.CURRENT);
         boolean isSealed = get(seal);
         if (isSealed) {
             assertThatThrownBy(() -> get(change)).isInstanceOf(StoreException.Sealed.class);
@@ -556,18 +556,18 @@ public abstract class GatewayStoreContract {
     @Test
     void aScanCanEndWithARow() throws Exception {
         for (String row : List.of("61", "62", "6200", "63")) {
-            put(hex(row), new Cell(Section.VERSION, hex("01")), Bytes.EMPTY);
-            put(hex(row), new Cell(Section.VERSION, hex("02")), Bytes.EMPTY);
+            put(hex(row), new Cell(TableSection.VERSION, hex("01")), Bytes.EMPTY);
+            put(hex(row), new Cell(TableSection.VERSION, hex("02")), Bytes.EMPTY);
         }
-        Page page = get(table.scanUpTo(Section.VERSION, hex("61"), hex("02"), hex("62"), 10));
+        Page page = get(table.scanUpTo(TableSection.VERSION, hex("61"), hex("02"), hex("62"), 10));
         assertThat(places(page.entries())).containsExactly("61/02", "62/01", "62/02");
         assertThat(page.more()).isFalse();
-        page = get(table.scanUpTo(Section.VERSION, hex("62"), Bytes.EMPTY, hex("62"), 1));
+        page = get(table.scanUpTo(TableSection.VERSION, hex("62"), Bytes.EMPTY, hex("62"), 1));
         assertThat(places(page.entries())).containsExactly("62/01");
         assertThat(page.more()).isTrue();
-        page = get(table.scanUpTo(Section.VERSION, hex("62"), hex("02"), hex("62"), 10));
+        page = get(table.scanUpTo(TableSection.VERSION, hex("62"), hex("02"), hex("62"), 10));
         assertThat(places(page.entries())).containsExactly("62/02");
-        page = get(table.scanUpTo(Section.VERSION, hex("60"), Bytes.EMPTY, hex("60"), 1));
+        page = get(table.scanUpTo(TableSection.VERSION, hex("60"), Bytes.EMPTY, hex("60"), 1));
         assertThat(page.entries()).isEmpty();
         assertThat(page.more()).isFalse();
     }

@@ -43,7 +43,7 @@ public final class SlowStore implements GatewayStore {
     public boolean holdsCounters;
 
     /** Runs before each scan of a table. */
-    public Consumer<Section> beforeScan = section -> {};
+    public Consumer<TableSection> beforeScan = section -> {};
 
     /** The cluster that this store claims to be in. */
     public Optional<Uuid> cluster = Optional.empty();
@@ -107,7 +107,7 @@ public final class SlowStore implements GatewayStore {
             }
 
             @Override
-            public CompletableFuture<Page> scan(Section section, Bytes fromRow, Bytes fromColumn, int max) {
+            public CompletableFuture<Page> scan(TableSection section, Bytes fromRow, Bytes fromColumn, int max) {
                 beforeScan.accept(section);
 
                 scans++;
@@ -123,7 +123,7 @@ public final class SlowStore implements GatewayStore {
             }
 
             @Override
-            public CompletableFuture<Boolean> seal(Section section) {
+            public CompletableFuture<Boolean> seal(TableSection section) {
                 return table.seal(section);
             }
 
@@ -136,9 +136,9 @@ public final class SlowStore implements GatewayStore {
     }
 
     @Override
-    public Blobs blobs(String place) {
-        Blobs blobs = store.blobs(place);
-        return new Blobs() {
+    public BlobStore blobs(String place) {
+        BlobStore blobs = store.blobs(place);
+        return new BlobStore() {
             @Override
             public CompletableFuture<Void> write(String id, long index, Bytes data) {
                 places.add(place);
@@ -158,7 +158,7 @@ public final class SlowStore implements GatewayStore {
     }
 
     @Override
-    public Notices notices() {
+    public GatewayNotifier notices() {
         return store.notices();
     }
 

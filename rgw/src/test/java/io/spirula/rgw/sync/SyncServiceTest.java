@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Encoder;
-import io.spirula.rgw.gateway.UserSettings;
+import io.spirula.rgw.gateway.UserSettingNames;
 import io.spirula.rgw.message.Headers;
 import io.spirula.rgw.message.Request;
 import io.spirula.rgw.s3.S3Fixture;
@@ -19,18 +19,18 @@ class SyncServiceTest {
         S3Fixture s3 = new S3Fixture();
         s3.gateway
                 .users()
-                .update("alice", user -> user.withSetting(UserSettings.SYSTEM, "true"))
+                .update("alice", user -> user.withSetting(UserSettingNames.SYSTEM, "true"))
                 .join();
-        Zones zones = new Zones(s3.gateway, s3.reactor, (_, _, _, _) -> new CompletableFuture<>(), (_, _) -> {});
-        SyncService service = new SyncService(zones, new SharedMetadata(zones));
+        RealmView zones = new RealmView(s3.gateway, s3.reactor, (_, _, _, _) -> new CompletableFuture<>(), (_, _) -> {});
+        SyncService service = new SyncService(zones, new MetadataSync(zones));
         Bytes plain = new Encoder()
                 .string("")
                 .string("ping")
                 .string("")
                 .string("")
-                .put(Call.PING.question(), "")
+                .put(ZoneRpc.PING.question(), "")
                 .toBytes();
-        Envelope envelope = new Envelope("alice", zones.nowMs(), plain.size() + Envelope.TAG_BYTES, "0".repeat(32));
+        RpcEnvelope envelope = new RpcEnvelope("alice", zones.nowMs(), plain.size() + RpcEnvelope.TAG_BYTES, "0".repeat(32));
         Headers headers = new Headers().set("authorization", envelope.header("secret-of-alice"));
 
         for (int status : new int[] {200, 403}) {

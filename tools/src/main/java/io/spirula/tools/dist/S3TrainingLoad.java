@@ -5,7 +5,7 @@ import static io.spirula.tools.s3.S3Client.UNSIGNED;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.rgw.checksum.ChecksumAlgorithm;
-import io.spirula.rgw.message.UriText;
+import io.spirula.rgw.message.UriEncoding;
 import io.spirula.tools.s3.S3Client;
 import java.net.URI;
 import java.util.Base64;
@@ -83,7 +83,7 @@ record S3TrainingLoad(S3Client client) {
             if (query.containsKey("list-type")) {
                 query.put("continuation-token", last(page, "NextContinuationToken"));
             } else {
-                query.put("marker", UriText.decode(last(page, "Key"), false));
+                query.put("marker", UriEncoding.decode(last(page, "Key"), false));
             }
         }
     }

@@ -18,8 +18,8 @@ import io.spirula.rgw.checksum.ChecksumAlgorithm;
 import io.spirula.rgw.gateway.ObjectGateway;
 import io.spirula.rgw.store.StoreException;
 import io.spirula.rgw.store.rados.RadosStore;
-import io.spirula.rgw.store.rados.StorePools;
-import io.spirula.rgw.store.rados.StoreSettings;
+import io.spirula.rgw.store.rados.GatewayPools;
+import io.spirula.rgw.store.rados.RadosStoreSettings;
 import io.spirula.rgw.stream.Failures;
 import java.io.IOException;
 import java.io.InputStream;
@@ -51,7 +51,7 @@ public record BackupFile(Backup monitors, @Nullable GatewayBackup gateway) {
                 if (answer.code() < 0) {
                     throw new ConfigException("the monitors refuse the backup: " + answer.status());
                 }
-                boolean hasGateway = RadosInternals.latestOsdMap(rados).poolId(StorePools.META) >= 0;
+                boolean hasGateway = RadosInternals.latestOsdMap(rados).poolId(GatewayPools.META) >= 0;
                 return new BackupFile(Backup.decode(answer.output()), hasGateway ? take(rados, environment) : null);
             }
         }
@@ -59,7 +59,7 @@ public record BackupFile(Backup monitors, @Nullable GatewayBackup gateway) {
 
     private static @Nullable GatewayBackup take(Rados rados, RadosEnvironment environment) {
         try (RadosStore store =
-                RadosStore.open(rados, environment, StoreSettings.DEFAULT).join()) {
+                RadosStore.open(rados, environment, RadosStoreSettings.DEFAULT).join()) {
             return GatewayBackup.take(store.table(ObjectGateway.ROOT)).join();
         } catch (CompletionException e) {
             if (Failures.cause(e) instanceof StoreException.Missing) {

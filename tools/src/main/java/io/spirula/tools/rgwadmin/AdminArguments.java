@@ -1,6 +1,6 @@
 package io.spirula.tools.rgwadmin;
 
-import io.spirula.rgw.admin.Parameters;
+import io.spirula.rgw.admin.AdminParameters;
 import io.spirula.tools.CommandLine;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -14,7 +14,7 @@ import java.util.Set;
  *
  * @param words the words of the command, such as user and create
  */
-record AdminArguments(List<String> words, Parameters parameters) {
+record AdminArguments(List<String> words, AdminParameters parameters) {
     private static final Set<String> VALUED = Set.of("""
             access access-key account-id account-name api-name bucket bucket-new-name caps categories data-pool
             dest-bucket dest-zone dest-zone-id dest-zone-ids dest-zones display-name email end-date endpoints epoch
@@ -63,7 +63,7 @@ record AdminArguments(List<String> words, Parameters parameters) {
         if (values.containsKey("secret-key") && values.containsKey("gen-secret")) {
             throw Failure.invalid("ERROR: key parameter conflict, --secret & --gen-secret");
         }
-        return new AdminArguments(words, new Parameters(values));
+        return new AdminArguments(words, new AdminParameters(values));
     }
 
     private static String name(String option) {

@@ -4,7 +4,7 @@ import io.spirula.common.types.Errno;
 import io.spirula.rgw.admin.GatewayBackup;
 import io.spirula.rgw.gateway.ObjectGateway;
 import io.spirula.rgw.gateway.User;
-import io.spirula.rgw.zone.Membership;
+import io.spirula.rgw.zone.RealmMembership;
 import io.spirula.tools.monstore.BackupFile;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -60,7 +60,7 @@ final class BackupCommands {
                     + " join the realm as a new zone. With --yes-i-really-mean-it, this cluster acts as that zone");
         }
         session.out().println("restored " + Session.await(backup.restore(gateway)));
-        Membership restored = session.membership();
+        RealmMembership restored = session.membership();
         if (!session.site().membership().isInRealm()
                 && restored.isMaster()
                 && !restored.peers().isEmpty()) {

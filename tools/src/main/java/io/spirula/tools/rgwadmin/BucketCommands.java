@@ -7,15 +7,15 @@ import io.spirula.common.types.Errno;
 import io.spirula.rgw.admin.AdminError;
 import io.spirula.rgw.admin.AdminException;
 import io.spirula.rgw.admin.BucketAdmin;
-import io.spirula.rgw.admin.Parameters;
+import io.spirula.rgw.admin.AdminParameters;
 import io.spirula.rgw.gateway.Bucket;
-import io.spirula.rgw.gateway.Buckets;
-import io.spirula.rgw.gateway.Listing;
+import io.spirula.rgw.gateway.BucketRegistry;
+import io.spirula.rgw.gateway.ObjectListing;
 import io.spirula.rgw.gateway.ObjectVersion;
 import io.spirula.rgw.gateway.User;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.message.S3Exception;
-import io.spirula.rgw.operation.Owners;
+import io.spirula.rgw.operation.OwnerDisplayNames;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -53,7 +53,7 @@ final class BucketCommands {
     }
 
     private static void list(Session session) {
-        Parameters parameters = session.parameters();
+        AdminParameters parameters = session.parameters();
         if (!parameters.text("bucket").isEmpty()) {
             listObjects(session);
             return;
@@ -79,10 +79,10 @@ final class BucketCommands {
         Formatter out = session.formatter().openArray("objects");
         boolean more = true;
         while (more && left > 0) {
-            Listing page = Session.await(session.gateway()
+            ObjectListing page = Session.await(session.gateway()
                     .objects(bucket)
-                    .list(new Listing.Range(Bytes.EMPTY, Bytes.EMPTY, after, null, (int) Math.min(PAGE, left))));
-            Owners owners = Session.await(Owners.find(
+                    .list(new ObjectListing.Range(Bytes.EMPTY, Bytes.EMPTY, after, null, (int) Math.min(PAGE, left))));
+            OwnerDisplayNames owners = Session.await(OwnerDisplayNames.find(
                     session.gateway().users(),
                     page.entries().stream().map(e -> e.version().owner()).toList()));
             page.entries().forEach(entry -> object(entry, owners, out));
@@ -93,7 +93,7 @@ final class BucketCommands {
         session.print(out.close());
     }
 
-    private static void object(Listing.Entry entry, Owners owners, Formatter out) {
+    private static void object(ObjectListing.Entry entry, OwnerDisplayNames owners, Formatter out) {
         ObjectVersion version = entry.version();
         out.openObject("object")
                 .put("name", entry.key().utf8())
@@ -157,7 +157,7 @@ final class BucketCommands {
      * over a limit.
      */
     private static void limitCheck(Session session) {
-        Parameters parameters = session.parameters();
+        AdminParameters parameters = session.parameters();
         Formatter out = session.formatter().openArray("users");
         String last = "";
         List<User> page;
@@ -178,7 +178,7 @@ final class BucketCommands {
     }
 
     private static void buckets(Session session, User user, Formatter out) {
-        Buckets buckets = session.gateway().buckets();
+        BucketRegistry buckets = session.gateway().buckets();
         Session.await(buckets.each(
                 user,
                 bucket -> buckets.usage(bucket)

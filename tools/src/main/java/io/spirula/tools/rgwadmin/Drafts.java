@@ -1,9 +1,9 @@
 package io.spirula.tools.rgwadmin;
 
 import io.spirula.common.format.Formatter;
-import io.spirula.rgw.admin.Parameters;
+import io.spirula.rgw.admin.AdminParameters;
 import io.spirula.rgw.sync.SyncException;
-import io.spirula.rgw.zone.Membership;
+import io.spirula.rgw.zone.RealmMembership;
 import io.spirula.rgw.zone.Period;
 import io.spirula.rgw.zone.ZoneStore;
 import java.util.ArrayList;
@@ -43,13 +43,13 @@ final class Drafts {
         return session.membership().period();
     }
 
-    static Membership.Self self(Session session) {
+    static RealmMembership.Self self(Session session) {
         return session.membership().self();
     }
 
     /** Returns the id or else the name that the options give for a realm, a zonegroup or a zone, or an empty text. */
     static String named(Session session, String kind) {
-        Parameters options = session.parameters();
+        AdminParameters options = session.parameters();
         return options.text(options.has(kind + "-id") ? kind + "-id" : "rgw-" + kind);
     }
 
@@ -109,7 +109,7 @@ final class Drafts {
         if (name.isEmpty()) {
             return;
         }
-        Membership membership = session.membership();
+        RealmMembership membership = session.membership();
         String id = membership.self().id();
         String own = membership.period().nameOf(id);
         if (membership.isInRealm()

@@ -7,7 +7,7 @@ import io.spirula.common.format.Formatter;
 import io.spirula.common.json.Jackson;
 import io.spirula.common.json.JsonFormatter;
 import io.spirula.common.types.Errno;
-import io.spirula.rgw.zone.Documents;
+import io.spirula.rgw.zone.ZoneJson;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -38,7 +38,7 @@ record EditedDocument(JsonNode root) {
     void requireSame(Consumer<Formatter> result) {
         Formatter out = JsonFormatter.compact();
         result.accept(out);
-        requireSame("", root, Documents.read(Bytes.of(out.toString()), JsonNode.class));
+        requireSame("", root, ZoneJson.read(Bytes.of(out.toString()), JsonNode.class));
     }
 
     private static void requireSame(String path, JsonNode wanted, JsonNode result) {

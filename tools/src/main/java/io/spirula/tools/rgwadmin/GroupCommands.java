@@ -11,9 +11,9 @@ import static io.spirula.tools.rgwadmin.Drafts.zone;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.spirula.common.format.Formatter;
 import io.spirula.common.types.Errno;
-import io.spirula.rgw.admin.Parameters;
-import io.spirula.rgw.admin.Zone;
-import io.spirula.rgw.store.Placement;
+import io.spirula.rgw.admin.AdminParameters;
+import io.spirula.rgw.admin.ZoneDocument;
+import io.spirula.rgw.store.StorageClassPlacement;
 import io.spirula.rgw.zone.Period;
 import java.util.ArrayList;
 import java.util.List;
@@ -54,7 +54,7 @@ final class GroupCommands {
         commands.put("zonegroup placement list", s -> listTargets(s, s.gateway().placement()));
         commands.put(
                 "zonegroup placement get",
-                s -> s.show(out -> Zone.placementTarget(out, "placement_targets", ZoneCommands.placement(s))));
+                s -> s.show(out -> ZoneDocument.placementTarget(out, "placement_targets", ZoneCommands.placement(s))));
         commands.put("zonegroup placement default", s -> listTargets(s, ZoneCommands.placement(s)));
         commands.put("zonegroup placement add", s -> announceClass(s, ""));
         commands.put("zonegroup placement rm", s -> announceClass(s, null));
@@ -73,7 +73,7 @@ final class GroupCommands {
     }
 
     private static Period.Group change(Session session, Period.Group old, String name) {
-        Parameters options = session.parameters();
+        AdminParameters options = session.parameters();
         requireFree(session, name, old.id());
         Period.Member master = old.zone(options.text("master-zone"));
         if (options.has("master-zone") && master == null) {
@@ -141,7 +141,7 @@ final class GroupCommands {
         }
         Period changed = draft(session).with(group);
         Period draft = wanted.path("is_master").asBoolean() ? changed.withMasterGroup(group) : changed;
-        edited.requireSame(out -> Zone.group(out, session.gateway().placement(), draft, group));
+        edited.requireSame(out -> ZoneDocument.group(out, session.gateway().placement(), draft, group));
         save(session, draft);
         print(session, group);
     }
@@ -203,19 +203,19 @@ final class GroupCommands {
         SortedMap<String, String> pools =
                 new TreeMap<>(ZoneCommands.placement(session).pools());
         pools.compute(session.required("storage-class"), (name, before) -> pool);
-        listTargets(session, new Placement(pools));
+        listTargets(session, new StorageClassPlacement(pools));
     }
 
-    private static void listTargets(Session session, Placement placement) {
+    private static void listTargets(Session session, StorageClassPlacement placement) {
         Formatter out = session.formatter()
                 .openArray("placement_targets")
                 .openObject("entry")
-                .put("key", Zone.PLACEMENT);
-        Zone.placementTarget(out, "val", placement);
+                .put("key", ZoneDocument.PLACEMENT);
+        ZoneDocument.placementTarget(out, "val", placement);
         session.print(out.close().close());
     }
 
     static void print(Session session, Period.Group group) {
-        session.show(out -> Zone.group(out, session.gateway().placement(), draft(session), group));
+        session.show(out -> ZoneDocument.group(out, session.gateway().placement(), draft(session), group));
     }
 }

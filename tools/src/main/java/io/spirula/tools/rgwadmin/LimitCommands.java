@@ -1,7 +1,7 @@
 package io.spirula.tools.rgwadmin;
 
 import io.spirula.common.format.Formatter;
-import io.spirula.rgw.admin.Parameters;
+import io.spirula.rgw.admin.AdminParameters;
 import io.spirula.rgw.admin.UserDocument;
 import io.spirula.rgw.gateway.Bucket;
 import io.spirula.rgw.gateway.ObjectGateway;
@@ -37,7 +37,7 @@ final class LimitCommands {
     }
 
     private static Quota set(Session session, Quota quota) {
-        Parameters parameters = session.parameters();
+        AdminParameters parameters = session.parameters();
         return new Quota(
                 quota.enabled(),
                 parameters.has("max-size") ? size(parameters.text("max-size")) : quota.maxSize(),
@@ -79,7 +79,7 @@ final class LimitCommands {
     }
 
     private static void quota(Session session, UnaryOperator<Quota> change) {
-        Parameters parameters = session.parameters();
+        AdminParameters parameters = session.parameters();
         if (!parameters.text("bucket").isEmpty()) {
             session.await("", () -> session.buckets().changeQuota(parameters, change));
             return;
@@ -132,7 +132,7 @@ final class LimitCommands {
 
     /** Returns whether the limit is one of a bucket; otherwise it is one of a user. */
     private static boolean isOfBucket(Session session) {
-        Parameters parameters = session.parameters();
+        AdminParameters parameters = session.parameters();
         String scope = parameters.text("ratelimit-scope");
         boolean bucket = !parameters.text("bucket").isEmpty();
         if (!bucket && parameters.user().isEmpty()) {
@@ -152,7 +152,7 @@ final class LimitCommands {
     }
 
     private static void rateLimit(Session session, UnaryOperator<RateLimit> change) {
-        Parameters parameters = session.parameters();
+        AdminParameters parameters = session.parameters();
         if (isOfBucket(session)) {
             session.await("", () -> session.buckets().changeRateLimit(parameters, change));
         } else {
@@ -163,7 +163,7 @@ final class LimitCommands {
     }
 
     private static void showRateLimit(Session session) {
-        Parameters parameters = session.parameters();
+        AdminParameters parameters = session.parameters();
         Formatter out = session.formatter().openObject("ratelimit");
         if (isOfBucket(session)) {
             Bucket bucket = session.bucket(

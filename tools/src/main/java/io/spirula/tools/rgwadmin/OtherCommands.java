@@ -3,15 +3,15 @@ package io.spirula.tools.rgwadmin;
 import io.spirula.common.format.Formatter;
 import io.spirula.common.format.Times;
 import io.spirula.common.types.Errno;
-import io.spirula.rgw.admin.Metadata;
-import io.spirula.rgw.admin.Parameters;
+import io.spirula.rgw.admin.MetadataAdmin;
+import io.spirula.rgw.admin.AdminParameters;
 import io.spirula.rgw.admin.UsageDocument;
 import io.spirula.rgw.gateway.Bucket;
 import io.spirula.rgw.lifecycle.LifecycleConfiguration;
 import io.spirula.rgw.lifecycle.LifecycleWorker;
 import io.spirula.rgw.s3.object.HttpTime;
-import io.spirula.rgw.store.Placement;
-import io.spirula.rgw.store.rados.StorePools;
+import io.spirula.rgw.store.StorageClassPlacement;
+import io.spirula.rgw.store.rados.GatewayPools;
 import io.spirula.rgw.usage.UsageFilter;
 import java.time.Duration;
 import java.util.Map;
@@ -59,15 +59,15 @@ final class OtherCommands {
 
     /** Changes the pool for new objects of a storage class, and prints the zone. Null removes the class. */
     private static void setPool(Session session, @Nullable String pool) {
-        Placement before = ZoneCommands.placement(session);
+        StorageClassPlacement before = ZoneCommands.placement(session);
         String name = session.has("storage-class") ? session.text("storage-class") : "STANDARD";
         if (!name.matches("\\w[\\w-]{0,63}")) {
             throw Failure.invalid("ERROR: --storage-class must have up to 64 letters, digits, '-' and '_'");
         }
-        LimitCommands.changeGlobal(session, Placement.SETTING + name, old -> pool);
+        LimitCommands.changeGlobal(session, StorageClassPlacement.SETTING + name, old -> pool);
         SortedMap<String, String> pools = new TreeMap<>(before.pools());
         pools.compute(name, (x, old) -> pool);
-        ZoneCommands.printZone(session, new Placement(pools));
+        ZoneCommands.printZone(session, new StorageClassPlacement(pools));
     }
 
     private static void listGarbage(Session session) {
@@ -81,7 +81,7 @@ final class OtherCommands {
                             .openArray("objs");
                     for (Map.Entry<String, String> blob : garbage.blobs().entrySet()) {
                         out.openObject("obj")
-                                .put("pool", Placement.poolOfPlace(blob.getValue(), StorePools.DATA))
+                                .put("pool", StorageClassPlacement.poolOfPlace(blob.getValue(), GatewayPools.DATA))
                                 .put("oid", blob.getKey())
                                 .put("key", "")
                                 .put("instance", "")
@@ -133,7 +133,7 @@ final class OtherCommands {
     }
 
     private static void showUsage(Session session) {
-        Parameters parameters = session.parameters();
+        AdminParameters parameters = session.parameters();
         UsageDocument document = new UsageDocument(
                 filter(session),
                 parameters.categories(),
@@ -153,7 +153,7 @@ final class OtherCommands {
     /** Lists the names in a section of the metadata. */
     static void listNames(Session session, String section, String failure) {
         session.show(out ->
-                session.await(failure, () -> new Metadata(session.gateway()).list(section, session.parameters(), out)));
+                session.await(failure, () -> new MetadataAdmin(session.gateway()).list(section, session.parameters(), out)));
     }
 
     private static void showMetadata(Session session) {
@@ -162,6 +162,6 @@ final class OtherCommands {
             throw new Failure(Errno.EOPNOTSUPP, "ERROR: can't get key: (95) Operation not supported");
         }
         session.show(
-                out -> session.await("ERROR: can't get key: ", () -> new Metadata(session.gateway()).write(key, out)));
+                out -> session.await("ERROR: can't get key: ", () -> new MetadataAdmin(session.gateway()).write(key, out)));
     }
 }

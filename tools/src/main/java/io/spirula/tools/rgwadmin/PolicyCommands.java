@@ -9,11 +9,11 @@ import static io.spirula.tools.rgwadmin.Drafts.zone;
 import io.spirula.common.format.Formatter;
 import io.spirula.common.types.Errno;
 import io.spirula.rgw.admin.BucketAdmin;
-import io.spirula.rgw.admin.Parameters;
-import io.spirula.rgw.admin.Zone;
+import io.spirula.rgw.admin.AdminParameters;
+import io.spirula.rgw.admin.ZoneDocument;
 import io.spirula.rgw.gateway.Bucket;
-import io.spirula.rgw.zone.Documents;
-import io.spirula.rgw.zone.Membership;
+import io.spirula.rgw.zone.ZoneJson;
+import io.spirula.rgw.zone.RealmMembership;
 import io.spirula.rgw.zone.Period;
 import io.spirula.rgw.zone.SyncPolicy;
 import java.util.ArrayList;
@@ -104,7 +104,7 @@ final class PolicyCommands {
 
     private static void removeGroup(Session session) {
         change(session, id(session, "group"), old -> null);
-        session.showObject("result", out -> Zone.policy(out, policy(session), draft(session)));
+        session.showObject("result", out -> ZoneDocument.policy(out, policy(session), draft(session)));
     }
 
     private static void changeFlow(Session session, boolean adds) {
@@ -140,7 +140,7 @@ final class PolicyCommands {
     }
 
     private static void setPipe(Session session, boolean creates) {
-        Parameters options = session.parameters();
+        AdminParameters options = session.parameters();
         id(session, "group");
         String id = id(session, "pipe");
         String missing = creates ? " not provided or is empty; should be list of zones or '*'" : "";
@@ -275,7 +275,7 @@ final class PolicyCommands {
                 SyncPolicy policy = whole.apply(SyncPolicy.of(text));
                 return policy.groups().isEmpty()
                         ? null
-                        : Documents.write(policy).utf8();
+                        : ZoneJson.write(policy).utf8();
             });
         } else {
             Period.Group group = Drafts.group(session);
@@ -300,12 +300,12 @@ final class PolicyCommands {
         SyncPolicy policy = policy(session);
         Period draft = draft(session);
         if (session.has("group-id")) {
-            session.show(out -> Zone.policyGroup(out, "group", policyGroup(session, policy), draft));
+            session.show(out -> ZoneDocument.policyGroup(out, "group", policyGroup(session, policy), draft));
             return;
         }
         Formatter out = session.formatter().openArray("groups");
         for (SyncPolicy.Group group : policy.groups()) {
-            Zone.policyGroup(out.openObject("entry").put("key", group.id()), "val", group, draft);
+            ZoneDocument.policyGroup(out.openObject("entry").put("key", group.id()), "val", group, draft);
             out.close();
         }
         session.print(out.close());
@@ -313,7 +313,7 @@ final class PolicyCommands {
 
     /** Prints the pipes that are in effect from other zones to this one, and back. */
     private static void showPipes(Session session) {
-        Membership membership = session.membership();
+        RealmMembership membership = session.membership();
         Period period = membership.period();
         Bucket bucket = session.has("bucket") ? bucket(session) : null;
         String name = bucket == null ? SyncPolicy.ANY : BucketAdmin.name(bucket);
@@ -331,7 +331,7 @@ final class PolicyCommands {
                     out.object(
                             "source", () -> out.put("zone", period.nameOf(from)).put("bucket", shown));
                     out.object("dest", () -> out.put("zone", period.nameOf(to)).put("bucket", shown));
-                    Zone.pipeParameters(out, pipe);
+                    ZoneDocument.pipeParameters(out, pipe);
                     out.close();
                 }
             }
@@ -344,6 +344,6 @@ final class PolicyCommands {
     }
 
     private static void print(Session session) {
-        session.show(out -> Zone.policy(out, policy(session), draft(session)));
+        session.show(out -> ZoneDocument.policy(out, policy(session), draft(session)));
     }
 }

@@ -23,8 +23,8 @@ import io.spirula.rgw.store.GatewayStore;
 import io.spirula.rgw.store.StoreException;
 import io.spirula.rgw.store.file.FileStore;
 import io.spirula.rgw.store.rados.RadosStore;
-import io.spirula.rgw.store.rados.StoreSettings;
-import io.spirula.rgw.sync.Site;
+import io.spirula.rgw.store.rados.RadosStoreSettings;
+import io.spirula.rgw.sync.MultisiteAgent;
 import io.spirula.rgw.sync.SyncLimits;
 import io.spirula.tools.Tool;
 import io.spirula.tools.cli.Help;
@@ -80,7 +80,7 @@ public final class RadosgwAdmin {
 
     /** Opens the gateway's store while a command runs. */
     interface Stores {
-        void open(Config config, AdminArguments arguments, Consumer<Site> command);
+        void open(Config config, AdminArguments arguments, Consumer<MultisiteAgent> command);
     }
 
     public static void main(String[] args) {
@@ -203,7 +203,7 @@ public final class RadosgwAdmin {
         return found;
     }
 
-    private static void open(Config config, AdminArguments arguments, Consumer<Site> command) {
+    private static void open(Config config, AdminArguments arguments, Consumer<MultisiteAgent> command) {
         NettyReactor reactor = NettyReactor.start("radosgw-admin");
         String name = arguments.parameters().get("standalone");
         if (name != null) {
@@ -217,16 +217,16 @@ public final class RadosgwAdmin {
         } else {
             RadosEnvironment environment = RadosEnvironment.on(reactor);
             try (Rados rados = RadosInternals.connect(config, environment);
-                    GatewayStore store = Session.await(RadosStore.open(rados, environment, StoreSettings.DEFAULT))) {
+                    GatewayStore store = Session.await(RadosStore.open(rados, environment, RadosStoreSettings.DEFAULT))) {
                 command.accept(open(store, reactor, config));
             }
         }
     }
 
-    private static Site open(GatewayStore store, NettyReactor reactor, Config config) {
+    private static MultisiteAgent open(GatewayStore store, NettyReactor reactor, Config config) {
         ZoneClient otherZones = new ZoneClient(reactor, config.get(RGW_VERIFY_SSL));
         return Session.await(ObjectGateway.open(
                         store, reactor.clock(), new SecureRandom(), GARBAGE_DELAY, EncryptionSettings.DEFAULT)
-                .thenCompose(gateway -> Site.open(gateway, reactor, otherZones, SyncLimits.DEFAULT)));
+                .thenCompose(gateway -> MultisiteAgent.open(gateway, reactor, otherZones, SyncLimits.DEFAULT)));
     }
 }

@@ -12,11 +12,11 @@ import static io.spirula.tools.rgwadmin.Drafts.zone;
 
 import io.spirula.common.format.Formatter;
 import io.spirula.common.types.Errno;
-import io.spirula.rgw.admin.Parameters;
-import io.spirula.rgw.admin.Zone;
+import io.spirula.rgw.admin.AdminParameters;
+import io.spirula.rgw.admin.ZoneDocument;
 import io.spirula.rgw.gateway.ObjectGateway;
-import io.spirula.rgw.sync.Periods;
-import io.spirula.rgw.zone.Membership;
+import io.spirula.rgw.sync.PeriodAdmin;
+import io.spirula.rgw.zone.RealmMembership;
 import io.spirula.rgw.zone.Period;
 import io.spirula.rgw.zone.ZoneStore;
 import java.util.List;
@@ -65,7 +65,7 @@ final class RealmCommands {
     }
 
     private static void create(Session session) {
-        Periods periods = session.site().periods();
+        PeriodAdmin periods = session.site().periods();
         Period first =
                 Period.first(periods.newId(), Drafts.name(session, "rgw-realm", "missing realm name"), periods.newId());
         Period now = Session.await(session.store().change(old -> old.realmId().isEmpty() ? first : old));
@@ -122,7 +122,7 @@ final class RealmCommands {
     }
 
     private static void showPeriod(Session session) {
-        Parameters options = session.parameters();
+        AdminParameters options = session.parameters();
         Period current = realm(session, current(session), NO_PERIOD);
         String id = options.has("period") ? options.text("period") : current.id();
         if (options.isOn("staging") || id.equals(current.realmId() + ":staging")) {
@@ -191,9 +191,9 @@ final class RealmCommands {
         Period period = current(session);
         Period.Member master = period.zone(period.master());
         List<String> urls = Drafts.endpoints(session, "url", master == null ? List.of() : master.endpoints());
-        Membership.Self key = self(session);
+        RealmMembership.Self key = self(session);
         if (session.has("access-key") || key.accessKey().isEmpty()) {
-            key = new Membership.Self(key.id(), session.required("access-key"), session.required("secret-key"));
+            key = new RealmMembership.Self(key.id(), session.required("access-key"), session.required("secret-key"));
         }
         List<String> asked = urls.isEmpty() ? List.of(session.required("url")) : urls;
         return Drafts.await(
@@ -202,13 +202,13 @@ final class RealmCommands {
     }
 
     private static void printRealm(Session session, Period period) {
-        session.show(out -> Zone.realm(out, period));
+        session.show(out -> ZoneDocument.realm(out, period));
     }
 
     private static void printPeriod(Session session, Period period, boolean isDraft) {
         Map<String, String> global =
                 Session.await(session.gateway().settings().list(ObjectGateway.GLOBAL, "", MAX_GLOBAL));
-        session.show(out -> Zone.period(out, period, isDraft, global));
+        session.show(out -> ZoneDocument.period(out, period, isDraft, global));
     }
 
     private static void listHistory(Session session) {

@@ -5,16 +5,16 @@ import io.spirula.common.json.JsonFormatter;
 import io.spirula.rgw.admin.AdminError;
 import io.spirula.rgw.admin.AdminException;
 import io.spirula.rgw.admin.BucketAdmin;
-import io.spirula.rgw.admin.Parameters;
+import io.spirula.rgw.admin.AdminParameters;
 import io.spirula.rgw.admin.UserAdmin;
 import io.spirula.rgw.gateway.Bucket;
 import io.spirula.rgw.gateway.ObjectGateway;
 import io.spirula.rgw.message.S3Exception;
 import io.spirula.rgw.store.StoreException;
 import io.spirula.rgw.stream.Failures;
-import io.spirula.rgw.sync.Site;
+import io.spirula.rgw.sync.MultisiteAgent;
 import io.spirula.rgw.xml.XmlFormatter;
-import io.spirula.rgw.zone.Membership;
+import io.spirula.rgw.zone.RealmMembership;
 import io.spirula.rgw.zone.ZoneStore;
 import java.io.PrintStream;
 import java.util.List;
@@ -29,7 +29,7 @@ import java.util.stream.Stream;
  *
  * @param err for messages that accompany a success
  */
-record Session(Site site, UserAdmin users, Parameters parameters, PrintStream out, PrintStream err) {
+record Session(MultisiteAgent site, UserAdmin users, AdminParameters parameters, PrintStream out, PrintStream err) {
     ObjectGateway gateway() {
         return site.gateway();
     }
@@ -43,7 +43,7 @@ record Session(Site site, UserAdmin users, Parameters parameters, PrintStream ou
     }
 
     /** Reads the current period and the identity of this zone. */
-    Membership membership() {
+    RealmMembership membership() {
         return await(store().membership());
     }
 

@@ -5,13 +5,13 @@ import static java.util.Objects.requireNonNull;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.types.Errno;
 import io.spirula.rgw.admin.BucketAdmin;
-import io.spirula.rgw.admin.SyncDocument;
+import io.spirula.rgw.admin.SyncStatusDocument;
 import io.spirula.rgw.gateway.Bucket;
-import io.spirula.rgw.replica.Item;
-import io.spirula.rgw.replica.Mark;
-import io.spirula.rgw.sync.Audit;
-import io.spirula.rgw.zone.Backlog;
-import io.spirula.rgw.zone.Membership;
+import io.spirula.rgw.replica.VersionState;
+import io.spirula.rgw.replica.SyncLogMark;
+import io.spirula.rgw.sync.SyncVerifier;
+import io.spirula.rgw.zone.SyncBacklog;
+import io.spirula.rgw.zone.RealmMembership;
 import io.spirula.rgw.zone.Period;
 import io.spirula.rgw.zone.SyncStatus;
 import io.spirula.rgw.zone.ZoneStore;
@@ -27,7 +27,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The commands that tell where the replication between zones stands. */
-record SyncCommands(Session session, Membership membership, Period period, String ownZone, long nowMs) {
+record SyncCommands(Session session, RealmMembership membership, Period period, String ownZone, long nowMs) {
     /** The age from which a status or a count says more about the gateways than about the replication. */
     private static final long STALE_SECONDS = 30;
 
@@ -38,7 +38,7 @@ record SyncCommands(Session session, Membership membership, Period period, Strin
     private static final String CAUGHT_UP = "caught up";
 
     private static SyncCommands of(Session session) {
-        Membership membership = session.membership();
+        RealmMembership membership = session.membership();
         long nowMs = session.gateway().clock().now().toEpochMilli();
         return new SyncCommands(
                 session, membership, membership.period(), membership.self().id(), nowMs);
@@ -91,7 +91,7 @@ record SyncCommands(Session session, Membership membership, Period period, Strin
     private void status() {
         SyncStatus status = Session.await(session.store().find(ZoneStore.STATUS, SyncStatus.class));
         if (session.has("format")) {
-            session.print(SyncDocument.write(session.formatter(), membership, status));
+            session.print(SyncStatusDocument.write(session.formatter(), membership, status));
             return;
         }
         header();
@@ -125,14 +125,14 @@ record SyncCommands(Session session, Membership membership, Period period, Strin
                 continue;
             }
             Period.Member own = requireNonNull(period.zone(ownZone));
-            Backlog outgoing = peer == null ? Backlog.UNKNOWN : peer.backlog();
+            SyncBacklog outgoing = peer == null ? SyncBacklog.UNKNOWN : peer.backlog();
             String sent = summary(own, zone, outgoing);
             // A zone that does not answer may have lost all that it had.
             boolean isSilent = peer != null && !peer.problem().isEmpty();
             line("data sync to", zone.name() + ": " + (isSilent && sent.equals(CAUGHT_UP) ? "nothing to send" : sent));
             details(peer);
-            Backlog incoming = backlogOf(zone.id());
-            String news = summary(zone, own, incoming == null ? Backlog.UNKNOWN : ownClock(incoming, peer));
+            SyncBacklog incoming = backlogOf(zone.id());
+            String news = summary(zone, own, incoming == null ? SyncBacklog.UNKNOWN : ownClock(incoming, peer));
             // Scripts wait for these words of Ceph.
             line(
                     "data sync from",
@@ -141,9 +141,9 @@ record SyncCommands(Session session, Membership membership, Period period, Strin
     }
 
     /** Returns another zone's backlog with its times by this zone's clock. */
-    private static Backlog ownClock(Backlog other, SyncStatus.@Nullable Peer peer) {
+    private static SyncBacklog ownClock(SyncBacklog other, SyncStatus.@Nullable Peer peer) {
         long ahead = peer == null ? 0 : peer.clockAheadMs();
-        return new Backlog(
+        return new SyncBacklog(
                 other.countedMs() - ahead,
                 other.changes(),
                 other.bytes(),
@@ -153,8 +153,8 @@ record SyncCommands(Session session, Membership membership, Period period, Strin
                 List.of());
     }
 
-    private @Nullable Backlog backlogOf(String zone) {
-        return Session.await(session.store().find(ZoneStore.BACKLOG + zone, Backlog.class));
+    private @Nullable SyncBacklog backlogOf(String zone) {
+        return Session.await(session.store().find(ZoneStore.BACKLOG + zone, SyncBacklog.class));
     }
 
     private String metadata(@Nullable SyncStatus status) {
@@ -174,7 +174,7 @@ record SyncCommands(Session session, Membership membership, Period period, Strin
                 : "up to " + behind + " s behind " + master;
     }
 
-    private String summary(Period.Member from, Period.Member to, Backlog backlog) {
+    private String summary(Period.Member from, Period.Member to, SyncBacklog backlog) {
         if (!membership.group().policy().connects(from.id(), to.id())) {
             return "off, because the sync policy lets nothing flow from " + from.name() + " to " + to.name();
         }
@@ -183,7 +183,7 @@ record SyncCommands(Session session, Membership membership, Period period, Strin
                 : "off, because " + from.name() + " is not in the sync_from of " + to.name();
     }
 
-    private String summary(Backlog backlog) {
+    private String summary(SyncBacklog backlog) {
         if (backlog.countedMs() == 0) {
             return "not counted yet";
         }
@@ -222,7 +222,7 @@ record SyncCommands(Session session, Membership membership, Period period, Strin
                     + (peer.clockAheadMs() > 0 ? "ahead" : "behind")
                     + ": of two concurrent writes, the earlier one may win");
         }
-        for (Backlog.OfBucket bucket : peer.backlog().buckets()) {
+        for (SyncBacklog.OfBucket bucket : peer.backlog().buckets()) {
             long behind = Math.max(0, peer.backlog().countedMs() - bucket.oldestMs()) / 1000;
             detail("bucket " + bucket.bucket() + ": " + count(bucket.changes(), "change") + ", " + behind + " s behind"
                     + (bucket.problem().isEmpty() ? "" : "; " + bucket.problem() + "; tried again within 10 s"));
@@ -239,12 +239,12 @@ record SyncCommands(Session session, Membership membership, Period period, Strin
         String name = BucketAdmin.name(bucket);
         int max = Math.clamp(session.number("max-entries", MAX_LISTED), 1, 1_000_000);
         Bytes prefix = Bytes.of(session.text(session.has("object") ? "object" : "prefix"));
-        List<Mark> marks = Session.await(session.site().audit().waiting(bucket, prefix, max));
+        List<SyncLogMark> marks = Session.await(session.site().audit().waiting(bucket, prefix, max));
         SyncStatus status = Session.await(session.store().find(ZoneStore.STATUS, SyncStatus.class));
         header();
         line("bucket", name + " (" + bucket.id() + ")");
         for (Period.Member zone : membership.neighbours()) {
-            List<Mark> waiting =
+            List<SyncLogMark> waiting =
                     marks.stream().filter(mark -> mark.zone().equals(zone.id())).toList();
             SyncStatus.Peer peer =
                     status == null || secondsSince(status.writtenMs()) > STALE_SECONDS ? null : peer(status, zone.id());
@@ -261,7 +261,7 @@ record SyncCommands(Session session, Membership membership, Period period, Strin
                 outgoing = peer.problem().isEmpty() ? CAUGHT_UP : "nothing to send; " + peer.problem();
             }
             line("data sync to", zone.name() + ": " + outgoing);
-            for (Mark mark : waiting) {
+            for (SyncLogMark mark : waiting) {
                 detail(printable(mark.key().utf8()) + " (version " + mark.id() + "): "
                         + mark.change().name().toLowerCase(Locale.ROOT) + " "
                         + secondsSince(mark.since().toEpochMilli()) + " s ago; " + cause(peer, name, mark));
@@ -274,14 +274,14 @@ record SyncCommands(Session session, Membership membership, Period period, Strin
     }
 
     /** Returns what another zone has last said about its changes of a bucket. */
-    private String incoming(@Nullable Backlog backlog, String bucket, SyncStatus.@Nullable Peer peer) {
+    private String incoming(@Nullable SyncBacklog backlog, String bucket, SyncStatus.@Nullable Peer peer) {
         if (backlog == null) {
-            return summary(Backlog.UNKNOWN);
+            return summary(SyncBacklog.UNKNOWN);
         }
-        Backlog.OfBucket own = ofBucket(backlog, bucket);
+        SyncBacklog.OfBucket own = ofBucket(backlog, bucket);
         long unlisted = backlog.changes()
                 - backlog.buckets().stream()
-                        .mapToLong(Backlog.OfBucket::changes)
+                        .mapToLong(SyncBacklog.OfBucket::changes)
                         .sum();
         if (own != null) {
             return count(own.changes(), "change") + ", "
@@ -291,21 +291,21 @@ record SyncCommands(Session session, Membership membership, Period period, Strin
         return unlisted > 0
                 ? "not among the buckets that are furthest behind"
                 : summary(ownClock(
-                        new Backlog(backlog.countedMs(), 0, 0, 0, backlog.uncompared(), List.of(), List.of()), peer));
+                        new SyncBacklog(backlog.countedMs(), 0, 0, 0, backlog.uncompared(), List.of(), List.of()), peer));
     }
 
-    private static Backlog.@Nullable OfBucket ofBucket(Backlog backlog, String bucket) {
+    private static SyncBacklog.@Nullable OfBucket ofBucket(SyncBacklog backlog, String bucket) {
         return backlog.buckets().stream()
                 .filter(b -> b.bucket().equals(bucket))
                 .findFirst()
                 .orElse(null);
     }
 
-    private static String cause(SyncStatus.@Nullable Peer peer, String bucket, Mark mark) {
+    private static String cause(SyncStatus.@Nullable Peer peer, String bucket, SyncLogMark mark) {
         if (peer == null) {
             return "no gateway of this zone reports";
         }
-        Backlog.OfBucket own = ofBucket(peer.backlog(), bucket);
+        SyncBacklog.OfBucket own = ofBucket(peer.backlog(), bucket);
         String key = printable(mark.key().utf8()) + ": ";
         if (!peer.problem().isEmpty()) {
             return peer.problem();
@@ -350,7 +350,7 @@ record SyncCommands(Session session, Membership membership, Period period, Strin
         PrintStream out = session.out();
         boolean equal = true;
         for (Period.Member zone : peers("dest-zone")) {
-            Audit.Report report = Session.await(session.site().audit().verify(bucket, zone.id()));
+            SyncVerifier.Report report = Session.await(session.site().audit().verify(bucket, zone.id()));
             String scope = report.prefixes().contains("") ? "" : " below " + String.join(", ", report.prefixes());
             if (report.prefixes().isEmpty()) {
                 out.println("zone " + zone.name() + ": the bucket is not replicated to it or from it");
@@ -359,8 +359,8 @@ record SyncCommands(Session session, Membership membership, Period period, Strin
             } else {
                 out.println("zone " + zone.name() + ": " + count(report.differences(), "difference") + scope);
             }
-            for (Audit.Difference difference : report.listed()) {
-                Item item = difference.item();
+            for (SyncVerifier.Difference difference : report.listed()) {
+                VersionState item = difference.item();
                 out.println("  " + (difference.here() ? "this zone" : "zone " + zone.name()) + " lacks "
                         + (item.version() == null ? "the removal" : "the state") + " of "
                         + printable(item.key().utf8()) + " (version " + item.id() + ")");
@@ -381,12 +381,12 @@ record SyncCommands(Session session, Membership membership, Period period, Strin
     private void missing() {
         PrintStream out = session.out();
         for (Period.Member zone : peers("source-zone")) {
-            Backlog backlog = backlogOf(zone.id());
+            SyncBacklog backlog = backlogOf(zone.id());
             if (backlog == null) {
                 out.println("zone " + zone.name() + " has never told this zone what it lacks");
                 continue;
             }
-            List<Backlog.Change> missing = Session.await(session.site().audit().missing(backlog));
+            List<SyncBacklog.Change> missing = Session.await(session.site().audit().missing(backlog));
             long unlisted = backlog.changes() - backlog.listed().size();
             out.println("All that zone " + zone.name() + " acknowledged before " + time(backlog.countedMs())
                     + " has arrived"

@@ -2,10 +2,10 @@ package io.spirula.tools.rgwadmin;
 
 import io.spirula.common.format.Times;
 import io.spirula.rgw.admin.AccountAdmin;
-import io.spirula.rgw.admin.Parameters;
+import io.spirula.rgw.admin.AdminParameters;
 import io.spirula.rgw.admin.UserAdmin;
 import io.spirula.rgw.admin.UserDocument;
-import io.spirula.rgw.gateway.Usage;
+import io.spirula.rgw.gateway.StorageUsage;
 import io.spirula.rgw.gateway.User;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -56,7 +56,7 @@ final class UserCommands {
 
     /** Returns a command that calls a function and prints the account. The verb names the function if it fails. */
     private static Command ofAccount(
-            String verb, BiFunction<AccountAdmin, Parameters, CompletableFuture<User>> function) {
+            String verb, BiFunction<AccountAdmin, AdminParameters, CompletableFuture<User>> function) {
         return session -> {
             User account = session.await(
                     "ERROR: failed to " + verb + " account: ",
@@ -67,7 +67,7 @@ final class UserCommands {
 
     /** Returns a command that calls a function and prints the user. The activity names the function if it fails. */
     private static Command ofUser(
-            String activity, BiFunction<UserAdmin, Parameters, CompletableFuture<User>> function) {
+            String activity, BiFunction<UserAdmin, AdminParameters, CompletableFuture<User>> function) {
         return session -> {
             User user = session.await(
                     "could not " + activity + ": ", () -> function.apply(session.users(), session.parameters()));
@@ -85,14 +85,14 @@ final class UserCommands {
 
     /** Prints the sum over a user's buckets. It is computed now, so there is nothing to synchronize. */
     private static void statistics(Session session) {
-        Parameters parameters = session.parameters();
+        AdminParameters parameters = session.parameters();
         if (parameters.user().isEmpty()) {
             throw Failure.invalid("ERROR: uid not specified");
         }
         User user = Failure.found(
                 Session.await(session.gateway().users().find(parameters.user())),
                 "User has not been initialized or user does not exist");
-        Usage usage = Session.await(session.gateway().buckets().usage(user));
+        StorageUsage usage = Session.await(session.gateway().buckets().usage(user));
         String now = Times.utc(session.gateway().clock().now());
         session.print(session.formatter()
                 .openObject("result")

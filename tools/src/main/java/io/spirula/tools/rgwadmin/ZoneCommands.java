@@ -11,10 +11,10 @@ import static io.spirula.tools.rgwadmin.Drafts.zone;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.spirula.common.types.Errno;
-import io.spirula.rgw.admin.Parameters;
-import io.spirula.rgw.admin.Zone;
-import io.spirula.rgw.store.Placement;
-import io.spirula.rgw.zone.Membership;
+import io.spirula.rgw.admin.AdminParameters;
+import io.spirula.rgw.admin.ZoneDocument;
+import io.spirula.rgw.store.StorageClassPlacement;
+import io.spirula.rgw.zone.RealmMembership;
 import io.spirula.rgw.zone.Period;
 import io.spirula.rgw.zone.ZoneStore;
 import java.util.List;
@@ -50,14 +50,14 @@ final class ZoneCommands {
                         s, self(s).id(), "zones", draft(s).zones().stream().map(Period.Member::name)));
         commands.put(
                 "zone placement list",
-                s -> s.show(out -> Zone.placementPools(out, s.gateway().placement())));
-        commands.put("zone placement get", s -> s.show(out -> Zone.placementPool(out, placement(s))));
+                s -> s.show(out -> ZoneDocument.placementPools(out, s.gateway().placement())));
+        commands.put("zone placement get", s -> s.show(out -> ZoneDocument.placementPool(out, placement(s))));
     }
 
     /** Returns the storage classes. Fails unless the option names the one placement target. */
-    static Placement placement(Session session) {
-        if (!session.text("placement-id").equals(Zone.PLACEMENT)) {
-            throw Failure.invalid("ERROR: --placement-id must be " + Zone.PLACEMENT);
+    static StorageClassPlacement placement(Session session) {
+        if (!session.text("placement-id").equals(ZoneDocument.PLACEMENT)) {
+            throw Failure.invalid("ERROR: --placement-id must be " + ZoneDocument.PLACEMENT);
         }
         return session.gateway().placement();
     }
@@ -119,12 +119,12 @@ final class ZoneCommands {
         Period.Member zone = own(session);
         EditedDocument edited = EditedDocument.read(session);
         JsonNode key = edited.root().path("system_key");
-        Membership.Self old = self(session);
-        Membership.Self self = new Membership.Self(
+        RealmMembership.Self old = self(session);
+        RealmMembership.Self self = new RealmMembership.Self(
                 old.id(),
                 key.path("access_key").asText(old.accessKey()),
                 key.path("secret_key").asText(old.secretKey()));
-        edited.requireSame(out -> Zone.zone(out, session.gateway().placement(), draft(session), self));
+        edited.requireSame(out -> ZoneDocument.zone(out, session.gateway().placement(), draft(session), self));
         Session.await(session.store().put(ZoneStore.SELF, self));
         print(session, zone);
     }
@@ -142,9 +142,9 @@ final class ZoneCommands {
 
     /** Applies the options to a zone. One that the draft does not have becomes the zone of this cluster. */
     private static Period.Member change(Session session, Period.Group group, Period.Member old, String name) {
-        Parameters options = session.parameters();
+        AdminParameters options = session.parameters();
         Period draft = draft(session);
-        Membership.Self self = self(session);
+        RealmMembership.Self self = self(session);
         boolean isOwn = old.id().equals(self.id()) || draft.zone(old.id()) == null;
         Period.Member namesake = draft.zone(name);
         if (namesake != null && !namesake.id().equals(old.id())) {
@@ -162,7 +162,7 @@ final class ZoneCommands {
         if (hasKey && !isOwn) {
             throw Failure.invalid("ERROR: the key of zone " + name + " is set on its own cluster");
         }
-        Membership.Self next = new Membership.Self(
+        RealmMembership.Self next = new RealmMembership.Self(
                 old.id(),
                 hasKey ? session.required("access-key") : self.accessKey(),
                 hasKey ? session.required("secret-key") : self.secretKey());
@@ -202,7 +202,7 @@ final class ZoneCommands {
         }
     }
 
-    static void printZone(Session session, Placement placement) {
-        session.show(out -> Zone.zone(out, placement, draft(session), self(session)));
+    static void printZone(Session session, StorageClassPlacement placement) {
+        session.show(out -> ZoneDocument.zone(out, placement, draft(session), self(session)));
     }
 }

@@ -5,7 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.rgw.checksum.ChecksumAlgorithm;
 import io.spirula.rgw.checksum.Hmac;
-import io.spirula.rgw.message.UriText;
+import io.spirula.rgw.message.UriEncoding;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -39,11 +39,11 @@ public record S3Client(URI endpoint, String accessKey, String secretKey) {
     }
 
     public void put(String bucket, String key, Bytes data) {
-        sendSigned("PUT", "/" + bucket + "/" + UriText.encodePath(key), data);
+        sendSigned("PUT", "/" + bucket + "/" + UriEncoding.encodePath(key), data);
     }
 
     public Bytes get(String bucket, String key) {
-        return sendSigned("GET", "/" + bucket + "/" + UriText.encodePath(key), Bytes.EMPTY);
+        return sendSigned("GET", "/" + bucket + "/" + UriEncoding.encodePath(key), Bytes.EMPTY);
     }
 
     private Bytes sendSigned(String method, String path, Bytes body) {
@@ -101,7 +101,7 @@ public record S3Client(URI endpoint, String accessKey, String secretKey) {
         signed.put("host", endpoint.getAuthority());
         String names = String.join(";", signed.keySet());
         String parameters = query.entrySet().stream()
-                .map(e -> e.getKey() + "=" + UriText.encode(e.getValue()))
+                .map(e -> e.getKey() + "=" + UriEncoding.encode(e.getValue()))
                 .collect(Collectors.joining("&"));
         String lines = signed.entrySet().stream()
                 .map(e -> e.getKey() + ":" + e.getValue() + "\n")

@@ -12,12 +12,12 @@ import io.spirula.rgw.gateway.ObjectDraft;
 import io.spirula.rgw.gateway.ObjectGateway;
 import io.spirula.rgw.gateway.Versioning;
 import io.spirula.rgw.store.MemoryStore;
-import io.spirula.rgw.store.Placement;
+import io.spirula.rgw.store.StorageClassPlacement;
 import io.spirula.rgw.stream.ByteSource;
-import io.spirula.rgw.sync.Site;
+import io.spirula.rgw.sync.MultisiteAgent;
 import io.spirula.rgw.sync.SyncLimits;
 import io.spirula.rgw.sync.Transport;
-import io.spirula.rgw.zone.Backlog;
+import io.spirula.rgw.zone.SyncBacklog;
 import io.spirula.rgw.zone.Period;
 import io.spirula.rgw.zone.SyncStatus;
 import io.spirula.rgw.zone.ZoneStore;
@@ -69,7 +69,7 @@ class StockAnswersTest {
                     new MemoryStore(), clock, new Random(1), Duration.ZERO, EncryptionSettings.DEFAULT)
             .join();
 
-    private final Site site = Site.open(gateway, new NoTimers(clock), new NoZones(), SyncLimits.DEFAULT)
+    private final MultisiteAgent site = MultisiteAgent.open(gateway, new NoTimers(clock), new NoZones(), SyncLimits.DEFAULT)
             .join();
 
     /** A single zone starts no timer. */
@@ -261,7 +261,7 @@ class StockAnswersTest {
     @Test
     void aStorageClassGetsAPool() throws IOException {
         String cold = " --placement-id default-placement --storage-class COLD";
-        Supplier<Placement> stored = () -> Placement.of(
+        Supplier<StorageClassPlacement> stored = () -> StorageClassPlacement.of(
                 gateway.settings().list(ObjectGateway.GLOBAL, "", 10).join());
 
         assertThat(run("zone placement add --data-pool ec" + cold))
@@ -396,17 +396,17 @@ class StockAnswersTest {
         run("period update --commit");
         assertThat(run("sync status")).doesNotContain("caught up");
         site.store()
-                .put(ZoneStore.BACKLOG + "w", new Backlog(clock.now().toEpochMilli(), 0, 0, 0, 0, List.of(), List.of()))
+                .put(ZoneStore.BACKLOG + "w", new SyncBacklog(clock.now().toEpochMilli(), 0, 0, 0, 0, List.of(), List.of()))
                 .join();
         assertThat(run("sync status")).contains("from west: data is caught up with source");
     }
 
-    private Backlog nothingToSend(Duration ahead) {
-        return new Backlog(clock.now().plus(ahead).toEpochMilli(), 0, 0, 0, 0, List.of(), List.of());
+    private SyncBacklog nothingToSend(Duration ahead) {
+        return new SyncBacklog(clock.now().plus(ahead).toEpochMilli(), 0, 0, 0, 0, List.of(), List.of());
     }
 
     /** Makes a realm with the bucket photos, and stores what the gateways of both zones have found. */
-    private void report(SyncStatus.Peer west, Backlog incoming) throws IOException {
+    private void report(SyncStatus.Peer west, SyncBacklog incoming) throws IOException {
         migrate();
         addWest();
         run("period update --commit");
@@ -421,8 +421,8 @@ class StockAnswersTest {
     @Test
     void theStatusNamesTheLagTheBucketsTheCausesAndTheNextAttempt() throws IOException {
         long nowMs = clock.now().toEpochMilli();
-        Backlog.OfBucket photos = new Backlog.OfBucket("photos", 1, nowMs - 93_000, "cat: the pool is full");
-        Backlog backlog = new Backlog(nowMs, 1, 5000, photos.oldestMs(), 0, List.of(photos), List.of());
+        SyncBacklog.OfBucket photos = new SyncBacklog.OfBucket("photos", 1, nowMs - 93_000, "cat: the pool is full");
+        SyncBacklog backlog = new SyncBacklog(nowMs, 1, 5000, photos.oldestMs(), 0, List.of(photos), List.of());
         report(
                 new SyncStatus.Peer("w", "", "two masters", "it is slow", 3_600_000, 0, backlog),
                 nothingToSend(Duration.ofMinutes(59)));
@@ -443,7 +443,7 @@ class StockAnswersTest {
     @Test
     void nothingHasCaughtUpWithoutACountOfKnownAge() throws IOException {
         report(
-                new SyncStatus.Peer("w", "no answer", "", "", 0, 0, Backlog.UNKNOWN),
+                new SyncStatus.Peer("w", "no answer", "", "", 0, 0, SyncBacklog.UNKNOWN),
                 nothingToSend(Duration.ofHours(1)));
         assertThat(run("sync status")).contains("no answer; tried again").doesNotContain("caught up");
         assertThat(run("bucket sync status --bucket=photos")).doesNotContain("caught up");
@@ -451,7 +451,7 @@ class StockAnswersTest {
 
     @Test
     void nothingHasCaughtUpThatIsNotReplicated() throws IOException {
-        Backlog none = nothingToSend(Duration.ZERO);
+        SyncBacklog none = nothingToSend(Duration.ZERO);
         report(new SyncStatus.Peer("w", "", "", "", 0, 0, none), none);
         assertThat(run("bucket sync status --bucket=photos")).contains("to west: caught up", "from west: caught up");
         run("bucket sync disable --bucket=photos");

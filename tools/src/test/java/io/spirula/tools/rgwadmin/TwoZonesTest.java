@@ -12,11 +12,11 @@ import io.spirula.rgw.message.Headers;
 import io.spirula.rgw.message.Request;
 import io.spirula.rgw.store.MemoryStore;
 import io.spirula.rgw.stream.ByteSource;
-import io.spirula.rgw.stream.Gatherer;
-import io.spirula.rgw.sync.Site;
+import io.spirula.rgw.stream.ByteAccumulator;
+import io.spirula.rgw.sync.MultisiteAgent;
 import io.spirula.rgw.sync.SyncLimits;
 import io.spirula.rgw.sync.Transport;
-import io.spirula.rgw.zone.Backlog;
+import io.spirula.rgw.zone.SyncBacklog;
 import io.spirula.rgw.zone.SyncStatus;
 import io.spirula.rgw.zone.ZoneStore;
 import java.io.ByteArrayOutputStream;
@@ -104,8 +104,8 @@ class TwoZonesTest {
         return gateway;
     }
 
-    private Site open(ObjectGateway zone) {
-        return Site.open(zone, time, (url, header, body, timeout) -> post(url, header, body), SyncLimits.DEFAULT)
+    private MultisiteAgent open(ObjectGateway zone) {
+        return MultisiteAgent.open(zone, time, (url, header, body, timeout) -> post(url, header, body), SyncLimits.DEFAULT)
                 .join();
     }
 
@@ -117,7 +117,7 @@ class TwoZonesTest {
         Headers headers = new Headers().set("authorization", authorization);
         return open(zone)
                 .handle(new Request("POST", Transport.PATH, "", headers, ByteSource.of(body), "192.0.2.7", false))
-                .thenCompose(response -> Gatherer.all(response.body(), size -> {})
+                .thenCompose(response -> ByteAccumulator.all(response.body(), size -> {})
                         .thenApply(all -> new Transport.Reply(response.status(), all)));
     }
 
@@ -197,7 +197,7 @@ class TwoZonesTest {
     @Test
     void aZoneThatDoesNotAnswerIsNotSaidToHaveCaughtUp() {
         long nowMs = time.now().toEpochMilli();
-        Backlog none = new Backlog(nowMs, 0, 0, 0, 0, List.of(), List.of());
+        SyncBacklog none = new SyncBacklog(nowMs, 0, 0, 0, 0, List.of(), List.of());
         SyncStatus.Peer peer =
                 new SyncStatus.Peer(open(west).membership().self().id(), "no answer", "", "", 0, 0, none);
         open(east)

@@ -13,12 +13,12 @@ import io.spirula.librados.RadosEnvironment;
 import io.spirula.rgw.auth.Authenticator;
 import io.spirula.rgw.crypt.EncryptionSettings;
 import io.spirula.rgw.gateway.ObjectGateway;
-import io.spirula.rgw.iam.Keys;
-import io.spirula.rgw.s3.Addressing;
+import io.spirula.rgw.iam.CredentialLookup;
+import io.spirula.rgw.s3.RequestTargetParser;
 import io.spirula.rgw.s3.S3Service;
-import io.spirula.rgw.s3.ServiceOptions;
+import io.spirula.rgw.s3.S3ServiceOptions;
 import io.spirula.rgw.store.rados.RadosStore;
-import io.spirula.rgw.store.rados.StoreSettings;
+import io.spirula.rgw.store.rados.RadosStoreSettings;
 import io.spirula.rgw.stream.Failures;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -56,14 +56,14 @@ final class GatewaySession extends SimClient implements Stage.Client {
     private record Begun(ObjectHistory history, BucketOp op) {}
 
     private final GatewayWorkload work;
-    private final StoreSettings settings;
+    private final RadosStoreSettings settings;
     private final Map<Integer, Begun> begun = new LinkedHashMap<>();
     private @Nullable Running running;
     private int inProgress;
     private boolean collecting;
 
     GatewaySession(
-            int number, SimCluster cluster, RandomGenerator random, GatewayWorkload work, StoreSettings settings) {
+            int number, SimCluster cluster, RandomGenerator random, GatewayWorkload work, RadosStoreSettings settings) {
         super("rgw." + number, cluster, random);
         this.work = work;
         this.settings = settings;
@@ -83,9 +83,9 @@ final class GatewaySession extends SimClient implements Stage.Client {
                         store, host, environment.random(), GARBAGE_DELAY, EncryptionSettings.DEFAULT))
                 .thenAccept(gateway -> {
                     gateway.remember();
-                    var authenticator = new Authenticator(new Keys(gateway), host);
-                    var addressing = new Addressing(List.of(), List.of());
-                    var service = new S3Service(gateway, host, authenticator, addressing, ServiceOptions.DEFAULT);
+                    var authenticator = new Authenticator(new CredentialLookup(gateway), host);
+                    var addressing = new RequestTargetParser(List.of(), List.of());
+                    var service = new S3Service(gateway, host, authenticator, addressing, S3ServiceOptions.DEFAULT);
                     running = new Running(gateway, new S3Client(host, random, service));
                 });
     }

@@ -14,10 +14,10 @@ import io.spirula.librados.ListedObject;
 import io.spirula.librados.ObjectCursor;
 import io.spirula.librados.Rados;
 import io.spirula.rgw.checksum.ChecksumAlgorithm;
-import io.spirula.rgw.gateway.Usage;
-import io.spirula.rgw.store.Blobs;
-import io.spirula.rgw.store.rados.StorePools;
-import io.spirula.rgw.store.rados.StoreSettings;
+import io.spirula.rgw.gateway.StorageUsage;
+import io.spirula.rgw.store.BlobStore;
+import io.spirula.rgw.store.rados.GatewayPools;
+import io.spirula.rgw.store.rados.RadosStoreSettings;
 import io.spirula.rgw.stream.Loop;
 import io.spirula.rgw.xml.XmlElement;
 import java.time.Duration;
@@ -48,7 +48,7 @@ final class GatewayWorkload {
     private static final List<String> FLEETING_KEYS = List.of("a", "b");
 
     private static final Set<String> POOLS = new TreeSet<>(List.of(
-            ".rgw.root", "default.rgw.log", "default.rgw.control", StorePools.META, StorePools.INDEX, StorePools.DATA));
+            ".rgw.root", "default.rgw.log", "default.rgw.control", GatewayPools.META, GatewayPools.INDEX, GatewayPools.DATA));
 
     final Board board;
     final List<GatewaySession> sessions = new ArrayList<>();
@@ -100,7 +100,7 @@ final class GatewayWorkload {
         }
         ObjectHistory fleeting = new ObjectHistory(FLEETING, false);
         FLEETING_KEYS.forEach(key -> targets.add(new Target(FLEETING, key, fleeting)));
-        StoreSettings settings = StoreSettings.DEFAULT
+        RadosStoreSettings settings = RadosStoreSettings.DEFAULT
                 .withShardBytes(4096L << random.nextInt(4))
                 .withTakeover(Duration.ofMillis(random.nextInt(500, 5_000)));
         for (int i = 0; i < gateways; i++) {
@@ -143,7 +143,7 @@ final class GatewayWorkload {
     }
 
     private static CompletableFuture<?> create(Rados operator, String pool) {
-        int groups = pool.equals(StorePools.INDEX) || pool.equals(StorePools.DATA) ? 2 : 1; // few, for a short run
+        int groups = pool.equals(GatewayPools.INDEX) || pool.equals(GatewayPools.DATA) ? 2 : 1; // few, for a short run
         String enable = Commands.json("osd pool application enable", "pool", pool, "app", "rgw");
         return operator.async()
                 .monCommand(Commands.json("osd pool create", "pool", pool, "pg_num", groups))
@@ -168,7 +168,7 @@ final class GatewayWorkload {
             return !inParts && body().size() <= INLINE_BYTES
                     ? 0
                     : parts.stream()
-                            .mapToLong(part -> Math.ceilDiv(part.size(), Blobs.PIECE_BYTES))
+                            .mapToLong(part -> Math.ceilDiv(part.size(), BlobStore.PIECE_BYTES))
                             .sum();
         }
 
@@ -191,7 +191,7 @@ final class GatewayWorkload {
     Content newContent(RandomGenerator random) {
         int kind = random.nextInt(400);
         int size = kind == 0
-                ? Blobs.PIECE_BYTES + 10
+                ? BlobStore.PIECE_BYTES + 10
                 : kind < 10 ? 0 : kind < 280 ? 100 : random.nextInt(1, kind < 340 ? 16 << 10 : 48 << 10);
         Bytes data = data(random, size);
         return remember(new Content(md5(data).hex(), List.of(data), false));
@@ -301,14 +301,14 @@ final class GatewayWorkload {
                 .thenCompose(x -> Loop.each(sessions, session -> compareLists(session.client(), objects)))
                 .thenCompose(x -> compareUsage(last, objects))
                 .thenCompose(x -> last.gateway().garbageCollector().collect(true))
-                .thenCompose(x -> comparePool(operator, StorePools.DATA, objects))
+                .thenCompose(x -> comparePool(operator, GatewayPools.DATA, objects))
                 .thenCompose(x -> readAll(last, objects))
                 .thenCompose(x -> Loop.each(targets, target -> delete(client, target.path())))
                 .thenCompose(x -> compareUsage(last, Map.of()))
                 .thenCompose(x -> Loop.each(List.of(MAIN, FLEETING), bucket -> delete(client, bucket)))
                 .thenCompose(x -> last.gateway().garbageCollector().collect(true))
-                .thenCompose(x -> comparePool(operator, StorePools.DATA, Map.of()))
-                .thenCompose(x -> comparePool(operator, StorePools.INDEX, Map.of()));
+                .thenCompose(x -> comparePool(operator, GatewayPools.DATA, Map.of()))
+                .thenCompose(x -> comparePool(operator, GatewayPools.INDEX, Map.of()));
     }
 
     private static CompletableFuture<Void> delete(S3Client client, String path) {
@@ -379,10 +379,10 @@ final class GatewayWorkload {
 
     private static CompletableFuture<Void> compareUsage(GatewaySession session, Map<Target, Content> objects) {
         return Loop.each(List.of(MAIN, FLEETING), bucket -> {
-            Usage expected = objects.entrySet().stream()
+            StorageUsage expected = objects.entrySet().stream()
                     .filter(e -> e.getKey().bucket.equals(bucket))
-                    .map(e -> Usage.ofObject(e.getValue().body().size()))
-                    .reduce(Usage.NONE, Usage::plus);
+                    .map(e -> StorageUsage.ofObject(e.getValue().body().size()))
+                    .reduce(StorageUsage.NONE, StorageUsage::plus);
             var buckets = session.gateway().buckets();
             return buckets.find("", bucket.substring(1))
                     .thenCompose(found -> buckets.usage(Objects.requireNonNull(found)))

@@ -5,19 +5,19 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.rgw.checksum.ChecksumAlgorithm;
 import io.spirula.rgw.crypt.DataKey;
-import io.spirula.rgw.gateway.Attributes;
+import io.spirula.rgw.gateway.ObjectAttributeNames;
 import io.spirula.rgw.gateway.Bucket;
-import io.spirula.rgw.gateway.Listing;
+import io.spirula.rgw.gateway.ObjectListing;
 import io.spirula.rgw.gateway.ObjectDraft;
 import io.spirula.rgw.gateway.ObjectGateway;
 import io.spirula.rgw.gateway.ObjectVersion;
-import io.spirula.rgw.gateway.Objects;
-import io.spirula.rgw.gateway.Uploads;
+import io.spirula.rgw.gateway.BucketObjects;
+import io.spirula.rgw.gateway.MultipartUploads;
 import io.spirula.rgw.gateway.User;
 import io.spirula.rgw.gateway.Versioning;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.message.S3Exception;
-import io.spirula.rgw.store.Blobs;
+import io.spirula.rgw.store.BlobStore;
 import io.spirula.rgw.stream.ByteSource;
 import io.spirula.rgw.stream.Loop;
 import java.time.Instant;
@@ -110,7 +110,7 @@ final class RealmClients {
     }
 
     private CompletableFuture<?> act(ObjectGateway gateway, Bucket bucket) {
-        Objects objects = gateway.objects(bucket);
+        BucketObjects objects = gateway.objects(bucket);
         Bytes key = keys().get(random.nextInt(keys));
         int kind = random.nextInt(100);
         if (bucket.name().equals(FLEETING) && kind >= 30) {
@@ -142,7 +142,7 @@ final class RealmClients {
                                 .thenApply(x -> true));
     }
 
-    private CompletableFuture<?> change(Bucket bucket, Objects objects, Listing.Entry entry) {
+    private CompletableFuture<?> change(Bucket bucket, BucketObjects objects, ObjectListing.Entry entry) {
         ObjectVersion version = entry.version();
         int kind = random.nextInt(10);
         String value = Integer.toString(random.nextInt(1000));
@@ -151,7 +151,7 @@ final class RealmClients {
         }
         if (kind == 4 && bucket.name().equals(VERSIONED)) {
             perhapsHeld.add(version.id());
-            return objects.update(entry.key(), version.id(), old -> old.withAttribute(Attributes.LEGAL_HOLD, "ON"))
+            return objects.update(entry.key(), version.id(), old -> old.withAttribute(ObjectAttributeNames.LEGAL_HOLD, "ON"))
                     .thenRun(() -> held.add(version.id()));
         }
         if (kind == 5) {
@@ -160,23 +160,23 @@ final class RealmClients {
         return objects.update(
                 entry.key(),
                 version.id(),
-                old -> kind < 8 ? old.withAttribute(Attributes.TAGS, "tag=" + value) : old.withAcl(Bytes.of(value)));
+                old -> kind < 8 ? old.withAttribute(ObjectAttributeNames.TAGS, "tag=" + value) : old.withAcl(Bytes.of(value)));
     }
 
-    private CompletableFuture<?> delete(Bucket bucket, Objects objects, Listing.Entry entry) {
+    private CompletableFuture<?> delete(Bucket bucket, BucketObjects objects, ObjectListing.Entry entry) {
         String id = entry.version().id();
         doomed.add(id);
         return objects.delete(entry.key(), id, "anna", version -> {
-                    if (version != null && version.attribute(Attributes.LEGAL_HOLD) != null) {
+                    if (version != null && version.attribute(ObjectAttributeNames.LEGAL_HOLD) != null) {
                         throw new S3Exception(S3Error.ACCESS_DENIED);
                     }
                 })
                 .thenApply(result -> result.removed() != null && bucket.name().equals(VERSIONED) && deleted.add(id));
     }
 
-    private static CompletableFuture<List<Listing.Entry>> versions(Objects objects, Bytes prefix) {
-        return objects.listVersions(new Listing.Range(prefix, Bytes.EMPTY, Bytes.EMPTY, null, 1000))
-                .thenApply(Listing::entries);
+    private static CompletableFuture<List<ObjectListing.Entry>> versions(BucketObjects objects, Bytes prefix) {
+        return objects.listVersions(new ObjectListing.Range(prefix, Bytes.EMPTY, Bytes.EMPTY, null, 1000))
+                .thenApply(ObjectListing::entries);
     }
 
     private void acknowledge(@Nullable ObjectVersion version) {
@@ -189,7 +189,7 @@ final class RealmClients {
         int kind = random.nextInt(400);
         return data(
                 kind == 0
-                        ? Blobs.PIECE_BYTES + 10
+                        ? BlobStore.PIECE_BYTES + 10
                         : kind == 1 ? 1_100_000 : kind < 20 ? 0 : kind < 280 ? 100 : random.nextInt(1, 40_000));
     }
 
@@ -201,7 +201,7 @@ final class RealmClients {
 
     private ObjectDraft draft(long length) {
         boolean encrypted = random.nextInt(5) == 0;
-        Map<String, String> attributes = encrypted ? Map.of(Attributes.ENCRYPTION, "AES256") : Map.of();
+        Map<String, String> attributes = encrypted ? Map.of(ObjectAttributeNames.ENCRYPTION, "AES256") : Map.of();
         return new ObjectDraft("anna", "STANDARD", length, Bytes.EMPTY, Map.of("content-type", "a/b"), () -> attributes)
                 .withKey(encrypted ? KEY : null);
     }
@@ -212,15 +212,15 @@ final class RealmClients {
         return etag;
     }
 
-    CompletableFuture<ObjectVersion> put(Objects objects, Bytes key, Bytes data) {
+    CompletableFuture<ObjectVersion> put(BucketObjects objects, Bytes key, Bytes data) {
         remember(data);
         return objects.put(key, draft(data.size()), ByteSource.of(data), version -> {});
     }
 
-    CompletableFuture<ObjectVersion> upload(Objects objects, Bytes key, List<Bytes> parts) {
+    CompletableFuture<ObjectVersion> upload(BucketObjects objects, Bytes key, List<Bytes> parts) {
         String etag = remember(Bytes.concat(parts));
         ObjectDraft draft = draft(-1);
-        Uploads uploads = objects.uploads();
+        MultipartUploads uploads = objects.uploads();
         List<Integer> numbers = IntStream.rangeClosed(1, parts.size()).boxed().toList();
         return uploads.start(key, draft, "anna").thenCompose(upload -> {
             CompletableFuture<Void> sent = Loop.each(numbers, n -> {
@@ -230,7 +230,7 @@ final class RealmClients {
             return sent.thenCompose(x -> uploads.complete(
                     key,
                     upload,
-                    stored -> new Uploads.Assembly(List.copyOf(new TreeMap<>(stored).values()), etag, Map.of()),
+                    stored -> new MultipartUploads.Assembly(List.copyOf(new TreeMap<>(stored).values()), etag, Map.of()),
                     version -> {}));
         });
     }

@@ -6,22 +6,22 @@ import io.spirula.common.encoding.Bytes;
 import io.spirula.it.sim.SimOsd;
 import io.spirula.it.sim.Simulation;
 import io.spirula.it.sim.SimulationFailure;
-import io.spirula.rgw.gateway.Listing;
+import io.spirula.rgw.gateway.ObjectListing;
 import io.spirula.rgw.gateway.ObjectGateway;
 import io.spirula.rgw.gateway.ObjectVersion;
-import io.spirula.rgw.gateway.Uploads;
-import io.spirula.rgw.message.ReplacedVersion;
+import io.spirula.rgw.gateway.MultipartUploads;
+import io.spirula.rgw.message.VersionReplacedException;
 import io.spirula.rgw.message.S3Exception;
 import io.spirula.rgw.store.Cell;
-import io.spirula.rgw.store.Position;
+import io.spirula.rgw.store.ScanPosition;
 import io.spirula.rgw.store.RowChange;
-import io.spirula.rgw.store.Section;
+import io.spirula.rgw.store.TableSection;
 import io.spirula.rgw.store.StoreException;
 import io.spirula.rgw.store.Table;
 import io.spirula.rgw.stream.Failures;
 import io.spirula.rgw.stream.Loop;
-import io.spirula.rgw.sync.Site;
-import io.spirula.rgw.zone.Membership;
+import io.spirula.rgw.sync.MultisiteAgent;
+import io.spirula.rgw.zone.RealmMembership;
 import io.spirula.rgw.zone.Period;
 import io.spirula.rgw.zone.SyncStatus;
 import java.time.Duration;
@@ -113,7 +113,7 @@ final class RealmRun {
             if (cause != null
                     && !(cause instanceof StoreException
                             || cause instanceof S3Exception
-                            || cause instanceof ReplacedVersion)) {
+                            || cause instanceof VersionReplacedException)) {
                 simulation.fail(new SimulationFailure("a request fails with " + cause, cause));
             }
             return true;
@@ -124,7 +124,7 @@ final class RealmRun {
         realm.operator.schedule(
                 Duration.ofMillis(random.nextInt(4) == 0 ? random.nextInt(600) : random.nextInt(8)), () -> {
                     if (!isOver) {
-                        Site site = any(any(realm.zones).gateways).site;
+                        MultisiteAgent site = any(any(realm.zones).gateways).site;
                         if (site != null && random.nextInt(50) == 0) {
                             realm.inBackground(
                                     "a garbage collection",
@@ -232,12 +232,12 @@ final class RealmRun {
                 return CompletableFuture.allOf();
             }
             Table table = gateway.store().table(bucket.table());
-            return Position.start(Section.PENDING)
+            return ScanPosition.start(TableSection.PENDING)
                     .scan(table, 1000)
                     .thenCompose(page -> Loop.each(
                             page.entries(),
                             entry -> table.commit(
-                                    new RowChange(entry.row()).remove(new Cell(Section.PENDING, entry.column())))));
+                                    new RowChange(entry.row()).remove(new Cell(TableSection.PENDING, entry.column())))));
         });
     }
 
@@ -272,7 +272,7 @@ final class RealmRun {
         Period period = winner.zone().site().membership().period();
         boolean same = true;
         for (SimZone zone : realm.zones) {
-            Membership membership = zone.site().membership();
+            RealmMembership membership = zone.site().membership();
             same &= membership.period().equals(period);
             if (!membership.period().equals(period)
                     && !membership.period().follows(period)
@@ -332,9 +332,9 @@ final class RealmRun {
     }
 
     private void collectGarbage(SimZone zone) {
-        Listing.Range all = new Listing.Range(Bytes.EMPTY, Bytes.EMPTY, Bytes.EMPTY, null, 1000);
+        ObjectListing.Range all = new ObjectListing.Range(Bytes.EMPTY, Bytes.EMPTY, Bytes.EMPTY, null, 1000);
         realm.await(zone.gateway().buckets().each(bucket -> {
-            Uploads uploads = zone.gateway().objects(bucket).uploads();
+            MultipartUploads uploads = zone.gateway().objects(bucket).uploads();
             return uploads.list(all)
                     .thenCompose(
                             page -> Loop.each(page.uploads(), entry -> uploads.abort(entry.key(), entry.upload())));

@@ -8,17 +8,17 @@ import io.spirula.it.sim.SimHost;
 import io.spirula.it.sim.Simulation;
 import io.spirula.it.sim.SimulationFailure;
 import io.spirula.rgw.gateway.User;
-import io.spirula.rgw.gateway.UserSettings;
+import io.spirula.rgw.gateway.UserSettingNames;
 import io.spirula.rgw.message.Headers;
 import io.spirula.rgw.message.Request;
 import io.spirula.rgw.message.S3Exception;
 import io.spirula.rgw.store.StoreException;
 import io.spirula.rgw.stream.ByteSource;
 import io.spirula.rgw.stream.Failures;
-import io.spirula.rgw.stream.Gatherer;
-import io.spirula.rgw.sync.Site;
+import io.spirula.rgw.stream.ByteAccumulator;
+import io.spirula.rgw.sync.MultisiteAgent;
 import io.spirula.rgw.sync.Transport;
-import io.spirula.rgw.zone.Membership;
+import io.spirula.rgw.zone.RealmMembership;
 import io.spirula.rgw.zone.Period;
 import io.spirula.rgw.zone.SyncStatus;
 import io.spirula.rgw.zone.ZoneStore;
@@ -41,7 +41,7 @@ import java.util.stream.Stream;
 final class SimRealm {
     static final User SYSTEM = new User("sync", "Sync")
             .withKey(new User.AccessKey("sync-key", "secret", "", true))
-            .withSetting(UserSettings.SYSTEM, "true");
+            .withSetting(UserSettingNames.SYSTEM, "true");
 
     private static final Duration PATIENCE = Duration.ofMinutes(20);
 
@@ -100,7 +100,7 @@ final class SimRealm {
         Period first = Period.first("realm", "realm", "first");
         await(master.site().store().put(ZoneStore.PERIOD, first));
         for (SimZone zone : zones) {
-            Membership.Self self = new Membership.Self(zone.name, "sync-key", "secret");
+            RealmMembership.Self self = new RealmMembership.Self(zone.name, "sync-key", "secret");
             if (zone != master) {
                 await(zone.site().periods().pull(master.gateways.getFirst().endpoint(), self, false));
             }
@@ -115,16 +115,16 @@ final class SimRealm {
                         (group.id().isEmpty() ? Period.Group.named(zone.group, zone.group) : group).with(member));
             }));
         }
-        Predicate<Site> knowsAll = site -> site.membership().peers().size() == zones.size() - 1;
+        Predicate<MultisiteAgent> knowsAll = site -> site.membership().peers().size() == zones.size() - 1;
         until("all gateways know all zones", () -> gateways().allMatch(g -> knowsAll.test(requireNonNull(g.site))));
     }
 
     /** Changes the master zone group and commits the period. */
-    static CompletableFuture<Period> commit(Site site, UnaryOperator<Period.Group> edit) {
+    static CompletableFuture<Period> commit(MultisiteAgent site, UnaryOperator<Period.Group> edit) {
         return commitPeriod(site, period -> period.with(edit.apply(period.masterGroup())));
     }
 
-    static CompletableFuture<Period> commitPeriod(Site site, UnaryOperator<Period> edit) {
+    static CompletableFuture<Period> commitPeriod(MultisiteAgent site, UnaryOperator<Period> edit) {
         return site.store()
                 .membership()
                 .thenCompose(now -> site.store().put(ZoneStore.DRAFT, edit.apply(now.period())))
@@ -206,14 +206,14 @@ final class SimRealm {
     }
 
     private static CompletableFuture<Transport.Reply> serve(SimZone.Gateway gateway, String authorization, Bytes body) {
-        Site site = gateway.site;
+        MultisiteAgent site = gateway.site;
         if (site == null) {
             return completedFuture(new Transport.Reply(502, Bytes.of("the gateway is down")));
         }
         Headers headers = new Headers().set("authorization", authorization);
         Request request = new Request("POST", Transport.PATH, "", headers, ByteSource.of(body), "192.0.2.7", false);
         return site.handle(request)
-                .thenCompose(response -> Gatherer.all(response.body(), size -> {})
+                .thenCompose(response -> ByteAccumulator.all(response.body(), size -> {})
                         .thenApply(all -> new Transport.Reply(response.status(), all)));
     }
 }

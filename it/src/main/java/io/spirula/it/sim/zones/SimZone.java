@@ -13,14 +13,14 @@ import io.spirula.librados.RadosEnvironment;
 import io.spirula.rgw.crypt.EncryptionSettings;
 import io.spirula.rgw.gateway.Bucket;
 import io.spirula.rgw.gateway.ObjectGateway;
-import io.spirula.rgw.gateway.Objects;
+import io.spirula.rgw.gateway.BucketObjects;
 import io.spirula.rgw.store.GatewayStore;
 import io.spirula.rgw.store.MemoryStore;
 import io.spirula.rgw.store.rados.RadosStore;
-import io.spirula.rgw.store.rados.StorePools;
-import io.spirula.rgw.store.rados.StoreSettings;
+import io.spirula.rgw.store.rados.GatewayPools;
+import io.spirula.rgw.store.rados.RadosStoreSettings;
 import io.spirula.rgw.stream.Loop;
-import io.spirula.rgw.sync.Site;
+import io.spirula.rgw.sync.MultisiteAgent;
 import io.spirula.rgw.sync.SyncLimits;
 import java.time.Duration;
 import java.time.Instant;
@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
 final class SimZone {
     private static final Duration GARBAGE_DELAY = Duration.ofSeconds(5);
     private static final List<String> POOLS = List.of(
-            ".rgw.root", "default.rgw.log", "default.rgw.control", StorePools.META, StorePools.INDEX, StorePools.DATA);
+            ".rgw.root", "default.rgw.log", "default.rgw.control", GatewayPools.META, GatewayPools.INDEX, GatewayPools.DATA);
 
     final String name;
     final List<Gateway> gateways = new ArrayList<>();
@@ -68,7 +68,7 @@ final class SimZone {
 
         /** It is null while no process serves. */
         @Nullable
-        Site site;
+        MultisiteAgent site;
 
         Gateway(int number) {
             host = new SimHost(realm.simulation, name + "-" + number);
@@ -86,11 +86,11 @@ final class SimZone {
         /** Starts a process. It tries until its store answers. */
         void start() {
             host.restart();
-            CompletableFuture<Site> opening = openStore()
+            CompletableFuture<MultisiteAgent> opening = openStore()
                     .thenApply(store -> new ZoneStorage(store, SimZone.this, host, random))
                     .thenCompose(
                             store -> ObjectGateway.open(store, this, random, GARBAGE_DELAY, EncryptionSettings.DEFAULT))
-                    .thenCompose(gateway -> Site.open(gateway, host, realm.transport(this), limits));
+                    .thenCompose(gateway -> MultisiteAgent.open(gateway, host, realm.transport(this), limits));
             realm.simulation.whenDone(opening, (opened, error) -> {
                 if (error != null) {
                     host.schedule(Duration.ofSeconds(1), this::start);
@@ -107,8 +107,8 @@ final class SimZone {
                 return completedFuture(memory);
             }
             // The shards are so small that they are split and merged all the time.
-            StoreSettings settings =
-                    StoreSettings.DEFAULT.withShardBytes(16 << 10).withTakeover(Duration.ofSeconds(2));
+            RadosStoreSettings settings =
+                    RadosStoreSettings.DEFAULT.withShardBytes(16 << 10).withTakeover(Duration.ofSeconds(2));
             RadosEnvironment environment = cluster.network().environment(host);
             return cluster.client(host)
                     .environment(environment)
@@ -158,7 +158,7 @@ final class SimZone {
     int addedShards() {
         SimCluster own = requireNonNull(cluster);
         var opened =
-                own.connect(own.operator()).thenCompose(rados -> rados.async().ioCtx(StorePools.INDEX));
+                own.connect(own.operator()).thenCompose(rados -> rados.async().ioCtx(GatewayPools.INDEX));
         AsyncIoCtx index = realm.await(opened).async();
         return (int) realm.await(index.list(ObjectCursor.START, 1000)).objects().stream()
                 .filter(object -> object.name().utf8().contains("/"))
@@ -170,7 +170,7 @@ final class SimZone {
     }
 
     /** Returns the first gateway, which must be running. */
-    Site site() {
+    MultisiteAgent site() {
         return requireNonNull(gateways.getFirst().site, "the gateway runs");
     }
 
@@ -183,7 +183,7 @@ final class SimZone {
         return requireNonNull(realm.await(gateway().buckets().find("", bucket)), bucket);
     }
 
-    Objects objects(String bucket) {
+    BucketObjects objects(String bucket) {
         return gateway().objects(bucket(bucket));
     }
 }

@@ -3,16 +3,16 @@ package io.spirula.it.sim.zones;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.it.sim.SimulationFailure;
 import io.spirula.rgw.crypt.DataKey;
-import io.spirula.rgw.gateway.Attributes;
+import io.spirula.rgw.gateway.ObjectAttributeNames;
 import io.spirula.rgw.gateway.Bucket;
-import io.spirula.rgw.gateway.Listing;
+import io.spirula.rgw.gateway.ObjectListing;
 import io.spirula.rgw.gateway.ObjectGateway;
 import io.spirula.rgw.gateway.ObjectVersion;
-import io.spirula.rgw.gateway.Objects;
-import io.spirula.rgw.gateway.Usage;
-import io.spirula.rgw.store.Position;
-import io.spirula.rgw.store.Section;
-import io.spirula.rgw.stream.Gatherer;
+import io.spirula.rgw.gateway.BucketObjects;
+import io.spirula.rgw.gateway.StorageUsage;
+import io.spirula.rgw.store.ScanPosition;
+import io.spirula.rgw.store.TableSection;
+import io.spirula.rgw.stream.ByteAccumulator;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -33,8 +33,8 @@ record ZoneContents(List<String> lines, Set<String> ids, Set<String> blobs) {
         ObjectGateway gateway = zone.gateway();
         int pageEntries = zone.pageEntries;
         zone.pageEntries = Integer.MAX_VALUE;
-        for (Section section : List.of(Section.USER, Section.USER_ALIAS, Section.OWNED_BUCKET)) {
-            realm.await(Position.start(section).scan(gateway.root(), 1000))
+        for (TableSection section : List.of(TableSection.USER, TableSection.USER_ALIAS, TableSection.OWNED_BUCKET)) {
+            realm.await(ScanPosition.start(section).scan(gateway.root(), 1000))
                     .entries()
                     .forEach(entry -> contents.lines.add(
                             entry.column().utf8() + " " + entry.value().hex()));
@@ -47,10 +47,10 @@ record ZoneContents(List<String> lines, Set<String> ids, Set<String> blobs) {
         return contents;
     }
 
-    private void read(SimRealm realm, Objects objects, Bucket bucket, RealmClients clients) {
-        Usage usage = Usage.NONE;
-        for (Listing.Entry entry : realm.await(
-                        objects.listVersions(new Listing.Range(Bytes.EMPTY, Bytes.EMPTY, Bytes.EMPTY, null, 100_000)))
+    private void read(SimRealm realm, BucketObjects objects, Bucket bucket, RealmClients clients) {
+        StorageUsage usage = StorageUsage.NONE;
+        for (ObjectListing.Entry entry : realm.await(
+                        objects.listVersions(new ObjectListing.Range(Bytes.EMPTY, Bytes.EMPTY, Bytes.EMPTY, null, 100_000)))
                 .entries()) {
             ObjectVersion version = entry.version();
             String name = bucket.name() + "/" + entry.key().utf8() + " " + version.id();
@@ -63,10 +63,10 @@ record ZoneContents(List<String> lines, Set<String> ids, Set<String> blobs) {
             if (version.deleteMarker()) {
                 continue;
             }
-            usage = usage.plus(Usage.ofObject(version.size()));
-            DataKey key = version.attribute(Attributes.ENCRYPTION) == null ? null : RealmClients.KEY;
+            usage = usage.plus(StorageUsage.ofObject(version.size()));
+            DataKey key = version.attribute(ObjectAttributeNames.ENCRYPTION) == null ? null : RealmClients.KEY;
             Bytes data = realm.await(objects.read(entry.key(), version, key, 0, version.size())
-                    .thenCompose(source -> Gatherer.all(source, size -> {})));
+                    .thenCompose(source -> ByteAccumulator.all(source, size -> {})));
             if (!data.equals(clients.contents.getOrDefault(version.etag(), Bytes.EMPTY))) {
                 throw new SimulationFailure(name + " has other data than its client sent");
             }
@@ -74,7 +74,7 @@ record ZoneContents(List<String> lines, Set<String> ids, Set<String> blobs) {
             realm.await(objects.parts(entry.key(), version))
                     .forEach(part -> blobs.add(part.blob().id()));
         }
-        Usage counted = realm.await(objects.usage());
+        StorageUsage counted = realm.await(objects.usage());
         if (counted.objects() != usage.objects() || counted.bytes() != usage.bytes()) {
             throw new SimulationFailure("bucket " + bucket.name() + " counts " + counted + " instead of " + usage);
         }

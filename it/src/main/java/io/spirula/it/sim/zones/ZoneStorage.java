@@ -3,12 +3,12 @@ package io.spirula.it.sim.zones;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.env.Futures;
 import io.spirula.it.sim.SimHost;
-import io.spirula.rgw.store.Blobs;
+import io.spirula.rgw.store.BlobStore;
 import io.spirula.rgw.store.Cell;
 import io.spirula.rgw.store.GatewayStore;
-import io.spirula.rgw.store.Notices;
+import io.spirula.rgw.store.GatewayNotifier;
 import io.spirula.rgw.store.RowChange;
-import io.spirula.rgw.store.Section;
+import io.spirula.rgw.store.TableSection;
 import io.spirula.rgw.store.StoreException;
 import io.spirula.rgw.store.Table;
 import java.time.Duration;
@@ -78,13 +78,13 @@ record ZoneStorage(GatewayStore store, SimZone zone, SimHost host, RandomGenerat
             }
 
             @Override
-            public CompletableFuture<Page> scan(Section section, Bytes fromRow, Bytes fromColumn, int max) {
+            public CompletableFuture<Page> scan(TableSection section, Bytes fromRow, Bytes fromColumn, int max) {
                 return call(false, () -> table.scan(section, fromRow, fromColumn, Math.min(max, zone.pageEntries)));
             }
 
             @Override
             public CompletableFuture<Page> scanUpTo(
-                    Section section, Bytes fromRow, Bytes fromColumn, Bytes lastRow, int max) {
+                    TableSection section, Bytes fromRow, Bytes fromColumn, Bytes lastRow, int max) {
                 return call(false, () -> table.scanUpTo(section, fromRow, fromColumn, lastRow, max));
             }
 
@@ -94,7 +94,7 @@ record ZoneStorage(GatewayStore store, SimZone zone, SimHost host, RandomGenerat
             }
 
             @Override
-            public CompletableFuture<Boolean> seal(Section section) {
+            public CompletableFuture<Boolean> seal(TableSection section) {
                 return call(false, () -> table.seal(section));
             }
 
@@ -106,9 +106,9 @@ record ZoneStorage(GatewayStore store, SimZone zone, SimHost host, RandomGenerat
     }
 
     @Override
-    public Blobs blobs(String place) {
-        Blobs blobs = store.blobs(place);
-        return new Blobs() {
+    public BlobStore blobs(String place) {
+        BlobStore blobs = store.blobs(place);
+        return new BlobStore() {
             @Override
             public CompletableFuture<Void> write(String id, long index, Bytes data) {
                 return call(true, () -> {
@@ -130,7 +130,7 @@ record ZoneStorage(GatewayStore store, SimZone zone, SimHost host, RandomGenerat
     }
 
     @Override
-    public Notices notices() {
+    public GatewayNotifier notices() {
         return store.notices();
     }
 

@@ -7,8 +7,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.it.sim.Simulation;
 import io.spirula.rgw.gateway.Bucket;
-import io.spirula.rgw.gateway.Objects;
-import io.spirula.rgw.gateway.Replication;
+import io.spirula.rgw.gateway.BucketObjects;
+import io.spirula.rgw.gateway.ReplicationHooks;
 import io.spirula.rgw.gateway.User;
 import io.spirula.rgw.stream.Loop;
 import io.spirula.rgw.zone.Period;
@@ -23,7 +23,7 @@ class RealmShapesTest {
     private final RealmClients clients = new RealmClients(simulation.newRandom());
 
     private void fill(SimRealm realm, SimZone zone, String bucket, int count) {
-        Objects objects = zone.objects(bucket);
+        BucketObjects objects = zone.objects(bucket);
         realm.await(Loop.each(
                 IntStream.range(0, count).boxed().toList(),
                 8,
@@ -86,13 +86,13 @@ class RealmShapesTest {
 
         assertThat(counts(realm, PLAIN)).containsExactly(1L, 1L, 0L, 0L);
         assertThat(counts(realm, "remote")).containsExactly(0L, 0L, 2L, 2L);
-        assertThat(a.gateway().location(a.bucket("remote"))).isEqualTo(new Replication.Location("far", "http://c-0"));
+        assertThat(a.gateway().location(a.bucket("remote"))).isEqualTo(new ReplicationHooks.Location("far", "http://c-0"));
 
         realm.await(SimRealm.commitPeriod(c.site(), period -> period.withMasterGroup(period.group("far"))));
         realm.untilCaughtUp();
         assertThat(a.site().membership().period().master()).isEqualTo("c");
         assertThat(realm.await(a.gateway().users().find("anna"))).isNotNull();
-        assertThat(a.gateway().location(plain)).isEqualTo(new Replication.Location("group", null));
+        assertThat(a.gateway().location(plain)).isEqualTo(new ReplicationHooks.Location("group", null));
     }
 
     @Test

@@ -14,25 +14,25 @@ import io.spirula.rgw.gateway.Bucket;
 import io.spirula.rgw.gateway.ObjectGateway;
 import io.spirula.rgw.gateway.ObjectRow;
 import io.spirula.rgw.gateway.ObjectVersion;
-import io.spirula.rgw.gateway.Objects;
+import io.spirula.rgw.gateway.BucketObjects;
 import io.spirula.rgw.gateway.User;
-import io.spirula.rgw.gateway.UserSettings;
+import io.spirula.rgw.gateway.UserSettingNames;
 import io.spirula.rgw.lifecycle.LifecycleConfiguration;
 import io.spirula.rgw.lifecycle.LifecycleWorker;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.message.S3Exception;
 import io.spirula.rgw.store.Cell;
-import io.spirula.rgw.store.Position;
+import io.spirula.rgw.store.ScanPosition;
 import io.spirula.rgw.store.RowChange;
-import io.spirula.rgw.store.Section;
+import io.spirula.rgw.store.TableSection;
 import io.spirula.rgw.store.Table;
 import io.spirula.rgw.stream.Loop;
-import io.spirula.rgw.sync.Audit;
-import io.spirula.rgw.sync.Site;
+import io.spirula.rgw.sync.SyncVerifier;
+import io.spirula.rgw.sync.MultisiteAgent;
 import io.spirula.rgw.sync.SyncLimits;
 import io.spirula.rgw.sync.Transport;
-import io.spirula.rgw.zone.Backlog;
-import io.spirula.rgw.zone.Membership;
+import io.spirula.rgw.zone.SyncBacklog;
+import io.spirula.rgw.zone.RealmMembership;
 import io.spirula.rgw.zone.Period;
 import io.spirula.rgw.zone.SyncPolicy;
 import io.spirula.rgw.zone.SyncStatus;
@@ -89,7 +89,7 @@ class ReplicationTest {
 
     /** Returns the seconds until zone b has a number of objects. */
     private double secondsUntilArrived(int objects) {
-        Objects there = b.objects(PLAIN);
+        BucketObjects there = b.objects(PLAIN);
         long start = simulation.nowNanos();
         realm.until("all objects arrive", () -> realm.await(there.usage()).objects() == objects);
         return (simulation.nowNanos() - start) / 1e9;
@@ -107,7 +107,7 @@ class ReplicationTest {
     void aZoneThatWasAwayCatchesUpAtTheLinksSpeed(int size, int seconds) {
         int count = 27_000_000 / size;
         cut(true);
-        Objects objects = a.objects(PLAIN);
+        BucketObjects objects = a.objects(PLAIN);
         realm.await(Loop.each(
                 IntStream.range(0, count).boxed().toList(),
                 50,
@@ -239,18 +239,18 @@ class ReplicationTest {
         realm.await(a.gateway()
                 .users()
                 .replace(SimRealm.SYSTEM, SimRealm.SYSTEM.withKey(new User.AccessKey("sync-key", "new", "", true))));
-        realm.await(a.site().store().put(ZoneStore.SELF, new Membership.Self("a", "sync-key", "new")));
+        realm.await(a.site().store().put(ZoneStore.SELF, new RealmMembership.Self("a", "sync-key", "new")));
         put(b, PLAIN, "key", 10);
         pass(10);
         assertThat(peer(b).problem())
                 .startsWith("cannot call http://a-0: status 403, no system user there has this key");
-        realm.await(b.site().store().put(ZoneStore.SELF, new Membership.Self("b", "sync-key", "new")));
+        realm.await(b.site().store().put(ZoneStore.SELF, new RealmMembership.Self("b", "sync-key", "new")));
         assertEqualZones();
     }
 
     @Test
     void aRealmOfAnotherNameIsNotPulled() {
-        Membership.Self key = b.site().membership().self();
+        RealmMembership.Self key = b.site().membership().self();
         assertThatThrownBy(() -> realm.await(b.site().periods().pull(List.of("http://a-0"), "mars", key, false)))
                 .hasMessageContaining("realm is realm, not mars");
         realm.await(b.site().periods().pull(List.of("http://a-0"), "realm", key, false));
@@ -262,7 +262,7 @@ class ReplicationTest {
                 .users()
                 .replace(null, new User("anna", "Anna").withKey(new User.AccessKey("anna", "secret", "", true))));
         assertThatThrownBy(() -> realm.await(
-                        b.site().periods().pull("http://a-0", new Membership.Self("b", "anna", "secret"), false)))
+                        b.site().periods().pull("http://a-0", new RealmMembership.Self("b", "anna", "secret"), false)))
                 .hasMessageContaining("status 403");
     }
 
@@ -292,9 +292,9 @@ class ReplicationTest {
         pass(60);
         assertThat(has(b, PLAIN, "whole")).isTrue();
         assertThat(peer(a).backlog().buckets().getFirst().problem()).startsWith("damaged: cannot read it here: blob ");
-        Backlog told = requireNonNull(realm.await(b.site().store().find(ZoneStore.BACKLOG + "a", Backlog.class)));
+        SyncBacklog told = requireNonNull(realm.await(b.site().store().find(ZoneStore.BACKLOG + "a", SyncBacklog.class)));
         assertThat(realm.await(b.site().audit().missing(told)))
-                .extracting(Backlog.Change::key)
+                .extracting(SyncBacklog.Change::key)
                 .containsExactly("damaged");
         realm.await(a.objects(PLAIN).delete(Bytes.of("damaged"), null, "anna", version -> {}));
         assertEqualZones();
@@ -308,7 +308,7 @@ class ReplicationTest {
         realm.await(table.commit(
                 new RowChange(Bytes.of("key")).remove(ObjectRow.CELL).add("objects", -1)));
         assertThat(realm.await(b.site().audit().verify(b.bucket(PLAIN), "a")).listed())
-                .extracting(Audit.Difference::here)
+                .extracting(SyncVerifier.Difference::here)
                 .containsExactly(true);
         pass(70);
         assertThat(realm.await(b.site().audit().verify(b.bucket(PLAIN), "a")).differences())
@@ -323,13 +323,13 @@ class ReplicationTest {
         ObjectVersion older = put(a, VERSIONED, "key", 10);
         ObjectVersion newer = put(a, VERSIONED, "key", 10);
         Table table = a.gateway().store().table(a.bucket(VERSIONED).table());
-        realm.await(Position.start(Section.PENDING).scan(table, 10))
+        realm.await(ScanPosition.start(TableSection.PENDING).scan(table, 10))
                 .entries()
                 .forEach(mark -> realm.await(
-                        table.commit(new RowChange(mark.row()).remove(new Cell(Section.PENDING, mark.column())))));
+                        table.commit(new RowChange(mark.row()).remove(new Cell(TableSection.PENDING, mark.column())))));
         realm.await(a.objects(VERSIONED).delete(Bytes.of("key"), newer.id(), "anna", version -> {}));
         pass(5);
-        assertThat(realm.await(Position.start(Section.PENDING).scan(table, 10)).entries())
+        assertThat(realm.await(ScanPosition.start(TableSection.PENDING).scan(table, 10)).entries())
                 .anyMatch(mark -> mark.column().utf8().contains(older.id()));
     }
 
@@ -368,9 +368,9 @@ class ReplicationTest {
     void aGatewayFollowsAnAdministratorsPeriodAtOnce() {
         cut(true);
         SimZone.Gateway host = b.gateways.getFirst();
-        Site command = realm.await(ObjectGateway.open(
+        MultisiteAgent command = realm.await(ObjectGateway.open(
                         b.gateway().store(), host, host.random, Duration.ofHours(1), EncryptionSettings.DEFAULT)
-                .thenCompose(gateway -> Site.open(gateway, host.host, realm.transport(host), SyncLimits.DEFAULT)));
+                .thenCompose(gateway -> MultisiteAgent.open(gateway, host.host, realm.transport(host), SyncLimits.DEFAULT)));
         realm.await(SimRealm.commit(command, group -> group.withMaster("b")));
         Bucket bucket = requireNonNull(realm.await(RealmClients.create(b.gateway(), "after")));
         realm.await(SimRealm.commit(command, group -> group.without("a")));
@@ -394,7 +394,7 @@ class ReplicationTest {
         assertThat(has(b, VERSIONED, "key")).isTrue();
         assertThat(peer(a).periodProblem())
                 .startsWith("both sides have chosen a master while they were apart (a here, b there)");
-        Membership.Self key = a.site().membership().self();
+        RealmMembership.Self key = a.site().membership().self();
         assertThatThrownBy(() -> realm.await(a.site().periods().pull("http://b-0", key, false)))
                 .hasMessageContaining("does not follow");
         realm.await(a.site().periods().pull("http://b-0", key, true));
@@ -434,7 +434,7 @@ class ReplicationTest {
             realm.zones.forEach(zone -> zone.clockAhead = Duration.ofDays(days));
             pass(20);
             Table table = a.gateway().store().table(a.bucket(PLAIN).table());
-            assertThat(realm.await(Position.start(Section.REMOVED).scan(table, 10))
+            assertThat(realm.await(ScanPosition.start(TableSection.REMOVED).scan(table, 10))
                             .entries())
                     .hasSize(days < 30 ? 1 : 0);
         }
@@ -443,16 +443,16 @@ class ReplicationTest {
     @Test
     void theLimitedKeysOfASystemUserAreRefused() {
         User system = new User("system", "System")
-                .withSetting(UserSettings.SYSTEM, "true")
+                .withSetting(UserSettingNames.SYSTEM, "true")
                 .withKey(new User.AccessKey("sub", "secret", "reader", true));
         User masked = new User("masked", "Masked")
-                .withSetting(UserSettings.SYSTEM, "true")
-                .withSetting(UserSettings.OPERATIONS, "read")
+                .withSetting(UserSettingNames.SYSTEM, "true")
+                .withSetting(UserSettingNames.OPERATIONS, "read")
                 .withKey(new User.AccessKey("masked", "secret", "", true));
         for (User user : List.of(system, masked)) {
             realm.await(a.gateway().users().replace(null, user));
-            Membership.Self key =
-                    new Membership.Self("b", user.keys().getFirst().accessKey(), "secret");
+            RealmMembership.Self key =
+                    new RealmMembership.Self("b", user.keys().getFirst().accessKey(), "secret");
             assertThatThrownBy(() -> realm.await(b.site().periods().pull("http://a-0", key, false)))
                     .hasMessageContaining("status 403");
         }
@@ -465,7 +465,7 @@ class ReplicationTest {
             signed.add(authorization);
             return CompletableFuture.completedFuture(new Transport.Reply(412, Bytes.of("4000000000000")));
         };
-        Site site = realm.await(Site.open(b.gateway(), b.gateways.getFirst().host, stranger, SyncLimits.DEFAULT));
+        MultisiteAgent site = realm.await(MultisiteAgent.open(b.gateway(), b.gateways.getFirst().host, stranger, SyncLimits.DEFAULT));
         assertThatThrownBy(() -> realm.await(
                         site.periods().pull("http://a-0", site.membership().self(), false)))
                 .hasMessageContaining("cannot call");
@@ -502,7 +502,7 @@ class ReplicationTest {
     void anUploadThatBeganBeforeAZoneJoinedIsLogged() {
         Period.Group both = a.site().membership().period().masterGroup();
         realm.await(SimRealm.commit(a.site(), group -> group.without("b")));
-        Objects ofRequest = a.objects(PLAIN);
+        BucketObjects ofRequest = a.objects(PLAIN);
         realm.await(SimRealm.commit(a.site(), group -> both));
         pass(15);
         realm.await(clients.put(ofRequest, Bytes.of("key"), clients.data(10)));
@@ -578,7 +578,7 @@ class ReplicationTest {
     @Test
     void aClusterJoinsWithoutBucketsAndWithoutItsOwnKeyForEncryption() {
         SimRealm apart = new SimRealm(new Simulation(1), 1, 1, false);
-        Site site = apart.zones.getFirst().site();
+        MultisiteAgent site = apart.zones.getFirst().site();
         apart.await(site.gateway().masterKey());
         Bucket bucket = requireNonNull(apart.await(RealmClients.create(site.gateway(), "early")));
         apart.await(site.store().put(ZoneStore.PERIOD, a.site().membership().period()));

@@ -8,13 +8,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.it.sim.Simulation;
 import io.spirula.rgw.crypt.EncryptionSettings;
-import io.spirula.rgw.gateway.Attributes;
+import io.spirula.rgw.gateway.ObjectAttributeNames;
 import io.spirula.rgw.gateway.Bucket;
 import io.spirula.rgw.gateway.ObjectGateway;
 import io.spirula.rgw.gateway.User;
-import io.spirula.rgw.sync.Site;
+import io.spirula.rgw.sync.MultisiteAgent;
 import io.spirula.rgw.sync.SyncLimits;
-import io.spirula.rgw.zone.Membership;
+import io.spirula.rgw.zone.RealmMembership;
 import io.spirula.rgw.zone.Period;
 import io.spirula.rgw.zone.SyncPolicy;
 import io.spirula.rgw.zone.ZoneStore;
@@ -62,9 +62,9 @@ class SyncProgressTest {
         realm.link(a, b).maxBodyBytes = 1 << 20;
         SimZone.Gateway host = a.gateways.getFirst();
         // An administrator's command sends nothing itself, so only the log has its change.
-        Site command = realm.await(ObjectGateway.open(
+        MultisiteAgent command = realm.await(ObjectGateway.open(
                         a.gateway().store(), host, host.random, Duration.ofHours(1), EncryptionSettings.DEFAULT)
-                .thenCompose(gateway -> Site.open(gateway, host.host, realm.transport(host), SyncLimits.DEFAULT)));
+                .thenCompose(gateway -> MultisiteAgent.open(gateway, host.host, realm.transport(host), SyncLimits.DEFAULT)));
         for (int i = 0; i < 12; i++) {
             put("refused", 1_100_000);
             pass(3);
@@ -160,7 +160,7 @@ class SyncProgressTest {
         realm.untilCaughtUp();
         realm.await(SimRealm.commit(a.site(), group -> group.without("b")));
         realm.await(b.site().store().leave());
-        Membership.Self self = new Membership.Self("again", "sync-key", "secret");
+        RealmMembership.Self self = new RealmMembership.Self("again", "sync-key", "secret");
         realm.await(b.site().periods().pull("http://a-0", self, false));
         realm.await(b.site().periods().prepareJoin());
         realm.await(b.site().store().put(ZoneStore.SELF, self));
@@ -200,14 +200,14 @@ class SyncProgressTest {
                 .update(
                         key,
                         id,
-                        old -> old.withAttribute(Attributes.RETENTION_MODE, "COMPLIANCE")
-                                .withAttribute(Attributes.RETAIN_UNTIL, "2100-01-01T00:00:00Z")));
+                        old -> old.withAttribute(ObjectAttributeNames.RETENTION_MODE, "COMPLIANCE")
+                                .withAttribute(ObjectAttributeNames.RETAIN_UNTIL, "2100-01-01T00:00:00Z")));
         realm.await(b.objects(VERSIONED).delete(key, id, "anna", version -> {}));
         realm.links.values().forEach(SimLink::heal);
         realm.untilCaughtUp();
         assertThat(requireNonNull(realm.await(b.objects(VERSIONED).find(key, id)))
                         .attributes())
-                .containsEntry(Attributes.RETENTION_MODE, "COMPLIANCE");
+                .containsEntry(ObjectAttributeNames.RETENTION_MODE, "COMPLIANCE");
         assertThat(ZoneContents.read(realm, a, clients).difference(ZoneContents.read(realm, b, clients)))
                 .isEmpty();
     }

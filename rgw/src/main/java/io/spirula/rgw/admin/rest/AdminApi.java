@@ -4,22 +4,22 @@ import io.spirula.common.format.Formatter;
 import io.spirula.common.types.Uuid;
 import io.spirula.rgw.admin.AccountAdmin;
 import io.spirula.rgw.admin.AdminException;
-import io.spirula.rgw.admin.Metadata;
-import io.spirula.rgw.admin.Parameters;
-import io.spirula.rgw.admin.SyncDocument;
+import io.spirula.rgw.admin.MetadataAdmin;
+import io.spirula.rgw.admin.AdminParameters;
+import io.spirula.rgw.admin.SyncStatusDocument;
 import io.spirula.rgw.admin.UsageDocument;
 import io.spirula.rgw.admin.UserAdmin;
-import io.spirula.rgw.admin.Zone;
+import io.spirula.rgw.admin.ZoneDocument;
 import io.spirula.rgw.gateway.ObjectGateway;
 import io.spirula.rgw.gateway.User;
 import io.spirula.rgw.message.Request;
 import io.spirula.rgw.message.Response;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.message.S3Exception;
-import io.spirula.rgw.message.UriText;
+import io.spirula.rgw.message.UriEncoding;
 import io.spirula.rgw.stream.Failures;
 import io.spirula.rgw.usage.UsageFilter;
-import io.spirula.rgw.zone.Membership;
+import io.spirula.rgw.zone.RealmMembership;
 import io.spirula.rgw.zone.SyncStatus;
 import io.spirula.rgw.zone.ZoneStore;
 import java.util.ArrayList;
@@ -95,12 +95,12 @@ public record AdminApi(ObjectGateway gateway, UserAdmin users, String entry) {
         return store.membership().thenCompose(membership -> {
             if (wantsStatus) {
                 return store.find(ZoneStore.STATUS, SyncStatus.class)
-                        .thenApply(status -> call.respond(SyncDocument.write(out, membership, status)));
+                        .thenApply(status -> call.respond(SyncStatusDocument.write(out, membership, status)));
             }
             // The capability to read the zone must not give away the key of a system user.
-            Membership.Self self = new Membership.Self(
+            RealmMembership.Self self = new RealmMembership.Self(
                     membership.self().id(), membership.self().accessKey(), "");
-            Zone.zone(out, call.gateway().placement(), membership.period(), self);
+            ZoneDocument.zone(out, call.gateway().placement(), membership.period(), self);
             return CompletableFuture.completedFuture(call.respond(out));
         });
     }
@@ -111,7 +111,7 @@ public record AdminApi(ObjectGateway gateway, UserAdmin users, String entry) {
 
     private static CompletableFuture<Response> account(AdminCall call) {
         AccountAdmin accounts = new AccountAdmin(call.gateway());
-        Parameters parameters = call.parameters();
+        AdminParameters parameters = call.parameters();
         Function<User, Response> show = account -> call.respond(AccountAdmin.write(account, call.formatter()));
         return switch (call.request().method()) {
             case "POST" -> accounts.create(parameters).thenApply(show);
@@ -126,7 +126,7 @@ public record AdminApi(ObjectGateway gateway, UserAdmin users, String entry) {
     }
 
     private static CompletableFuture<Response> usage(AdminCall call) {
-        Parameters parameters = call.parameters();
+        AdminParameters parameters = call.parameters();
         UsageFilter filter;
         try {
             filter = parameters.usageFilter("");
@@ -151,9 +151,9 @@ public record AdminApi(ObjectGateway gateway, UserAdmin users, String entry) {
 
     private static CompletableFuture<Response> metadata(AdminCall call, List<String> path) {
         requireGet(call);
-        Metadata metadata = new Metadata(call.gateway());
+        MetadataAdmin metadata = new MetadataAdmin(call.gateway());
         Formatter out = call.formatter();
-        String section = path.size() < 2 ? "" : UriText.decode(path.get(1), false);
+        String section = path.size() < 2 ? "" : UriEncoding.decode(path.get(1), false);
         if (call.has("key")) {
             return metadata.write(section + ":" + call.parameters().text("key"), out)
                     .thenApply(x -> call.respond(out));

@@ -5,14 +5,14 @@ import io.spirula.common.format.Formatter;
 import io.spirula.common.json.JsonFormatter;
 import io.spirula.rgw.admin.AdminError;
 import io.spirula.rgw.admin.BucketAdmin;
-import io.spirula.rgw.admin.Capabilities;
-import io.spirula.rgw.admin.Parameters;
+import io.spirula.rgw.admin.UserCaps;
+import io.spirula.rgw.admin.AdminParameters;
 import io.spirula.rgw.admin.UserAdmin;
 import io.spirula.rgw.gateway.ObjectGateway;
 import io.spirula.rgw.gateway.OperationMask;
 import io.spirula.rgw.gateway.User;
-import io.spirula.rgw.gateway.UserSettings;
-import io.spirula.rgw.message.Query;
+import io.spirula.rgw.gateway.UserSettingNames;
+import io.spirula.rgw.message.QueryParameters;
 import io.spirula.rgw.message.Request;
 import io.spirula.rgw.message.Response;
 import io.spirula.rgw.message.S3Error;
@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * @param parameters the query, with the names that radosgw-admin's options have
  */
 record AdminCall(
-        ObjectGateway gateway, UserAdmin users, @Nullable User user, Request request, Parameters parameters) {
+        ObjectGateway gateway, UserAdmin users, @Nullable User user, Request request, AdminParameters parameters) {
     /** Parameters that have other names than the options of radosgw-admin. */
     private static final Map<String, String> NAMES = Map.of(
             "user-caps",
@@ -47,13 +47,13 @@ record AdminCall(
 
     static AdminCall of(ObjectGateway gateway, UserAdmin users, @Nullable User user, Request request) {
         Map<String, String> values = new HashMap<>();
-        for (Query.Parameter parameter : request.query().all()) {
+        for (QueryParameters.Parameter parameter : request.query().all()) {
             // The first one of a name may be a subresource, such as subuser in "?subuser&subuser=alice:s".
             if (!parameter.value().isEmpty() || !values.containsKey(parameter.name())) {
                 values.put(NAMES.getOrDefault(parameter.name(), parameter.name()), parameter.value());
             }
         }
-        return new AdminCall(gateway, users, user, request, new Parameters(values));
+        return new AdminCall(gateway, users, user, request, new AdminParameters(values));
     }
 
     /** Returns whether the query has a name, with or without a value. */
@@ -66,11 +66,11 @@ record AdminCall(
      * "write".
      */
     AdminCall needing(String type) {
-        int needed = request.method().equals("GET") ? Capabilities.READ : Capabilities.WRITE;
-        if (user == null || !user.isAdministrator() && !Capabilities.allow(user, type, needed)) {
+        int needed = request.method().equals("GET") ? UserCaps.READ : UserCaps.WRITE;
+        if (user == null || !user.isAdministrator() && !UserCaps.allow(user, type, needed)) {
             throw S3Error.ACCESS_DENIED.exception();
         }
-        OperationMask mask = OperationMask.of(user.settings().get(UserSettings.OPERATIONS));
+        OperationMask mask = OperationMask.of(user.settings().get(UserSettingNames.OPERATIONS));
         S3Error.ACCESS_DENIED.throwUnless(
                 switch (request.method()) {
                     case "GET" -> mask.read();

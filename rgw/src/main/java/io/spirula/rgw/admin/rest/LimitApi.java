@@ -8,13 +8,13 @@ import io.spirula.common.format.Formatter;
 import io.spirula.common.json.Jackson;
 import io.spirula.rgw.admin.AdminError;
 import io.spirula.rgw.admin.AdminException;
-import io.spirula.rgw.admin.Parameters;
+import io.spirula.rgw.admin.AdminParameters;
 import io.spirula.rgw.admin.UserDocument;
 import io.spirula.rgw.gateway.Quota;
 import io.spirula.rgw.gateway.User;
 import io.spirula.rgw.message.Response;
 import io.spirula.rgw.ratelimit.RateLimit;
-import io.spirula.rgw.stream.Gatherer;
+import io.spirula.rgw.stream.ByteAccumulator;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
 
@@ -80,7 +80,7 @@ record LimitApi(AdminCall call) {
             Quota quota = quota(parse(body));
             return old -> quota;
         }
-        Parameters parameters = call.parameters();
+        AdminParameters parameters = call.parameters();
         return old -> new Quota(
                 parameters.isOn("enabled", old.enabled()),
                 parameters.has("max-size-kb")
@@ -111,7 +111,7 @@ record LimitApi(AdminCall call) {
     }
 
     private CompletableFuture<String> body() {
-        return Gatherer.all(call.request().body(), size -> {
+        return ByteAccumulator.all(call.request().body(), size -> {
                     AdminError.INVALID.throwIf(size > MAX_BODY_BYTES, "The body is too long.");
                 })
                 .thenApply(Bytes::utf8);
@@ -119,7 +119,7 @@ record LimitApi(AdminCall call) {
 
     /** Shows or changes the rate limit of a user or a bucket, as newer releases of Ceph do. */
     CompletableFuture<Response> rateLimit() {
-        Parameters parameters = call.parameters();
+        AdminParameters parameters = call.parameters();
         boolean ofBucket = parameters.text("ratelimit-scope").equals("bucket");
         if (!ofBucket && !parameters.text("ratelimit-scope").equals("user")) {
             throw AdminError.INVALID.exception("ratelimit-scope is user or bucket.");
@@ -131,7 +131,7 @@ record LimitApi(AdminCall call) {
         };
     }
 
-    private CompletableFuture<Response> showRateLimit(Parameters parameters, boolean ofBucket) {
+    private CompletableFuture<Response> showRateLimit(AdminParameters parameters, boolean ofBucket) {
         AdminException missing = AdminError.NO_SUCH_BUCKET.exception("There is no such bucket.");
         return (ofBucket
                         ? call.buckets()
@@ -146,7 +146,7 @@ record LimitApi(AdminCall call) {
                 });
     }
 
-    private CompletableFuture<Response> changeRateLimit(Parameters parameters, boolean ofBucket) {
+    private CompletableFuture<Response> changeRateLimit(AdminParameters parameters, boolean ofBucket) {
         UnaryOperator<RateLimit> change = old -> new RateLimit(
                 parameters.isOn("enabled", old.enabled()),
                 parameters.number("max-read-ops", old.readRequests()),

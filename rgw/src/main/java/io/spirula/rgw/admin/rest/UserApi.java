@@ -2,13 +2,13 @@ package io.spirula.rgw.admin.rest;
 
 import io.spirula.common.format.Formatter;
 import io.spirula.rgw.admin.AdminError;
-import io.spirula.rgw.admin.Metadata;
-import io.spirula.rgw.admin.Parameters;
+import io.spirula.rgw.admin.MetadataAdmin;
+import io.spirula.rgw.admin.AdminParameters;
 import io.spirula.rgw.admin.UserAdmin;
 import io.spirula.rgw.admin.UserDocument;
-import io.spirula.rgw.gateway.Usage;
+import io.spirula.rgw.gateway.StorageUsage;
 import io.spirula.rgw.gateway.User;
-import io.spirula.rgw.gateway.UserSettings;
+import io.spirula.rgw.gateway.UserSettingNames;
 import io.spirula.rgw.message.Response;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 record UserApi(AdminCall call) {
     CompletableFuture<Response> run() {
         UserAdmin users = call.users();
-        Parameters parameters = call.parameters();
+        AdminParameters parameters = call.parameters();
         String part = call.has("quota")
                 ? "quota"
                 : call.has("key") ? "key" : call.has("subuser") ? "subuser" : call.has("caps") ? "caps" : "";
@@ -47,14 +47,14 @@ record UserApi(AdminCall call) {
     /** Refuses the flags system and admin unless the sender has one of them. */
     private void checkFlags() {
         User sender = call.user();
-        for (String flag : List.of(UserSettings.SYSTEM, UserSettings.ADMIN)) {
+        for (String flag : List.of(UserSettingNames.SYSTEM, UserSettingNames.ADMIN)) {
             if (call.parameters().isOn(flag) && (sender == null || !sender.isAdministrator())) {
                 throw AdminError.INVALID.exception("only a system user may set the flag " + flag);
             }
         }
     }
 
-    private Response document(User user, @Nullable Usage usage) {
+    private Response document(User user, @Nullable StorageUsage usage) {
         Formatter out = call.formatter().openObject("user_info");
         new UserDocument(out).members(user, true);
         if (usage != null) {
@@ -82,7 +82,7 @@ record UserApi(AdminCall call) {
     }
 
     private CompletableFuture<Response> list() {
-        Metadata metadata = new Metadata(call.gateway());
+        MetadataAdmin metadata = new MetadataAdmin(call.gateway());
         Formatter out = call.formatter();
         if (call.parameters().has("max-entries")) {
             return metadata.list("user", call.parameters(), out).thenApply(x -> call.respond(out));

@@ -1,8 +1,8 @@
 package io.spirula.rgw.iam.action;
 
 import io.spirula.rgw.gateway.User;
-import io.spirula.rgw.gateway.UserSettings;
-import io.spirula.rgw.iam.Accounts;
+import io.spirula.rgw.gateway.UserSettingNames;
+import io.spirula.rgw.iam.AccountRegistry;
 import io.spirula.rgw.message.Response;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.policy.Action;
@@ -19,7 +19,7 @@ final class AccessKeyActions {
 
     private AccessKeyActions() {}
 
-    static void addTo(Map<String, QueryProtocol.Action> actions) {
+    static void addTo(Map<String, AwsQueryProtocol.Action> actions) {
         actions.put("CreateAccessKey", AccessKeyActions::create);
         actions.put("UpdateAccessKey", AccessKeyActions::update);
         actions.put("DeleteAccessKey", AccessKeyActions::delete);
@@ -31,17 +31,17 @@ final class AccessKeyActions {
         xml.text("UserName", user.displayName())
                 .text("AccessKeyId", key.accessKey())
                 .text("Status", key.active() ? "Active" : "Inactive")
-                .text("CreateDate", created == null ? Accounts.created(user) : Instant.parse(created));
+                .text("CreateDate", created == null ? AccountRegistry.created(user) : Instant.parse(created));
     }
 
-    private static CompletableFuture<Response> create(ActionRequest request) {
+    private static CompletableFuture<Response> create(IamRequest request) {
         User account = request.account();
         User.AccessKey key = request.gateway().newAccessKey();
         String now = request.gateway().clock().now().toString();
         return UserActions.find(request, Action.CREATE_ACCESS_KEY)
                 .thenCompose(user -> request.users().update(user.id(), before -> {
                     requireNoGain(request, before);
-                    Accounts.Limit.ACCESS_KEYS_PER_USER.requireMore(
+                    AccountRegistry.Limit.ACCESS_KEYS_PER_USER.requireMore(
                             account, before.keys().size());
                     return before.withKey(key).withSetting(CREATED + key.accessKey(), now);
                 }))
@@ -55,12 +55,12 @@ final class AccessKeyActions {
         return S3Error.NO_SUCH_ENTITY.throwIfNull(user.key(accessKey), "The user has no access key %s.", accessKey);
     }
 
-    private static CompletableFuture<Response> update(ActionRequest request) {
+    private static CompletableFuture<Response> update(IamRequest request) {
         String id = request.required("AccessKeyId");
         boolean active = switch (request.required("Status")) {
             case "Active" -> true;
             case "Inactive" -> false;
-            default -> throw ActionRequest.invalid("Status must be Active or Inactive");
+            default -> throw IamRequest.invalid("Status must be Active or Inactive");
         };
         return UserActions.find(request, Action.UPDATE_ACCESS_KEY)
                 .thenCompose(user -> request.users().update(user.id(), before -> {
@@ -70,7 +70,7 @@ final class AccessKeyActions {
                 .thenApply(x -> request.done());
     }
 
-    private static CompletableFuture<Response> delete(ActionRequest request) {
+    private static CompletableFuture<Response> delete(IamRequest request) {
         String id = request.required("AccessKeyId");
         return UserActions.find(request, Action.DELETE_ACCESS_KEY)
                 .thenCompose(user -> request.users().update(user.id(), before -> {
@@ -82,7 +82,7 @@ final class AccessKeyActions {
                 .thenApply(x -> request.done());
     }
 
-    private static CompletableFuture<Response> list(ActionRequest request) {
+    private static CompletableFuture<Response> list(IamRequest request) {
         return UserActions.find(request, Action.LIST_ACCESS_KEYS).thenApply(user -> {
             List<User.AccessKey> keys = user.keys().stream()
                     .sorted(Comparator.comparing(User.AccessKey::accessKey))
@@ -93,9 +93,9 @@ final class AccessKeyActions {
     }
 
     /** Keeps the rights that an operator gave one member from the others of its account. */
-    private static void requireNoGain(ActionRequest request, User user) {
+    private static void requireNoGain(IamRequest request, User user) {
         boolean privileged = user.isAdministrator()
-                || !user.settingsUnder(UserSettings.CAPABILITY).isEmpty();
+                || !user.settingsUnder(UserSettingNames.CAPABILITY).isEmpty();
         S3Error.ACCESS_DENIED.throwIf(
                 privileged && !user.id().equals(request.caller().id()),
                 "Users with administrative rights create their own keys.");

@@ -1,9 +1,9 @@
 package io.spirula.rgw.iam.action;
 
 import io.spirula.rgw.gateway.User;
-import io.spirula.rgw.iam.Accounts;
-import io.spirula.rgw.iam.Group;
-import io.spirula.rgw.iam.Policies;
+import io.spirula.rgw.iam.AccountRegistry;
+import io.spirula.rgw.iam.IamGroup;
+import io.spirula.rgw.iam.IdentityPolicies;
 import io.spirula.rgw.message.Response;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.policy.Action;
@@ -23,7 +23,7 @@ final class GroupActions {
 
     private GroupActions() {}
 
-    static void addTo(Map<String, QueryProtocol.Action> actions) {
+    static void addTo(Map<String, AwsQueryProtocol.Action> actions) {
         actions.put("CreateGroup", GroupActions::create);
         actions.put("GetGroup", GroupActions::get);
         actions.put("UpdateGroup", GroupActions::update);
@@ -35,15 +35,15 @@ final class GroupActions {
     }
 
     /** Returns the group that the parameter GroupName names. */
-    static CompletableFuture<Group> find(ActionRequest request, Action action) {
+    static CompletableFuture<IamGroup> find(IamRequest request, Action action) {
         String account = request.account().id();
         String name = request.required("GroupName");
         return request.groups()
-                .findByKey(Group.key(account, name))
-                .thenApply(found -> request.authorized(found, Group::arn, action, "group/" + name, ""));
+                .findByKey(IamGroup.key(account, name))
+                .thenApply(found -> request.authorized(found, IamGroup::arn, action, "group/" + name, ""));
     }
 
-    private static void write(XmlWriter xml, Group group) {
+    private static void write(XmlWriter xml, IamGroup group) {
         xml.text("Path", group.path())
                 .text("GroupName", group.name())
                 .text("GroupId", group.id())
@@ -51,32 +51,32 @@ final class GroupActions {
                 .text("CreateDate", Instant.ofEpochMilli(group.createdMs()));
     }
 
-    private static CompletableFuture<Response> create(ActionRequest request) {
+    private static CompletableFuture<Response> create(IamRequest request) {
         User account = request.account();
-        Group group = new Group(
+        IamGroup group = new IamGroup(
                 request.gateway().uniqueName(),
                 account.id(),
                 request.path("Path", "/"),
                 request.name("GroupName", MAX_NAME),
                 request.nowMs(),
-                Policies.NONE);
+                IdentityPolicies.NONE);
         request.authorize(Action.CREATE_GROUP, group.arn(), "");
         return request.groups()
-                .list(account.id(), Group::id)
+                .list(account.id(), IamGroup::id)
                 .thenCompose(groups -> {
-                    Accounts.Limit.GROUPS.requireMore(account, groups.size());
+                    AccountRegistry.Limit.GROUPS.requireMore(account, groups.size());
                     return request.groups().create(group);
                 })
                 .thenApply(created -> request.answer("Group", created, GroupActions::write));
     }
 
-    private static CompletableFuture<List<User>> members(ActionRequest request, Group group) {
+    private static CompletableFuture<List<User>> members(IamRequest request, IamGroup group) {
         return request.users()
-                .members(group.account(), Policies.NONE::storedIn)
+                .members(group.account(), IdentityPolicies.NONE::storedIn)
                 .thenApply(users -> users.stream().filter(group::hasMember).toList());
     }
 
-    private static CompletableFuture<Response> get(ActionRequest request) {
+    private static CompletableFuture<Response> get(IamRequest request) {
         return find(request, Action.GET_GROUP)
                 .thenCompose(group -> members(request, group)
                         .thenApply(users -> request.answer(xml -> {
@@ -85,9 +85,9 @@ final class GroupActions {
                         })));
     }
 
-    private static CompletableFuture<Response> update(ActionRequest request) {
+    private static CompletableFuture<Response> update(IamRequest request) {
         String newName = request.findName("NewGroupName", MAX_NAME);
-        UnaryOperator<Group> edit = group ->
+        UnaryOperator<IamGroup> edit = group ->
                 group.withName(request.path("NewPath", group.path()), newName == null ? group.name() : newName);
         return find(request, Action.UPDATE_GROUP)
                 .thenCompose(group -> {
@@ -97,7 +97,7 @@ final class GroupActions {
                 .thenApply(x -> request.done());
     }
 
-    private static CompletableFuture<Response> delete(ActionRequest request) {
+    private static CompletableFuture<Response> delete(IamRequest request) {
         return find(request, Action.DELETE_GROUP)
                 .thenCompose(group -> members(request, group).thenCompose(users -> {
                     if (!users.isEmpty() || !group.policies().none()) {
@@ -108,27 +108,27 @@ final class GroupActions {
                 .thenApply(x -> request.done());
     }
 
-    private static Response page(ActionRequest request, Stream<Group> groups) {
-        return request.answerPage("Groups", groups.toList(), Group::key, GroupActions::write);
+    private static Response page(IamRequest request, Stream<IamGroup> groups) {
+        return request.answerPage("Groups", groups.toList(), IamGroup::key, GroupActions::write);
     }
 
-    private static CompletableFuture<Response> list(ActionRequest request) {
+    private static CompletableFuture<Response> list(IamRequest request) {
         String account = request.account().id();
         String prefix = request.get("PathPrefix", "/");
         request.authorize(Action.LIST_GROUPS, Arn.ofIam(account, "group" + prefix), "");
         return request.groups()
-                .list(account, group -> group.withPolicies(Policies.NONE))
+                .list(account, group -> group.withPolicies(IdentityPolicies.NONE))
                 .thenApply(all ->
                         page(request, all.stream().filter(group -> group.path().startsWith(prefix))));
     }
 
-    private static CompletableFuture<Response> change(ActionRequest request, Action action, boolean member) {
+    private static CompletableFuture<Response> change(IamRequest request, Action action, boolean member) {
         String name = request.required("UserName");
         return find(request, action)
                 .thenCompose(group -> request.users()
                         .findMember(group.account(), name)
                         .thenCompose(user -> {
-                            if (user == null || Accounts.isRoot(user) || !member && !group.hasMember(user)) {
+                            if (user == null || AccountRegistry.isRoot(user) || !member && !group.hasMember(user)) {
                                 throw S3Error.NO_SUCH_ENTITY.exception("There is no user " + name + ".");
                             }
                             return request.users().update(user.id(), before -> group.withMember(before, member));
@@ -136,10 +136,10 @@ final class GroupActions {
                         .thenApply(x -> request.done()));
     }
 
-    private static CompletableFuture<Response> listOfUser(ActionRequest request) {
+    private static CompletableFuture<Response> listOfUser(IamRequest request) {
         request.required("UserName");
         return UserActions.find(request, Action.LIST_GROUPS_FOR_USER)
-                .thenCompose(user -> request.groups().findAll(Group.of(user)))
-                .thenApply(all -> page(request, all.stream().sorted(Comparator.comparing(Group::key))));
+                .thenCompose(user -> request.groups().findAll(IamGroup.of(user)))
+                .thenApply(all -> page(request, all.stream().sorted(Comparator.comparing(IamGroup::key))));
     }
 }

@@ -3,11 +3,11 @@ package io.spirula.rgw.iam.action;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.rgw.gateway.User;
 import io.spirula.rgw.iam.ManagedPolicy;
-import io.spirula.rgw.iam.Policies;
+import io.spirula.rgw.iam.IdentityPolicies;
 import io.spirula.rgw.message.Response;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.message.S3Exception;
-import io.spirula.rgw.message.UriText;
+import io.spirula.rgw.message.UriEncoding;
 import io.spirula.rgw.policy.Action;
 import io.spirula.rgw.policy.PolicyDocument;
 import java.util.List;
@@ -18,23 +18,23 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** The operations on the policies of users, groups and roles. They are the same for all three. */
-record PolicyActions(String kind, BiFunction<ActionRequest, Action, CompletableFuture<Holder>> finder) {
+record PolicyActions(String kind, BiFunction<IamRequest, Action, CompletableFuture<Holder>> finder) {
     private static final int MAX_NAME = 128;
 
     /** A user, a group or a role, with its policies and the way to change them. */
-    private record Holder(Policies policies, @Nullable String tenant, Update update) {}
+    private record Holder(IdentityPolicies policies, @Nullable String tenant, Update update) {}
 
     private interface Update {
-        CompletableFuture<?> apply(UnaryOperator<Policies> edit);
+        CompletableFuture<?> apply(UnaryOperator<IdentityPolicies> edit);
     }
 
-    static void addTo(Map<String, QueryProtocol.Action> actions) {
+    static void addTo(Map<String, AwsQueryProtocol.Action> actions) {
         new PolicyActions("User", PolicyActions::user).add(actions);
         new PolicyActions("Group", PolicyActions::group).add(actions);
         new PolicyActions("Role", PolicyActions::role).add(actions);
     }
 
-    private void add(Map<String, QueryProtocol.Action> actions) {
+    private void add(Map<String, AwsQueryProtocol.Action> actions) {
         actions.put("Put" + kind + "Policy", this::put);
         actions.put("Get" + kind + "Policy", this::get);
         actions.put("List" + kind + "Policies", this::list);
@@ -44,26 +44,26 @@ record PolicyActions(String kind, BiFunction<ActionRequest, Action, CompletableF
         actions.put("ListAttached" + kind + "Policies", this::listAttached);
     }
 
-    private CompletableFuture<Holder> find(ActionRequest request) {
+    private CompletableFuture<Holder> find(IamRequest request) {
         return finder.apply(request, Action.named("iam:" + request.required("Action")));
     }
 
     /** Finds a user by its name in the sender's account, or by its ID if the sender belongs to none. */
-    private static CompletableFuture<Holder> user(ActionRequest request, Action action) {
+    private static CompletableFuture<Holder> user(IamRequest request, Action action) {
         String name = request.required("UserName");
         CompletableFuture<User> found = request.caller().identity().account() == null
                 ? request.users().find(name).thenApply(user -> UserActions.authorized(request, user, action))
                 : UserActions.find(request, action);
         return found.thenApply(user -> new Holder(
-                Policies.of(user),
+                IdentityPolicies.of(user),
                 user.account() == null ? user.tenant() : null,
                 edit -> request.users()
                         .update(
                                 user.id(),
-                                before -> edit.apply(Policies.of(before)).storedIn(before))));
+                                before -> edit.apply(IdentityPolicies.of(before)).storedIn(before))));
     }
 
-    private static CompletableFuture<Holder> group(ActionRequest request, Action action) {
+    private static CompletableFuture<Holder> group(IamRequest request, Action action) {
         return GroupActions.find(request, action)
                 .thenApply(group -> new Holder(
                         group.policies(),
@@ -72,7 +72,7 @@ record PolicyActions(String kind, BiFunction<ActionRequest, Action, CompletableF
                                 .update(group.id(), before -> before.withPolicies(edit.apply(before.policies())))));
     }
 
-    private static CompletableFuture<Holder> role(ActionRequest request, Action action) {
+    private static CompletableFuture<Holder> role(IamRequest request, Action action) {
         return RoleActions.find(request, action)
                 .thenApply(role -> new Holder(
                         role.policies(),
@@ -85,7 +85,7 @@ record PolicyActions(String kind, BiFunction<ActionRequest, Action, CompletableF
         return S3Error.NO_SUCH_ENTITY.exception("There is no policy " + policy + ".");
     }
 
-    private CompletableFuture<Response> put(ActionRequest request) {
+    private CompletableFuture<Response> put(IamRequest request) {
         String name = request.name("PolicyName", MAX_NAME);
         String document = request.required("PolicyDocument");
         return find(request)
@@ -102,7 +102,7 @@ record PolicyActions(String kind, BiFunction<ActionRequest, Action, CompletableF
                 .thenApply(x -> request.done());
     }
 
-    private CompletableFuture<Response> get(ActionRequest request) {
+    private CompletableFuture<Response> get(IamRequest request) {
         String name = request.required("PolicyName");
         return find(request).thenApply(holder -> {
             String document = holder.policies.inline().get(name);
@@ -111,18 +111,18 @@ record PolicyActions(String kind, BiFunction<ActionRequest, Action, CompletableF
             }
             return request.answer(xml -> xml.text(kind + "Name", request.required(kind + "Name"))
                     .text("PolicyName", name)
-                    .text("PolicyDocument", UriText.encode(document)));
+                    .text("PolicyDocument", UriEncoding.encode(document)));
         });
     }
 
-    private CompletableFuture<Response> list(ActionRequest request) {
+    private CompletableFuture<Response> list(IamRequest request) {
         return find(request).thenApply(holder -> {
             List<String> names = List.copyOf(holder.policies.inline().keySet());
             return request.answerPage("PolicyNames", names, name -> name, (xml, name) -> xml.value(Bytes.of(name)));
         });
     }
 
-    private CompletableFuture<Response> delete(ActionRequest request) {
+    private CompletableFuture<Response> delete(IamRequest request) {
         String name = request.required("PolicyName");
         return change(request, policies -> {
             if (!policies.inline().containsKey(name)) {
@@ -132,7 +132,7 @@ record PolicyActions(String kind, BiFunction<ActionRequest, Action, CompletableF
         });
     }
 
-    private CompletableFuture<Response> attach(ActionRequest request, boolean attached) {
+    private CompletableFuture<Response> attach(IamRequest request, boolean attached) {
         String arn = request.required("PolicyArn");
         return change(request, policies -> {
             boolean known = attached
@@ -145,11 +145,11 @@ record PolicyActions(String kind, BiFunction<ActionRequest, Action, CompletableF
         });
     }
 
-    private CompletableFuture<Response> change(ActionRequest request, UnaryOperator<Policies> edit) {
+    private CompletableFuture<Response> change(IamRequest request, UnaryOperator<IdentityPolicies> edit) {
         return find(request).thenCompose(holder -> holder.update.apply(edit)).thenApply(x -> request.done());
     }
 
-    private CompletableFuture<Response> listAttached(ActionRequest request) {
+    private CompletableFuture<Response> listAttached(IamRequest request) {
         return find(request).thenApply(holder -> {
             List<String> arns = List.copyOf(holder.policies.attached());
             return request.answerPage(

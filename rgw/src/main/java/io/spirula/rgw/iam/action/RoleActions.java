@@ -1,12 +1,12 @@
 package io.spirula.rgw.iam.action;
 
 import io.spirula.rgw.gateway.User;
-import io.spirula.rgw.iam.Accounts;
-import io.spirula.rgw.iam.Policies;
+import io.spirula.rgw.iam.AccountRegistry;
+import io.spirula.rgw.iam.IdentityPolicies;
 import io.spirula.rgw.iam.Role;
 import io.spirula.rgw.message.Response;
 import io.spirula.rgw.message.S3Error;
-import io.spirula.rgw.message.UriText;
+import io.spirula.rgw.message.UriEncoding;
 import io.spirula.rgw.policy.Action;
 import io.spirula.rgw.policy.Arn;
 import io.spirula.rgw.policy.PolicyDocument;
@@ -35,7 +35,7 @@ final class RoleActions {
 
     private RoleActions() {}
 
-    static void addTo(Map<String, QueryProtocol.Action> actions) {
+    static void addTo(Map<String, AwsQueryProtocol.Action> actions) {
         actions.put("CreateRole", RoleActions::create);
         actions.put(
                 "GetRole",
@@ -59,7 +59,7 @@ final class RoleActions {
     }
 
     /** Returns the role that the parameter RoleName names. */
-    static CompletableFuture<Role> find(ActionRequest request, Action action) {
+    static CompletableFuture<Role> find(IamRequest request, Action action) {
         String name = request.required("RoleName");
         return request.roles()
                 .findByKey(Role.key(request.owner(), name))
@@ -72,7 +72,7 @@ final class RoleActions {
                 .text("RoleId", role.id())
                 .text("Arn", role.arn().toString())
                 .text("CreateDate", Instant.ofEpochMilli(role.createdMs()))
-                .text("AssumeRolePolicyDocument", UriText.encode(role.trustPolicy()))
+                .text("AssumeRolePolicyDocument", UriEncoding.encode(role.trustPolicy()))
                 .text("Description", role.description())
                 .text("MaxSessionDuration", role.maxSessionSeconds());
         if (!role.tags().isEmpty()) {
@@ -84,7 +84,7 @@ final class RoleActions {
         xml.text("Key", tag.getKey()).text("Value", tag.getValue());
     }
 
-    private static String trustPolicy(ActionRequest request, String parameter) {
+    private static String trustPolicy(IamRequest request, String parameter) {
         S3Error.LIMIT_EXCEEDED.throwIf(
                 request.required(parameter).length() > MAX_TRUST_POLICY, "The trust policy is too long.");
         return PolicyDocument.ofRole(request.required(parameter))
@@ -92,17 +92,17 @@ final class RoleActions {
                 .text();
     }
 
-    private static String description(ActionRequest request, String otherwise) {
+    private static String description(IamRequest request, String otherwise) {
         String text = request.get("Description", otherwise);
         S3Error.VALIDATION_ERROR.throwIf(text.length() > MAX_DESCRIPTION, "Description is too long");
         return text;
     }
 
-    private static int duration(ActionRequest request, int otherwise) {
+    private static int duration(IamRequest request, int otherwise) {
         return request.number("MaxSessionDuration", otherwise, MIN_SESSION_SECONDS, MAX_SESSION_SECONDS);
     }
 
-    private static CompletableFuture<Response> create(ActionRequest request) {
+    private static CompletableFuture<Response> create(IamRequest request) {
         Role role = new Role(
                 request.gateway().uniqueName(),
                 request.caller().tenant(),
@@ -113,7 +113,7 @@ final class RoleActions {
                 request.required("AssumeRolePolicyDocument"),
                 description(request, ""),
                 duration(request, MIN_SESSION_SECONDS),
-                Policies.NONE,
+                IdentityPolicies.NONE,
                 request.tags(MAX_TAGS));
         request.authorize(Action.CREATE_ROLE, role.arn(), CAPABILITY);
         if (!role.tags().isEmpty()) {
@@ -125,7 +125,7 @@ final class RoleActions {
                 .thenCompose(roles -> {
                     User owner = request.caller().owner();
                     if (owner != null && owner.isAccount()) {
-                        Accounts.Limit.ROLES.requireMore(owner, roles.size());
+                        AccountRegistry.Limit.ROLES.requireMore(owner, roles.size());
                     } else {
                         S3Error.LIMIT_EXCEEDED.throwIf(roles.size() >= MAX_OF_TENANT);
                     }
@@ -135,31 +135,31 @@ final class RoleActions {
     }
 
     private static CompletableFuture<Response> update(
-            ActionRequest request, Action action, BiFunction<ActionRequest, Role, Role> edit) {
+            IamRequest request, Action action, BiFunction<IamRequest, Role, Role> edit) {
         return find(request, action)
                 .thenCompose(role -> request.roles().update(role.id(), before -> edit.apply(request, before)))
                 .thenApply(x -> request.done());
     }
 
-    private static Role described(ActionRequest request, Role role) {
+    private static Role described(IamRequest request, Role role) {
         return role.withDescription(
                 description(request, role.description()), duration(request, role.maxSessionSeconds()));
     }
 
-    private static Role tagged(ActionRequest request, Role role) {
+    private static Role tagged(IamRequest request, Role role) {
         SortedMap<String, String> tags = new TreeMap<>(role.tags());
         tags.putAll(request.tags(MAX_TAGS));
         S3Error.LIMIT_EXCEEDED.throwIf(tags.size() > MAX_TAGS);
         return role.withTags(tags);
     }
 
-    private static Role untagged(ActionRequest request, Role role) {
+    private static Role untagged(IamRequest request, Role role) {
         SortedMap<String, String> tags = new TreeMap<>(role.tags());
         tags.keySet().removeAll(request.list("TagKeys", ""));
         return role.withTags(tags);
     }
 
-    private static CompletableFuture<Response> delete(ActionRequest request) {
+    private static CompletableFuture<Response> delete(IamRequest request) {
         return find(request, Action.DELETE_ROLE)
                 .thenCompose(role -> {
                     S3Error.DELETE_CONFLICT.throwUnless(role.policies().none(), "The role still has policies.");
@@ -168,7 +168,7 @@ final class RoleActions {
                 .thenApply(x -> request.done());
     }
 
-    private static CompletableFuture<Response> list(ActionRequest request) {
+    private static CompletableFuture<Response> list(IamRequest request) {
         String prefix = request.get("PathPrefix", "/");
         request.authorize(Action.LIST_ROLES, Arn.ofIam(request.owner(), "role" + prefix), CAPABILITY);
         String after = request.get("Marker", "");
@@ -176,14 +176,14 @@ final class RoleActions {
         return request.roles()
                 .list(
                         request.owner(),
-                        role -> roles.size() <= ActionRequest.PAGE
+                        role -> roles.size() <= IamRequest.PAGE
                                 && role.key().compareTo(after) > 0
                                 && role.path().startsWith(prefix)
-                                && roles.add(role.withPolicies(Policies.NONE).withTags(new TreeMap<>())))
+                                && roles.add(role.withPolicies(IdentityPolicies.NONE).withTags(new TreeMap<>())))
                 .thenApply(x -> request.answerPage("Roles", roles, Role::key, RoleActions::write));
     }
 
-    private static CompletableFuture<Response> listTags(ActionRequest request) {
+    private static CompletableFuture<Response> listTags(IamRequest request) {
         return find(request, Action.LIST_ROLE_TAGS)
                 .thenApply(role ->
                         request.answerPage("Tags", role.tags().entrySet(), Map.Entry::getKey, RoleActions::tag));

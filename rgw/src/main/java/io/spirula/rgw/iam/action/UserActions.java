@@ -1,9 +1,9 @@
 package io.spirula.rgw.iam.action;
 
 import io.spirula.rgw.gateway.User;
-import io.spirula.rgw.iam.Accounts;
-import io.spirula.rgw.iam.Group;
-import io.spirula.rgw.iam.Policies;
+import io.spirula.rgw.iam.AccountRegistry;
+import io.spirula.rgw.iam.IamGroup;
+import io.spirula.rgw.iam.IdentityPolicies;
 import io.spirula.rgw.message.Response;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.policy.Action;
@@ -22,7 +22,7 @@ final class UserActions {
 
     private UserActions() {}
 
-    static void addTo(Map<String, QueryProtocol.Action> actions) {
+    static void addTo(Map<String, AwsQueryProtocol.Action> actions) {
         actions.put("CreateUser", UserActions::create);
         actions.put(
                 "GetUser",
@@ -35,13 +35,13 @@ final class UserActions {
     }
 
     /** Returns the user of the sender's account that the parameter UserName names, or else the sender. */
-    static CompletableFuture<User> find(ActionRequest request, Action action) {
+    static CompletableFuture<User> find(IamRequest request, Action action) {
         String account = request.account().id();
         String name = request.find("UserName");
         if (name == null) {
             User user = request.caller().ownUser();
             if (user == null || !account.equals(user.account())) {
-                throw ActionRequest.invalid("Must specify userName when calling with non-User credentials");
+                throw IamRequest.invalid("Must specify userName when calling with non-User credentials");
             }
             request.authorize(action, arn(user), "");
             return CompletableFuture.completedFuture(user);
@@ -49,8 +49,8 @@ final class UserActions {
         return request.users().findMember(account, name).thenApply(user -> authorized(request, user, action));
     }
 
-    static User authorized(ActionRequest request, @Nullable User found, Action action) {
-        User visible = found == null || Accounts.isRoot(found) || found.isAccount() ? null : found;
+    static User authorized(IamRequest request, @Nullable User found, Action action) {
+        User visible = found == null || AccountRegistry.isRoot(found) || found.isAccount() ? null : found;
         return request.authorized(
                 visible, UserActions::arn, action, "user/" + request.required("UserName"), "user-policy");
     }
@@ -62,30 +62,30 @@ final class UserActions {
             return Arn.ofIam(
                     user.tenant(), "user/" + user.id().substring(user.id().indexOf('$') + 1));
         }
-        return Arn.ofIam(account, Accounts.isRoot(user) ? "root" : "user" + Accounts.path(user) + user.displayName());
+        return Arn.ofIam(account, AccountRegistry.isRoot(user) ? "root" : "user" + AccountRegistry.path(user) + user.displayName());
     }
 
     static void write(XmlWriter xml, User user) {
-        xml.text("Path", Accounts.path(user))
+        xml.text("Path", AccountRegistry.path(user))
                 .text("UserName", user.displayName())
                 .text("UserId", user.id())
                 .text("Arn", arn(user).toString())
-                .text("CreateDate", Accounts.created(user));
+                .text("CreateDate", AccountRegistry.created(user));
     }
 
     /** Writes a page of users, which are in the order of their names without regard to case. */
-    static void page(ActionRequest request, XmlWriter xml, List<User> users) {
+    static void page(IamRequest request, XmlWriter xml, List<User> users) {
         request.page(xml, "Users", users, user -> user.displayName().toLowerCase(Locale.ROOT), UserActions::write);
     }
 
-    private static CompletableFuture<List<User>> visible(ActionRequest request) {
+    private static CompletableFuture<List<User>> visible(IamRequest request) {
         return request.users()
-                .members(request.account().id(), Policies.NONE::storedIn)
+                .members(request.account().id(), IdentityPolicies.NONE::storedIn)
                 .thenApply(members ->
-                        members.stream().filter(user -> !Accounts.isRoot(user)).toList());
+                        members.stream().filter(user -> !AccountRegistry.isRoot(user)).toList());
     }
 
-    private static CompletableFuture<Response> create(ActionRequest request) {
+    private static CompletableFuture<Response> create(IamRequest request) {
         User account = request.account();
         S3Error.NOT_IMPLEMENTED.throwUnless(request.list("Tags", ".Key").isEmpty(), "Users cannot have tags.");
         String name = request.name("UserName", MAX_NAME);
@@ -93,11 +93,11 @@ final class UserActions {
         request.authorize(Action.CREATE_USER, Arn.ofIam(account.id(), "user" + path + name), "");
         String id = request.gateway().uniqueName();
         User draft = new User(account.tenant().isEmpty() ? id : account.tenant() + "$" + id, name);
-        User user = Accounts.member(
+        User user = AccountRegistry.member(
                 draft, account.id(), path, request.gateway().clock().now());
         return visible(request)
                 .thenCompose(users -> {
-                    Accounts.Limit.USERS.requireMore(account, users.size());
+                    AccountRegistry.Limit.USERS.requireMore(account, users.size());
                     return request.users().replace(null, user);
                 })
                 .thenApply(created -> {
@@ -106,24 +106,24 @@ final class UserActions {
                 });
     }
 
-    private static CompletableFuture<Response> update(ActionRequest request) {
+    private static CompletableFuture<Response> update(IamRequest request) {
         request.required("UserName");
         String newName = request.findName("NewUserName", MAX_NAME);
         return find(request, Action.UPDATE_USER).thenCompose(user -> {
-            String path = request.path("NewPath", Accounts.path(user));
+            String path = request.path("NewPath", AccountRegistry.path(user));
             UnaryOperator<User> edit = before -> {
                 User named = newName == null ? before : before.withDisplayName(newName);
-                return Accounts.member(named, request.account().id(), path, Accounts.created(before));
+                return AccountRegistry.member(named, request.account().id(), path, AccountRegistry.created(before));
             };
             request.authorize(Action.UPDATE_USER, arn(edit.apply(user)), "");
             return request.users().update(user.id(), edit).thenApply(x -> request.done());
         });
     }
 
-    private static CompletableFuture<Response> delete(ActionRequest request) {
+    private static CompletableFuture<Response> delete(IamRequest request) {
         request.required("UserName");
         return find(request, Action.DELETE_USER).thenCompose(user -> {
-            if (!user.keys().isEmpty() || !Policies.of(user).none()) { // Groups lose the user, as on radosgw.
+            if (!user.keys().isEmpty() || !IdentityPolicies.of(user).none()) { // Groups lose the user, as on radosgw.
                 throw S3Error.DELETE_CONFLICT.exception("The user still has access keys or policies.");
             }
             return request.users().replace(user, null).thenApply(removed -> {
@@ -133,31 +133,31 @@ final class UserActions {
         });
     }
 
-    private static CompletableFuture<Response> list(ActionRequest request) {
+    private static CompletableFuture<Response> list(IamRequest request) {
         String prefix = request.get("PathPrefix", "/");
         request.authorize(Action.LIST_USERS, Arn.ofIam(request.account().id(), "user" + prefix), "");
         return visible(request).thenApply(all -> {
             List<User> users = all.stream()
-                    .filter(user -> Accounts.path(user).startsWith(prefix))
+                    .filter(user -> AccountRegistry.path(user).startsWith(prefix))
                     .toList();
             return request.answer(xml -> page(request, xml, users));
         });
     }
 
-    private static CompletableFuture<Response> summary(ActionRequest request) {
+    private static CompletableFuture<Response> summary(IamRequest request) {
         User account = request.account();
         request.authorize(Action.GET_ACCOUNT_SUMMARY, Arn.ofIam(account.id(), "*"), "");
         return visible(request)
                 .thenCombine(
-                        request.groups().list(account.id(), Group::id),
+                        request.groups().list(account.id(), IamGroup::id),
                         (users, groups) -> request.answer(xml -> {
                             xml.start("SummaryMap");
                             entry(xml, "Users", users.size());
                             entry(xml, "Groups", groups.size());
-                            entry(xml, "UsersQuota", Accounts.Limit.USERS.of(account));
-                            entry(xml, "GroupsQuota", Accounts.Limit.GROUPS.of(account));
-                            entry(xml, "RolesQuota", Accounts.Limit.ROLES.of(account));
-                            entry(xml, "AccessKeysPerUserQuota", Accounts.Limit.ACCESS_KEYS_PER_USER.of(account));
+                            entry(xml, "UsersQuota", AccountRegistry.Limit.USERS.of(account));
+                            entry(xml, "GroupsQuota", AccountRegistry.Limit.GROUPS.of(account));
+                            entry(xml, "RolesQuota", AccountRegistry.Limit.ROLES.of(account));
+                            entry(xml, "AccessKeysPerUserQuota", AccountRegistry.Limit.ACCESS_KEYS_PER_USER.of(account));
                             xml.end("SummaryMap");
                         }));
     }

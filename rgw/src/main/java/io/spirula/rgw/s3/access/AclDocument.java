@@ -1,18 +1,18 @@
 package io.spirula.rgw.s3.access;
 
 import io.spirula.common.encoding.Bytes;
-import io.spirula.rgw.gateway.Users;
+import io.spirula.rgw.gateway.UserRegistry;
 import io.spirula.rgw.message.Enums;
 import io.spirula.rgw.message.Response;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.message.S3Exception;
-import io.spirula.rgw.operation.Documents;
-import io.spirula.rgw.operation.Owners;
+import io.spirula.rgw.operation.XmlResponses;
+import io.spirula.rgw.operation.OwnerDisplayNames;
 import io.spirula.rgw.policy.AccessControlList;
 import io.spirula.rgw.policy.Grant;
 import io.spirula.rgw.policy.Grantee;
 import io.spirula.rgw.policy.Permission;
-import io.spirula.rgw.xml.RequestSchema;
+import io.spirula.rgw.xml.RequestXmlSchema;
 import io.spirula.rgw.xml.XmlElement;
 import io.spirula.rgw.xml.XmlWriter;
 import java.util.ArrayList;
@@ -29,14 +29,14 @@ final class AclDocument {
     private AclDocument() {}
 
     /** Returns the response that shows an ACL, with the display names of its users. */
-    static CompletableFuture<Response> write(Users users, AccessControlList acl) {
+    static CompletableFuture<Response> write(UserRegistry users, AccessControlList acl) {
         List<String> ids = new ArrayList<>(List.of(acl.owner()));
         acl.grants().forEach(grant -> {
             if (grant.grantee() instanceof Grantee.CanonicalUser user) {
                 ids.add(user.id());
             }
         });
-        return Owners.find(users, ids).thenApply(owners -> {
+        return OwnerDisplayNames.find(users, ids).thenApply(owners -> {
             XmlWriter xml = XmlWriter.s3("AccessControlPolicy");
             owners.write(xml, "Owner", acl.owner());
             xml.list("AccessControlList", "Grant", acl.grants(), grant -> {
@@ -50,7 +50,7 @@ final class AclDocument {
                 }
                 xml.text("Permission", grant.permission().name());
             });
-            return Documents.xml(xml.end("AccessControlPolicy"));
+            return XmlResponses.xml(xml.end("AccessControlPolicy"));
         });
     }
 
@@ -59,7 +59,7 @@ final class AclDocument {
      * another owner, and MalformedACLError or InvalidArgument if it is not valid.
      */
     static List<Grant> parse(Bytes document, String owner) {
-        XmlElement policy = RequestSchema.parse(document, "AccessControlPolicy");
+        XmlElement policy = RequestXmlSchema.parse(document, "AccessControlPolicy");
         XmlElement named = policy.child("Owner");
         XmlElement list = policy.child("AccessControlList");
         if (named == null || list == null) {

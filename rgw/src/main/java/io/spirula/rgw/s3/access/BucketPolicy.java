@@ -3,9 +3,9 @@ package io.spirula.rgw.s3.access;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.rgw.message.Response;
 import io.spirula.rgw.message.S3Error;
-import io.spirula.rgw.operation.Access;
-import io.spirula.rgw.operation.Call;
-import io.spirula.rgw.operation.Documents;
+import io.spirula.rgw.operation.Authorizer;
+import io.spirula.rgw.operation.RequestContext;
+import io.spirula.rgw.operation.XmlResponses;
 import io.spirula.rgw.policy.PolicyDocument;
 import java.util.concurrent.CompletableFuture;
 
@@ -16,12 +16,12 @@ public final class BucketPolicy {
 
     private BucketPolicy() {}
 
-    public static CompletableFuture<Response> get(Call call) {
-        String policy = call.bucketDocument(Access.POLICY, S3Error.NO_SUCH_BUCKET_POLICY);
+    public static CompletableFuture<Response> get(RequestContext call) {
+        String policy = call.bucketDocument(Authorizer.POLICY, S3Error.NO_SUCH_BUCKET_POLICY);
         return CompletableFuture.completedFuture(Response.of(200, "application/json", Bytes.of(policy)));
     }
 
-    public static CompletableFuture<Response> put(Call call) {
+    public static CompletableFuture<Response> put(RequestContext call) {
         boolean bindsOwner = "true".equalsIgnoreCase(call.headers().get("x-amz-confirm-remove-self-bucket-access"));
         return call.document().thenCompose(body -> {
             S3Error.MALFORMED_POLICY.throwIf(body.size() > MAX_BYTES, "A policy has at most " + MAX_BYTES + " bytes.");
@@ -30,20 +30,20 @@ public final class BucketPolicy {
                     .requireKnownKeys(S3Error.MALFORMED_POLICY);
             return call.updateBucket(204, bucket -> {
                 call.access().settings(bucket).block().requireAllowed(policy);
-                return bucket.withDocument(Access.POLICY, policy.text())
-                        .withDocument(Access.POLICY_BINDS_OWNER, bindsOwner ? "true" : null);
+                return bucket.withDocument(Authorizer.POLICY, policy.text())
+                        .withDocument(Authorizer.POLICY_BINDS_OWNER, bindsOwner ? "true" : null);
             });
         });
     }
 
-    public static CompletableFuture<Response> delete(Call call) {
+    public static CompletableFuture<Response> delete(RequestContext call) {
         return call.updateBucket(
-                204, bucket -> bucket.withDocument(Access.POLICY, null).withDocument(Access.POLICY_BINDS_OWNER, null));
+                204, bucket -> bucket.withDocument(Authorizer.POLICY, null).withDocument(Authorizer.POLICY_BINDS_OWNER, null));
     }
 
     /** Tells whether the ACL or the policy opens the bucket to the public. */
-    public static CompletableFuture<Response> status(Call call) {
-        return Documents.answer(
+    public static CompletableFuture<Response> status(RequestContext call) {
+        return XmlResponses.answer(
                 "PolicyStatus",
                 xml -> xml.text(
                         "IsPublic", call.access().settings(call.bucket()).isPublic()));

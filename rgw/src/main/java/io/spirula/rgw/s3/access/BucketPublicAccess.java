@@ -2,9 +2,9 @@ package io.spirula.rgw.s3.access;
 
 import io.spirula.rgw.message.Response;
 import io.spirula.rgw.message.S3Error;
-import io.spirula.rgw.operation.Access;
-import io.spirula.rgw.operation.Call;
-import io.spirula.rgw.operation.Documents;
+import io.spirula.rgw.operation.Authorizer;
+import io.spirula.rgw.operation.RequestContext;
+import io.spirula.rgw.operation.XmlResponses;
 import io.spirula.rgw.policy.PublicAccessBlock;
 import io.spirula.rgw.xml.XmlElement;
 import java.util.concurrent.CompletableFuture;
@@ -15,10 +15,10 @@ public final class BucketPublicAccess {
 
     private BucketPublicAccess() {}
 
-    public static CompletableFuture<Response> get(Call call) {
-        String stored = call.bucketDocument(Access.PUBLIC_ACCESS_BLOCK, S3Error.NO_SUCH_PUBLIC_ACCESS_BLOCK);
+    public static CompletableFuture<Response> get(RequestContext call) {
+        String stored = call.bucketDocument(Authorizer.PUBLIC_ACCESS_BLOCK, S3Error.NO_SUCH_PUBLIC_ACCESS_BLOCK);
         PublicAccessBlock block = PublicAccessBlock.of(stored);
-        return Documents.answer(
+        return XmlResponses.answer(
                 ROOT,
                 xml -> xml.text("BlockPublicAcls", block.blockPublicAcls())
                         .text("IgnorePublicAcls", block.ignorePublicAcls())
@@ -26,14 +26,14 @@ public final class BucketPublicAccess {
                         .text("RestrictPublicBuckets", block.restrictPublicBuckets()));
     }
 
-    public static CompletableFuture<Response> put(Call call) {
+    public static CompletableFuture<Response> put(RequestContext call) {
         return call.xml(ROOT).thenCompose(document -> {
             PublicAccessBlock block = new PublicAccessBlock(
                     isOn(document, "BlockPublicAcls"),
                     isOn(document, "IgnorePublicAcls"),
                     isOn(document, "BlockPublicPolicy"),
                     isOn(document, "RestrictPublicBuckets"));
-            return call.updateBucket(200, bucket -> bucket.withDocument(Access.PUBLIC_ACCESS_BLOCK, block.toString()));
+            return call.updateBucket(200, bucket -> bucket.withDocument(Authorizer.PUBLIC_ACCESS_BLOCK, block.toString()));
         });
     }
 
@@ -45,7 +45,7 @@ public final class BucketPublicAccess {
         return "true".equalsIgnoreCase(value);
     }
 
-    public static CompletableFuture<Response> delete(Call call) {
-        return call.updateBucket(204, bucket -> bucket.withDocument(Access.PUBLIC_ACCESS_BLOCK, null));
+    public static CompletableFuture<Response> delete(RequestContext call) {
+        return call.updateBucket(204, bucket -> bucket.withDocument(Authorizer.PUBLIC_ACCESS_BLOCK, null));
     }
 }

@@ -2,9 +2,9 @@ package io.spirula.rgw.s3.access;
 
 import io.spirula.rgw.message.Response;
 import io.spirula.rgw.message.S3Error;
-import io.spirula.rgw.operation.Access;
-import io.spirula.rgw.operation.Call;
-import io.spirula.rgw.operation.Documents;
+import io.spirula.rgw.operation.Authorizer;
+import io.spirula.rgw.operation.RequestContext;
+import io.spirula.rgw.operation.XmlResponses;
 import io.spirula.rgw.policy.ObjectOwnership;
 import io.spirula.rgw.xml.XmlElement;
 import java.util.List;
@@ -14,14 +14,14 @@ import java.util.concurrent.CompletableFuture;
 public final class OwnershipControls {
     private OwnershipControls() {}
 
-    public static CompletableFuture<Response> get(Call call) {
-        String ownership = call.bucketDocument(Access.OWNERSHIP_CONTROLS, S3Error.OWNERSHIP_CONTROLS_NOT_FOUND);
-        return Documents.answer(
+    public static CompletableFuture<Response> get(RequestContext call) {
+        String ownership = call.bucketDocument(Authorizer.OWNERSHIP_CONTROLS, S3Error.OWNERSHIP_CONTROLS_NOT_FOUND);
+        return XmlResponses.answer(
                 "OwnershipControls",
                 xml -> xml.start("Rule").text("ObjectOwnership", ownership).end("Rule"));
     }
 
-    public static CompletableFuture<Response> put(Call call) {
+    public static CompletableFuture<Response> put(RequestContext call) {
         return call.xml("OwnershipControls").thenCompose(document -> {
             List<XmlElement> rules = document.all("Rule");
             S3Error.MALFORMED_XML.throwIf(rules.size() != 1, "Ownership controls have one rule.");
@@ -29,12 +29,12 @@ public final class OwnershipControls {
                     ObjectOwnership.named(rules.getFirst().required("ObjectOwnership")), "The ownership is not valid.");
             return call.updateBucket(200, bucket -> {
                 ownership.requireCompatible(call.access().settings(bucket).acl());
-                return bucket.withDocument(Access.OWNERSHIP_CONTROLS, ownership.toString());
+                return bucket.withDocument(Authorizer.OWNERSHIP_CONTROLS, ownership.toString());
             });
         });
     }
 
-    public static CompletableFuture<Response> delete(Call call) {
-        return call.updateBucket(204, bucket -> bucket.withDocument(Access.OWNERSHIP_CONTROLS, null));
+    public static CompletableFuture<Response> delete(RequestContext call) {
+        return call.updateBucket(204, bucket -> bucket.withDocument(Authorizer.OWNERSHIP_CONTROLS, null));
     }
 }

@@ -1,15 +1,15 @@
 package io.spirula.rgw.s3.access;
 
 import io.spirula.rgw.gateway.User;
-import io.spirula.rgw.gateway.Users;
+import io.spirula.rgw.gateway.UserRegistry;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.message.S3Exception;
-import io.spirula.rgw.operation.Call;
+import io.spirula.rgw.operation.RequestContext;
 import io.spirula.rgw.policy.AccessControlList;
 import io.spirula.rgw.policy.AclHeaders;
 import io.spirula.rgw.policy.Action;
 import io.spirula.rgw.policy.Arn;
-import io.spirula.rgw.policy.BucketAccess;
+import io.spirula.rgw.policy.BucketAccessSettings;
 import io.spirula.rgw.policy.Grant;
 import io.spirula.rgw.policy.Grantee;
 import io.spirula.rgw.stream.Loop;
@@ -24,8 +24,8 @@ public final class RequestedAcl {
      * Returns the ACL of the object that a request uploads. Its owner is the owner of the object. Fails if the bucket's
      * ownership controls or its public access block refuse the ACL.
      */
-    public static CompletableFuture<AccessControlList> ofUpload(Call call) {
-        BucketAccess bucket = call.access().settings(call.bucket());
+    public static CompletableFuture<AccessControlList> ofUpload(RequestContext call) {
+        BucketAccessSettings bucket = call.access().settings(call.bucket());
         return headers(call).thenApply(headers -> {
             AccessControlList acl = bucket.ownership().ofNewObject(headers, call.userId(), bucket.owner());
             bucket.block().requireAllowed(acl);
@@ -37,7 +37,7 @@ public final class RequestedAcl {
     }
 
     /** Returns the ACL of a new bucket. Fails if it has grants to others, and a policy denies s3:PutBucketAcl. */
-    public static CompletableFuture<AccessControlList> ofNewBucket(Call call, User owner) {
+    public static CompletableFuture<AccessControlList> ofNewBucket(RequestContext call, User owner) {
         return headers(call).thenApply(headers -> {
             AccessControlList acl = headers.forOwner(owner.id(), owner.id());
             if (acl.isShared()) {
@@ -49,7 +49,7 @@ public final class RequestedAcl {
     }
 
     /** Returns the new ACL of an existing bucket or object, from the headers or the body of a request. */
-    static CompletableFuture<AccessControlList> of(Call call, String owner) {
+    static CompletableFuture<AccessControlList> of(RequestContext call, String owner) {
         return call.document()
                 .thenCompose(body -> headers(call).thenCompose(headers -> {
                     if (body.isEmpty()) {
@@ -65,19 +65,19 @@ public final class RequestedAcl {
                 }));
     }
 
-    private static CompletableFuture<AclHeaders> headers(Call call) {
+    private static CompletableFuture<AclHeaders> headers(RequestContext call) {
         AclHeaders headers = AclHeaders.of(call.headers());
         return resolve(call.users(), headers.grants()).thenApply(grants -> new AclHeaders(headers.canned(), grants));
     }
 
     /** Replaces e-mail addresses by users. Fails if a user does not exist. */
-    private static CompletableFuture<List<Grant>> resolve(Users users, List<Grant> grants) {
+    private static CompletableFuture<List<Grant>> resolve(UserRegistry users, List<Grant> grants) {
         return Loop.map(
                 grants,
                 grant -> resolve(users, grant.grantee()).thenApply(found -> new Grant(found, grant.permission())));
     }
 
-    private static CompletableFuture<Grantee> resolve(Users users, Grantee grantee) {
+    private static CompletableFuture<Grantee> resolve(UserRegistry users, Grantee grantee) {
         return switch (grantee) {
             case Grantee.Group group -> CompletableFuture.completedFuture(group);
             case Grantee.CanonicalUser named ->

@@ -1,23 +1,23 @@
 package io.spirula.rgw.s3.bucket;
 
 import io.spirula.rgw.gateway.Quota;
-import io.spirula.rgw.gateway.Usage;
+import io.spirula.rgw.gateway.StorageUsage;
 import io.spirula.rgw.gateway.User;
 import io.spirula.rgw.message.Response;
 import io.spirula.rgw.message.S3Error;
-import io.spirula.rgw.operation.Call;
-import io.spirula.rgw.operation.Documents;
-import io.spirula.rgw.operation.Operation;
+import io.spirula.rgw.operation.RequestContext;
+import io.spirula.rgw.operation.XmlResponses;
+import io.spirula.rgw.operation.S3Operation;
 import io.spirula.rgw.xml.XmlWriter;
 import java.util.concurrent.CompletableFuture;
 
 /** Returns the usage of the sender's buckets, with the quotas: an extension of Ceph, {@code GET /?usage}. */
-public final class AccountUsage implements Operation {
+public final class AccountUsage implements S3Operation {
     @Override
-    public CompletableFuture<Response> run(Call call) {
+    public CompletableFuture<Response> run(RequestContext call) {
         User user = S3Error.ACCESS_DENIED.throwIfNull(call.user());
         XmlWriter buckets = XmlWriter.fragment();
-        Usage.Sum sum = new Usage.Sum();
+        StorageUsage.Sum sum = new StorageUsage.Sum();
         CompletableFuture<Void> counted = call.buckets()
                 .each(
                         user,
@@ -43,7 +43,7 @@ public final class AccountUsage implements Operation {
                     .text("TotalEntries", sum.total().objects())
                     .end("Summary");
             xml.start("CapacityUsed").start("User").start("Buckets").raw(buckets.toBytes());
-            return Documents.xml(
+            return XmlResponses.xml(
                     xml.end("Buckets").end("User").end("CapacityUsed").end("Usage"));
         });
     }

@@ -3,8 +3,8 @@ package io.spirula.rgw.s3.bucket;
 import io.spirula.rgw.gateway.Versioning;
 import io.spirula.rgw.message.Response;
 import io.spirula.rgw.message.S3Error;
-import io.spirula.rgw.operation.Call;
-import io.spirula.rgw.operation.Documents;
+import io.spirula.rgw.operation.RequestContext;
+import io.spirula.rgw.operation.XmlResponses;
 import io.spirula.rgw.xml.XmlElement;
 import io.spirula.rgw.xml.XmlWriter;
 import java.util.concurrent.CompletableFuture;
@@ -13,17 +13,17 @@ import java.util.concurrent.CompletableFuture;
 public final class BucketVersioning {
     private BucketVersioning() {}
 
-    public static CompletableFuture<Response> get(Call call) {
+    public static CompletableFuture<Response> get(RequestContext call) {
         XmlWriter xml = XmlWriter.s3("VersioningConfiguration");
         switch (call.bucket().versioning()) {
             case OFF -> {}
             case ENABLED -> xml.text("Status", "Enabled");
             case SUSPENDED -> xml.text("Status", "Suspended");
         }
-        return CompletableFuture.completedFuture(Documents.xml(xml.end("VersioningConfiguration")));
+        return CompletableFuture.completedFuture(XmlResponses.xml(xml.end("VersioningConfiguration")));
     }
 
-    public static CompletableFuture<Response> put(Call call) {
+    public static CompletableFuture<Response> put(RequestContext call) {
         return call.xml("VersioningConfiguration").thenCompose(configuration -> {
             // Clients use both spellings.
             if ("Enabled".equals(configuration.value("MfaDelete"))

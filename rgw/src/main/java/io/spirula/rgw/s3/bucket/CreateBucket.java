@@ -2,23 +2,23 @@ package io.spirula.rgw.s3.bucket;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.rgw.gateway.Bucket;
-import io.spirula.rgw.gateway.Buckets;
+import io.spirula.rgw.gateway.BucketRegistry;
 import io.spirula.rgw.gateway.ObjectGateway;
 import io.spirula.rgw.gateway.User;
 import io.spirula.rgw.gateway.Versioning;
 import io.spirula.rgw.message.Response;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.message.S3Exception;
-import io.spirula.rgw.operation.Access;
-import io.spirula.rgw.operation.Call;
-import io.spirula.rgw.operation.Operation;
+import io.spirula.rgw.operation.Authorizer;
+import io.spirula.rgw.operation.RequestContext;
+import io.spirula.rgw.operation.S3Operation;
 import io.spirula.rgw.policy.AccessControlList;
 import io.spirula.rgw.policy.Action;
 import io.spirula.rgw.policy.Arn;
 import io.spirula.rgw.policy.ObjectOwnership;
 import io.spirula.rgw.s3.access.RequestedAcl;
 import io.spirula.rgw.s3.tagging.BucketTagging;
-import io.spirula.rgw.xml.RequestSchema;
+import io.spirula.rgw.xml.RequestXmlSchema;
 import io.spirula.rgw.xml.XmlElement;
 import java.time.Instant;
 import java.util.Map;
@@ -27,14 +27,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.regex.Pattern;
 
 /** Creates a bucket. The owner of an existing bucket with the same ACL gets status 200, as from Ceph's gateway. */
-public final class CreateBucket implements Operation {
+public final class CreateBucket implements S3Operation {
     private static final Pattern NAME = Pattern.compile("[a-z0-9][a-z0-9.-]{1,61}[a-z0-9]");
 
     /** A dot beside another one or a hyphen, or a name that looks like an IP address. */
     private static final Pattern REFUSED = Pattern.compile("\\.\\.|\\.-|-\\.|^([0-9]{1,3}\\.){3}[0-9]{1,3}$");
 
     @Override
-    public CompletableFuture<Response> run(Call call) {
+    public CompletableFuture<Response> run(RequestContext call) {
         User user = call.user();
         if (user == null || !user.tenant().equals(call.target().tenant())) {
             throw S3Error.ACCESS_DENIED.exception();
@@ -43,7 +43,7 @@ public final class CreateBucket implements Operation {
         S3Error.NOT_IMPLEMENTED.throwUnless(
                 call.headers().get("x-amz-bucket-namespace", "global").equals("global"), "Buckets have one namespace.");
         return call.document().thenCompose(body -> {
-            XmlElement wishes = body.isEmpty() ? null : RequestSchema.parse(body, "CreateBucketConfiguration");
+            XmlElement wishes = body.isEmpty() ? null : RequestXmlSchema.parse(body, "CreateBucketConfiguration");
             String tags = wishes == null ? null : BucketTagging.ofNewBucket(wishes);
             String region = wishes == null ? "" : Objects.requireNonNullElse(wishes.value("LocationConstraint"), "");
             return RequestedAcl.ofNewBucket(call, user).thenCompose(acl -> {
@@ -66,18 +66,18 @@ public final class CreateBucket implements Operation {
     }
 
     /** Fails with AccessDenied if the sender's policies deny a setting of the new bucket. */
-    private static void checkSettings(Call call, Bucket draft) {
+    private static void checkSettings(RequestContext call, Bucket draft) {
         Arn arn = Arn.ofBucket(draft.tenant(), draft.name());
         if (draft.objectLock()) {
             call.access().requireNotDenied(call, Action.PUT_BUCKET_OBJECT_LOCK_CONFIGURATION, arn);
             call.access().requireNotDenied(call, Action.PUT_BUCKET_VERSIONING, arn);
         }
-        if (draft.document(Access.OWNERSHIP_CONTROLS) != null) {
+        if (draft.document(Authorizer.OWNERSHIP_CONTROLS) != null) {
             call.access().requireNotDenied(call, Action.PUT_BUCKET_OWNERSHIP_CONTROLS, arn);
         }
     }
 
-    private static Bucket draft(Call call, AccessControlList acl) {
+    private static Bucket draft(RequestContext call, AccessControlList acl) {
         boolean lock = "true".equalsIgnoreCase(call.headers().get("x-amz-bucket-object-lock-enabled"));
         String ownership = call.headers().get("x-amz-object-ownership");
         if (ownership != null) {
@@ -96,10 +96,10 @@ public final class CreateBucket implements Operation {
                 lock ? Versioning.ENABLED : Versioning.OFF,
                 lock,
                 acl.toStored(),
-                ownership == null ? Map.of() : Map.of(Access.OWNERSHIP_CONTROLS, ownership));
+                ownership == null ? Map.of() : Map.of(Authorizer.OWNERSHIP_CONTROLS, ownership));
     }
 
-    private static CompletableFuture<Response> create(Call call, User user, Bucket draft) {
+    private static CompletableFuture<Response> create(RequestContext call, User user, Bucket draft) {
         if (call.found() != null) {
             return CompletableFuture.completedFuture(existing(call.gateway(), call.found(), draft));
         }
@@ -110,7 +110,7 @@ public final class CreateBucket implements Operation {
     }
 
     private static CompletableFuture<Response> create(ObjectGateway gateway, Bucket draft) {
-        Buckets buckets = gateway.buckets();
+        BucketRegistry buckets = gateway.buckets();
         return buckets.create(draft)
                 .thenCompose(created -> created != null
                         ? CompletableFuture.completedFuture(located(draft.name()))
@@ -127,11 +127,11 @@ public final class CreateBucket implements Operation {
         if (!bucket.owner().equals(draft.owner()) || !bucket.acl().equals(draft.acl())) {
             throw S3Error.BUCKET_ALREADY_EXISTS.ofBucket(bucket.name());
         }
-        String ownership = draft.document(Access.OWNERSHIP_CONTROLS);
+        String ownership = draft.document(Authorizer.OWNERSHIP_CONTROLS);
         if (bucket.objectLock() != draft.objectLock()
                 || ownership != null
                         && !ownership.equals(bucket.documents()
-                                .getOrDefault(Access.OWNERSHIP_CONTROLS, ObjectOwnership.OBJECT_WRITER.toString()))
+                                .getOrDefault(Authorizer.OWNERSHIP_CONTROLS, ObjectOwnership.OBJECT_WRITER.toString()))
                 || !gateway.location(bucket).equals(gateway.location(draft))) {
             throw S3Error.BUCKET_ALREADY_OWNED_BY_YOU.ofBucket(bucket.name());
         }
@@ -142,7 +142,7 @@ public final class CreateBucket implements Operation {
         return Response.of(200).with("location", "/" + name);
     }
 
-    private static CompletableFuture<Void> checkLimit(Call call, User user) {
+    private static CompletableFuture<Void> checkLimit(RequestContext call, User user) {
         S3Error.TOO_MANY_BUCKETS.throwIf(user.maxBuckets() < 0);
         if (user.maxBuckets() == 0) { // no limit
             return CompletableFuture.completedFuture(null);

@@ -1,15 +1,15 @@
 package io.spirula.rgw.s3.bucket;
 
 import io.spirula.rgw.message.Response;
-import io.spirula.rgw.operation.Call;
-import io.spirula.rgw.operation.Operation;
+import io.spirula.rgw.operation.RequestContext;
+import io.spirula.rgw.operation.S3Operation;
 import io.spirula.rgw.s3.logging.BucketLogging;
 import java.util.concurrent.CompletableFuture;
 
 /** Deletes an empty bucket. */
-public final class DeleteBucket implements Operation {
+public final class DeleteBucket implements S3Operation {
     @Override
-    public CompletableFuture<Response> run(Call call) {
+    public CompletableFuture<Response> run(RequestContext call) {
         return call.buckets()
                 .remove(call.bucket())
                 .thenCompose(x -> BucketLogging.finish(call, false))

@@ -2,17 +2,17 @@ package io.spirula.rgw.s3.bucket;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.rgw.gateway.ObjectVersion;
-import io.spirula.rgw.gateway.Objects.Deleted;
+import io.spirula.rgw.gateway.BucketObjects.Deleted;
 import io.spirula.rgw.message.Headers;
 import io.spirula.rgw.message.Response;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.message.S3Exception;
-import io.spirula.rgw.operation.Call;
-import io.spirula.rgw.operation.Documents;
-import io.spirula.rgw.operation.Operation;
+import io.spirula.rgw.operation.RequestContext;
+import io.spirula.rgw.operation.XmlResponses;
+import io.spirula.rgw.operation.S3Operation;
 import io.spirula.rgw.policy.Action;
 import io.spirula.rgw.s3.logging.AccessLog;
-import io.spirula.rgw.s3.logging.LogObjects;
+import io.spirula.rgw.s3.logging.LogObjectWriter;
 import io.spirula.rgw.s3.object.DeleteObject;
 import io.spirula.rgw.stream.Failures;
 import io.spirula.rgw.stream.Loop;
@@ -27,7 +27,7 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /** Deletes up to 1,000 objects or versions, and reports the result for each, in the order of the request. */
-public final class DeleteObjects implements Operation {
+public final class DeleteObjects implements S3Operation {
     private static final int MAX = 1000;
     public static final int PARALLEL_KEYS = 16;
 
@@ -48,7 +48,7 @@ public final class DeleteObjects implements Operation {
     }
 
     @Override
-    public CompletableFuture<Response> run(Call call) {
+    public CompletableFuture<Response> run(RequestContext call) {
         call.access().requireForAnyKey(call, Action.DELETE_OBJECT);
         return call.xml("Delete").thenCompose(request -> {
             List<XmlElement> objects = request.all("Object");
@@ -71,11 +71,11 @@ public final class DeleteObjects implements Operation {
                                             .call(0, CompletableFuture::allOf)
                                             .thenCompose(turn -> attempt(call, item))))
                     .thenApply(x ->
-                            Documents.xml("DeleteResult", xml -> items.forEach(item -> write(xml, item, quiet))));
+                            XmlResponses.xml("DeleteResult", xml -> items.forEach(item -> write(xml, item, quiet))));
         });
     }
 
-    private static CompletableFuture<Item> attempt(Call call, Item item) {
+    private static CompletableFuture<Item> attempt(RequestContext call, Item item) {
         return delete(call, item).handle((deleted, error) -> {
             item.deleted = deleted;
             if (error != null && Failures.cause(error) instanceof S3Exception refusal) {
@@ -88,15 +88,15 @@ public final class DeleteObjects implements Operation {
         });
     }
 
-    private static CompletableFuture<Deleted> delete(Call call, Item item) {
+    private static CompletableFuture<Deleted> delete(RequestContext call, Item item) {
         XmlElement object = item.object;
         try {
             S3Error.USER_KEY_MUST_BE_SPECIFIED.throwIf(item.key.isEmpty());
             String version = object.value("VersionId");
-            Call single = call.at(Bytes.of(item.key), version == null || version.isEmpty() ? null : version);
+            RequestContext single = call.at(Bytes.of(item.key), version == null || version.isEmpty() ? null : version);
             call.access().require(single, Action.DELETE_OBJECT);
             DeleteObject.Conditions conditions = DeleteObject.Conditions.of(object);
-            return new AccessLog(new LogObjects(call.gateway(), call.access()))
+            return new AccessLog(new LogObjectWriter(call.gateway(), call.access()))
                     .recordChange(
                             single,
                             "REST.POST.DELETE_MULTI_OBJECT",

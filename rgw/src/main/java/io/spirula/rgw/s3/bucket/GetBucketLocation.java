@@ -1,16 +1,16 @@
 package io.spirula.rgw.s3.bucket;
 
 import io.spirula.rgw.message.Response;
-import io.spirula.rgw.operation.Call;
-import io.spirula.rgw.operation.Documents;
-import io.spirula.rgw.operation.Operation;
+import io.spirula.rgw.operation.RequestContext;
+import io.spirula.rgw.operation.XmlResponses;
+import io.spirula.rgw.operation.S3Operation;
 import java.util.concurrent.CompletableFuture;
 
 /** Returns the bucket's region. It is empty for the region us-east-1, as from Amazon S3. */
-public final class GetBucketLocation implements Operation {
+public final class GetBucketLocation implements S3Operation {
     @Override
-    public CompletableFuture<Response> run(Call call) {
+    public CompletableFuture<Response> run(RequestContext call) {
         String region = call.gateway().location(call.bucket()).region();
-        return Documents.answer("LocationConstraint", xml -> xml.raw(region.equals("us-east-1") ? "" : region));
+        return XmlResponses.answer("LocationConstraint", xml -> xml.raw(region.equals("us-east-1") ? "" : region));
     }
 }

@@ -1,17 +1,17 @@
 package io.spirula.rgw.s3.bucket;
 
 import io.spirula.rgw.gateway.Quota;
-import io.spirula.rgw.gateway.Quotas;
+import io.spirula.rgw.gateway.QuotaEnforcer;
 import io.spirula.rgw.message.Response;
-import io.spirula.rgw.operation.Call;
-import io.spirula.rgw.operation.Operation;
+import io.spirula.rgw.operation.RequestContext;
+import io.spirula.rgw.operation.S3Operation;
 import java.util.concurrent.CompletableFuture;
 
 /** Tells whether a bucket exists, with the number and size of its objects as Ceph's gateway does. */
-public final class HeadBucket implements Operation {
+public final class HeadBucket implements S3Operation {
     @Override
-    public CompletableFuture<Response> run(Call call) {
-        Quotas quotas = call.gateway().quotas();
+    public CompletableFuture<Response> run(RequestContext call) {
+        QuotaEnforcer quotas = call.gateway().quotas();
         return call.users()
                 .find(call.bucket().owner())
                 .thenCompose(owner -> call.objects().usage().thenApply(usage -> {

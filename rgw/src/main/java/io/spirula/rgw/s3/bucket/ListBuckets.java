@@ -3,10 +3,10 @@ package io.spirula.rgw.s3.bucket;
 import io.spirula.rgw.gateway.Bucket;
 import io.spirula.rgw.gateway.User;
 import io.spirula.rgw.message.Response;
-import io.spirula.rgw.operation.Call;
-import io.spirula.rgw.operation.Documents;
-import io.spirula.rgw.operation.Numbers;
-import io.spirula.rgw.operation.Operation;
+import io.spirula.rgw.operation.RequestContext;
+import io.spirula.rgw.operation.XmlResponses;
+import io.spirula.rgw.operation.NumberParser;
+import io.spirula.rgw.operation.S3Operation;
 import io.spirula.rgw.stream.Loop;
 import io.spirula.rgw.xml.XmlWriter;
 import java.util.List;
@@ -14,19 +14,19 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Gatherers;
 
 /** Lists the sender's buckets. Anonymous senders have none. */
-public final class ListBuckets implements Operation {
+public final class ListBuckets implements S3Operation {
     private static final int MAX = 10_000;
 
     /** The number of buckets in memory at a time. The documents of one can have megabytes. */
     private static final int BATCH = 8;
 
     @Override
-    public CompletableFuture<Response> run(Call call) {
+    public CompletableFuture<Response> run(RequestContext call) {
         User user = call.user();
         if (user == null) {
-            return Documents.answer("ListAllMyBucketsResult", xml -> xml.text("Buckets", ""));
+            return XmlResponses.answer("ListAllMyBucketsResult", xml -> xml.text("Buckets", ""));
         }
-        int max = Numbers.between(call.query().get("max-buckets", Integer.toString(MAX)), "max-buckets", 1, MAX);
+        int max = NumberParser.between(call.query().get("max-buckets", Integer.toString(MAX)), "max-buckets", 1, MAX);
         String prefix = call.query().get("prefix", "");
         String after = call.query().get("continuation-token", "");
         return call.buckets().owned(user.id(), prefix, after, max + 1).thenCompose(names -> {
@@ -47,12 +47,12 @@ public final class ListBuckets implements Operation {
                 if (more) {
                     xml.text("ContinuationToken", page.getLast());
                 }
-                return Documents.xml(xml.end("ListAllMyBucketsResult"));
+                return XmlResponses.xml(xml.end("ListAllMyBucketsResult"));
             });
         });
     }
 
-    private static CompletableFuture<Void> write(XmlWriter xml, Call call, User user, List<String> names) {
+    private static CompletableFuture<Void> write(XmlWriter xml, RequestContext call, User user, List<String> names) {
         String region = call.query().get("bucket-region", "");
         return call.buckets().findAll(user.tenant(), names).thenAccept(buckets -> {
             for (Bucket bucket : buckets) {

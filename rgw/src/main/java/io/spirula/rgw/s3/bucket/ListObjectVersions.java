@@ -1,34 +1,34 @@
 package io.spirula.rgw.s3.bucket;
 
 import io.spirula.common.encoding.Bytes;
-import io.spirula.rgw.gateway.Listing;
+import io.spirula.rgw.gateway.ObjectListing;
 import io.spirula.rgw.gateway.ObjectVersion;
-import io.spirula.rgw.message.Query;
+import io.spirula.rgw.message.QueryParameters;
 import io.spirula.rgw.message.Response;
 import io.spirula.rgw.message.S3Exception;
-import io.spirula.rgw.operation.Call;
-import io.spirula.rgw.operation.Documents;
-import io.spirula.rgw.operation.Numbers;
-import io.spirula.rgw.operation.Operation;
-import io.spirula.rgw.operation.Owners;
+import io.spirula.rgw.operation.RequestContext;
+import io.spirula.rgw.operation.XmlResponses;
+import io.spirula.rgw.operation.NumberParser;
+import io.spirula.rgw.operation.S3Operation;
+import io.spirula.rgw.operation.OwnerDisplayNames;
 import io.spirula.rgw.xml.XmlWriter;
 import java.util.concurrent.CompletableFuture;
 
 /** Lists all versions and delete markers of a bucket. */
-public final class ListObjectVersions implements Operation {
+public final class ListObjectVersions implements S3Operation {
     @Override
-    public CompletableFuture<Response> run(Call call) {
-        Query query = call.query();
-        ListingText text = new ListingText(query);
+    public CompletableFuture<Response> run(RequestContext call) {
+        QueryParameters query = call.query();
+        ListingKeyEncoding text = new ListingKeyEncoding(query);
         String prefix = query.get("prefix", "");
         String delimiter = query.get("delimiter", "");
-        int max = Numbers.upTo(query.get("max-keys"), "max-keys", ListObjects.MAX_KEYS);
+        int max = NumberParser.upTo(query.get("max-keys"), "max-keys", ListObjects.MAX_KEYS);
         String keyMarker = query.get("key-marker", "");
         String versionMarker = query.get("version-id-marker", "");
         if (!versionMarker.isEmpty() && keyMarker.isEmpty()) {
             throw S3Exception.ofArgument("version-id-marker", "A version id marker needs a key marker.");
         }
-        Listing.Range range = new Listing.Range(
+        ObjectListing.Range range = new ObjectListing.Range(
                 Bytes.of(prefix),
                 Bytes.of(delimiter),
                 Bytes.of(keyMarker),
@@ -36,7 +36,7 @@ public final class ListObjectVersions implements Operation {
                 max);
         return call.objects()
                 .listVersions(range)
-                .thenCompose(page -> Owners.find(call.users(), page.owners()).thenApply(owners -> {
+                .thenCompose(page -> OwnerDisplayNames.find(call.users(), page.owners()).thenApply(owners -> {
                     XmlWriter xml = XmlWriter.s3("ListVersionsResult")
                             .reserve(ListObjects.expectedBytes(page, true))
                             .text("Name", call.bucket().name());
@@ -52,11 +52,11 @@ public final class ListObjectVersions implements Operation {
                     xml.text("IsTruncated", page.truncated());
                     page.entries().forEach(entry -> write(xml, text, owners, entry));
                     text.commonPrefixes(xml, page.prefixes());
-                    return Documents.xml(xml.end("ListVersionsResult"));
+                    return XmlResponses.xml(xml.end("ListVersionsResult"));
                 }));
     }
 
-    private static void write(XmlWriter xml, ListingText text, Owners owners, Listing.Entry entry) {
+    private static void write(XmlWriter xml, ListingKeyEncoding text, OwnerDisplayNames owners, ObjectListing.Entry entry) {
         ObjectVersion.Summary version = entry.summary();
         String element = version.deleteMarker() ? "DeleteMarker" : "Version";
         xml.start(element);

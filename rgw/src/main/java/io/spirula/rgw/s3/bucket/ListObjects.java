@@ -1,16 +1,16 @@
 package io.spirula.rgw.s3.bucket;
 
 import io.spirula.common.encoding.Bytes;
-import io.spirula.rgw.gateway.Listing;
+import io.spirula.rgw.gateway.ObjectListing;
 import io.spirula.rgw.gateway.ObjectVersion;
-import io.spirula.rgw.message.Query;
+import io.spirula.rgw.message.QueryParameters;
 import io.spirula.rgw.message.Response;
 import io.spirula.rgw.message.S3Exception;
-import io.spirula.rgw.operation.Call;
-import io.spirula.rgw.operation.Documents;
-import io.spirula.rgw.operation.Numbers;
-import io.spirula.rgw.operation.Operation;
-import io.spirula.rgw.s3.bucket.ListedPage.Selection;
+import io.spirula.rgw.operation.RequestContext;
+import io.spirula.rgw.operation.XmlResponses;
+import io.spirula.rgw.operation.NumberParser;
+import io.spirula.rgw.operation.S3Operation;
+import io.spirula.rgw.s3.bucket.ListingPage.Selection;
 import io.spirula.rgw.xml.XmlWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
@@ -18,7 +18,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
 /** Lists a bucket's objects, in both versions of the operation. */
-public final class ListObjects implements Operation {
+public final class ListObjects implements S3Operation {
     static final int MAX_KEYS = 1000;
     /** The usual size of an entry without its key, its checksum and its owner. */
     private static final int ENTRY_BYTES = 210;
@@ -42,13 +42,13 @@ public final class ListObjects implements Operation {
     }
 
     @Override
-    public CompletableFuture<Response> run(Call call) {
-        Query query = call.query();
+    public CompletableFuture<Response> run(RequestContext call) {
+        QueryParameters query = call.query();
         boolean second = "2".equals(query.get("list-type"));
-        ListingText text = new ListingText(query);
+        ListingKeyEncoding text = new ListingKeyEncoding(query);
         String prefix = query.get("prefix", "");
         String delimiter = query.get("delimiter", "");
-        int max = Numbers.upTo(query.get("max-keys"), "max-keys", MAX_KEYS);
+        int max = NumberParser.upTo(query.get("max-keys"), "max-keys", MAX_KEYS);
         if (!delimiter.isEmpty() && "true".equals(query.get("allow-unordered"))) { // an extension of Ceph
             throw S3Exception.ofArgument("allow-unordered", "An unordered list cannot have a delimiter.");
         }
@@ -56,7 +56,7 @@ public final class ListObjects implements Operation {
         String after = second
                 ? token == null || token.isEmpty() ? query.get("start-after", "") : decode(token)
                 : query.get("marker", "");
-        Listing.Range range = new Listing.Range(Bytes.of(prefix), Bytes.of(delimiter), Bytes.of(after), null, max);
+        ObjectListing.Range range = new ObjectListing.Range(Bytes.of(prefix), Bytes.of(delimiter), Bytes.of(after), null, max);
         boolean withOwner = !second || "true".equalsIgnoreCase(query.get("fetch-owner"));
         Selection selection = new Selection(call.bucket().id(), range, text, withOwner);
         return cache.find(selection, call.objects(), call.users()).thenApply(page -> {
@@ -83,12 +83,12 @@ public final class ListObjects implements Operation {
             }
             xml.text("MaxKeys", max);
             text.options(xml, delimiter);
-            return Documents.xml(xml.text("IsTruncated", page.truncated()), page.xml());
+            return XmlResponses.xml(xml.text("IsTruncated", page.truncated()), page.xml());
         });
     }
 
     /** Estimates the size of a page's entries. */
-    static int expectedBytes(Listing page, boolean withOwner) {
+    static int expectedBytes(ObjectListing page, boolean withOwner) {
         boolean withChecksum = !page.entries().isEmpty()
                 && !page.entries().getFirst().summary().checksumAlgorithms().isEmpty();
         int details = (withOwner ? DETAIL_BYTES : 0) + (withChecksum ? DETAIL_BYTES : 0);

@@ -1,11 +1,11 @@
 package io.spirula.rgw.s3.bucket;
 
-import io.spirula.rgw.gateway.Listing;
-import io.spirula.rgw.gateway.Objects;
-import io.spirula.rgw.gateway.Users;
-import io.spirula.rgw.operation.Owners;
-import io.spirula.rgw.s3.bucket.ListedPage.Selection;
-import io.spirula.rgw.store.Revision;
+import io.spirula.rgw.gateway.ObjectListing;
+import io.spirula.rgw.gateway.BucketObjects;
+import io.spirula.rgw.gateway.UserRegistry;
+import io.spirula.rgw.operation.OwnerDisplayNames;
+import io.spirula.rgw.s3.bucket.ListingPage.Selection;
+import io.spirula.rgw.store.TableRevision;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -35,11 +35,11 @@ final class ListingCache {
     private final Executor reactor;
     private final long limitBytes;
     /** The pages in the order of their last use. */
-    private final LinkedHashMap<Selection, ListedPage> pages = new LinkedHashMap<>(16, 0.75f, true);
+    private final LinkedHashMap<Selection, ListingPage> pages = new LinkedHashMap<>(16, 0.75f, true);
     /** The pages that are being read ahead. */
     private final Map<Selection, Reading> reading = new HashMap<>();
     /** The revisions of the last pages that were read. */
-    private final LinkedHashSet<Revision> seen = new LinkedHashSet<>();
+    private final LinkedHashSet<TableRevision> seen = new LinkedHashSet<>();
 
     private long usedBytes;
 
@@ -57,7 +57,7 @@ final class ListingCache {
     }
 
     /** Returns a page that is as new as the call. */
-    CompletableFuture<ListedPage> find(Selection selection, Objects objects, Users users) {
+    CompletableFuture<ListingPage> find(Selection selection, BucketObjects objects, UserRegistry users) {
         Source source = new Source(objects, users);
         Reading running = reading.get(selection);
         if (running == null) {
@@ -69,18 +69,18 @@ final class ListingCache {
 
     /** Reads the pages of one bucket. */
     private final class Source {
-        private final Objects objects;
-        private final Users users;
+        private final BucketObjects objects;
+        private final UserRegistry users;
 
-        Source(Objects objects, Users users) {
+        Source(BucketObjects objects, UserRegistry users) {
             this.objects = objects;
             this.users = users;
         }
 
-        CompletableFuture<ListedPage> find(Selection selection) {
+        CompletableFuture<ListingPage> find(Selection selection) {
             // Many clients want only the first page.
             int ahead = selection.range().after().isEmpty() ? 0 : AHEAD;
-            ListedPage known = pages.get(selection);
+            ListingPage known = pages.get(selection);
             if (known == null) {
                 return read(selection, ahead);
             }
@@ -97,13 +97,13 @@ final class ListingCache {
             });
         }
 
-        private CompletableFuture<ListedPage> read(Selection selection, int ahead) {
+        private CompletableFuture<ListingPage> read(Selection selection, int ahead) {
             return objects.list(selection.range()).thenCompose(listing -> prepare(selection, listing, ahead));
         }
 
-        private CompletableFuture<ListedPage> prepare(Selection selection, Listing listing, int ahead) {
+        private CompletableFuture<ListingPage> prepare(Selection selection, ObjectListing listing, int ahead) {
             boolean unchanged = see(listing.revisions());
-            CompletableFuture<Owners> found = Owners.find(users, selection.withOwner() ? listing.owners() : List.of());
+            CompletableFuture<OwnerDisplayNames> found = OwnerDisplayNames.find(users, selection.withOwner() ? listing.owners() : List.of());
             if (unchanged && listing.truncated() && ahead > 0) {
                 readAhead(selection.behind(listing.last()), ahead, listing.revisions());
                 // The OSD can read while this page is written. Its request leaves after two tasks of the reactor: the
@@ -111,7 +111,7 @@ final class ListingCache {
                 found = found.thenApplyAsync(owners -> owners, reactor).thenApplyAsync(owners -> owners, reactor);
             }
             return found.thenApply(owners -> {
-                ListedPage page = ListedPage.of(selection, listing, owners);
+                ListingPage page = ListingPage.of(selection, listing, owners);
                 if (unchanged) {
                     keep(selection, page);
                 }
@@ -125,12 +125,12 @@ final class ListingCache {
          * @param before the revisions of the page before the first one. A known page that has none of them is likely to
          *     be out of date.
          */
-        private void readAhead(Selection first, int count, Set<Revision> before) {
+        private void readAhead(Selection first, int count, Set<TableRevision> before) {
             if (count == 0) {
                 return;
             }
             Reading running = reading.get(first);
-            ListedPage known = pages.get(first);
+            ListingPage known = pages.get(first);
             if (running != null) {
                 running.further = Math.max(running.further, count - 1);
             } else if (known != null && known.revisions().stream().anyMatch(before::contains)) {
@@ -156,8 +156,8 @@ final class ListingCache {
     }
 
     /** Notes the revisions of a page, and returns whether an earlier page had one of them. */
-    private boolean see(Set<Revision> revisions) {
-        if (revisions.contains(Revision.UNKNOWN)) {
+    private boolean see(Set<TableRevision> revisions) {
+        if (revisions.contains(TableRevision.UNKNOWN)) {
             return false;
         }
         boolean known = revisions.stream().anyMatch(seen::contains);
@@ -168,7 +168,7 @@ final class ListingCache {
         return known;
     }
 
-    private void keep(Selection selection, ListedPage page) {
+    private void keep(Selection selection, ListingPage page) {
         forget(selection);
         pages.put(selection, page);
         usedBytes += bytes(selection, page);
@@ -178,14 +178,14 @@ final class ListingCache {
     }
 
     private void forget(Selection selection) {
-        ListedPage page = pages.remove(selection);
+        ListingPage page = pages.remove(selection);
         if (page != null) {
             usedBytes -= bytes(selection, page);
         }
     }
 
-    private static long bytes(Selection selection, ListedPage page) {
-        Listing.Range range = selection.range();
+    private static long bytes(Selection selection, ListingPage page) {
+        ObjectListing.Range range = selection.range();
         int texts = range.prefix().size()
                 + range.delimiter().size()
                 + range.after().size()

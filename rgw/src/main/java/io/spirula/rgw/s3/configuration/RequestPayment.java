@@ -2,9 +2,9 @@ package io.spirula.rgw.s3.configuration;
 
 import io.spirula.rgw.message.Response;
 import io.spirula.rgw.message.S3Error;
-import io.spirula.rgw.operation.BucketDocument;
-import io.spirula.rgw.operation.Call;
-import io.spirula.rgw.operation.Documents;
+import io.spirula.rgw.operation.BucketXmlConfiguration;
+import io.spirula.rgw.operation.RequestContext;
+import io.spirula.rgw.operation.XmlResponses;
 import io.spirula.rgw.xml.XmlElement;
 import java.util.concurrent.CompletableFuture;
 
@@ -15,15 +15,15 @@ import java.util.concurrent.CompletableFuture;
 public final class RequestPayment {
     private static final String ROOT = "RequestPaymentConfiguration";
     /** The configuration of buckets. */
-    public static final BucketDocument DOCUMENT =
-            new BucketDocument("requestPayment", ROOT, S3Error.INVALID_REQUEST, RequestPayment::check);
+    public static final BucketXmlConfiguration DOCUMENT =
+            new BucketXmlConfiguration("requestPayment", ROOT, S3Error.INVALID_REQUEST, RequestPayment::check);
 
     private RequestPayment() {}
 
-    public static CompletableFuture<Response> get(Call call) {
+    public static CompletableFuture<Response> get(RequestContext call) {
         return DOCUMENT.of(call.bucket()) != null
                 ? DOCUMENT.get(call)
-                : Documents.answer(ROOT, xml -> xml.text("Payer", "BucketOwner"));
+                : XmlResponses.answer(ROOT, xml -> xml.text("Payer", "BucketOwner"));
     }
 
     private static void check(XmlElement configuration) {
@@ -34,7 +34,7 @@ public final class RequestPayment {
     }
 
     /** Fails with AccessDenied if the sender would have to pay and has not agreed to it. */
-    public static void requireConsent(Call call) {
+    public static void requireConsent(RequestContext call) {
         if (call.found() == null || call.userId().equals(call.found().owner())) {
             return;
         }

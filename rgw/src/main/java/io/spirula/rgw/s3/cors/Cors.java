@@ -6,8 +6,8 @@ import io.spirula.rgw.message.Request;
 import io.spirula.rgw.message.Response;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.message.S3Exception;
-import io.spirula.rgw.operation.BucketDocument;
-import io.spirula.rgw.operation.Call;
+import io.spirula.rgw.operation.BucketXmlConfiguration;
+import io.spirula.rgw.operation.RequestContext;
 import io.spirula.rgw.stream.Failures;
 import io.spirula.rgw.xml.XmlElement;
 import java.util.Arrays;
@@ -23,8 +23,8 @@ public final class Cors {
     private static final int MAX_REQUESTED_HEADERS = 100;
 
     /** The configuration of buckets. */
-    public static final BucketDocument DOCUMENT =
-            new BucketDocument("cors", "CORSConfiguration", S3Error.NO_SUCH_CORS_CONFIGURATION, Cors::rules);
+    public static final BucketXmlConfiguration DOCUMENT =
+            new BucketXmlConfiguration("cors", "CORSConfiguration", S3Error.NO_SUCH_CORS_CONFIGURATION, Cors::rules);
 
     private static final String REQUESTED_METHOD = "access-control-request-method";
 
@@ -53,7 +53,7 @@ public final class Cors {
     }
 
     /** Adds the headers for browsers to the response to a request or to its error. */
-    public static CompletableFuture<Response> added(Call call, CompletableFuture<Response> answer) {
+    public static CompletableFuture<Response> added(RequestContext call, CompletableFuture<Response> answer) {
         Bucket bucket = call.found();
         if (bucket == null || !call.headers().has("origin")) {
             return answer;

@@ -2,7 +2,7 @@ package io.spirula.rgw.s3.encryption;
 
 import io.spirula.rgw.gateway.Bucket;
 import io.spirula.rgw.message.S3Error;
-import io.spirula.rgw.operation.BucketDocument;
+import io.spirula.rgw.operation.BucketXmlConfiguration;
 import io.spirula.rgw.xml.XmlElement;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record BucketEncryption(@Nullable String masterKey) {
     /** The configuration of buckets. */
-    public static final BucketDocument DOCUMENT = new BucketDocument(
+    public static final BucketXmlConfiguration DOCUMENT = new BucketXmlConfiguration(
             "encryption",
             "ServerSideEncryptionConfiguration",
             S3Error.SERVER_SIDE_ENCRYPTION_NOT_FOUND,

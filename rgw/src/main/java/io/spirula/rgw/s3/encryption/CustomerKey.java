@@ -5,7 +5,7 @@ import io.spirula.rgw.checksum.ChecksumAlgorithm;
 import io.spirula.rgw.crypt.DataKey;
 import io.spirula.rgw.message.Headers;
 import io.spirula.rgw.message.S3Error;
-import io.spirula.rgw.operation.Call;
+import io.spirula.rgw.operation.RequestContext;
 import java.util.Base64;
 import org.jspecify.annotations.Nullable;
 
@@ -26,7 +26,7 @@ record CustomerKey(DataKey key, String md5) {
      *
      * @param prefix the beginning of the headers' names
      */
-    static @Nullable CustomerKey of(Call call, String prefix) {
+    static @Nullable CustomerKey of(RequestContext call, String prefix) {
         Headers headers = call.headers();
         String algorithm = headers.get(prefix + "algorithm");
         String key = headers.get(prefix + "key");

@@ -2,16 +2,16 @@ package io.spirula.rgw.s3.encryption;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.rgw.crypt.DataKey;
-import io.spirula.rgw.crypt.LocalKeys;
-import io.spirula.rgw.gateway.Attributes;
+import io.spirula.rgw.crypt.ConfiguredKmsKeys;
+import io.spirula.rgw.gateway.ObjectAttributeNames;
 import io.spirula.rgw.gateway.Bucket;
 import io.spirula.rgw.gateway.ObjectGateway;
 import io.spirula.rgw.gateway.ObjectVersion;
-import io.spirula.rgw.gateway.Upload;
+import io.spirula.rgw.gateway.MultipartUpload;
 import io.spirula.rgw.message.Headers;
 import io.spirula.rgw.message.Response;
 import io.spirula.rgw.message.S3Error;
-import io.spirula.rgw.operation.Call;
+import io.spirula.rgw.operation.RequestContext;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -31,7 +31,7 @@ public record ServerSideEncryption(@Nullable DataKey key, Map<String, String> at
     private static final String MASTER_KEY = "x-amz-server-side-encryption-aws-kms-key-id";
 
     /** Returns the encryption that the headers of an upload ask for, or the default of its bucket. */
-    public static CompletableFuture<ServerSideEncryption> ofUpload(Call call) {
+    public static CompletableFuture<ServerSideEncryption> ofUpload(RequestContext call) {
         String algorithm = call.headers().get(HEADER);
         String masterKey = call.headers().get(MASTER_KEY);
         CustomerKey customer = CustomerKey.of(call, CustomerKey.HEADERS);
@@ -64,7 +64,7 @@ public record ServerSideEncryption(@Nullable DataKey key, Map<String, String> at
         }
         DataKey key = gateway.newDataKey();
         String id = wanted.masterKey();
-        LocalKeys keys = gateway.encryption().keys();
+        ConfiguredKmsKeys keys = gateway.encryption().keys();
         return id == null
                 ? gateway.masterKey().thenApply(master -> encrypted(key, AES256, "", master.wrap(key)))
                 : CompletableFuture.completedFuture(encrypted(key, KMS, id, keys.wrap(id, key)));
@@ -74,9 +74,9 @@ public record ServerSideEncryption(@Nullable DataKey key, Map<String, String> at
         return new ServerSideEncryption(
                 key,
                 Map.of(
-                        Attributes.ENCRYPTION, kind,
-                        Attributes.ENCRYPTION_KEY_ID, keyId,
-                        Attributes.ENCRYPTION_KEY, wrapped.hex()));
+                        ObjectAttributeNames.ENCRYPTION, kind,
+                        ObjectAttributeNames.ENCRYPTION_KEY_ID, keyId,
+                        ObjectAttributeNames.ENCRYPTION_KEY, wrapped.hex()));
     }
 
     /** Returns whether the headers of a request ask for an encryption. */
@@ -85,7 +85,7 @@ public record ServerSideEncryption(@Nullable DataKey key, Map<String, String> at
     }
 
     /** Returns the key of the version that a request reads, or null if its data is not encrypted. */
-    public static CompletableFuture<@Nullable DataKey> ofRead(Call call, ObjectVersion version) {
+    public static CompletableFuture<@Nullable DataKey> ofRead(RequestContext call, ObjectVersion version) {
         if (call.headers().has(HEADER) || call.headers().has(MASTER_KEY)) {
             throw S3Error.INVALID_ARGUMENT.exception("The header " + HEADER + " is for uploads only.");
         }
@@ -93,13 +93,13 @@ public record ServerSideEncryption(@Nullable DataKey key, Map<String, String> at
     }
 
     /** Returns the key of the version that a request copies, or null if its data is not encrypted. */
-    public static CompletableFuture<@Nullable DataKey> ofSource(Call call, ObjectVersion version) {
+    public static CompletableFuture<@Nullable DataKey> ofSource(RequestContext call, ObjectVersion version) {
         return find(call, version.attributes(), CustomerKey.SOURCE_HEADERS);
     }
 
     /** Returns the key for the parts of an upload, or null if they are not encrypted. */
-    public static CompletableFuture<@Nullable DataKey> ofParts(Call call, Upload upload) {
-        if (CUSTOMER.equals(upload.attributes().get(Attributes.ENCRYPTION))) {
+    public static CompletableFuture<@Nullable DataKey> ofParts(RequestContext call, MultipartUpload upload) {
+        if (CUSTOMER.equals(upload.attributes().get(ObjectAttributeNames.ENCRYPTION))) {
             BucketEncryption.requireCustomerKeysAllowed(call.bucket());
         } else if (CustomerKey.of(call, CustomerKey.HEADERS) != null) {
             throw S3Error.INVALID_REQUEST.exception("The upload was created without a customer's key.");
@@ -108,17 +108,17 @@ public record ServerSideEncryption(@Nullable DataKey key, Map<String, String> at
     }
 
     /** Fails if an upload is encrypted with a customer's key, and the request does not have that key. */
-    public static void checkCustomerKey(Call call, Upload upload) {
-        if (CUSTOMER.equals(upload.attributes().get(Attributes.ENCRYPTION))) {
+    public static void checkCustomerKey(RequestContext call, MultipartUpload upload) {
+        if (CUSTOMER.equals(upload.attributes().get(ObjectAttributeNames.ENCRYPTION))) {
             unwrap(call, CustomerKey.HEADERS, wrappedKey(upload.attributes()));
         }
     }
 
     private static Bytes wrappedKey(Map<String, String> attributes) {
-        return Bytes.ofHex(attributes.getOrDefault(Attributes.ENCRYPTION_KEY, ""));
+        return Bytes.ofHex(attributes.getOrDefault(ObjectAttributeNames.ENCRYPTION_KEY, ""));
     }
 
-    private static DataKey unwrap(Call call, String customerHeaders, Bytes wrapped) {
+    private static DataKey unwrap(RequestContext call, String customerHeaders, Bytes wrapped) {
         CustomerKey customer = CustomerKey.of(call, customerHeaders);
         DataKey key = customer == null ? null : customer.key().unwrap(wrapped);
         if (key == null) {
@@ -132,8 +132,8 @@ public record ServerSideEncryption(@Nullable DataKey key, Map<String, String> at
     }
 
     private static CompletableFuture<@Nullable DataKey> find(
-            Call call, Map<String, String> attributes, String customerHeaders) {
-        String kind = attributes.get(Attributes.ENCRYPTION);
+            RequestContext call, Map<String, String> attributes, String customerHeaders) {
+        String kind = attributes.get(ObjectAttributeNames.ENCRYPTION);
         if (kind == null) {
             return CompletableFuture.completedFuture(null);
         }
@@ -141,7 +141,7 @@ public record ServerSideEncryption(@Nullable DataKey key, Map<String, String> at
         return switch (kind) {
             case CUSTOMER -> CompletableFuture.completedFuture(unwrap(call, customerHeaders, wrapped));
             case KMS ->
-                CompletableFuture.completedFuture(attributes.getOrDefault(Attributes.ENCRYPTION_KEY_ID, ""))
+                CompletableFuture.completedFuture(attributes.getOrDefault(ObjectAttributeNames.ENCRYPTION_KEY_ID, ""))
                         .thenApply(id -> call.gateway().encryption().keys().unwrap(id, wrapped));
             default ->
                 call.gateway().masterKey().thenApply(master -> {
@@ -156,8 +156,8 @@ public record ServerSideEncryption(@Nullable DataKey key, Map<String, String> at
 
     /** Adds the headers that describe the encryption of a version or an upload to a response. */
     public static Response write(Response response, Map<String, String> attributes) {
-        String kind = attributes.get(Attributes.ENCRYPTION);
-        String keyId = attributes.getOrDefault(Attributes.ENCRYPTION_KEY_ID, "");
+        String kind = attributes.get(ObjectAttributeNames.ENCRYPTION);
+        String keyId = attributes.getOrDefault(ObjectAttributeNames.ENCRYPTION_KEY_ID, "");
         if (kind == null) {
             return response;
         }

@@ -1,11 +1,11 @@
 package io.spirula.rgw.s3.lifecycle;
 
 import io.spirula.rgw.lifecycle.LifecycleConfiguration;
-import io.spirula.rgw.lifecycle.MinimumSize;
+import io.spirula.rgw.lifecycle.TransitionMinimumSize;
 import io.spirula.rgw.message.Response;
 import io.spirula.rgw.message.S3Error;
-import io.spirula.rgw.operation.BucketDocument;
-import io.spirula.rgw.operation.Call;
+import io.spirula.rgw.operation.BucketXmlConfiguration;
+import io.spirula.rgw.operation.RequestContext;
 import io.spirula.rgw.s3.object.StorageClasses;
 import io.spirula.rgw.xml.XmlElement;
 import java.util.ArrayList;
@@ -15,23 +15,23 @@ import org.jspecify.annotations.Nullable;
 
 /** Reads, replaces and removes the lifecycle rules of buckets. */
 public final class BucketLifecycle {
-    private static final BucketDocument DOCUMENT = new BucketDocument(
+    private static final BucketXmlConfiguration DOCUMENT = new BucketXmlConfiguration(
             LifecycleConfiguration.DOCUMENT,
             LifecycleConfiguration.ROOT,
             S3Error.NO_SUCH_LIFECYCLE_CONFIGURATION,
-            document -> LifecycleConfiguration.of(document, MinimumSize.NONE));
+            document -> LifecycleConfiguration.of(document, TransitionMinimumSize.NONE));
 
     private BucketLifecycle() {}
 
     /** Returns the rules and the minimum size for transitions. Terraform waits until it reads the one it has sent. */
-    public static CompletableFuture<Response> get(Call call) {
+    public static CompletableFuture<Response> get(RequestContext call) {
         return DOCUMENT.get(call)
                 .thenApply(response ->
-                        response.withOptional(MinimumSize.HEADER, call.bucket().document(MinimumSize.HEADER)));
+                        response.withOptional(TransitionMinimumSize.HEADER, call.bucket().document(TransitionMinimumSize.HEADER)));
     }
 
     /** Replaces the rules. Those without an ID get one. */
-    public static CompletableFuture<Response> put(Call call) {
+    public static CompletableFuture<Response> put(RequestContext call) {
         return call.xml(LifecycleConfiguration.ROOT).thenCompose(document -> {
             List<XmlElement> children = new ArrayList<>();
             for (XmlElement child : document.children()) {
@@ -42,23 +42,23 @@ public final class BucketLifecycle {
                                 : child);
             }
             XmlElement named = new XmlElement(document.name(), children);
-            String minimum = call.headers().get(MinimumSize.HEADER);
-            LifecycleConfiguration.of(named, MinimumSize.of(minimum))
+            String minimum = call.headers().get(TransitionMinimumSize.HEADER);
+            LifecycleConfiguration.of(named, TransitionMinimumSize.of(minimum))
                     .storageClasses()
                     .forEach(name -> StorageClasses.check(call, name));
             return store(call, 200, DOCUMENT.text(named), minimum)
-                    .thenApply(response -> response.withOptional(MinimumSize.HEADER, minimum));
+                    .thenApply(response -> response.withOptional(TransitionMinimumSize.HEADER, minimum));
         });
     }
 
-    public static CompletableFuture<Response> delete(Call call) {
+    public static CompletableFuture<Response> delete(RequestContext call) {
         return store(call, 204, null, null);
     }
 
     private static CompletableFuture<Response> store(
-            Call call, int status, @Nullable String rules, @Nullable String minimum) {
+            RequestContext call, int status, @Nullable String rules, @Nullable String minimum) {
         return call.updateBucket(
                 status,
-                bucket -> bucket.withDocument(DOCUMENT.name(), rules).withDocument(MinimumSize.HEADER, minimum));
+                bucket -> bucket.withDocument(DOCUMENT.name(), rules).withDocument(TransitionMinimumSize.HEADER, minimum));
     }
 }

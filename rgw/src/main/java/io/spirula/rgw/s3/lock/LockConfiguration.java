@@ -4,10 +4,10 @@ import io.spirula.rgw.gateway.Bucket;
 import io.spirula.rgw.gateway.Versioning;
 import io.spirula.rgw.message.Response;
 import io.spirula.rgw.message.S3Error;
-import io.spirula.rgw.operation.BucketDocument;
-import io.spirula.rgw.operation.Call;
-import io.spirula.rgw.operation.Documents;
-import io.spirula.rgw.operation.HoldDuration;
+import io.spirula.rgw.operation.BucketXmlConfiguration;
+import io.spirula.rgw.operation.RequestContext;
+import io.spirula.rgw.operation.XmlResponses;
+import io.spirula.rgw.operation.EventHoldDuration;
 import io.spirula.rgw.xml.XmlElement;
 import java.time.Duration;
 import java.time.Instant;
@@ -18,20 +18,20 @@ import org.jspecify.annotations.Nullable;
 /** The object lock configuration of buckets, which can give each new version a retention. */
 public final class LockConfiguration {
     private static final String ROOT = "ObjectLockConfiguration";
-    private static final BucketDocument DOCUMENT = new BucketDocument(
+    private static final BucketXmlConfiguration DOCUMENT = new BucketXmlConfiguration(
             "object-lock", ROOT, S3Error.OBJECT_LOCK_CONFIGURATION_NOT_FOUND, LockConfiguration::check);
 
     private LockConfiguration() {}
 
-    public static CompletableFuture<Response> get(Call call) {
+    public static CompletableFuture<Response> get(RequestContext call) {
         if (call.bucket().objectLock() && DOCUMENT.of(call.bucket()) == null) {
-            return Documents.answer(ROOT, xml -> xml.text("ObjectLockEnabled", "Enabled"));
+            return XmlResponses.answer(ROOT, xml -> xml.text("ObjectLockEnabled", "Enabled"));
         }
         return DOCUMENT.get(call);
     }
 
     /** Replaces the configuration. Enables locks for a bucket with versions, which cannot be undone. */
-    public static CompletableFuture<Response> put(Call call) {
+    public static CompletableFuture<Response> put(RequestContext call) {
         return call.xml(ROOT).thenCompose(document -> {
             check(document);
             return call.updateBucket(200, bucket -> {
@@ -55,7 +55,7 @@ public final class LockConfiguration {
 
     private static Retention retention(XmlElement rule, Instant now) {
         RetentionMode mode = RetentionMode.named(rule.required("Mode"));
-        HoldDuration hold = HoldDuration.of(rule.child("DefaultEventHold"));
+        EventHoldDuration hold = EventHoldDuration.of(rule.child("DefaultEventHold"));
         boolean onlyHold = hold != null && rule.child("Days") == null && rule.child("Years") == null;
         return new Retention(mode, onlyHold ? now : now.plus(period(rule)), hold, false);
     }

@@ -1,14 +1,14 @@
 package io.spirula.rgw.s3.lock;
 
-import io.spirula.rgw.gateway.Attributes;
+import io.spirula.rgw.gateway.ObjectAttributeNames;
 import io.spirula.rgw.gateway.Bucket;
 import io.spirula.rgw.gateway.ObjectVersion;
 import io.spirula.rgw.message.Enums;
 import io.spirula.rgw.message.Headers;
 import io.spirula.rgw.message.Response;
 import io.spirula.rgw.message.S3Error;
-import io.spirula.rgw.operation.Call;
-import io.spirula.rgw.operation.HoldDuration;
+import io.spirula.rgw.operation.RequestContext;
+import io.spirula.rgw.operation.EventHoldDuration;
 import io.spirula.rgw.policy.Action;
 import io.spirula.rgw.xml.XmlWriter;
 import java.time.Instant;
@@ -23,11 +23,11 @@ public final class ObjectLock {
     private ObjectLock() {}
 
     /** Returns the attributes of a new version: the locks of the upload's headers, or the bucket's default. */
-    public static Map<String, String> attributes(Call call) {
+    public static Map<String, String> attributes(RequestContext call) {
         Headers headers = call.headers();
         String mode = headers.get(Retention.MODE);
         boolean hasEnd =
-                headers.has(Retention.UNTIL) || headers.has(Retention.EVENT_HOLD) || HoldDuration.of(headers) != null;
+                headers.has(Retention.UNTIL) || headers.has(Retention.EVENT_HOLD) || EventHoldDuration.of(headers) != null;
         String hold = headers.get(HEADER + "legal-hold");
         if (mode != null || hasEnd || hold != null) {
             requireLocks(call);
@@ -51,13 +51,13 @@ public final class ObjectLock {
             if (!hold.equals("ON") && !hold.equals("OFF")) {
                 throw S3Error.INVALID_ARGUMENT.exception("The legal hold must be ON or OFF.");
             }
-            attributes.put(Attributes.LEGAL_HOLD, hold);
+            attributes.put(ObjectAttributeNames.LEGAL_HOLD, hold);
         }
         return attributes;
     }
 
     /** Returns the attributes of the bucket's default retention, which begins now. */
-    public static Map<String, String> defaults(Call call) {
+    public static Map<String, String> defaults(RequestContext call) {
         return defaults(call.bucket(), call.gateway().clock().now());
     }
 
@@ -68,7 +68,7 @@ public final class ObjectLock {
     }
 
     /** Adds the headers that describe the locks of a version to a response. */
-    public static void write(Response response, Call call, ObjectVersion version) {
+    public static void write(Response response, RequestContext call, ObjectVersion version) {
         Retention retention = Retention.of(version);
         if (retention != null && call.access().isAllowed(call, Action.GET_OBJECT_RETENTION)) {
             response.with(Retention.MODE, retention.mode().name())
@@ -76,9 +76,9 @@ public final class ObjectLock {
                             Retention.UNTIL,
                             XmlWriter.time(retention.end(call.gateway().clock().now())))
                     .withOptional(Retention.EVENT_HOLD, retention.holdStatus());
-            HoldDuration.set(response.headers(), retention.hold());
+            EventHoldDuration.set(response.headers(), retention.hold());
         }
-        String hold = version.attribute(Attributes.LEGAL_HOLD);
+        String hold = version.attribute(ObjectAttributeNames.LEGAL_HOLD);
         if (hold != null && call.access().isAllowed(call, Action.GET_OBJECT_LEGAL_HOLD)) {
             response.with(HEADER + "legal-hold", hold);
         }
@@ -90,12 +90,12 @@ public final class ObjectLock {
     }
 
     /** Fails with InvalidRequest if the call's bucket does not have object locks. */
-    static void requireLocks(Call call) {
+    static void requireLocks(RequestContext call) {
         S3Error.INVALID_REQUEST.throwUnless(call.bucket().objectLock(), "The bucket has no object lock configuration.");
     }
 
     /** Returns whether the sender may end GOVERNANCE retentions, and asks for it. */
-    public static boolean bypass(Call call) {
+    public static boolean bypass(RequestContext call) {
         return "true".equalsIgnoreCase(call.headers().get("x-amz-bypass-governance-retention"))
                 && call.access().isAllowed(call, Action.BYPASS_GOVERNANCE_RETENTION);
     }
@@ -106,7 +106,7 @@ public final class ObjectLock {
             return;
         }
         Retention retention = Retention.of(version);
-        if ("ON".equals(version.attribute(Attributes.LEGAL_HOLD))
+        if ("ON".equals(version.attribute(ObjectAttributeNames.LEGAL_HOLD))
                 || retention != null && retention.protects(now, bypass)) {
             throw S3Error.ACCESS_DENIED.exception("The version is locked.");
         }

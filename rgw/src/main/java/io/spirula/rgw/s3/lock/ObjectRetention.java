@@ -3,11 +3,11 @@ package io.spirula.rgw.s3.lock;
 import io.spirula.rgw.message.Headers;
 import io.spirula.rgw.message.Response;
 import io.spirula.rgw.message.S3Error;
-import io.spirula.rgw.operation.Call;
-import io.spirula.rgw.operation.Documents;
-import io.spirula.rgw.operation.HoldDuration;
-import io.spirula.rgw.operation.ObjectSetting;
-import io.spirula.rgw.operation.Operation;
+import io.spirula.rgw.operation.RequestContext;
+import io.spirula.rgw.operation.XmlResponses;
+import io.spirula.rgw.operation.EventHoldDuration;
+import io.spirula.rgw.operation.ObjectSettingOperation;
+import io.spirula.rgw.operation.S3Operation;
 import io.spirula.rgw.xml.XmlElement;
 import java.time.Instant;
 import java.util.concurrent.CompletableFuture;
@@ -15,15 +15,15 @@ import java.util.concurrent.CompletableFuture;
 /** Reads and changes the retention of a version. */
 public final class ObjectRetention {
     /** Sets the retention. An empty document removes it. */
-    public static final Operation PUT =
-            new ObjectSetting("Retention", ObjectRetention::toHeaders, ObjectRetention::put);
+    public static final S3Operation PUT =
+            new ObjectSettingOperation("Retention", ObjectRetention::toHeaders, ObjectRetention::put);
 
     private ObjectRetention() {}
 
-    public static CompletableFuture<Response> get(Call call) {
+    public static CompletableFuture<Response> get(RequestContext call) {
         ObjectLock.requireLocks(call);
         Retention retention = S3Error.NO_SUCH_OBJECT_LOCK_CONFIGURATION.throwIfNull(Retention.of(call.object()));
-        return Documents.answer("Retention", xml -> {
+        return XmlResponses.answer("Retention", xml -> {
             xml.text("Mode", retention.mode().name())
                     .text(
                             "RetainUntilDate",
@@ -37,7 +37,7 @@ public final class ObjectRetention {
 
     private static void toHeaders(XmlElement retention, Headers headers) {
         headers.remove(Retention.MODE).remove(Retention.UNTIL).remove(Retention.EVENT_HOLD);
-        HoldDuration.set(headers, HoldDuration.of(retention.child("EventHoldDuration")));
+        EventHoldDuration.set(headers, EventHoldDuration.of(retention.child("EventHoldDuration")));
         if (retention.children().isEmpty()) {
             return;
         }
@@ -51,7 +51,7 @@ public final class ObjectRetention {
         }
     }
 
-    private static CompletableFuture<Response> put(Call call) {
+    private static CompletableFuture<Response> put(RequestContext call) {
         ObjectLock.requireLocks(call);
         boolean bypass = ObjectLock.bypass(call);
         Instant now = call.gateway().clock().now();

@@ -1,10 +1,10 @@
 package io.spirula.rgw.s3.lock;
 
-import io.spirula.rgw.gateway.Attributes;
+import io.spirula.rgw.gateway.ObjectAttributeNames;
 import io.spirula.rgw.gateway.ObjectVersion;
 import io.spirula.rgw.message.Headers;
 import io.spirula.rgw.message.S3Error;
-import io.spirula.rgw.operation.HoldDuration;
+import io.spirula.rgw.operation.EventHoldDuration;
 import io.spirula.rgw.xml.XmlWriter;
 import java.time.DateTimeException;
 import java.time.Instant;
@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * @param released whether the event hold was switched off
  */
 record Retention(
-        RetentionMode mode, Instant until, @Nullable HoldDuration hold, boolean released) {
+        RetentionMode mode, Instant until, @Nullable EventHoldDuration hold, boolean released) {
     static final String MODE = "x-amz-object-lock-mode";
     static final String UNTIL = "x-amz-object-lock-retain-until-date";
     static final String EVENT_HOLD = "x-amz-object-lock-event-hold";
@@ -33,11 +33,11 @@ record Retention(
 
     /** Returns the retention of a version, or null if it has none. */
     static @Nullable Retention of(ObjectVersion version) {
-        String mode = version.attribute(Attributes.RETENTION_MODE);
-        String until = version.attribute(Attributes.RETAIN_UNTIL);
+        String mode = version.attribute(ObjectAttributeNames.RETENTION_MODE);
+        String until = version.attribute(ObjectAttributeNames.RETAIN_UNTIL);
 
-        String event = version.attribute(Attributes.EVENT_HOLD);
-        HoldDuration hold = event == null || event.equals(OFF) ? null : new HoldDuration(Period.parse(event));
+        String event = version.attribute(ObjectAttributeNames.EVENT_HOLD);
+        EventHoldDuration hold = event == null || event.equals(OFF) ? null : new EventHoldDuration(Period.parse(event));
         if (mode == null || until == null) { // Another zone may have removed the retention without knowing the hold.
             return hold == null ? null : new Retention(RetentionMode.GOVERNANCE, Instant.EPOCH, hold, false);
         }
@@ -51,9 +51,9 @@ record Retention(
      */
     static Retention of(RetentionMode mode, Headers headers, @Nullable Retention before, Instant now) {
         String status = headers.get(EVENT_HOLD);
-        HoldDuration wanted = HoldDuration.of(headers);
-        HoldDuration present = before == null ? null : before.hold;
-        HoldDuration hold = wanted == null ? present : wanted;
+        EventHoldDuration wanted = EventHoldDuration.of(headers);
+        EventHoldDuration present = before == null ? null : before.hold;
+        EventHoldDuration hold = wanted == null ? present : wanted;
         boolean off = OFF.equals(status);
         boolean valid = ON.equals(status) ? hold != null : (status == null || off) && Objects.equals(hold, present);
         S3Error.INVALID_ARGUMENT.throwUnless(valid, "An event hold must be ON with a duration, or OFF.");
@@ -80,7 +80,7 @@ record Retention(
         return end(until, hold, now);
     }
 
-    private static Instant end(Instant until, @Nullable HoldDuration hold, Instant now) {
+    private static Instant end(Instant until, @Nullable EventHoldDuration hold, Instant now) {
         return hold != null && hold.after(now).isAfter(until) ? hold.after(now) : until;
     }
 
@@ -93,11 +93,11 @@ record Retention(
     /** Returns the attributes of a version with this retention. */
     Map<String, String> attributes() {
         Map<String, String> attributes = new TreeMap<>();
-        attributes.put(Attributes.RETENTION_MODE, mode.name());
-        attributes.put(Attributes.RETAIN_UNTIL, XmlWriter.time(until));
+        attributes.put(ObjectAttributeNames.RETENTION_MODE, mode.name());
+        attributes.put(ObjectAttributeNames.RETAIN_UNTIL, XmlWriter.time(until));
         if (hold != null || released) {
             attributes.put(
-                    Attributes.EVENT_HOLD, hold == null ? OFF : hold.period().toString());
+                    ObjectAttributeNames.EVENT_HOLD, hold == null ? OFF : hold.period().toString());
         }
         return attributes;
     }
@@ -106,7 +106,7 @@ record Retention(
     static ObjectVersion set(ObjectVersion version, @Nullable Retention retention) {
         Map<String, String> values = retention == null ? Map.of() : retention.attributes();
         ObjectVersion result = version;
-        for (String name : List.of(Attributes.RETENTION_MODE, Attributes.RETAIN_UNTIL, Attributes.EVENT_HOLD)) {
+        for (String name : List.of(ObjectAttributeNames.RETENTION_MODE, ObjectAttributeNames.RETAIN_UNTIL, ObjectAttributeNames.EVENT_HOLD)) {
             result = result.withAttribute(name, values.get(name));
         }
         return result;

@@ -7,9 +7,9 @@ import io.spirula.rgw.message.Headers;
 import io.spirula.rgw.message.Response;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.message.S3Exception;
-import io.spirula.rgw.message.UriText;
-import io.spirula.rgw.operation.Call;
-import io.spirula.rgw.operation.Causes;
+import io.spirula.rgw.message.UriEncoding;
+import io.spirula.rgw.operation.RequestContext;
+import io.spirula.rgw.operation.EventCauses;
 import io.spirula.rgw.policy.Action;
 import io.spirula.rgw.stream.Failures;
 import io.spirula.rgw.xml.ErrorDocument;
@@ -25,7 +25,7 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Writes records of the requests to buckets that have a log. */
-public record AccessLog(LogObjects objects) {
+public record AccessLog(LogObjectWriter objects) {
     private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern(
                     "'['dd/MMM/yyyy:HH:mm:ss Z']'", Locale.ROOT)
             .withZone(ZoneOffset.UTC);
@@ -64,7 +64,7 @@ public record AccessLog(LogObjects objects) {
      * response. Other records are written after the response was made, and may be lost.
      */
     public CompletableFuture<Response> record(
-            Call call, @Nullable Action action, String subresource, Supplier<CompletableFuture<Response>> request) {
+            RequestContext call, @Nullable Action action, String subresource, Supplier<CompletableFuture<Response>> request) {
         Bucket source = call.found();
         LoggingConfiguration log = source == null ? null : LoggingConfiguration.of(source);
         if (source == null || log == null) {
@@ -87,7 +87,7 @@ public record AccessLog(LogObjects objects) {
      * @param headers returns the headers that tell the ETag and the version of the result
      */
     public <T> CompletableFuture<T> recordChange(
-            Call call, String operation, Supplier<CompletableFuture<T>> request, Function<T, Headers> headers) {
+            RequestContext call, String operation, Supplier<CompletableFuture<T>> request, Function<T, Headers> headers) {
         Bucket source = call.bucket();
         LoggingConfiguration log = LoggingConfiguration.of(source);
         String key = call.key().utf8();
@@ -110,18 +110,18 @@ public record AccessLog(LogObjects objects) {
 
     /** If a record is optional, logs and counts a failure to store it, and returns null instead. */
     private static <T> CompletableFuture<@Nullable T> tolerating(
-            boolean optional, Call call, CompletableFuture<@Nullable T> step) {
+            boolean optional, RequestContext call, CompletableFuture<@Nullable T> step) {
         if (!optional) {
             return step;
         }
         return step.exceptionally(error -> {
-            call.gateway().background().failed(LogObjects.recording(call.bucket()), error);
+            call.gateway().background().failed(LogObjectWriter.recording(call.bucket()), error);
             return null;
         });
     }
 
     /** Returns the name of an operation, such as {@code REST.GET.OBJECT}. */
-    private static String operation(Call call, String subresource) {
+    private static String operation(RequestContext call, String subresource) {
         String method = call.request().method();
         boolean object = !call.key().isEmpty();
         String resource = RESOURCES.get(method + " " + subresource);
@@ -134,7 +134,7 @@ public record AccessLog(LogObjects objects) {
         return "REST." + method + "." + resource;
     }
 
-    private static String journal(Call call, Bucket source, String operation, Headers response) {
+    private static String journal(RequestContext call, Bucket source, String operation, Headers response) {
         return String.join(
                         " ",
                         source.owner(),
@@ -149,7 +149,7 @@ public record AccessLog(LogObjects objects) {
     }
 
     private static String line(
-            Call call,
+            RequestContext call,
             Bucket source,
             @Nullable Action action,
             String operation,
@@ -173,7 +173,7 @@ public record AccessLog(LogObjects objects) {
                         TIME.format(call.gateway().clock().now()),
                         word(call.request().peer()),
                         call.user() == null ? "-" : word(call.userId()),
-                        word(headers.get(Causes.REQUEST_ID, "")),
+                        word(headers.get(EventCauses.REQUEST_ID, "")),
                         operation,
                         word(call.key().utf8()),
                         quoted(call.request().method() + " " + uri + " HTTP/1.1"),
@@ -197,13 +197,13 @@ public record AccessLog(LogObjects objects) {
                 + "\n";
     }
 
-    private static String version(Call call, Headers response) {
+    private static String version(RequestContext call, Headers response) {
         String requested = call.versionId();
         return response.get("x-amz-version-id", requested == null ? "" : requested);
     }
 
     /** Returns the size of the object that the request reads or stores. */
-    private static String size(Call call) {
+    private static String size(RequestContext call) {
         if (call.version() != null) {
             return Long.toString(call.version().size());
         }
@@ -213,7 +213,7 @@ public record AccessLog(LogObjects objects) {
 
     /** Returns a text without blanks and quotes; a hyphen stands for an empty one. */
     private static String word(String text) {
-        return text.isEmpty() ? "-" : UriText.encodePath(ErrorDocument.brief(text));
+        return text.isEmpty() ? "-" : UriEncoding.encodePath(ErrorDocument.brief(text));
     }
 
     private static String quoted(String text) {

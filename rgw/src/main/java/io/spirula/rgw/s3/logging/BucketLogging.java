@@ -4,9 +4,9 @@ import io.spirula.common.encoding.Bytes;
 import io.spirula.rgw.gateway.Bucket;
 import io.spirula.rgw.message.Response;
 import io.spirula.rgw.message.S3Error;
-import io.spirula.rgw.operation.BucketDocument;
-import io.spirula.rgw.operation.Call;
-import io.spirula.rgw.operation.Documents;
+import io.spirula.rgw.operation.BucketXmlConfiguration;
+import io.spirula.rgw.operation.RequestContext;
+import io.spirula.rgw.operation.XmlResponses;
 import io.spirula.rgw.s3.object.HttpTime;
 import java.time.Instant;
 import java.util.concurrent.CompletableFuture;
@@ -21,10 +21,10 @@ public final class BucketLogging {
 
     private BucketLogging() {}
 
-    public static CompletableFuture<Response> get(Call call) {
+    public static CompletableFuture<Response> get(RequestContext call) {
         String stored = call.bucket().document(LoggingConfiguration.DOCUMENT);
         if (stored == null) {
-            return Documents.answer(ROOT, xml -> {});
+            return XmlResponses.answer(ROOT, xml -> {});
         }
         Response response = Response.of(200, "application/xml", Bytes.of(stored));
         String modified = call.bucket().document(MODIFIED);
@@ -33,7 +33,7 @@ public final class BucketLogging {
     }
 
     /** Replaces the configuration. Only the owner of the bucket may do so, whatever its policy says. */
-    public static CompletableFuture<Response> put(Call call) {
+    public static CompletableFuture<Response> put(RequestContext call) {
         Bucket source = call.bucket();
         S3Error.ACCESS_DENIED.throwUnless(call.userId().equals(source.owner()));
         return call.xml(ROOT).thenCompose(document -> {
@@ -43,11 +43,11 @@ public final class BucketLogging {
             }
             S3Error.INVALID_ARGUMENT.throwIf(
                     Bytes.of(log.prefix()).size() > MAX_PREFIX_BYTES, "TargetPrefix is too long.");
-            return new LogObjects(call.gateway(), call.access())
+            return new LogObjectWriter(call.gateway(), call.access())
                     .target(source, log)
                     .thenCompose(target -> {
                         checkTarget(source, target);
-                        return store(call, BucketDocument.checked(log.toDocument(source), ROOT));
+                        return store(call, BucketXmlConfiguration.checked(log.toDocument(source), ROOT));
                     });
         });
     }
@@ -67,7 +67,7 @@ public final class BucketLogging {
     }
 
     /** Stores the configuration. Records that wait under another one become an object at once. */
-    private static CompletableFuture<Response> store(Call call, @Nullable String document) {
+    private static CompletableFuture<Response> store(RequestContext call, @Nullable String document) {
         String now = call.gateway().clock().now().toString();
         String before = call.bucket().document(LoggingConfiguration.DOCUMENT);
         return call.buckets()
@@ -92,22 +92,22 @@ public final class BucketLogging {
      *
      * @param evenIfEmpty whether to make an object without records if there are none, as Ceph does when a log changes
      */
-    public static CompletableFuture<String> finish(Call call, boolean evenIfEmpty) {
+    public static CompletableFuture<String> finish(RequestContext call, boolean evenIfEmpty) {
         LoggingConfiguration log = LoggingConfiguration.of(call.bucket());
         return log == null
                 ? CompletableFuture.completedFuture("")
-                : new LogObjects(call.gateway(), call.access()).finish(call.bucket(), log, evenIfEmpty);
+                : new LogObjectWriter(call.gateway(), call.access()).finish(call.bucket(), log, evenIfEmpty);
     }
 
     private static Response flushed(String root, String key) {
-        return Documents.xml(root, xml -> xml.text("FlushedLoggingObject", key));
+        return XmlResponses.xml(root, xml -> xml.text("FlushedLoggingObject", key));
     }
 
     /** Makes an object of the records that wait, as Ceph's gateway does. */
-    public static CompletableFuture<Response> post(Call call) {
+    public static CompletableFuture<Response> post(RequestContext call) {
         LoggingConfiguration log =
                 S3Error.INVALID_REQUEST.throwIfNull(LoggingConfiguration.of(call.bucket()), "The bucket has no log.");
-        return new LogObjects(call.gateway(), call.access())
+        return new LogObjectWriter(call.gateway(), call.access())
                 .flush(call.bucket(), log, true)
                 .thenApply(key -> flushed("PostBucketLoggingOutput", key));
     }

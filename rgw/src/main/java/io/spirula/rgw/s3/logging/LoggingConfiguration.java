@@ -3,7 +3,7 @@ package io.spirula.rgw.s3.logging;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.rgw.gateway.Bucket;
 import io.spirula.rgw.message.S3Error;
-import io.spirula.rgw.operation.Target;
+import io.spirula.rgw.operation.RequestTarget;
 import io.spirula.rgw.xml.XmlElement;
 import io.spirula.rgw.xml.XmlWriter;
 import java.time.Duration;
@@ -47,7 +47,7 @@ record LoggingConfiguration(
         if (enabled == null) {
             return null;
         }
-        Target target = Target.of(source.tenant(), enabled.required("TargetBucket"), Bytes.EMPTY, null);
+        RequestTarget target = RequestTarget.of(source.tenant(), enabled.required("TargetBucket"), Bytes.EMPTY, null);
         XmlElement partitioned = enabled.path("TargetObjectKeyFormat").child("PartitionedPrefix");
         String date = partitioned == null ? null : partitioned.value("PartitionDateSource");
         if (date != null && !date.equals("DeliveryTime") && !date.equals("EventTime")) {

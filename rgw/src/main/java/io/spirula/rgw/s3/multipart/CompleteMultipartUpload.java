@@ -3,22 +3,22 @@ package io.spirula.rgw.s3.multipart;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.rgw.checksum.ChecksumAlgorithm;
 import io.spirula.rgw.checksum.ObjectChecksum;
-import io.spirula.rgw.gateway.Attributes;
+import io.spirula.rgw.gateway.ObjectAttributeNames;
 import io.spirula.rgw.gateway.ObjectVersion;
 import io.spirula.rgw.gateway.Part;
-import io.spirula.rgw.gateway.Upload;
-import io.spirula.rgw.gateway.Uploads;
+import io.spirula.rgw.gateway.MultipartUpload;
+import io.spirula.rgw.gateway.MultipartUploads;
 import io.spirula.rgw.message.Headers;
 import io.spirula.rgw.message.Response;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.message.S3Exception;
-import io.spirula.rgw.operation.Call;
-import io.spirula.rgw.operation.Documents;
-import io.spirula.rgw.operation.Numbers;
-import io.spirula.rgw.operation.Operation;
+import io.spirula.rgw.operation.RequestContext;
+import io.spirula.rgw.operation.XmlResponses;
+import io.spirula.rgw.operation.NumberParser;
+import io.spirula.rgw.operation.S3Operation;
 import io.spirula.rgw.s3.encryption.ServerSideEncryption;
 import io.spirula.rgw.s3.lock.ObjectLock;
-import io.spirula.rgw.s3.object.Checksums;
+import io.spirula.rgw.s3.object.ChecksumHeaders;
 import io.spirula.rgw.s3.object.PutObject;
 import io.spirula.rgw.s3.object.WriteConditions;
 import io.spirula.rgw.stream.Failures;
@@ -31,18 +31,18 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 
 /** Makes an object of the parts that the request lists. */
-public final class CompleteMultipartUpload implements Operation {
+public final class CompleteMultipartUpload implements S3Operation {
     private static final long MIN_PART_BYTES = 5 << 20;
 
     /** A part that the request names. */
     private record Named(int number, String etag, XmlElement element) {}
 
     @Override
-    public CompletableFuture<Response> run(Call call) {
+    public CompletableFuture<Response> run(RequestContext call) {
         String id = call.query().get("uploadId", "");
         return call.documentAboutObject().thenCompose(body -> {
             List<Named> named = parse(body);
-            Uploads uploads = call.objects().uploads();
+            MultipartUploads uploads = call.objects().uploads();
             return uploads.find(call.key(), id)
                     .thenCompose(upload -> complete(call, uploads, upload, named))
                     .exceptionallyCompose(error -> alreadyDone(call, id, Failures.cause(error)))
@@ -51,7 +51,7 @@ public final class CompleteMultipartUpload implements Operation {
     }
 
     /** Checks the customer's key. As on S3, a request needs it only for checksums: clients without them send none. */
-    private static void checkKey(Call call, Upload upload, List<Part> parts) {
+    private static void checkKey(RequestContext call, MultipartUpload upload, List<Part> parts) {
         if (ServerSideEncryption.isRequested(call.headers())
                 || parts.stream().anyMatch(part -> !part.checksums().isEmpty())) {
             ServerSideEncryption.checkCustomerKey(call, upload);
@@ -61,7 +61,7 @@ public final class CompleteMultipartUpload implements Operation {
     private static List<Named> parse(Bytes body) {
         List<Named> named = new ArrayList<>();
         for (XmlElement part : XmlElement.parse(body, "CompleteMultipartUpload").all("Part")) {
-            int number = Numbers.between(part.required("PartNumber"), "PartNumber", 1, Uploads.MAX_PARTS);
+            int number = NumberParser.between(part.required("PartNumber"), "PartNumber", 1, MultipartUploads.MAX_PARTS);
             String etag = part.required("ETag").replace("\"", "");
             if (!named.isEmpty() && number <= named.getLast().number) {
                 // A part that was sent again may be listed with both ETags, and the last one counts, as on Ceph. The
@@ -78,13 +78,13 @@ public final class CompleteMultipartUpload implements Operation {
     }
 
     private static CompletableFuture<ObjectVersion> complete(
-            Call call, Uploads uploads, Upload upload, List<Named> named) {
+            RequestContext call, MultipartUploads uploads, MultipartUpload upload, List<Named> named) {
         return uploads.complete(
                 call.key(),
                 upload,
                 stored -> {
                     List<Part> parts = choose(stored, named);
-                    return new Uploads.Assembly(parts, etag(parts), attributes(call, upload, parts));
+                    return new MultipartUploads.Assembly(parts, etag(parts), attributes(call, upload, parts));
                 },
                 WriteConditions.of(call));
     }
@@ -93,17 +93,17 @@ public final class CompleteMultipartUpload implements Operation {
      * Checks the chosen parts against the request, and returns the attributes with the object's checksum and default
      * retention.
      */
-    private static Map<String, String> attributes(Call call, Upload upload, List<Part> parts) {
+    private static Map<String, String> attributes(RequestContext call, MultipartUpload upload, List<Part> parts) {
         checkKey(call, upload, parts);
         checkSize(call.headers(), parts);
         ObjectChecksum joined = UploadChecksum.of(upload).verified(call.headers(), parts);
         Map<String, String> attributes = new TreeMap<>();
-        if (!upload.attributes().containsKey(Attributes.RETENTION_MODE)) {
+        if (!upload.attributes().containsKey(ObjectAttributeNames.RETENTION_MODE)) {
             attributes.putAll(ObjectLock.defaults(call));
         }
         if (joined != null) {
-            attributes.put(Attributes.CHECKSUM + joined.algorithm(), joined.text());
-            attributes.put(Attributes.CHECKSUM_TYPE, joined.type().name());
+            attributes.put(ObjectAttributeNames.CHECKSUM + joined.algorithm(), joined.text());
+            attributes.put(ObjectAttributeNames.CHECKSUM_TYPE, joined.type().name());
         }
         return attributes;
     }
@@ -157,25 +157,25 @@ public final class CompleteMultipartUpload implements Operation {
     /**
      * A client that lost the first answer asks again: it gets the same answer if its object is still the current one.
      */
-    private static CompletableFuture<ObjectVersion> alreadyDone(Call call, String id, Throwable error) {
+    private static CompletableFuture<ObjectVersion> alreadyDone(RequestContext call, String id, Throwable error) {
         if (!(error instanceof S3Exception s3) || s3.error() != S3Error.NO_SUCH_UPLOAD) {
             return CompletableFuture.failedFuture(error);
         }
         return call.objects().find(call.key(), null).thenApply(current -> {
-            if (current == null || !id.equals(current.attribute(Attributes.UPLOAD))) {
+            if (current == null || !id.equals(current.attribute(ObjectAttributeNames.UPLOAD))) {
                 throw s3;
             }
             return current;
         });
     }
 
-    private static Response respond(Call call, ObjectVersion version) {
+    private static Response respond(RequestContext call, ObjectVersion version) {
         XmlWriter xml = XmlWriter.s3("CompleteMultipartUploadResult")
                 .text("Location", call.request().url())
                 .text("Bucket", call.bucket().name())
                 .text("Key", call.key().utf8())
                 .tag("ETag", version.etag());
-        Checksums.write(xml, version);
-        return PutObject.describe(Documents.xml(xml.end("CompleteMultipartUploadResult")), call, version);
+        ChecksumHeaders.write(xml, version);
+        return PutObject.describe(XmlResponses.xml(xml.end("CompleteMultipartUploadResult")), call, version);
     }
 }

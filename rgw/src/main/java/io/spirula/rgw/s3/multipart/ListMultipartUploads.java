@@ -1,35 +1,35 @@
 package io.spirula.rgw.s3.multipart;
 
 import io.spirula.common.encoding.Bytes;
-import io.spirula.rgw.gateway.Listing;
-import io.spirula.rgw.gateway.Uploads;
-import io.spirula.rgw.message.Query;
+import io.spirula.rgw.gateway.ObjectListing;
+import io.spirula.rgw.gateway.MultipartUploads;
+import io.spirula.rgw.message.QueryParameters;
 import io.spirula.rgw.message.Response;
-import io.spirula.rgw.operation.Call;
-import io.spirula.rgw.operation.Documents;
-import io.spirula.rgw.operation.Numbers;
-import io.spirula.rgw.operation.Operation;
-import io.spirula.rgw.operation.Owners;
-import io.spirula.rgw.s3.bucket.ListingText;
+import io.spirula.rgw.operation.RequestContext;
+import io.spirula.rgw.operation.XmlResponses;
+import io.spirula.rgw.operation.NumberParser;
+import io.spirula.rgw.operation.S3Operation;
+import io.spirula.rgw.operation.OwnerDisplayNames;
+import io.spirula.rgw.s3.bucket.ListingKeyEncoding;
 import io.spirula.rgw.xml.XmlWriter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /** Lists a bucket's multipart uploads in progress. */
-public final class ListMultipartUploads implements Operation {
+public final class ListMultipartUploads implements S3Operation {
     private static final int MAX = 1000;
 
     @Override
-    public CompletableFuture<Response> run(Call call) {
-        Query query = call.query();
-        int max = Numbers.upTo(query.get("max-uploads"), "max-uploads", MAX);
-        ListingText text = new ListingText(query);
+    public CompletableFuture<Response> run(RequestContext call) {
+        QueryParameters query = call.query();
+        int max = NumberParser.upTo(query.get("max-uploads"), "max-uploads", MAX);
+        ListingKeyEncoding text = new ListingKeyEncoding(query);
         String prefix = query.get("prefix", "");
         String delimiter = query.get("delimiter", "");
         String keyMarker = query.get("key-marker", "");
         String idMarker = query.get("upload-id-marker", "");
-        Listing.Range range = new Listing.Range(
+        ObjectListing.Range range = new ObjectListing.Range(
                 Bytes.of(prefix), Bytes.of(delimiter), Bytes.of(keyMarker), idMarker.isEmpty() ? null : idMarker, max);
         return call.objects().uploads().list(range).thenCompose(page -> {
             List<String> users = new ArrayList<>();
@@ -37,7 +37,7 @@ public final class ListMultipartUploads implements Operation {
                 users.add(e.upload().owner());
                 users.add(e.upload().initiator());
             });
-            return Owners.find(call.users(), users).thenApply(owners -> {
+            return OwnerDisplayNames.find(call.users(), users).thenApply(owners -> {
                 XmlWriter xml = XmlWriter.s3("ListMultipartUploadsResult")
                         .text("Bucket", call.bucket().name())
                         .text("UploadIdMarker", idMarker)
@@ -50,14 +50,14 @@ public final class ListMultipartUploads implements Operation {
                     text.text(xml, "NextKeyMarker", page.last().utf8());
                     xml.optional("NextUploadIdMarker", page.lastId());
                 }
-                for (Uploads.UploadPage.Entry entry : page.uploads()) {
+                for (MultipartUploads.UploadPage.Entry entry : page.uploads()) {
                     xml.start("Upload");
                     text.key(xml, entry.key());
                     ListParts.describe(xml, entry.upload(), owners);
                     xml.text("Initiated", entry.upload().started()).end("Upload");
                 }
                 text.commonPrefixes(xml, page.prefixes());
-                return Documents.xml(xml.end("ListMultipartUploadsResult"));
+                return XmlResponses.xml(xml.end("ListMultipartUploadsResult"));
             });
         });
     }

@@ -1,16 +1,16 @@
 package io.spirula.rgw.s3.multipart;
 
 import io.spirula.rgw.gateway.Part;
-import io.spirula.rgw.gateway.Upload;
-import io.spirula.rgw.gateway.Uploads;
-import io.spirula.rgw.message.Query;
+import io.spirula.rgw.gateway.MultipartUpload;
+import io.spirula.rgw.gateway.MultipartUploads;
+import io.spirula.rgw.message.QueryParameters;
 import io.spirula.rgw.message.Response;
 import io.spirula.rgw.message.S3Error;
-import io.spirula.rgw.operation.Call;
-import io.spirula.rgw.operation.Documents;
-import io.spirula.rgw.operation.Numbers;
-import io.spirula.rgw.operation.Operation;
-import io.spirula.rgw.operation.Owners;
+import io.spirula.rgw.operation.RequestContext;
+import io.spirula.rgw.operation.XmlResponses;
+import io.spirula.rgw.operation.NumberParser;
+import io.spirula.rgw.operation.S3Operation;
+import io.spirula.rgw.operation.OwnerDisplayNames;
 import io.spirula.rgw.policy.AccessControlList;
 import io.spirula.rgw.policy.Action;
 import io.spirula.rgw.xml.XmlWriter;
@@ -18,17 +18,17 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /** Lists the parts of a multipart upload. */
-public final class ListParts implements Operation {
+public final class ListParts implements S3Operation {
     private static final int MAX = 1000;
 
     @Override
-    public CompletableFuture<Response> run(Call call) {
-        Query query = call.query();
-        int max = Numbers.upTo(query.get("max-parts"), "max-parts", MAX);
-        int after = Numbers.between(query.get("part-number-marker", "0"), "part-number-marker", 0, Integer.MAX_VALUE);
+    public CompletableFuture<Response> run(RequestContext call) {
+        QueryParameters query = call.query();
+        int max = NumberParser.upTo(query.get("max-parts"), "max-parts", MAX);
+        int after = NumberParser.between(query.get("part-number-marker", "0"), "part-number-marker", 0, Integer.MAX_VALUE);
         String id = query.get("uploadId", "");
-        Uploads uploads = call.objects().uploads();
-        CompletableFuture<Upload> found = uploads.find(call.key(), id).exceptionallyCompose(error -> {
+        MultipartUploads uploads = call.objects().uploads();
+        CompletableFuture<MultipartUpload> found = uploads.find(call.key(), id).exceptionallyCompose(error -> {
             // Writers must learn that their own upload has ended.
             S3Error.ACCESS_DENIED.throwUnless(call.access().isAllowed(call, Action.LIST_MULTIPART_UPLOAD_PARTS)
                     || call.access().isAllowed(call, Action.PUT_OBJECT));
@@ -37,9 +37,9 @@ public final class ListParts implements Operation {
         return found.thenCompose(upload -> {
             AccessControlList acl = AccessControlList.ofStored(upload.acl(), upload.owner());
             S3Error.ACCESS_DENIED.throwUnless(call.access().isAllowed(call, Action.LIST_MULTIPART_UPLOAD_PARTS, acl));
-            CompletableFuture<Uploads.PartPage> parts = uploads.parts(call.key(), id, after, max);
+            CompletableFuture<MultipartUploads.PartPage> parts = uploads.parts(call.key(), id, after, max);
             List<String> users = List.of(upload.owner(), upload.initiator());
-            return parts.thenCombine(Owners.find(call.users(), users), (page, owners) -> {
+            return parts.thenCombine(OwnerDisplayNames.find(call.users(), users), (page, owners) -> {
                 XmlWriter xml = XmlWriter.s3("ListPartsResult")
                         .text("Bucket", call.bucket().name())
                         .text("Key", call.key().utf8());
@@ -54,13 +54,13 @@ public final class ListParts implements Operation {
                     part.checksums().forEach((name, value) -> xml.text("Checksum" + name, value));
                     xml.end("Part");
                 }
-                return Documents.xml(xml.end("ListPartsResult"));
+                return XmlResponses.xml(xml.end("ListPartsResult"));
             });
         });
     }
 
     /** Writes the elements that describe an upload in lists. */
-    static void describe(XmlWriter xml, Upload upload, Owners owners) {
+    static void describe(XmlWriter xml, MultipartUpload upload, OwnerDisplayNames owners) {
         xml.text("UploadId", upload.id());
         owners.write(xml, "Initiator", upload.initiator());
         owners.write(xml, "Owner", upload.owner());

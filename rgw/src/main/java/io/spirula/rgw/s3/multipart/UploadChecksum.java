@@ -4,14 +4,14 @@ import io.spirula.common.encoding.Bytes;
 import io.spirula.rgw.checksum.ChecksumAlgorithm;
 import io.spirula.rgw.checksum.ChecksumType;
 import io.spirula.rgw.checksum.ObjectChecksum;
-import io.spirula.rgw.gateway.Attributes;
+import io.spirula.rgw.gateway.ObjectAttributeNames;
 import io.spirula.rgw.gateway.Part;
-import io.spirula.rgw.gateway.Upload;
+import io.spirula.rgw.gateway.MultipartUpload;
 import io.spirula.rgw.message.Enums;
 import io.spirula.rgw.message.Headers;
 import io.spirula.rgw.message.Response;
 import io.spirula.rgw.message.S3Error;
-import io.spirula.rgw.s3.object.Checksums;
+import io.spirula.rgw.s3.object.ChecksumHeaders;
 import io.spirula.rgw.xml.XmlWriter;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -28,7 +28,7 @@ record UploadChecksum(
     private static final String ALGORITHM = "upload-checksum";
 
     static UploadChecksum of(Headers headers) {
-        ChecksumAlgorithm algorithm = Checksums.requested(headers);
+        ChecksumAlgorithm algorithm = ChecksumHeaders.requested(headers);
         String type = headers.get("x-amz-checksum-type");
         if (algorithm == null) {
             if (type != null) {
@@ -49,9 +49,9 @@ record UploadChecksum(
         return new UploadChecksum(algorithm, wanted);
     }
 
-    static UploadChecksum of(Upload upload) {
+    static UploadChecksum of(MultipartUpload upload) {
         String name = upload.attributes().get(ALGORITHM);
-        String type = upload.attributes().get(Attributes.CHECKSUM_TYPE);
+        String type = upload.attributes().get(ObjectAttributeNames.CHECKSUM_TYPE);
         return name == null || type == null
                 ? new UploadChecksum(null, null)
                 : new UploadChecksum(ChecksumAlgorithm.valueOf(name), ChecksumType.valueOf(type));
@@ -61,7 +61,7 @@ record UploadChecksum(
         Map<String, String> all = new TreeMap<>(attributes);
         if (algorithm != null && type != null) {
             all.put(ALGORITHM, algorithm.name());
-            all.put(Attributes.CHECKSUM_TYPE, type.name());
+            all.put(ObjectAttributeNames.CHECKSUM_TYPE, type.name());
         }
         return all;
     }

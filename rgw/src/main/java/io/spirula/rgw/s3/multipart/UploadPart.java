@@ -3,43 +3,43 @@ package io.spirula.rgw.s3.multipart;
 import io.spirula.rgw.checksum.ChecksumAlgorithm;
 import io.spirula.rgw.checksum.ChecksummedBody;
 import io.spirula.rgw.gateway.Part;
-import io.spirula.rgw.gateway.Uploads;
+import io.spirula.rgw.gateway.MultipartUploads;
 import io.spirula.rgw.message.Response;
-import io.spirula.rgw.operation.Call;
-import io.spirula.rgw.operation.Documents;
-import io.spirula.rgw.operation.Numbers;
-import io.spirula.rgw.operation.Operation;
+import io.spirula.rgw.operation.RequestContext;
+import io.spirula.rgw.operation.XmlResponses;
+import io.spirula.rgw.operation.NumberParser;
+import io.spirula.rgw.operation.S3Operation;
 import io.spirula.rgw.s3.encryption.ServerSideEncryption;
-import io.spirula.rgw.s3.object.Checksums;
+import io.spirula.rgw.s3.object.ChecksumHeaders;
 import java.util.concurrent.CompletableFuture;
 
 /** Stores one part of a multipart upload. */
-public final class UploadPart implements Operation {
+public final class UploadPart implements S3Operation {
     @Override
-    public CompletableFuture<Response> run(Call call) {
+    public CompletableFuture<Response> run(RequestContext call) {
         call.requireLength();
         int number = number(call);
-        Uploads uploads = call.objects().uploads();
+        MultipartUploads uploads = call.objects().uploads();
         return uploads.find(call.key(), call.query().get("uploadId", "")).thenCompose(upload -> {
             ChecksumAlgorithm wanted = UploadChecksum.of(upload).algorithm();
-            ChecksummedBody body = Checksums.body(call.sender(), wanted);
+            ChecksummedBody body = ChecksumHeaders.body(call.sender(), wanted);
             return ServerSideEncryption.ofParts(call, upload)
                     .thenCompose(key -> uploads.putPart(
                             call.key(), upload, number, call.sender().length(), call.limited(body), key, md5 -> {
                                 body.checkMd5(md5);
-                                return Checksums.values(body, wanted);
+                                return ChecksumHeaders.values(body, wanted);
                             }))
                     .thenApply(part -> ServerSideEncryption.write(stored(part), upload.attributes()));
         });
     }
 
     private static Response stored(Part part) {
-        Response response = Response.of(200).with("etag", Documents.quoted(part.etag()));
-        Checksums.write(response, part.checksums(), null);
+        Response response = Response.of(200).with("etag", XmlResponses.quoted(part.etag()));
+        ChecksumHeaders.write(response, part.checksums(), null);
         return response;
     }
 
-    static int number(Call call) {
-        return Numbers.between(call.query().get("partNumber", ""), "partNumber", 1, Uploads.MAX_PARTS);
+    static int number(RequestContext call) {
+        return NumberParser.between(call.query().get("partNumber", ""), "partNumber", 1, MultipartUploads.MAX_PARTS);
     }
 }

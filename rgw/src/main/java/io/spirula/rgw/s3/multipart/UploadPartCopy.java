@@ -1,15 +1,15 @@
 package io.spirula.rgw.s3.multipart;
 
 import io.spirula.rgw.checksum.ChecksumAlgorithm;
-import io.spirula.rgw.gateway.Upload;
-import io.spirula.rgw.gateway.Uploads;
+import io.spirula.rgw.gateway.MultipartUpload;
+import io.spirula.rgw.gateway.MultipartUploads;
 import io.spirula.rgw.message.Response;
 import io.spirula.rgw.message.S3Error;
-import io.spirula.rgw.operation.Call;
-import io.spirula.rgw.operation.Documents;
-import io.spirula.rgw.operation.Operation;
+import io.spirula.rgw.operation.RequestContext;
+import io.spirula.rgw.operation.XmlResponses;
+import io.spirula.rgw.operation.S3Operation;
 import io.spirula.rgw.s3.encryption.ServerSideEncryption;
-import io.spirula.rgw.s3.object.Checksums;
+import io.spirula.rgw.s3.object.ChecksumHeaders;
 import io.spirula.rgw.s3.object.CopySource;
 import io.spirula.rgw.xml.XmlWriter;
 import java.util.concurrent.CompletableFuture;
@@ -17,20 +17,20 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** Stores one part of a multipart upload, with data of an existing object. */
-public final class UploadPartCopy implements Operation {
+public final class UploadPartCopy implements S3Operation {
     private static final Pattern RANGE = Pattern.compile("bytes=(\\d{1,18})-(\\d{1,18})");
 
     @Override
-    public CompletableFuture<Response> run(Call call) {
+    public CompletableFuture<Response> run(RequestContext call) {
         int number = UploadPart.number(call);
-        Uploads uploads = call.objects().uploads();
+        MultipartUploads uploads = call.objects().uploads();
         return uploads.find(call.key(), call.query().get("uploadId", ""))
                 .thenCompose(upload ->
                         CopySource.find(call).thenCompose(source -> copy(call, source, uploads, upload, number)));
     }
 
     private static CompletableFuture<Response> copy(
-            Call call, CopySource source, Uploads uploads, Upload upload, int number) {
+            RequestContext call, CopySource source, MultipartUploads uploads, MultipartUpload upload, int number) {
         long size = source.version().size();
         String range = call.headers().get("x-amz-copy-source-range");
         Matcher bounds = range == null ? null : RANGE.matcher(range);
@@ -54,14 +54,14 @@ public final class UploadPartCopy implements Operation {
                                     length,
                                     body,
                                     key,
-                                    md5 -> Checksums.values(body, wanted)));
+                                    md5 -> ChecksumHeaders.values(body, wanted)));
                 })
                 .thenApply(part -> {
                     XmlWriter xml = XmlWriter.s3("CopyPartResult")
                             .text("LastModified", part.modified())
                             .tag("ETag", part.etag());
                     part.checksums().forEach((name, value) -> xml.text("Checksum" + name, value));
-                    Response response = Documents.xml(xml.end("CopyPartResult"));
+                    Response response = XmlResponses.xml(xml.end("CopyPartResult"));
                     source.responseHeaders(upload.attributes()).forEach(response::with);
                     return response;
                 });

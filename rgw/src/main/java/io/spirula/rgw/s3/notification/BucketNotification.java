@@ -3,11 +3,11 @@ package io.spirula.rgw.s3.notification;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.rgw.message.Response;
 import io.spirula.rgw.message.S3Error;
-import io.spirula.rgw.message.UriText;
+import io.spirula.rgw.message.UriEncoding;
 import io.spirula.rgw.notification.NotificationRule;
-import io.spirula.rgw.notification.Topics;
-import io.spirula.rgw.operation.BucketDocument;
-import io.spirula.rgw.operation.Call;
+import io.spirula.rgw.notification.TopicRegistry;
+import io.spirula.rgw.operation.BucketXmlConfiguration;
+import io.spirula.rgw.operation.RequestContext;
 import io.spirula.rgw.stream.Loop;
 import io.spirula.rgw.xml.XmlElement;
 import java.util.ArrayList;
@@ -19,13 +19,13 @@ import java.util.stream.Stream;
 /** Reads, replaces and removes the notification rules of buckets. */
 public final class BucketNotification {
     private static final String ROOT = NotificationRule.ROOT;
-    private static final BucketDocument DOCUMENT =
-            new BucketDocument(NotificationRule.DOCUMENT, ROOT, S3Error.NO_SUCH_KEY, NotificationRule::of);
+    private static final BucketXmlConfiguration DOCUMENT =
+            new BucketXmlConfiguration(NotificationRule.DOCUMENT, ROOT, S3Error.NO_SUCH_KEY, NotificationRule::of);
 
     private BucketNotification() {}
 
     /** Returns all rules, or with {@code ?notification=ID} one of them. */
-    public static CompletableFuture<Response> get(Call call) {
+    public static CompletableFuture<Response> get(RequestContext call) {
         String id = call.query().get(NotificationRule.DOCUMENT, "");
         List<XmlElement> rules = rules(call)
                 .filter(rule -> id.isEmpty() || id.equals(rule.value("Id")))
@@ -35,13 +35,13 @@ public final class BucketNotification {
                 Response.of(200, "application/xml", Bytes.of(new XmlElement(ROOT, rules).toDocument())));
     }
 
-    private static Stream<XmlElement> rules(Call call) {
+    private static Stream<XmlElement> rules(RequestContext call) {
         XmlElement stored = DOCUMENT.of(call.bucket());
         return stored == null ? Stream.empty() : stored.children().stream();
     }
 
     /** Replaces the rules. Those without an id get one. The sender must be allowed to send events to their topics. */
-    public static CompletableFuture<Response> put(Call call) {
+    public static CompletableFuture<Response> put(RequestContext call) {
         return call.xml(ROOT).thenCompose(document -> {
             List<XmlElement> rules = new ArrayList<>();
             for (XmlElement rule : document.children()) {
@@ -49,7 +49,7 @@ public final class BucketNotification {
                 rules.add(hasId ? rule : rule.with("Id", call.gateway().uniqueName()));
             }
             XmlElement configuration = new XmlElement(ROOT, rules);
-            Topics topics = new Topics(call.gateway());
+            TopicRegistry topics = new TopicRegistry(call.gateway());
             String text = DOCUMENT.text(configuration);
             StringJoiner owners = new StringJoiner("&");
             return Loop.each(
@@ -61,8 +61,8 @@ public final class BucketNotification {
                                             S3Error.INVALID_ARGUMENT.throwIfNull(topic, "The topic does not exist."))
                                     .thenAccept(topic -> {
                                         TopicAccess.requirePublish(call, topic);
-                                        owners.add(UriText.encode(topic.arn().toString()) + "="
-                                                + UriText.encode(topic.owner()));
+                                        owners.add(UriEncoding.encode(topic.arn().toString()) + "="
+                                                + UriEncoding.encode(topic.owner()));
                                     }))
                     .thenCompose(x -> call.updateBucket(
                             200,
@@ -75,7 +75,7 @@ public final class BucketNotification {
      * Removes all rules, or with {@code ?notification=ID} one of them. An empty document stays, so that events that are
      * still stored are sent.
      */
-    public static CompletableFuture<Response> delete(Call call) {
+    public static CompletableFuture<Response> delete(RequestContext call) {
         String id = call.query().get(NotificationRule.DOCUMENT, "");
         List<XmlElement> kept = id.isEmpty()
                 ? List.of()

@@ -2,14 +2,14 @@ package io.spirula.rgw.s3.notification;
 
 import io.spirula.common.format.Formatter;
 import io.spirula.common.json.JsonFormatter;
-import io.spirula.rgw.iam.action.QueryProtocol;
-import io.spirula.rgw.message.Query;
+import io.spirula.rgw.iam.action.AwsQueryProtocol;
+import io.spirula.rgw.message.QueryParameters;
 import io.spirula.rgw.message.Response;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.notification.KafkaEndpoint;
 import io.spirula.rgw.notification.Topic;
-import io.spirula.rgw.notification.Topics;
-import io.spirula.rgw.operation.Call;
+import io.spirula.rgw.notification.TopicRegistry;
+import io.spirula.rgw.operation.RequestContext;
 import io.spirula.rgw.policy.Action;
 import io.spirula.rgw.policy.Arn;
 import io.spirula.rgw.policy.PolicyDocument;
@@ -35,7 +35,7 @@ public final class TopicOperations {
             "SetTopicAttributes", TopicOperations::set);
 
     private interface Handler {
-        CompletableFuture<Response> run(Call call, Query form, Topics topics);
+        CompletableFuture<Response> run(RequestContext call, QueryParameters form, TopicRegistry topics);
     }
 
     private TopicOperations() {}
@@ -46,15 +46,15 @@ public final class TopicOperations {
     }
 
     /** Runs the operation of a form. Fails with NotImplemented if it is not one of these. */
-    public static CompletableFuture<Response> run(Call call, Query form) {
+    public static CompletableFuture<Response> run(RequestContext call, QueryParameters form) {
         S3Error.ACCESS_DENIED.throwIf(call.user() == null);
         String name = form.get("Action", "");
         S3Error.INVALID_ACTION.throwIf(name.isEmpty());
-        return S3Error.NOT_IMPLEMENTED.throwIfNull(HANDLERS.get(name)).run(call, form, new Topics(call.gateway()));
+        return S3Error.NOT_IMPLEMENTED.throwIfNull(HANDLERS.get(name)).run(call, form, new TopicRegistry(call.gateway()));
     }
 
     /** Creates a topic, or changes the attributes of the sender's topic with this name. */
-    private static CompletableFuture<Response> create(Call call, Query form, Topics topics) {
+    private static CompletableFuture<Response> create(RequestContext call, QueryParameters form, TopicRegistry topics) {
         String name = form.get("Name", "");
         S3Error.INVALID_ARGUMENT.throwUnless(name.matches("[A-Za-z0-9_-]{1,256}"), "The topic's name is not valid.");
         Map<String, String> attributes = new TreeMap<>();
@@ -95,7 +95,7 @@ public final class TopicOperations {
     }
 
     /** Refuses invalid settings for Kafka, and a request or response that would carry a password without TLS. */
-    private static void checkPassword(Call call, Map<String, String> attributes) {
+    private static void checkPassword(RequestContext call, Map<String, String> attributes) {
         KafkaEndpoint kafka = KafkaEndpoint.of(attributes);
         String url = attributes.getOrDefault(Topic.ENDPOINT, "");
         boolean hasLogin = kafka != null ? kafka.hasCredentials() : url.matches("https?://[^/?#@]*@.*");
@@ -106,7 +106,7 @@ public final class TopicOperations {
         }
     }
 
-    private static CompletableFuture<Response> delete(Call call, Query form, Topics topics) {
+    private static CompletableFuture<Response> delete(RequestContext call, QueryParameters form, TopicRegistry topics) {
         return topics.update(arn(form), present -> {
                     if (present != null) {
                         TopicAccess.require(call, present, Action.DELETE_TOPIC);
@@ -117,7 +117,7 @@ public final class TopicOperations {
     }
 
     /** Lists the sender's topics. */
-    private static CompletableFuture<Response> list(Call call, Query form, Topics topics) {
+    private static CompletableFuture<Response> list(RequestContext call, QueryParameters form, TopicRegistry topics) {
         TopicAccess.requireOwn(call, topics.arn(call.tenant(), "*"), Action.LIST_TOPICS);
         return topics.list(call.tenant(), form.get("NextToken", ""), PAGE)
                 .thenApply(page -> respond("ListTopics", call, xml -> {
@@ -134,7 +134,7 @@ public final class TopicOperations {
                 }));
     }
 
-    private static CompletableFuture<Response> get(Call call, Query form, Topics topics) {
+    private static CompletableFuture<Response> get(RequestContext call, QueryParameters form, TopicRegistry topics) {
         return topics.find(arn(form)).thenApply(found -> {
             Topic topic = S3Error.NOT_FOUND.throwIfNull(found);
             TopicAccess.require(call, topic, Action.GET_TOPIC_ATTRIBUTES);
@@ -161,7 +161,7 @@ public final class TopicOperations {
         });
     }
 
-    private static CompletableFuture<Response> set(Call call, Query form, Topics topics) {
+    private static CompletableFuture<Response> set(RequestContext call, QueryParameters form, TopicRegistry topics) {
         return topics.update(arn(form), found -> {
                     Topic present = S3Error.NOT_FOUND.throwIfNull(found);
                     TopicAccess.require(call, present, Action.SET_TOPIC_ATTRIBUTES);
@@ -173,7 +173,7 @@ public final class TopicOperations {
                 .thenApply(x -> respond("SetTopicAttributes", call, null));
     }
 
-    private static Arn arn(Query form) {
+    private static Arn arn(QueryParameters form) {
         Arn arn = Arn.parse(form.get("TopicArn", ""));
         if (arn == null || !arn.service().equals("sns")) {
             throw S3Error.INVALID_ARGUMENT.exception("The topic's ARN is not valid.");
@@ -181,7 +181,7 @@ public final class TopicOperations {
         return arn;
     }
 
-    private static Response respond(String action, Call call, @Nullable Consumer<XmlWriter> result) {
-        return QueryProtocol.respond(call, action, NAMESPACE, result).with("content-type", "application/xml");
+    private static Response respond(String action, RequestContext call, @Nullable Consumer<XmlWriter> result) {
+        return AwsQueryProtocol.respond(call, action, NAMESPACE, result).with("content-type", "application/xml");
     }
 }

@@ -1,7 +1,7 @@
 package io.spirula.rgw.s3.object;
 
 import io.spirula.rgw.checksum.ChecksumAlgorithm;
-import io.spirula.rgw.gateway.Attributes;
+import io.spirula.rgw.gateway.ObjectAttributeNames;
 import io.spirula.rgw.gateway.ObjectDraft;
 import io.spirula.rgw.gateway.ObjectVersion;
 import io.spirula.rgw.gateway.Versioning;
@@ -9,10 +9,10 @@ import io.spirula.rgw.message.Headers;
 import io.spirula.rgw.message.Response;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.message.S3Exception;
-import io.spirula.rgw.operation.Call;
-import io.spirula.rgw.operation.Documents;
-import io.spirula.rgw.operation.Operation;
-import io.spirula.rgw.operation.Target;
+import io.spirula.rgw.operation.RequestContext;
+import io.spirula.rgw.operation.XmlResponses;
+import io.spirula.rgw.operation.S3Operation;
+import io.spirula.rgw.operation.RequestTarget;
 import io.spirula.rgw.policy.Action;
 import io.spirula.rgw.s3.encryption.ServerSideEncryption;
 import io.spirula.rgw.xml.XmlWriter;
@@ -21,17 +21,17 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /** Copies an object, or replaces the headers of one. The copy has the ETag of its source. */
-public final class CopyObject implements Operation {
+public final class CopyObject implements S3Operation {
     @Override
-    public CompletableFuture<Response> run(Call call) {
-        return NewObject.of(call).thenCompose(object -> copy(call, object));
+    public CompletableFuture<Response> run(RequestContext call) {
+        return NewObjectSettings.of(call).thenCompose(object -> copy(call, object));
     }
 
-    private static CompletableFuture<Response> copy(Call call, NewObject object) {
+    private static CompletableFuture<Response> copy(RequestContext call, NewObjectSettings object) {
         Headers headers = call.headers();
         boolean replace = directive(headers, "x-amz-metadata-directive");
         boolean replaceTags = directive(headers, "x-amz-tagging-directive");
-        ChecksumAlgorithm requested = Checksums.requested(headers);
+        ChecksumAlgorithm requested = ChecksumHeaders.requested(headers);
         return CopySource.find(call).thenCompose(source -> {
             ObjectVersion original = source.version();
             ChecksumAlgorithm checksum = requested != null ? requested : compositeAlgorithm(original);
@@ -47,16 +47,16 @@ public final class CopyObject implements Operation {
             }
             Map<String, String> attributes = object.attributes(call);
             if (!replaceTags) {
-                attributes.remove(Attributes.TAGS);
-                if (original.attribute(Attributes.TAGS) != null) {
+                attributes.remove(ObjectAttributeNames.TAGS);
+                if (original.attribute(ObjectAttributeNames.TAGS) != null) {
                     call.access().requireForCopiedTags(call, original.tags());
-                    Call read = call.at(Target.ofCopySource(call.tenant(), headers), source.bucket());
+                    RequestContext read = call.at(RequestTarget.ofCopySource(call.tenant(), headers), source.bucket());
                     call.access().requireNotDeniedForVersion(read.with(original), Action.GET_OBJECT_TAGGING);
                 }
             }
             original.attributes().forEach((name, value) -> {
-                if (name.startsWith(Attributes.CHECKSUM) && checksum == null
-                        || name.equals(Attributes.TAGS) && !replaceTags) {
+                if (name.startsWith(ObjectAttributeNames.CHECKSUM) && checksum == null
+                        || name.equals(ObjectAttributeNames.TAGS) && !replaceTags) {
                     attributes.putIfAbsent(name, value);
                 }
             });
@@ -69,7 +69,7 @@ public final class CopyObject implements Operation {
                         object.acl().toStored(),
                         replace ? ObjectHeaders.of(headers) : original.headers(),
                         md5 -> {
-                            attributes.putAll(Checksums.attributes(body, checksum));
+                            attributes.putAll(ChecksumHeaders.attributes(body, checksum));
                             return attributes;
                         },
                         original.etag(),
@@ -81,13 +81,13 @@ public final class CopyObject implements Operation {
         });
     }
 
-    private static Response respond(Call call, CopySource source, ObjectVersion version) {
+    private static Response respond(RequestContext call, CopySource source, ObjectVersion version) {
         XmlWriter xml = XmlWriter.s3("CopyObjectResult")
                 .text("LastModified", version.modified())
                 .tag("ETag", version.etag());
-        Checksums.write(xml, version);
-        Response response = Documents.xml(xml.end("CopyObjectResult"));
-        Expiration.write(response, call, version);
+        ChecksumHeaders.write(xml, version);
+        Response response = XmlResponses.xml(xml.end("CopyObjectResult"));
+        ExpirationHeaders.write(response, call, version);
         if (call.bucket().versioning() == Versioning.ENABLED) {
             response.with("x-amz-version-id", version.id());
         }
@@ -97,8 +97,8 @@ public final class CopyObject implements Operation {
 
     /** Returns the algorithm of a checksum of parts, or null. A copy has no parts, so it needs another checksum. */
     private static @Nullable ChecksumAlgorithm compositeAlgorithm(ObjectVersion version) {
-        return "COMPOSITE".equals(version.attribute(Attributes.CHECKSUM_TYPE))
-                ? Checksums.of(version).keySet().stream()
+        return "COMPOSITE".equals(version.attribute(ObjectAttributeNames.CHECKSUM_TYPE))
+                ? ChecksumHeaders.of(version).keySet().stream()
                         .findFirst()
                         .map(ChecksumAlgorithm::valueOf)
                         .orElse(null)

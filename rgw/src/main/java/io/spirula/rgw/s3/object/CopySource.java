@@ -5,13 +5,13 @@ import io.spirula.rgw.checksum.ChecksumAlgorithm;
 import io.spirula.rgw.checksum.ChecksummedBody;
 import io.spirula.rgw.gateway.Bucket;
 import io.spirula.rgw.gateway.ObjectVersion;
-import io.spirula.rgw.gateway.Objects;
+import io.spirula.rgw.gateway.BucketObjects;
 import io.spirula.rgw.gateway.Versioning;
 import io.spirula.rgw.message.Headers;
 import io.spirula.rgw.message.Response;
 import io.spirula.rgw.message.S3Error;
-import io.spirula.rgw.operation.Call;
-import io.spirula.rgw.operation.Target;
+import io.spirula.rgw.operation.RequestContext;
+import io.spirula.rgw.operation.RequestTarget;
 import io.spirula.rgw.policy.Action;
 import io.spirula.rgw.s3.configuration.RequestPayment;
 import io.spirula.rgw.s3.encryption.ServerSideEncryption;
@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The version that a copy reads: the header x-amz-copy-source. */
 public record CopySource(
-        Objects objects, Bucket bucket, Bytes key, @Nullable String versionId, ObjectVersion version) {
+        BucketObjects objects, Bucket bucket, Bytes key, @Nullable String versionId, ObjectVersion version) {
     private static final String HEADER = "x-amz-copy-source";
 
     /**
@@ -44,7 +44,7 @@ public record CopySource(
      * @param wanted the algorithm of a checksum to compute, or null
      */
     public CompletableFuture<ChecksummedBody> read(
-            Call call, long from, long length, @Nullable ChecksumAlgorithm wanted) {
+            RequestContext call, long from, long length, @Nullable ChecksumAlgorithm wanted) {
         call.checkSize(length);
         List<ChecksumAlgorithm> algorithms = wanted == null ? List.of() : List.of(wanted);
         return ServerSideEncryption.ofSource(call, version)
@@ -53,8 +53,8 @@ public record CopySource(
     }
 
     /** Finds the source, and checks that the sender may read it and that the copy's conditions hold. */
-    public static CompletableFuture<CopySource> find(Call call) {
-        Target target = Target.ofCopySource(call.tenant(), call.headers());
+    public static CompletableFuture<CopySource> find(RequestContext call) {
+        RequestTarget target = RequestTarget.ofCopySource(call.tenant(), call.headers());
         return call.buckets().find(target.tenant(), target.bucket()).thenCompose(bucket -> {
             if (bucket == null) {
                 throw S3Error.NO_SUCH_BUCKET.ofBucket(target.bucket());
@@ -65,7 +65,7 @@ public record CopySource(
             if (!bucket.owner().equals(call.headers().get("x-amz-source-expected-bucket-owner", bucket.owner()))) {
                 throw S3Error.ACCESS_DENIED.exception();
             }
-            Call read = call.at(target, bucket);
+            RequestContext read = call.at(target, bucket);
             RequestPayment.requireConsent(read);
             return call.access()
                     .checkOwner(read)

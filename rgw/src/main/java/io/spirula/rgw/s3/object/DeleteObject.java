@@ -1,13 +1,13 @@
 package io.spirula.rgw.s3.object;
 
 import io.spirula.rgw.gateway.ObjectVersion;
-import io.spirula.rgw.gateway.Objects.Deleted;
+import io.spirula.rgw.gateway.BucketObjects.Deleted;
 import io.spirula.rgw.message.Headers;
 import io.spirula.rgw.message.Response;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.message.S3Exception;
-import io.spirula.rgw.operation.Call;
-import io.spirula.rgw.operation.Operation;
+import io.spirula.rgw.operation.RequestContext;
+import io.spirula.rgw.operation.S3Operation;
 import io.spirula.rgw.policy.Action;
 import io.spirula.rgw.s3.lock.ObjectLock;
 import io.spirula.rgw.stream.Failures;
@@ -17,7 +17,7 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /** Deletes an object or one of its versions. */
-public final class DeleteObject implements Operation {
+public final class DeleteObject implements S3Operation {
     /**
      * The conditions that a version must meet to be deleted. Each part is null if it does not matter.
      *
@@ -69,7 +69,7 @@ public final class DeleteObject implements Operation {
     }
 
     @Override
-    public CompletableFuture<Response> run(Call call) {
+    public CompletableFuture<Response> run(RequestContext call) {
         return delete(call, Conditions.of(call.headers())).thenApply(deleted -> {
             Response response = Response.of(204);
             ObjectVersion marker = deleted.marker();
@@ -90,7 +90,7 @@ public final class DeleteObject implements Operation {
      * Deletes the object or the version that a call addresses. If there are conditions and nothing that could meet
      * them, this does nothing, as on Ceph.
      */
-    public static CompletableFuture<Deleted> delete(Call call, Conditions conditions) {
+    public static CompletableFuture<Deleted> delete(RequestContext call, Conditions conditions) {
         PutObject.checkKey(call.key());
         Instant now = call.gateway().clock().now();
         boolean bypass = ObjectLock.bypass(call);

@@ -1,15 +1,15 @@
 package io.spirula.rgw.s3.object;
 
-import io.spirula.rgw.gateway.Attributes;
+import io.spirula.rgw.gateway.ObjectAttributeNames;
 import io.spirula.rgw.gateway.ObjectVersion;
 import io.spirula.rgw.gateway.Part;
 import io.spirula.rgw.message.Headers;
 import io.spirula.rgw.message.Response;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.message.S3Exception;
-import io.spirula.rgw.operation.Call;
-import io.spirula.rgw.operation.Numbers;
-import io.spirula.rgw.operation.Operation;
+import io.spirula.rgw.operation.RequestContext;
+import io.spirula.rgw.operation.NumberParser;
+import io.spirula.rgw.operation.S3Operation;
 import io.spirula.rgw.s3.encryption.ServerSideEncryption;
 import io.spirula.rgw.stream.ByteSource;
 import java.time.Instant;
@@ -19,9 +19,9 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /** Returns an object's headers, and its data or a part of it. HEAD does the same without the data. */
-public final class GetObject implements Operation {
+public final class GetObject implements S3Operation {
     @Override
-    public CompletableFuture<Response> run(Call call) {
+    public CompletableFuture<Response> run(RequestContext call) {
         ObjectHeaders.checkReplacements(call);
         ObjectVersion version = call.object();
         S3Error failed = failedCondition(call.headers(), "", version);
@@ -37,14 +37,14 @@ public final class GetObject implements Operation {
             return call.objects()
                     .parts(call.key(), version)
                     .thenCompose(
-                            parts -> part(call, version, parts, Numbers.between(partNumber, "partNumber", 1, 10_000)));
+                            parts -> part(call, version, parts, NumberParser.between(partNumber, "partNumber", 1, 10_000)));
         }
         String header = call.headers().get("range");
         ByteRange range =
                 header == null || !rangeApplies(call.headers(), version) ? null : ByteRange.of(header, version.size());
         return respond(call, version, range)
                 .thenApply(response ->
-                        range == null ? withChecksums(call, response, version, Checksums.of(version)) : response);
+                        range == null ? withChecksums(call, response, version, ChecksumHeaders.of(version)) : response);
     }
 
     /**
@@ -81,11 +81,11 @@ public final class GetObject implements Operation {
         return time != null && time.getEpochSecond() == version.modified().getEpochSecond();
     }
 
-    private static CompletableFuture<Response> part(Call call, ObjectVersion version, List<Part> parts, int number) {
+    private static CompletableFuture<Response> part(RequestContext call, ObjectVersion version, List<Part> parts, int number) {
         if (parts.isEmpty()) {
             S3Error.INVALID_PART.throwIf(number != 1);
             return respond(call, version, version.size() == 0 ? null : new ByteRange(0, version.size()))
-                    .thenApply(response -> withChecksums(call, response, version, Checksums.of(version)));
+                    .thenApply(response -> withChecksums(call, response, version, ChecksumHeaders.of(version)));
         }
         long from = 0;
         for (Part part : parts) {
@@ -102,14 +102,14 @@ public final class GetObject implements Operation {
 
     /** Adds the checksums of the returned data if the request asks for them. */
     private static Response withChecksums(
-            Call call, Response response, ObjectVersion version, Map<String, String> checksums) {
+            RequestContext call, Response response, ObjectVersion version, Map<String, String> checksums) {
         if ("ENABLED".equalsIgnoreCase(call.headers().get("x-amz-checksum-mode"))) {
-            Checksums.write(response, checksums, version.attribute(Attributes.CHECKSUM_TYPE));
+            ChecksumHeaders.write(response, checksums, version.attribute(ObjectAttributeNames.CHECKSUM_TYPE));
         }
         return response;
     }
 
-    private static CompletableFuture<Response> respond(Call call, ObjectVersion version, @Nullable ByteRange range) {
+    private static CompletableFuture<Response> respond(RequestContext call, ObjectVersion version, @Nullable ByteRange range) {
         long from = range == null ? 0 : range.from();
         long length = range == null ? version.size() : range.length();
         boolean head = call.request().method().equals("HEAD");
@@ -120,7 +120,7 @@ public final class GetObject implements Operation {
         return data.thenApply(body -> {
             Response response = new Response(range == null ? 200 : 206, new Headers(), body, length);
             ObjectHeaders.write(response, call, version);
-            Expiration.write(response, call, version);
+            ExpirationHeaders.write(response, call, version);
             if (range != null) {
                 response.with("content-range", range.contentRange(version.size()));
             }

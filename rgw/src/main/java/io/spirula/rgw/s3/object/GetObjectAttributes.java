@@ -5,10 +5,10 @@ import io.spirula.rgw.gateway.Part;
 import io.spirula.rgw.message.Headers;
 import io.spirula.rgw.message.Response;
 import io.spirula.rgw.message.S3Exception;
-import io.spirula.rgw.operation.Call;
-import io.spirula.rgw.operation.Documents;
-import io.spirula.rgw.operation.Numbers;
-import io.spirula.rgw.operation.Operation;
+import io.spirula.rgw.operation.RequestContext;
+import io.spirula.rgw.operation.XmlResponses;
+import io.spirula.rgw.operation.NumberParser;
+import io.spirula.rgw.operation.S3Operation;
 import io.spirula.rgw.s3.encryption.ServerSideEncryption;
 import io.spirula.rgw.xml.XmlWriter;
 import java.util.Arrays;
@@ -18,13 +18,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 
 /** Returns the properties of an object that the header x-amz-object-attributes names, without its data. */
-public final class GetObjectAttributes implements Operation {
+public final class GetObjectAttributes implements S3Operation {
     private static final String HEADER = "x-amz-object-attributes";
     private static final Set<String> KNOWN = Set.of("ETag", "Checksum", "ObjectParts", "StorageClass", "ObjectSize");
     private static final int MAX_PARTS = 1000;
 
     @Override
-    public CompletableFuture<Response> run(Call call) {
+    public CompletableFuture<Response> run(RequestContext call) {
         ObjectVersion version = call.object();
         Set<String> wanted = call.headers().all(HEADER).stream()
                 .flatMap(value -> Arrays.stream(value.split(",")))
@@ -40,9 +40,9 @@ public final class GetObjectAttributes implements Operation {
                     if (wanted.contains("ETag")) {
                         xml.text("ETag", version.etag());
                     }
-                    if (wanted.contains("Checksum") && !Checksums.of(version).isEmpty()) {
+                    if (wanted.contains("Checksum") && !ChecksumHeaders.of(version).isEmpty()) {
                         xml.start("Checksum");
-                        Checksums.write(xml, version);
+                        ChecksumHeaders.write(xml, version);
                         xml.end("Checksum");
                     }
                     if (wanted.contains("ObjectParts") && !parts.isEmpty()) {
@@ -54,15 +54,15 @@ public final class GetObjectAttributes implements Operation {
                     if (wanted.contains("ObjectSize")) {
                         xml.text("ObjectSize", version.size());
                     }
-                    Response response = Documents.xml(xml.end("GetObjectAttributesResponse"))
+                    Response response = XmlResponses.xml(xml.end("GetObjectAttributesResponse"))
                             .with("last-modified", HttpTime.format(version.modified()));
                     return call.withVersionId(response, version);
                 });
     }
 
     private static void writeParts(XmlWriter xml, Headers headers, List<Part> parts) {
-        int max = Numbers.upTo(headers.get("x-amz-max-parts"), "x-amz-max-parts", MAX_PARTS);
-        int marker = Numbers.between(
+        int max = NumberParser.upTo(headers.get("x-amz-max-parts"), "x-amz-max-parts", MAX_PARTS);
+        int marker = NumberParser.between(
                 headers.get("x-amz-part-number-marker", "0"), "x-amz-part-number-marker", 0, Integer.MAX_VALUE);
         List<Part> after = parts.stream().filter(p -> p.number() > marker).toList();
         List<Part> page = after.subList(0, Math.min(max, after.size()));

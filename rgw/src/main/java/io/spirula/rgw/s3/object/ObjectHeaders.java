@@ -5,8 +5,8 @@ import io.spirula.rgw.message.Headers;
 import io.spirula.rgw.message.Response;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.message.S3Exception;
-import io.spirula.rgw.operation.Call;
-import io.spirula.rgw.operation.Documents;
+import io.spirula.rgw.operation.RequestContext;
+import io.spirula.rgw.operation.XmlResponses;
 import io.spirula.rgw.s3.lock.ObjectLock;
 import java.util.List;
 import java.util.Map;
@@ -73,12 +73,12 @@ public final class ObjectHeaders {
     }
 
     /** Adds an object's headers to a response to GET or HEAD. Parameters like response-content-type replace them. */
-    static void write(Response response, Call call, ObjectVersion version) {
+    static void write(Response response, RequestContext call, ObjectVersion version) {
         Headers headers = response.headers();
         headers.set("content-type", "binary/octet-stream");
         version.headers().forEach(headers::set);
         headers.set("last-modified", HttpTime.format(version.modified()))
-                .set("etag", Documents.quoted(version.etag()))
+                .set("etag", XmlResponses.quoted(version.etag()))
                 .set("accept-ranges", "bytes")
                 .set("x-rgw-object-type", "Normal");
         if (!version.storageClass().equals("STANDARD")) {
@@ -98,14 +98,14 @@ public final class ObjectHeaders {
     }
 
     /** Fails if an anonymous request replaces headers: a link could make a web page of any public object. */
-    static void checkReplacements(Call call) {
+    static void checkReplacements(RequestContext call) {
         if (call.user() == null && STORED.stream().anyMatch(name -> call.query().has("response-" + name))) {
             throw S3Error.INVALID_REQUEST.exception("Only signed requests can replace headers of the response.");
         }
     }
 
     /** Returns the response with status 304, which has the headers that caches renew (RFC 9110, section 15.4.5). */
-    static Response notModified(Call call, ObjectVersion version) {
+    static Response notModified(RequestContext call, ObjectVersion version) {
         Response whole = Response.of(200);
         write(whole, call, version);
         Response response = Response.of(304);

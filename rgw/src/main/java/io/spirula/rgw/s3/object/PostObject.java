@@ -1,18 +1,18 @@
 package io.spirula.rgw.s3.object;
 
 import io.spirula.common.encoding.Bytes;
-import io.spirula.rgw.auth.Authenticated;
+import io.spirula.rgw.auth.AuthenticatedRequest;
 import io.spirula.rgw.gateway.ObjectVersion;
 import io.spirula.rgw.message.Headers;
 import io.spirula.rgw.message.Request;
 import io.spirula.rgw.message.Response;
-import io.spirula.rgw.message.UriText;
-import io.spirula.rgw.operation.Call;
-import io.spirula.rgw.operation.Causes;
-import io.spirula.rgw.operation.Documents;
-import io.spirula.rgw.operation.Operation;
+import io.spirula.rgw.message.UriEncoding;
+import io.spirula.rgw.operation.RequestContext;
+import io.spirula.rgw.operation.EventCauses;
+import io.spirula.rgw.operation.XmlResponses;
+import io.spirula.rgw.operation.S3Operation;
 import io.spirula.rgw.s3.tagging.TagSet;
-import io.spirula.rgw.xml.RequestSchema;
+import io.spirula.rgw.xml.RequestXmlSchema;
 import io.spirula.rgw.xml.XmlElement;
 import io.spirula.rgw.xml.XmlWriter;
 import java.net.URI;
@@ -21,10 +21,10 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /** Stores an object that a browser sends with a form. */
-public final class PostObject implements Operation {
+public final class PostObject implements S3Operation {
     /** Headers of the request itself, which a form cannot replace. */
     private static final List<String> KEPT =
-            List.of("host", "origin", "access-control-request-method", "referer", "user-agent", Causes.REQUEST_ID);
+            List.of("host", "origin", "access-control-request-method", "referer", "user-agent", EventCauses.REQUEST_ID);
 
     /**
      * Returns an authenticated form with the headers that a PUT request for the same object would have.
@@ -32,18 +32,18 @@ public final class PostObject implements Operation {
      * @param form the form, whose fields are its request's headers
      * @param request the request that contains the form
      */
-    public static Authenticated asUpload(Authenticated form, Request request) {
+    public static AuthenticatedRequest asUpload(AuthenticatedRequest form, Request request) {
         Headers headers = new Headers();
         form.request().headers().forEach((name, value) -> {
             switch (name) {
                 case "acl" -> headers.add("x-amz-acl", value);
                 case "tagging" -> {
-                    XmlElement tags = RequestSchema.parse(Bytes.of(value), "Tagging");
+                    XmlElement tags = RequestXmlSchema.parse(Bytes.of(value), "Tagging");
                     String text = TagSet.of(tags, TagSet.OBJECT_MAX).attribute();
                     headers.add("x-amz-tagging", text == null ? "" : text);
                 }
                 case "key" -> headers.add(name, value);
-                case "success_action_redirect", "redirect" -> headers.add(name, UriText.toAscii(Headers.encode(value)));
+                case "success_action_redirect", "redirect" -> headers.add(name, UriEncoding.toAscii(Headers.encode(value)));
                 default -> headers.add(name, Headers.encode(value));
             }
         });
@@ -52,32 +52,32 @@ public final class PostObject implements Operation {
             request.headers().all(name).forEach(value -> headers.add(name, value));
         }
         Request upload = request.withHeaders(headers).withBody(form.request().body());
-        return new Authenticated(
+        return new AuthenticatedRequest(
                 form.user(), form.accessKey(), form.sessionToken(), form.type(), upload, form.length(), form.trailer());
     }
 
     @Override
-    public CompletableFuture<Response> run(Call call) {
+    public CompletableFuture<Response> run(RequestContext call) {
         PutObject.checkKey(call.key());
         return PutObject.store(call)
                 .thenApply(version -> PutObject.describe(
-                        respond(call, version).with("etag", Documents.quoted(version.etag())), call, version));
+                        respond(call, version).with("etag", XmlResponses.quoted(version.etag())), call, version));
     }
 
-    private static Response respond(Call call, ObjectVersion version) {
+    private static Response respond(RequestContext call, ObjectVersion version) {
         Headers form = call.headers();
         String bucket = call.bucket().name();
         String key = call.key().utf8();
-        String etag = Documents.quoted(version.etag());
+        String etag = XmlResponses.quoted(version.etag());
         String redirect = form.get("success_action_redirect", form.get("redirect", ""));
         if (isWebAddress(redirect)) {
             return Response.of(303)
                     .with(
                             "location",
-                            redirect + (redirect.contains("?") ? "&" : "?") + "bucket=" + UriText.encode(bucket)
-                                    + "&key=" + UriText.encode(key) + "&etag=" + UriText.encode(etag));
+                            redirect + (redirect.contains("?") ? "&" : "?") + "bucket=" + UriEncoding.encode(bucket)
+                                    + "&key=" + UriEncoding.encode(key) + "&etag=" + UriEncoding.encode(etag));
         }
-        String location = call.request().url().replaceFirst("/$", "") + "/" + UriText.encodePath(key);
+        String location = call.request().url().replaceFirst("/$", "") + "/" + UriEncoding.encodePath(key);
         String status = form.get("success_action_status", "");
         if (!status.equals("201")) {
             return Response.of(status.equals("200") ? 200 : 204).with("location", location);

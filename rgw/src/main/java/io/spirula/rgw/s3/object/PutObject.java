@@ -8,39 +8,39 @@ import io.spirula.rgw.gateway.ObjectVersion;
 import io.spirula.rgw.gateway.Versioning;
 import io.spirula.rgw.message.Response;
 import io.spirula.rgw.message.S3Error;
-import io.spirula.rgw.operation.Call;
-import io.spirula.rgw.operation.Documents;
-import io.spirula.rgw.operation.Operation;
+import io.spirula.rgw.operation.RequestContext;
+import io.spirula.rgw.operation.XmlResponses;
+import io.spirula.rgw.operation.S3Operation;
 import io.spirula.rgw.s3.encryption.ServerSideEncryption;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /** Stores an object. */
-public final class PutObject implements Operation {
+public final class PutObject implements S3Operation {
     private static final int MAX_KEY_BYTES = 1024;
 
     @Override
-    public CompletableFuture<Response> run(Call call) {
+    public CompletableFuture<Response> run(RequestContext call) {
         call.requireLength();
 
         return store(call)
                 .thenApply(version ->
-                        describe(Response.of(200).with("etag", Documents.quoted(version.etag())), call, version));
+                        describe(Response.of(200).with("etag", XmlResponses.quoted(version.etag())), call, version));
     }
 
     /** Stores the body of a request as the object that the call addresses. */
-    static CompletableFuture<ObjectVersion> store(Call call) {
-        return NewObject.of(call).thenCompose(object -> store(call, object));
+    static CompletableFuture<ObjectVersion> store(RequestContext call) {
+        return NewObjectSettings.of(call).thenCompose(object -> store(call, object));
     }
 
-    private static CompletableFuture<ObjectVersion> store(Call call, NewObject object) {
+    private static CompletableFuture<ObjectVersion> store(RequestContext call, NewObjectSettings object) {
         // The signer of a URL does not know the body, and can only name an algorithm.
         ChecksumAlgorithm wanted = ChecksumAlgorithm.named(call.query().get("x-amz-sdk-checksum-algorithm", ""));
-        ChecksummedBody body = Checksums.body(call.sender(), wanted);
+        ChecksummedBody body = ChecksumHeaders.body(call.sender(), wanted);
         Map<String, String> attributes = object.attributes(call);
         ObjectDraft draft = object.draft(call, call.sender().length(), md5 -> {
             body.checkMd5(md5);
-            attributes.putAll(Checksums.attributes(body, body.declared() == null ? wanted : null));
+            attributes.putAll(ChecksumHeaders.attributes(body, body.declared() == null ? wanted : null));
             return attributes;
         });
         return call.objects().put(call.key(), draft, call.limited(body), WriteConditions.of(call));
@@ -52,12 +52,12 @@ public final class PutObject implements Operation {
     }
 
     /** Adds the headers that describe a new version to the response to its upload. */
-    public static Response describe(Response response, Call call, ObjectVersion version) {
+    public static Response describe(Response response, RequestContext call, ObjectVersion version) {
         if (call.bucket().versioning() == Versioning.ENABLED) {
             response.with("x-amz-version-id", version.id());
         }
-        Checksums.write(response, version);
-        Expiration.write(response, call, version);
+        ChecksumHeaders.write(response, version);
+        ExpirationHeaders.write(response, call, version);
         return ServerSideEncryption.write(response, version.attributes());
     }
 }

@@ -1,7 +1,7 @@
 package io.spirula.rgw.s3.object;
 
 import io.spirula.rgw.message.S3Error;
-import io.spirula.rgw.operation.Call;
+import io.spirula.rgw.operation.RequestContext;
 import java.util.Set;
 
 /** The storage classes that uploads may name: Amazon's, and those that an administrator has defined. */
@@ -21,13 +21,13 @@ public final class StorageClasses {
     private StorageClasses() {}
 
     /** Returns the storage class of an upload. Fails with InvalidStorageClass if there is none of this name. */
-    public static String of(Call call) {
+    public static String of(RequestContext call) {
         String name = call.headers().get("x-amz-storage-class", STANDARD);
         return name.isEmpty() ? STANDARD : check(call, name);
     }
 
     /** Returns {@code name}. Fails with InvalidStorageClass if there is no class of this name. */
-    public static String check(Call call, String name) {
+    public static String check(RequestContext call, String name) {
         if (!KNOWN.contains(name) && !call.gateway().placement().pools().containsKey(name)) {
             throw S3Error.INVALID_STORAGE_CLASS.exception();
         }

@@ -3,7 +3,7 @@ package io.spirula.rgw.s3.object;
 import io.spirula.rgw.gateway.ObjectVersion;
 import io.spirula.rgw.message.Headers;
 import io.spirula.rgw.message.S3Error;
-import io.spirula.rgw.operation.Call;
+import io.spirula.rgw.operation.RequestContext;
 import io.spirula.rgw.policy.Action;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 public record WriteConditions(
         @Nullable String match, @Nullable String noneMatch) {
     /** Returns the check of the version that an upload replaces, against the policies and the request's headers. */
-    public static Consumer<@Nullable ObjectVersion> of(Call call) {
+    public static Consumer<@Nullable ObjectVersion> of(RequestContext call) {
         Headers headers = call.headers();
         WriteConditions conditions = new WriteConditions(headers.get("if-match"), headers.get("if-none-match"));
         return current -> {

@@ -1,13 +1,13 @@
 package io.spirula.rgw.s3.tagging;
 
 import io.spirula.rgw.message.S3Error;
-import io.spirula.rgw.operation.BucketDocument;
+import io.spirula.rgw.operation.BucketXmlConfiguration;
 import io.spirula.rgw.xml.XmlElement;
 import org.jspecify.annotations.Nullable;
 
 /** The tags of buckets. */
 public final class BucketTagging {
-    public static final BucketDocument DOCUMENT = new BucketDocument(
+    public static final BucketXmlConfiguration DOCUMENT = new BucketXmlConfiguration(
             "tagging", "Tagging", S3Error.NO_SUCH_TAG_SET, tagging -> TagSet.of(tagging, TagSet.BUCKET_MAX));
 
     private BucketTagging() {}
@@ -17,7 +17,7 @@ public final class BucketTagging {
         XmlElement tags = configuration.child("Tags");
         return tags == null || tags.children().isEmpty()
                 ? null
-                : BucketDocument.checked(
+                : BucketXmlConfiguration.checked(
                         TagSet.ofList(tags, TagSet.BUCKET_MAX).toXml().toBytes().utf8(), DOCUMENT.root());
     }
 }

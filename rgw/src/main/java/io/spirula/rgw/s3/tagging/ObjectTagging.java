@@ -1,13 +1,13 @@
 package io.spirula.rgw.s3.tagging;
 
-import io.spirula.rgw.gateway.Attributes;
+import io.spirula.rgw.gateway.ObjectAttributeNames;
 import io.spirula.rgw.gateway.ObjectVersion;
 import io.spirula.rgw.message.Headers;
 import io.spirula.rgw.message.Response;
-import io.spirula.rgw.operation.Call;
-import io.spirula.rgw.operation.Documents;
-import io.spirula.rgw.operation.ObjectSetting;
-import io.spirula.rgw.operation.Operation;
+import io.spirula.rgw.operation.RequestContext;
+import io.spirula.rgw.operation.XmlResponses;
+import io.spirula.rgw.operation.ObjectSettingOperation;
+import io.spirula.rgw.operation.S3Operation;
 import io.spirula.rgw.xml.XmlElement;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -15,16 +15,16 @@ import org.jspecify.annotations.Nullable;
 /** Reads, replaces and removes the tags of objects. */
 public final class ObjectTagging {
     /** Replaces the tags. */
-    public static final Operation PUT = new ObjectSetting("Tagging", ObjectTagging::toHeaders, ObjectTagging::put);
+    public static final S3Operation PUT = new ObjectSettingOperation("Tagging", ObjectTagging::toHeaders, ObjectTagging::put);
 
     private static final String HEADER = "x-amz-tagging";
 
     private ObjectTagging() {}
 
-    public static CompletableFuture<Response> get(Call call) {
+    public static CompletableFuture<Response> get(RequestContext call) {
         ObjectVersion version = call.object();
         return CompletableFuture.completedFuture(
-                call.withVersionId(Documents.xml(new TagSet(version.tags()).toXml()), version));
+                call.withVersionId(XmlResponses.xml(new TagSet(version.tags()).toXml()), version));
     }
 
     private static void toHeaders(XmlElement tagging, Headers headers) {
@@ -32,17 +32,17 @@ public final class ObjectTagging {
         headers.set(HEADER, tags == null ? "" : tags);
     }
 
-    private static CompletableFuture<Response> put(Call call) {
+    private static CompletableFuture<Response> put(RequestContext call) {
         TagSet tags = TagSet.ofHeader(call.headers().get(HEADER, ""));
         return update(call, tags.attribute(), 200);
     }
 
-    public static CompletableFuture<Response> delete(Call call) {
+    public static CompletableFuture<Response> delete(RequestContext call) {
         return update(call, null, 204);
     }
 
-    private static CompletableFuture<Response> update(Call call, @Nullable String tags, int status) {
-        return call.update(version -> version.withAttribute(Attributes.TAGS, tags))
+    private static CompletableFuture<Response> update(RequestContext call, @Nullable String tags, int status) {
+        return call.update(version -> version.withAttribute(ObjectAttributeNames.TAGS, tags))
                 .thenApply(version -> call.withVersionId(Response.of(status), version));
     }
 }

@@ -1,10 +1,10 @@
 package io.spirula.rgw.s3.tagging;
 
-import io.spirula.rgw.gateway.Attributes;
+import io.spirula.rgw.gateway.ObjectAttributeNames;
 import io.spirula.rgw.message.Headers;
-import io.spirula.rgw.message.Query;
+import io.spirula.rgw.message.QueryParameters;
 import io.spirula.rgw.message.S3Error;
-import io.spirula.rgw.message.UriText;
+import io.spirula.rgw.message.UriEncoding;
 import io.spirula.rgw.xml.XmlElement;
 import io.spirula.rgw.xml.XmlWriter;
 import java.util.SortedMap;
@@ -25,7 +25,7 @@ public record TagSet(SortedMap<String, String> tags) {
     /** Parses the header x-amz-tagging of an object, which has the form of a query. Fails with InvalidTag. */
     public static TagSet ofHeader(String header) {
         TagSet set = new TagSet(new TreeMap<>());
-        new Query(Headers.decode(header)).all().forEach(tag -> set.add(tag.name(), tag.value(), OBJECT_MAX));
+        new QueryParameters(Headers.decode(header)).all().forEach(tag -> set.add(tag.name(), tag.value(), OBJECT_MAX));
         return set;
     }
 
@@ -64,12 +64,12 @@ public record TagSet(SortedMap<String, String> tags) {
         }
     }
 
-    /** Returns the value of {@link Attributes#TAGS}, which is null if there are no tags. */
+    /** Returns the value of {@link ObjectAttributeNames#TAGS}, which is null if there are no tags. */
     public @Nullable String attribute() {
         return tags.isEmpty()
                 ? null
                 : tags.entrySet().stream()
-                        .map(tag -> UriText.encode(tag.getKey()) + "=" + UriText.encode(tag.getValue()))
+                        .map(tag -> UriEncoding.encode(tag.getKey()) + "=" + UriEncoding.encode(tag.getValue()))
                         .collect(Collectors.joining("&"));
     }
 

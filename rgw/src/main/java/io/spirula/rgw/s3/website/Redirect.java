@@ -3,7 +3,7 @@ package io.spirula.rgw.s3.website;
 import io.spirula.rgw.message.Request;
 import io.spirula.rgw.message.Response;
 import io.spirula.rgw.message.S3Error;
-import io.spirula.rgw.message.UriText;
+import io.spirula.rgw.message.UriEncoding;
 import io.spirula.rgw.xml.XmlElement;
 import org.jspecify.annotations.Nullable;
 
@@ -49,6 +49,6 @@ record Redirect(
                 : prefix != null ? prefix + requestedKey.substring(matchedPrefix.length()) : requestedKey;
         String scheme = protocol != null ? protocol : request.secure() ? "https" : "http";
         String address = host != null ? host : request.headers().get("host", "");
-        return Response.of(status).with("location", scheme + "://" + address + "/" + UriText.encodePath(target));
+        return Response.of(status).with("location", scheme + "://" + address + "/" + UriEncoding.encodePath(target));
     }
 }

@@ -4,9 +4,9 @@ import io.spirula.common.encoding.Bytes;
 import io.spirula.rgw.message.Response;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.message.S3Exception;
-import io.spirula.rgw.message.UriText;
-import io.spirula.rgw.operation.BucketDocument;
-import io.spirula.rgw.operation.Call;
+import io.spirula.rgw.message.UriEncoding;
+import io.spirula.rgw.operation.BucketXmlConfiguration;
+import io.spirula.rgw.operation.RequestContext;
 import io.spirula.rgw.policy.Action;
 import io.spirula.rgw.stream.Failures;
 import io.spirula.rgw.xml.XmlElement;
@@ -16,26 +16,26 @@ import java.util.function.Function;
 /** Answers browsers that visit a bucket at the gateway's address for websites. */
 public final class Website {
     /** The configuration of buckets. */
-    public static final BucketDocument DOCUMENT = new BucketDocument(
+    public static final BucketXmlConfiguration DOCUMENT = new BucketXmlConfiguration(
             "website", "WebsiteConfiguration", S3Error.NO_SUCH_WEBSITE_CONFIGURATION, WebsiteConfiguration::of);
 
     private static final String REDIRECT = "x-amz-website-redirect-location";
 
     /** Reads the object that a call addresses, if its sender may. */
-    public interface Reader extends Function<Call, CompletableFuture<Response>> {}
+    public interface Reader extends Function<RequestContext, CompletableFuture<Response>> {}
 
-    private final Call call;
+    private final RequestContext call;
     private final WebsiteConfiguration configuration;
     private final Reader reader;
 
-    private Website(Call call, WebsiteConfiguration configuration, Reader reader) {
+    private Website(RequestContext call, WebsiteConfiguration configuration, Reader reader) {
         this.call = call;
         this.configuration = configuration;
         this.reader = reader;
     }
 
     /** Returns the page for a request. Errors become pages too. */
-    public static CompletableFuture<Response> visit(Call call, Reader reader) {
+    public static CompletableFuture<Response> visit(RequestContext call, Reader reader) {
         String method = call.request().method();
         XmlElement document = call.found() == null ? null : DOCUMENT.of(call.found());
         if (call.found() == null || document == null || !method.equals("GET") && !method.equals("HEAD")) {
@@ -87,7 +87,7 @@ public final class Website {
             return errorPage(error);
         }
         // A folder's name without its slash leads to the folder.
-        Call page = call.at(Bytes.of(key + "/" + configuration.index()), null);
+        RequestContext page = call.at(Bytes.of(key + "/" + configuration.index()), null);
         return call.objects()
                 .find(page.key(), null)
                 .thenCompose(index -> index == null
@@ -95,7 +95,7 @@ public final class Website {
                                 || !call.access().isAllowed(page.with(index), Action.GET_OBJECT)
                         ? errorPage(error)
                         : CompletableFuture.completedFuture(
-                                Response.of(302).with("location", "/" + UriText.encodePath(key) + "/")));
+                                Response.of(302).with("location", "/" + UriEncoding.encodePath(key) + "/")));
     }
 
     private CompletableFuture<Response> errorPage(S3Exception error) {

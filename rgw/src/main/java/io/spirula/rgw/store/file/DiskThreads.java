@@ -14,10 +14,10 @@ final class DiskThreads {
     /** The number of tasks that may wait for a thread. */
     private static final int QUEUE = 1024;
 
-    private final Answers answers;
+    private final DiskDeadlines answers;
     private final ThreadPoolExecutor threads;
 
-    DiskThreads(String name, int number, Answers answers) {
+    DiskThreads(String name, int number, DiskDeadlines answers) {
         this.answers = answers;
         ThreadFactory factory = Thread.ofPlatform().name(name).daemon().factory();
         threads =

@@ -3,11 +3,11 @@ package io.spirula.rgw.store.file;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.env.Reactor;
 import io.spirula.common.store.DurableFolder;
-import io.spirula.rgw.store.Blobs;
+import io.spirula.rgw.store.BlobStore;
 import io.spirula.rgw.store.GatewayStore;
-import io.spirula.rgw.store.LocalNotices;
-import io.spirula.rgw.store.Names;
-import io.spirula.rgw.store.Notices;
+import io.spirula.rgw.store.LocalNotifier;
+import io.spirula.rgw.store.NameValidator;
+import io.spirula.rgw.store.GatewayNotifier;
 import io.spirula.rgw.store.StoreException;
 import io.spirula.rgw.store.Table;
 import java.io.IOException;
@@ -49,26 +49,26 @@ public final class FileStore implements GatewayStore {
 
     final boolean durable;
     final Reactor reactor;
-    final Database db;
-    final FreeSpace space;
-    final Committer committer;
+    final MetadataDatabase db;
+    final FreeSpaceReserve space;
+    final FileCommitThread committer;
     /** Runs the reads of tables and blobs. */
     final DiskThreads readers;
     /** Runs the changes of blobs. */
     final DiskThreads writers;
 
     private final Path folder;
-    private final Map<String, FileBlobs> blobs = new ConcurrentHashMap<>();
-    private final Notices notices = new LocalNotices();
+    private final Map<String, FileBlobStore> blobs = new ConcurrentHashMap<>();
+    private final GatewayNotifier notices = new LocalNotifier();
 
-    private FileStore(Path folder, Reactor reactor, boolean durable, Database db) throws IOException {
+    private FileStore(Path folder, Reactor reactor, boolean durable, MetadataDatabase db) throws IOException {
         this.folder = folder;
         this.durable = durable;
         this.reactor = reactor;
         this.db = db;
-        space = new FreeSpace(folder);
-        Answers answers = new Answers(reactor, DEADLINE);
-        committer = new Committer(db, answers);
+        space = new FreeSpaceReserve(folder);
+        DiskDeadlines answers = new DiskDeadlines(reactor, DEADLINE);
+        committer = new FileCommitThread(db, answers);
         readers = new DiskThreads("rgw-store-read", READERS, answers);
         writers = new DiskThreads("rgw-store-write", WRITERS, answers);
     }
@@ -84,14 +84,14 @@ public final class FileStore implements GatewayStore {
     public static FileStore open(Path folder, Reactor reactor, boolean durable) {
         try {
             Files.createDirectories(folder);
-            if (!Database.exists(folder) && Files.exists(folder.resolve(BLOBS))) {
-                throw Database.damaged(folder, "it has blobs and no database", null);
+            if (!MetadataDatabase.exists(folder) && Files.exists(folder.resolve(BLOBS))) {
+                throw MetadataDatabase.damaged(folder, "it has blobs and no database", null);
             }
-            if (!Database.exists(folder)) {
+            if (!MetadataDatabase.exists(folder)) {
                 requireEmpty(folder);
-                Files.createDirectories(Database.path(folder), OWNER_ONLY);
+                Files.createDirectories(MetadataDatabase.path(folder), OWNER_ONLY);
             }
-            Database db = Database.open(folder, durable);
+            MetadataDatabase db = MetadataDatabase.open(folder, durable);
             try {
                 checkFormat(folder, db);
                 prepareFolders(folder, durable);
@@ -124,13 +124,13 @@ public final class FileStore implements GatewayStore {
         }
     }
 
-    private static void checkFormat(Path folder, Database db) {
+    private static void checkFormat(Path folder, MetadataDatabase db) {
         Bytes version = db.find(FORMAT);
         if (version == null) {
             if (Files.exists(folder.resolve(BLOBS))) {
-                throw Database.damaged(folder, "its format mark is missing", null);
+                throw MetadataDatabase.damaged(folder, "its format mark is missing", null);
             }
-            try (Batch batch = new Batch(db)) {
+            try (CommitBatch batch = new CommitBatch(db)) {
                 batch.put(FORMAT, VERSION);
                 batch.write();
             }
@@ -172,12 +172,12 @@ public final class FileStore implements GatewayStore {
     }
 
     @Override
-    public Blobs blobs(String place) {
-        return blobs.computeIfAbsent(Names.check(place), name -> new FileBlobs(this, name));
+    public BlobStore blobs(String place) {
+        return blobs.computeIfAbsent(NameValidator.check(place), name -> new FileBlobStore(this, name));
     }
 
     @Override
-    public Notices notices() {
+    public GatewayNotifier notices() {
         return notices;
     }
 

@@ -4,9 +4,9 @@ import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Decoder;
 import io.spirula.common.encoding.Encoder;
 import io.spirula.rgw.store.Cell;
-import io.spirula.rgw.store.Names;
+import io.spirula.rgw.store.NameValidator;
 import io.spirula.rgw.store.RowChange;
-import io.spirula.rgw.store.Section;
+import io.spirula.rgw.store.TableSection;
 import io.spirula.rgw.store.StoreException;
 import io.spirula.rgw.store.Table;
 import java.util.ArrayList;
@@ -26,7 +26,7 @@ record FileTable(String name, TableKeys keys, FileStore store) implements Table 
     private static final Bytes SEALED = Bytes.of("sealed");
 
     FileTable(String name, FileStore store) {
-        this(Names.check(name), new TableKeys(name), store);
+        this(NameValidator.check(name), new TableKeys(name), store);
     }
 
     CompletableFuture<Void> create() {
@@ -60,7 +60,7 @@ record FileTable(String name, TableKeys keys, FileStore store) implements Table 
     }
 
     /** Returns whether the existing table is sealed. */
-    private boolean isSealed(Batch batch) {
+    private boolean isSealed(CommitBatch batch) {
         Bytes mark = batch.find(keys.table());
         requireTable(mark);
         return Objects.equals(mark, SEALED);
@@ -104,12 +104,12 @@ record FileTable(String name, TableKeys keys, FileStore store) implements Table 
     }
 
     @Override
-    public CompletableFuture<Page> scan(Section section, Bytes fromRow, Bytes fromColumn, int max) {
+    public CompletableFuture<Page> scan(TableSection section, Bytes fromRow, Bytes fromColumn, int max) {
         return scanKeys(keys.entry(fromRow, new Cell(section, fromColumn)), keys.sectionEnd(section), max);
     }
 
     @Override
-    public CompletableFuture<Page> scanUpTo(Section section, Bytes fromRow, Bytes fromColumn, Bytes lastRow, int max) {
+    public CompletableFuture<Page> scanUpTo(TableSection section, Bytes fromRow, Bytes fromColumn, Bytes lastRow, int max) {
         Bytes nextRow = Bytes.concat(List.of(lastRow, Bytes.zeros(1)));
         return scanKeys(
                 keys.entry(fromRow, new Cell(section, fromColumn)), keys.entry(nextRow, new Cell(section)), max);
@@ -153,7 +153,7 @@ record FileTable(String name, TableKeys keys, FileStore store) implements Table 
         return store.committer.commit(batch -> apply(change, batch));
     }
 
-    private boolean apply(RowChange change, Batch batch) {
+    private boolean apply(RowChange change, CommitBatch batch) {
         if (isSealed(batch) && change.putsValues()) {
             throw new StoreException.Sealed("table '" + name + "' is sealed");
         }
@@ -193,7 +193,7 @@ record FileTable(String name, TableKeys keys, FileStore store) implements Table 
     }
 
     @Override
-    public CompletableFuture<Boolean> seal(Section section) {
+    public CompletableFuture<Boolean> seal(TableSection section) {
         return store.committer.commit(batch -> {
             if (isSealed(batch)) {
                 return true;

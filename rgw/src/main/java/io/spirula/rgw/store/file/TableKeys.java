@@ -2,7 +2,7 @@ package io.spirula.rgw.store.file;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.rgw.store.Cell;
-import io.spirula.rgw.store.Section;
+import io.spirula.rgw.store.TableSection;
 import io.spirula.rgw.store.Table;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -59,7 +59,7 @@ final class TableKeys {
     }
 
     /** Returns a key after all entries of a section. */
-    Bytes sectionEnd(Section section) {
+    Bytes sectionEnd(TableSection section) {
         return section((byte) (section.code() + 1));
     }
 

@@ -2,7 +2,7 @@ package io.spirula.rgw.store.rados;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.rgw.store.Cell;
-import io.spirula.rgw.store.Section;
+import io.spirula.rgw.store.TableSection;
 
 /**
  * The keys of a shard's omap. The key of an entry is the code of its section, the row, a zero byte, and the column with
@@ -14,7 +14,7 @@ import io.spirula.rgw.store.Section;
 final class OmapKeys {
     /** The key of the {@link ShardState}. */
     static final Bytes STATE = Bytes.of("\0s");
-    /** The prefix of the keys of {@link Tally tallies}. */
+    /** The prefix of the keys of {@link ShardTally tallies}. */
     static final Bytes TALLIES = Bytes.of("\0c");
     /** In a table's first shard: the prefix of the list of all others. The rest of the key is a shard's first row. */
     static final Bytes SHARDS = Bytes.of("\0d");
@@ -80,7 +80,7 @@ final class OmapKeys {
     }
 
     /** Returns the first key that may belong to a later section. */
-    static Bytes endOf(Section section) {
+    static Bytes endOf(TableSection section) {
         return Bytes.wrap(new byte[] {(byte) (section.code() + 1)});
     }
 

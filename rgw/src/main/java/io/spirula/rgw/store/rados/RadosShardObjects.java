@@ -9,7 +9,7 @@ import io.spirula.librados.RadosInternals;
 import io.spirula.librados.ReadOperation;
 import io.spirula.librados.Step;
 import io.spirula.librados.WriteOperation;
-import io.spirula.rgw.store.Revision;
+import io.spirula.rgw.store.TableRevision;
 import io.spirula.rgw.store.StoreException;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -21,14 +21,14 @@ import java.util.function.Function;
 /** The objects of shards in a RADOS pool. */
 record RadosShardObjects(AsyncIoCtx io) implements ShardObjects {
     /** An object's version in RADOS. Each write raises it, also one that creates a removed object again. */
-    private record Version(AsyncIoCtx io, Bytes object, long number) implements Revision {
+    private record Version(AsyncIoCtx io, Bytes object, long number) implements TableRevision {
         @Override
         public CompletableFuture<Boolean> isCurrent() {
             ReadOperation op = new ReadOperation();
             op.stat();
             return io.operate(object, op)
                     .handle((result, error) ->
-                            StoreFailure.succeeded(error, Errno.ENOENT) && result.version() == number);
+                            RadosErrors.succeeded(error, Errno.ENOENT) && result.version() == number);
         }
     }
 
@@ -57,7 +57,7 @@ record RadosShardObjects(AsyncIoCtx io) implements ShardObjects {
     }
 
     private <T> CompletableFuture<T> read(Bytes object, ReadOperation op, Function<OperationResult, T> decode) {
-        return io.operate(object, op).handle((result, error) -> decode.apply(StoreFailure.translate(result, error)));
+        return io.operate(object, op).handle((result, error) -> decode.apply(RadosErrors.translate(result, error)));
     }
 
     private static ShardState stateIn(Map<Bytes, Bytes> values) {
@@ -95,6 +95,6 @@ record RadosShardObjects(AsyncIoCtx io) implements ShardObjects {
     /** Carries out an operation, and returns false if it fails with {@code refusal}. Fails if the pool is full. */
     private CompletableFuture<Boolean> change(Bytes object, WriteOperation op, int refusal) {
         return RadosInternals.operate(io, object, op, OsdOp.FLAG_FULL_TRY)
-                .handle((result, error) -> StoreFailure.succeeded(error, refusal));
+                .handle((result, error) -> RadosErrors.succeeded(error, refusal));
     }
 }

@@ -10,11 +10,11 @@ import io.spirula.librados.AsyncRados;
 import io.spirula.librados.Rados;
 import io.spirula.librados.RadosEnvironment;
 import io.spirula.librados.RadosInternals;
-import io.spirula.rgw.store.Blobs;
+import io.spirula.rgw.store.BlobStore;
 import io.spirula.rgw.store.GatewayStore;
-import io.spirula.rgw.store.Names;
-import io.spirula.rgw.store.Notices;
-import io.spirula.rgw.store.Placement;
+import io.spirula.rgw.store.NameValidator;
+import io.spirula.rgw.store.GatewayNotifier;
+import io.spirula.rgw.store.StorageClassPlacement;
 import io.spirula.rgw.store.StoreException;
 import io.spirula.rgw.store.Table;
 import io.spirula.rgw.stream.Loop;
@@ -35,24 +35,24 @@ import java.util.function.Supplier;
 public final class RadosStore implements GatewayStore {
     private static final int KNOWN_TABLES = 10_000;
 
-    private final StoreContext context;
+    private final RadosStoreContext context;
     private final AsyncRados rados;
     private final Uuid fsid;
     private final Supplier<OsdMap> osdMap;
     /** The gateway's own pools, and those of the storage classes that were used so far. */
     private final Map<String, AsyncIoCtx> pools;
 
-    private final RadosNotices notices;
+    private final RadosNotifier notices;
     private final Map<String, ShardMap> tables = new RecentlyUsed<>(KNOWN_TABLES);
 
-    private RadosStore(StoreContext context, Rados client, Map<String, AsyncIoCtx> pools) {
+    private RadosStore(RadosStoreContext context, Rados client, Map<String, AsyncIoCtx> pools) {
         this.fsid = client.fsid();
         this.rados = client.async();
         this.osdMap = () -> RadosInternals.osdMap(client);
         this.context = context;
         this.pools = pools;
-        this.notices = new RadosNotices(
-                pool(StorePools.CONTROL), context.reactor(), context.care().background());
+        this.notices = new RadosNotifier(
+                pool(GatewayPools.CONTROL), context.reactor(), context.resharder().background());
     }
 
     /**
@@ -62,18 +62,18 @@ public final class RadosStore implements GatewayStore {
      *     close it.
      */
     public static CompletableFuture<RadosStore> open(
-            Rados rados, RadosEnvironment environment, StoreSettings settings) {
+            Rados rados, RadosEnvironment environment, RadosStoreSettings settings) {
         AsyncRados async = rados.async();
-        ShardCare care = new ShardCare(environment.reactor(), environment.random(), settings);
-        StoreContext context = new StoreContext(environment.reactor(), environment.random(), settings, care);
+        Resharder resharder = new Resharder(environment.reactor(), environment.random(), settings);
+        RadosStoreContext context = new RadosStoreContext(environment.reactor(), environment.random(), settings, resharder);
         Map<String, AsyncIoCtx> pools = new HashMap<>();
-        List<String> names = List.of(StorePools.META, StorePools.INDEX, StorePools.DATA, StorePools.CONTROL);
+        List<String> names = List.of(GatewayPools.META, GatewayPools.INDEX, GatewayPools.DATA, GatewayPools.CONTROL);
         Function<String, CompletableFuture<?>> open = name -> async.ioCtx(name)
                 .thenAccept(
                         io -> pools.put(name, io.withTimeout(settings.timeout()).async()));
-        return StorePools.create(async)
+        return GatewayPools.create(async)
                 .thenCompose(v -> Loop.each(names, open))
-                .handle(StoreFailure::translate)
+                .handle(RadosErrors::translate)
                 .thenApply(v -> new RadosStore(context, rados, pools));
     }
 
@@ -82,18 +82,18 @@ public final class RadosStore implements GatewayStore {
     }
 
     private ShardObjects objects(String table) {
-        return new RadosShardObjects(pool(StorePools.ofTable(table)));
+        return new RadosShardObjects(pool(GatewayPools.ofTable(table)));
     }
 
     @Override
     public CompletableFuture<Void> createTable(String name) {
-        Names.check(name);
+        NameValidator.check(name);
         return context.call(() -> new TableObjects(objects(name), name).create());
     }
 
     @Override
     public CompletableFuture<Void> dropTable(String name) {
-        Names.check(name);
+        NameValidator.check(name);
         return context.call(() -> {
             tables.remove(name);
             return new TableObjects(objects(name), name).drop();
@@ -102,7 +102,7 @@ public final class RadosStore implements GatewayStore {
 
     @Override
     public Table table(String name) {
-        Names.check(name);
+        NameValidator.check(name);
         return new RadosTable(context, () -> tables.computeIfAbsent(name, this::newShardMap));
     }
 
@@ -112,14 +112,14 @@ public final class RadosStore implements GatewayStore {
     }
 
     @Override
-    public Blobs blobs(String place) {
-        return new RadosBlobs(context, () -> dataPool(Placement.poolOfPlace(place, StorePools.DATA)));
+    public BlobStore blobs(String place) {
+        return new RadosBlobStore(context, () -> dataPool(StorageClassPlacement.poolOfPlace(place, GatewayPools.DATA)));
     }
 
     @Override
     public void requireSpace(String table, String place) {
         OsdMap map = osdMap.get();
-        for (String name : List.of(StorePools.ofTable(table), Placement.poolOfPlace(place, StorePools.DATA))) {
+        for (String name : List.of(GatewayPools.ofTable(table), StorageClassPlacement.poolOfPlace(place, GatewayPools.DATA))) {
             PgPool pool = map.pool(map.poolId(name));
             if (pool != null && pool.has(PoolFlag.FULL)) {
                 throw new StoreException.Full("the pool '" + name + "' is full");
@@ -135,9 +135,9 @@ public final class RadosStore implements GatewayStore {
         }
         return rados.ioCtx(name).handle((io, error) -> {
             if (error != null) {
-                throw StoreFailure.errno(error) == Errno.ENOENT
-                        ? new RadosBlobs.MissingPool(name)
-                        : StoreFailure.of(error);
+                throw RadosErrors.errno(error) == Errno.ENOENT
+                        ? new RadosBlobStore.MissingPool(name)
+                        : RadosErrors.of(error);
             }
             return pools.computeIfAbsent(
                     name, x -> io.withTimeout(context.settings().timeout()).async());
@@ -145,13 +145,13 @@ public final class RadosStore implements GatewayStore {
     }
 
     @Override
-    public Notices notices() {
+    public GatewayNotifier notices() {
         return notices;
     }
 
     @Override
     public long backgroundFailures() {
-        return context.care().background().failures();
+        return context.resharder().background().failures();
     }
 
     @Override
@@ -162,6 +162,6 @@ public final class RadosStore implements GatewayStore {
     @Override
     public void close() {
         notices.close();
-        context.reactor().execute(context.care()::close);
+        context.reactor().execute(context.resharder()::close);
     }
 }

@@ -3,7 +3,7 @@ package io.spirula.rgw.store.rados;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.rgw.store.Cell;
 import io.spirula.rgw.store.RowChange;
-import io.spirula.rgw.store.Section;
+import io.spirula.rgw.store.TableSection;
 import io.spirula.rgw.store.StoreException;
 import io.spirula.rgw.store.Table;
 import io.spirula.rgw.stream.Attempt;
@@ -26,10 +26,10 @@ import org.jspecify.annotations.Nullable;
  * wants to know must read the row, and one that tries again must expect a value that only one of the two attempts can
  * find.
  */
-record RadosTable(StoreContext context, Supplier<ShardMap> map) implements Table {
+record RadosTable(RadosStoreContext context, Supplier<ShardMap> map) implements Table {
     private <T> CompletableFuture<T> onShard(
             ShardMap shards, Bytes row, Function<Shard, CompletableFuture<Attempt<T>>> attempt) {
-        return new RowCall<>(shards, row, context, attempt).start();
+        return new ShardRoutedCall<>(shards, row, context, attempt).start();
     }
 
     @Override
@@ -42,7 +42,7 @@ record RadosTable(StoreContext context, Supplier<ShardMap> map) implements Table
                     shards,
                     row,
                     shard -> shards.objects().read(shard.object, keys.values()).thenApply(found -> {
-                        context.care().learn(shards, shard, found.state());
+                        context.resharder().learn(shards, shard, found.state());
                         return found.state().covers(row) ? Attempt.done(cells(keys, found)) : Attempt.again();
                     }));
         });
@@ -60,18 +60,18 @@ record RadosTable(StoreContext context, Supplier<ShardMap> map) implements Table
     }
 
     @Override
-    public CompletableFuture<Page> scan(Section section, Bytes fromRow, Bytes fromColumn, int max) {
+    public CompletableFuture<Page> scan(TableSection section, Bytes fromRow, Bytes fromColumn, int max) {
         return collect(section, fromRow, fromColumn, null, max);
     }
 
     @Override
-    public CompletableFuture<Page> scanUpTo(Section section, Bytes fromRow, Bytes fromColumn, Bytes lastRow, int max) {
+    public CompletableFuture<Page> scanUpTo(TableSection section, Bytes fromRow, Bytes fromColumn, Bytes lastRow, int max) {
         return collect(section, fromRow, fromColumn, lastRow, max);
     }
 
     /** @param lastRow the last row that is wanted; null for the end of the section */
     private CompletableFuture<Page> collect(
-            Section section, Bytes fromRow, Bytes fromColumn, @Nullable Bytes lastRow, int max) {
+            TableSection section, Bytes fromRow, Bytes fromColumn, @Nullable Bytes lastRow, int max) {
         return context.call(() -> {
             ShardMap shards = map.get();
             TableScan scan = new TableScan(section, fromRow, fromColumn, max, shards.entryBytes.get(section));
@@ -82,7 +82,7 @@ record RadosTable(StoreContext context, Supplier<ShardMap> map) implements Table
             Function<Shard, CompletableFuture<Attempt<Boolean>>> read = shard -> shards.objects()
                     .list(shard.object, scan.after(), prefix, scan.wanted())
                     .thenApply(page -> {
-                        context.care().learn(shards, shard, page.state());
+                        context.resharder().learn(shards, shard, page.state());
                         return page.state().covers(scan.row())
                                 ? Attempt.done(scan.add(page) && !hasPassed.getAsBoolean())
                                 : Attempt.again();
@@ -101,12 +101,12 @@ record RadosTable(StoreContext context, Supplier<ShardMap> map) implements Table
     public CompletableFuture<Boolean> commit(RowChange change) {
         return context.call(() -> {
             ShardMap shards = map.get();
-            Commit commit = new Commit(change);
+            OmapChange commit = new OmapChange(change);
             return onShard(shards, change.row(), shard -> {
                 ShardState state = shard.state;
                 return state != null && state.accepts(commit)
                         ? shard.writer(context, shards).write(commit)
-                        : context.care().refresh(shards, shard).thenApply(now -> {
+                        : context.resharder().refresh(shards, shard).thenApply(now -> {
                             if (now.phase() == ShardState.Phase.SEALED && !now.accepts(commit)) {
                                 throw new StoreException.Sealed("table '" + shards.table + "' is sealed");
                             }
@@ -117,8 +117,8 @@ record RadosTable(StoreContext context, Supplier<ShardMap> map) implements Table
     }
 
     @Override
-    public CompletableFuture<Boolean> seal(Section section) {
-        return context.call(() -> new TableSeal(context.care(), map.get()).seal(section));
+    public CompletableFuture<Boolean> seal(TableSection section) {
+        return context.call(() -> new TableSeal(context.resharder(), map.get()).seal(section));
     }
 
     @Override
@@ -126,7 +126,7 @@ record RadosTable(StoreContext context, Supplier<ShardMap> map) implements Table
         return context.call(() -> {
             ShardMap shards = map.get();
             return onShard(shards, Bytes.EMPTY, first -> new TableTally(context, shards).read())
-                    .thenApply(Tally::counters);
+                    .thenApply(ShardTally::counters);
         });
     }
 }

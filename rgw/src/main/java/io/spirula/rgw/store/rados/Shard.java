@@ -34,7 +34,7 @@ final class Shard {
         return new ShardState.Link(row, object);
     }
 
-    ShardWriter writer(StoreContext context, ShardMap shards) {
+    ShardWriter writer(RadosStoreContext context, ShardMap shards) {
         if (writer == null) {
             writer = new ShardWriter(context, shards, this);
         }

@@ -35,7 +35,7 @@ final class ShardCopy {
     }
 
     /** Writes everything that a reader returns. Returns false if the target is in another state. */
-    CompletableFuture<Boolean> write(EntryReader source) {
+    CompletableFuture<Boolean> write(ShardEntryReader source) {
         return Loop.iterate(
                 source.next(),
                 page -> page.thenCompose(entries -> {
@@ -56,11 +56,11 @@ final class ShardCopy {
                 removed.add(key);
             } else {
                 write.put(key, value);
-                weight += Tally.weight(key, value);
+                weight += ShardTally.weight(key, value);
             }
         });
         if (tally != null) {
-            write.put(tally, new Tally(weight, Map.of()).encode());
+            write.put(tally, new ShardTally(weight, Map.of()).encode());
         }
         return write.remove(removed);
     }

@@ -38,7 +38,7 @@ final class ShardLoad {
 
     /** Adds a write that has ended. Returns the first row of the upper half if the shard is to be split. */
     @Nullable
-    Bytes add(List<Commit> batch, long startNanos, long endNanos) {
+    Bytes add(List<OmapChange> batch, long startNanos, long endNanos) {
         if (writes++ == 0) {
             beganNanos = startNanos;
         }

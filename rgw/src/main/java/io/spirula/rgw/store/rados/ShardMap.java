@@ -1,7 +1,7 @@
 package io.spirula.rgw.store.rados;
 
 import io.spirula.common.encoding.Bytes;
-import io.spirula.rgw.store.Section;
+import io.spirula.rgw.store.TableSection;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.HexFormat;
@@ -28,7 +28,7 @@ final class ShardMap {
     private final Map<Bytes, Bytes> unlisted = new HashMap<>();
 
     /** The average sizes of entries in the last pages. */
-    final Map<Section, Long> entryBytes = new EnumMap<>(Section.class);
+    final Map<TableSection, Long> entryBytes = new EnumMap<>(TableSection.class);
 
     ShardMap(String table, ShardObjects objects, RandomGenerator random, long shardBytes) {
         this.table = table;

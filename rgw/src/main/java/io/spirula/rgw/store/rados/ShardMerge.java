@@ -42,15 +42,15 @@ record ShardMerge(RandomGenerator random, ShardMap shards, ShardObjects objects,
         Link name = new Link(upper.row(), shards.newObject());
         ShardState merging = new ShardState(Phase.MERGING, upperState.next(), name);
         ShardState absorbing = new ShardState(Phase.ABSORBING, upper, name);
-        return Steps.take(
+        return ConditionalSteps.take(
                 () -> objects.write(upper.object(), ShardWrite.of(upperState).state(merging)),
                 () -> absorb(state, absorbing, upper)
-                        .thenCompose(begun -> begun ? Steps.done(true) : reopen(upper.object(), merging)),
+                        .thenCompose(begun -> begun ? ConditionalSteps.done(true) : reopen(upper.object(), merging)),
                 () -> finish(absorbing));
     }
 
     private CompletableFuture<Boolean> absorb(ShardState state, ShardState absorbing, Link upper) {
-        return new TallyReader(objects, random).shard(upper.object()).thenCompose(sum -> {
+        return new ShardTallyReader(objects, random).shard(upper.object()).thenCompose(sum -> {
             ShardState merged = new ShardState(Phase.OPEN, sum.state().next(), null);
             return objects.write(
                     lower.object,
@@ -71,19 +71,19 @@ record ShardMerge(RandomGenerator random, ShardMap shards, ShardObjects objects,
     CompletableFuture<Boolean> finish(ShardState absorbing) {
         Link upper = absorbing.next();
         if (upper == null) {
-            return Steps.done(false);
+            return ConditionalSteps.done(false);
         }
         return objects.state(upper.object())
                 .thenCompose(merging -> merging.phase() == Phase.MERGING && merging.hasSameMove(absorbing)
                         ? move(absorbing, upper, merging)
                         : cancel(absorbing, upper))
-                .exceptionallyCompose(StoreFailure.ifMissing(() -> complete(absorbing, upper)));
+                .exceptionallyCompose(RadosErrors.ifMissing(() -> complete(absorbing, upper)));
     }
 
     private CompletableFuture<Boolean> move(ShardState absorbing, Link upper, ShardState merging) {
         ShardCopy copy = new ShardCopy(objects, lower.object, absorbing, null);
-        return Steps.take(
-                () -> copy.write(EntryReader.ofEntries(objects, upper.object(), merging, Bytes.EMPTY))
+        return ConditionalSteps.take(
+                () -> copy.write(ShardEntryReader.ofEntries(objects, upper.object(), merging, Bytes.EMPTY))
                         .exceptionallyCompose(
                                 Failures.on(StoreException.Full.class, () -> giveUp(absorbing, upper, merging))),
                 () -> objects.remove(upper.object(), merging),
@@ -99,13 +99,13 @@ record ShardMerge(RandomGenerator random, ShardMap shards, ShardObjects objects,
     private CompletableFuture<Boolean> complete(ShardState absorbing, Link upper) {
         return objects.read(lower.object, MERGED).thenCompose(found -> {
             if (!found.state().equals(absorbing)) {
-                return Steps.done(false);
+                return ConditionalSteps.done(false);
             }
             ShardState merged = ShardState.decode(found.get(OmapKeys.MERGED_STATE));
             ShardWrite write = ShardWrite.of(absorbing)
                     .state(merged)
                     .remove(MERGED)
-                    .put(Tally.newKey(random), found.get(OmapKeys.MERGED_TALLY));
+                    .put(ShardTally.newKey(random), found.get(OmapKeys.MERGED_TALLY));
             return become(merged, write)
                     .thenCompose(done -> shards.forget(upper).thenApply(v -> done));
         });

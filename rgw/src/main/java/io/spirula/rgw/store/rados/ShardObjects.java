@@ -1,7 +1,7 @@
 package io.spirula.rgw.store.rados;
 
 import io.spirula.common.encoding.Bytes;
-import io.spirula.rgw.store.Revision;
+import io.spirula.rgw.store.TableRevision;
 import io.spirula.rgw.store.StoreException;
 import io.spirula.rgw.stream.Loop;
 import io.spirula.rgw.stream.Step;
@@ -28,7 +28,7 @@ interface ShardObjects {
     }
 
     /** Some pairs of an omap in order, whether there are more behind them, and the revision of the whole object. */
-    record Page(ShardState state, List<Map.Entry<Bytes, Bytes>> pairs, boolean more, Revision revision) {}
+    record Page(ShardState state, List<Map.Entry<Bytes, Bytes>> pairs, boolean more, TableRevision revision) {}
 
     CompletableFuture<Values> read(Bytes object, Collection<Bytes> keys);
 

@@ -47,8 +47,8 @@ record ShardSplit(RandomGenerator random, ShardMap shards, ShardObjects objects,
      * @param limit the weight from which a shard is to be split
      */
     CompletableFuture<Boolean> split(ShardState state, long presumed, long limit) {
-        EntryReader reader = EntryReader.ofEntries(objects, shard.object, state, Bytes.EMPTY);
-        MiddleRow middle = new MiddleRow(limit / SAMPLES);
+        ShardEntryReader reader = ShardEntryReader.ofEntries(objects, shard.object, state, Bytes.EMPTY);
+        SplitPointFinder middle = new SplitPointFinder(limit / SAMPLES);
         return Loop.whileTrue(() -> reader.next().thenApply(middle::add)).thenCompose(v -> {
             Bytes row = middle.get();
             if (row == null || middle.weight() < limit) {
@@ -69,7 +69,7 @@ record ShardSplit(RandomGenerator random, ShardMap shards, ShardObjects objects,
     private ShardWrite change(ShardState from, ShardState to, long weight) {
         ShardWrite write = ShardWrite.of(from).state(to);
         if (weight != 0) {
-            write.put(Tally.newKey(random), new Tally(weight, Map.of()).encode());
+            write.put(ShardTally.newKey(random), new ShardTally(weight, Map.of()).encode());
         }
         return write;
     }
@@ -87,21 +87,21 @@ record ShardSplit(RandomGenerator random, ShardMap shards, ShardObjects objects,
         ShardState replaying = copying.in(Phase.REPLAYING);
         ShardState splitting = copying.in(Phase.SPLITTING);
         ShardCopy copy = new ShardCopy(objects, target.object(), ShardState.EMPTY_TARGET, COPIED);
-        return Steps.take(
+        return ConditionalSteps.take(
                         () -> become(open, copying, change(open, copying, 0)),
                         () -> objects.create(target.object(), IS_FILLING),
-                        () -> copy.write(EntryReader.ofEntries(objects, shard.object, copying, target.row())),
+                        () -> copy.write(ShardEntryReader.ofEntries(objects, shard.object, copying, target.row())),
                         () -> become(copying, replaying, change(copying, replaying, 0)),
-                        () -> copy.write(EntryReader.ofLog(objects, shard.object, replaying, OmapKeys.FIRST_LOG)),
+                        () -> copy.write(ShardEntryReader.ofLog(objects, shard.object, replaying, OmapKeys.FIRST_LOG)),
                         () -> become(replaying, splitting, change(replaying, splitting, 0)))
-                .exceptionallyCompose(error -> abandon(target, StoreFailure.of(error)))
-                .thenCompose(copied -> copied ? finish(splitting) : Steps.done(false));
+                .exceptionallyCompose(error -> abandon(target, RadosErrors.of(error)))
+                .thenCompose(copied -> copied ? finish(splitting) : ConditionalSteps.done(false));
     }
 
     /** Removes the new shard if the old one is not being split any more. */
     private CompletableFuture<Boolean> abandon(Link target, StoreException error) {
         CompletableFuture<Boolean> failed = CompletableFuture.failedFuture(error);
-        return error instanceof StoreException.Missing || error instanceof EntryReader.ShardChanged
+        return error instanceof StoreException.Missing || error instanceof ShardEntryReader.ShardChanged
                 ? objects.remove(target.object(), ShardState.EMPTY_TARGET).thenCompose(removed -> failed)
                 : failed;
     }
@@ -110,7 +110,7 @@ record ShardSplit(RandomGenerator random, ShardMap shards, ShardObjects objects,
     CompletableFuture<Bytes> progress(Link target) {
         return objects.read(target.object(), Set.of(COPIED))
                 .thenApply(found -> found.get(COPIED))
-                .exceptionallyCompose(StoreFailure.ifMissing(() -> CompletableFuture.completedFuture(Bytes.EMPTY)));
+                .exceptionallyCompose(RadosErrors.ifMissing(() -> CompletableFuture.completedFuture(Bytes.EMPTY)));
     }
 
     /** Continues a split that any gateway has started. Returns false if another gateway has advanced it first. */
@@ -120,7 +120,7 @@ record ShardSplit(RandomGenerator random, ShardMap shards, ShardObjects objects,
             return trim(state);
         }
         if (target == null) {
-            return Steps.done(false);
+            return ConditionalSteps.done(false);
         }
         return state.phase() == Phase.SPLITTING ? open(state, target) : cancel(state, target);
     }
@@ -134,12 +134,12 @@ record ShardSplit(RandomGenerator random, ShardMap shards, ShardObjects objects,
         ShardState open = new ShardState(Phase.OPEN, state.next(), null);
         return remove(target)
                 .thenCompose(removed -> become(state, open, withoutLogs(change(state, open, 0))))
-                .thenCompose(opened -> opened ? remove(target).thenApply(v -> true) : Steps.done(false));
+                .thenCompose(opened -> opened ? remove(target).thenApply(v -> true) : ConditionalSteps.done(false));
     }
 
     private CompletableFuture<Boolean> remove(Link target) {
         return objects.remove(target.object(), ShardState.EMPTY_TARGET)
-                .exceptionallyCompose(StoreFailure.ifMissing(() -> Steps.done(false)));
+                .exceptionallyCompose(RadosErrors.ifMissing(() -> ConditionalSteps.done(false)));
     }
 
     private static ShardWrite withoutLogs(ShardWrite write) {
@@ -150,18 +150,18 @@ record ShardSplit(RandomGenerator random, ShardMap shards, ShardObjects objects,
         ShardState open = new ShardState(Phase.OPEN, state.next(), null);
         ShardState trimming = new ShardState(Phase.TRIMMING, target, null);
         ShardCopy copy = new ShardCopy(objects, target.object(), ShardState.EMPTY_TARGET, null);
-        return copy.write(EntryReader.ofLog(objects, shard.object, state, OmapKeys.SECOND_LOG))
+        return copy.write(ShardEntryReader.ofLog(objects, shard.object, state, OmapKeys.SECOND_LOG))
                 .thenCompose(copied -> copied
                         ? objects.write(target.object(), change(ShardState.EMPTY_TARGET, open, copy.weight()))
-                        : Steps.done(false)) // Another gateway has opened it.
-                .thenCompose(v -> new TallyReader(objects, random).shard(target.object()))
+                        : ConditionalSteps.done(false)) // Another gateway has opened it.
+                .thenCompose(v -> new ShardTallyReader(objects, random).shard(target.object()))
                 .thenCompose(moved -> {
                     long weight = moved.tally().weight();
                     return become(state, trimming, withoutLogs(change(state, trimming, -weight)));
                 })
                 .exceptionallyCompose(
-                        StoreFailure.ifMissing(() -> cancel(state, target).thenApply(done -> false)))
-                .thenCompose(done -> done ? trim(trimming) : Steps.done(false));
+                        RadosErrors.ifMissing(() -> cancel(state, target).thenApply(done -> false)))
+                .thenCompose(done -> done ? trim(trimming) : ConditionalSteps.done(false));
     }
 
     private CompletableFuture<Boolean> trim(ShardState state) {

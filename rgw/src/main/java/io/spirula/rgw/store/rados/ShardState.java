@@ -92,7 +92,7 @@ record ShardState(
         return phase != Phase.DROPPED && covers(row) && (isLogging() || !isMoving(row));
     }
 
-    boolean accepts(Commit commit) {
+    boolean accepts(OmapChange commit) {
         return isWritable(commit.row) && (phase != Phase.SEALED || commit.values.isEmpty());
     }
 

@@ -1,7 +1,7 @@
 package io.spirula.rgw.store.rados;
 
 import io.spirula.common.encoding.Bytes;
-import io.spirula.rgw.store.Section;
+import io.spirula.rgw.store.TableSection;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -65,7 +65,7 @@ final class ShardWrite {
 
     /** Removes the entries of all rows from this one on. */
     ShardWrite removeRows(Bytes from) {
-        for (Section section : Section.values()) {
+        for (TableSection section : TableSection.values()) {
             removeRange(OmapKeys.before(section.code(), from, Bytes.EMPTY), OmapKeys.endOf(section));
         }
         return this;

@@ -27,10 +27,10 @@ final class ShardWriter {
     private static final long MAX_BYTES = 1 << 20;
     private static final int MAX_WAITING = 10_000;
 
-    private final StoreContext context;
+    private final RadosStoreContext context;
     private final ShardMap shards;
     private final Shard shard;
-    private final Deque<Commit> waiting = new ArrayDeque<>();
+    private final Deque<OmapChange> waiting = new ArrayDeque<>();
     private final ShardLoad load;
     private Bytes tallyKey;
     /** The stored tally; empty if there is none yet. */
@@ -41,16 +41,16 @@ final class ShardWriter {
 
     private boolean isWriting;
 
-    ShardWriter(StoreContext context, ShardMap shards, Shard shard) {
+    ShardWriter(RadosStoreContext context, ShardMap shards, Shard shard) {
         this.context = context;
         this.shards = shards;
         this.shard = shard;
         load = new ShardLoad(context.settings().loadPeriod());
-        tallyKey = Tally.newKey(context.random());
+        tallyKey = ShardTally.newKey(context.random());
     }
 
     /** Returns whether the expectations held. Asks for another attempt if this shard cannot change the row now. */
-    CompletableFuture<Attempt<Boolean>> write(Commit commit) {
+    CompletableFuture<Attempt<Boolean>> write(OmapChange commit) {
         if (waiting.size() >= MAX_WAITING) {
             return CompletableFuture.failedFuture(
                     new StoreException("table '" + shards.table + "': too many changes wait for one shard"));
@@ -67,8 +67,8 @@ final class ShardWriter {
         if (isWriting || state == null) {
             return;
         }
-        List<Commit> refused = new ArrayList<>();
-        List<Commit> batch = takeBatch(state, refused);
+        List<OmapChange> refused = new ArrayList<>();
+        List<OmapChange> batch = takeBatch(state, refused);
         if (!batch.isEmpty()) {
             send(state, batch);
         }
@@ -76,10 +76,10 @@ final class ShardWriter {
         refused.forEach(commit -> commit.result.complete(Attempt.again()));
     }
 
-    private void send(ShardState state, List<Commit> batch) {
-        Tally sum = Tally.decode(tally);
+    private void send(ShardState state, List<OmapChange> batch) {
+        ShardTally sum = ShardTally.decode(tally);
         ShardWrite write = ShardWrite.of(state).expect(tallyKey, tally);
-        for (Commit commit : batch) {
+        for (OmapChange commit : batch) {
             commit.addTo(write, state.log(commit.row));
             sum = sum.plus(commit.weight, commit.counters);
         }
@@ -97,17 +97,17 @@ final class ShardWriter {
                         explain(batch, newTally, start);
                     }
                 })
-                .exceptionally(error -> fail(batch, StoreFailure.of(error)));
+                .exceptionally(error -> fail(batch, RadosErrors.of(error)));
     }
 
-    private void succeed(List<Commit> batch, Bytes newTally, long startNanos) {
+    private void succeed(List<OmapChange> batch, Bytes newTally, long startNanos) {
         tally = newTally;
         isWriting = false;
         Bytes middle = load.add(batch, startNanos, context.reactor().clock().nanoTime());
         if (middle != null) {
-            context.care().overloaded(shards, shard, middle);
+            context.resharder().overloaded(shards, shard, middle);
         }
-        context.care()
+        context.resharder()
                 .changed(shards, shard, batch.stream().mapToLong(c -> c.weight).sum());
         next();
         batch.forEach(commit -> commit.result.complete(Attempt.done(true)));
@@ -118,15 +118,15 @@ final class ShardWriter {
      *
      * @param refused gets the changes that the shard does not accept, and those whose time is over
      */
-    private List<Commit> takeBatch(ShardState state, List<Commit> refused) {
-        List<Commit> batch = new ArrayList<>();
+    private List<OmapChange> takeBatch(ShardState state, List<OmapChange> refused) {
+        List<OmapChange> batch = new ArrayList<>();
         Set<Bytes> rows = new HashSet<>();
         long bytes = 0;
         long oldest = context.reactor().clock().nanoTime()
                 - context.settings().timeout().toNanos();
-        for (Iterator<Commit> i = waiting.iterator();
+        for (Iterator<OmapChange> i = waiting.iterator();
                 i.hasNext() && batch.size() < MAX_CHANGES && bytes < MAX_BYTES; ) {
-            Commit commit = i.next();
+            OmapChange commit = i.next();
             if (!state.accepts(commit) || commit.queuedNanos - oldest < 0) {
                 i.remove();
                 refused.add(commit);
@@ -139,14 +139,14 @@ final class ShardWriter {
         return batch;
     }
 
-    private void explain(List<Commit> batch, Bytes newTally, long startNanos) {
+    private void explain(List<OmapChange> batch, Bytes newTally, long startNanos) {
         List<Bytes> keys = new ArrayList<>();
         keys.add(tallyKey);
         batch.forEach(commit -> keys.addAll(commit.expected.keySet()));
         shards.objects()
                 .read(shard.object, keys)
                 .thenAccept(found -> {
-                    context.care().learn(shards, shard, found.state());
+                    context.resharder().learn(shards, shard, found.state());
                     if (found.get(tallyKey).equals(newTally)) {
                         // The write was repeated after a lost reply, and the log of a busy PG had forgotten it.
                         succeed(batch, newTally, startNanos);
@@ -155,8 +155,8 @@ final class ShardWriter {
                     if (!found.get(tallyKey).equals(tally)) {
                         renewTally();
                     }
-                    List<Commit> failed = new ArrayList<>();
-                    for (Commit commit : batch.reversed()) {
+                    List<OmapChange> failed = new ArrayList<>();
+                    for (OmapChange commit : batch.reversed()) {
                         if (found.state().covers(commit.row) && !commit.isExpected(found)) {
                             failed.add(commit);
                         } else {
@@ -167,18 +167,18 @@ final class ShardWriter {
                     next();
                     failed.forEach(commit -> commit.result.complete(Attempt.done(false)));
                 })
-                .exceptionally(error -> fail(batch, StoreFailure.of(error)));
+                .exceptionally(error -> fail(batch, RadosErrors.of(error)));
     }
 
     /** Switches to a new tally key. The old tally stays in the sum, whether or not the last write was applied. */
     private void renewTally() {
-        tallyKey = Tally.newKey(context.random());
+        tallyKey = ShardTally.newKey(context.random());
         tally = Bytes.EMPTY;
     }
 
     /** Fails a batch and all queued changes: if the write has timed out, their deadlines have passed as well. */
-    private @Nullable Void fail(List<Commit> batch, StoreException error) {
-        List<Commit> all = new ArrayList<>(batch);
+    private @Nullable Void fail(List<OmapChange> batch, StoreException error) {
+        List<OmapChange> all = new ArrayList<>(batch);
         all.addAll(waiting);
         waiting.clear();
         renewTally();

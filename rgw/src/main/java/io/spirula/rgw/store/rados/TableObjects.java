@@ -32,14 +32,14 @@ record TableObjects(ShardObjects objects, Bytes first) {
         return objects.state(first)
                 .thenCompose(found ->
                         found.phase() == Phase.DROPPED ? drop().thenCompose(v -> create()) : CompletableFuture.allOf())
-                .exceptionallyCompose(StoreFailure.ifMissing(this::create)); // it was dropped since
+                .exceptionallyCompose(RadosErrors.ifMissing(this::create)); // it was dropped since
     }
 
     /** Removes the table. A table of one shard needs one operation. */
     CompletableFuture<Void> drop() {
         return objects.remove(first, ShardState.INITIAL)
                 .thenCompose(removed -> removed ? CompletableFuture.allOf() : dropAll())
-                .exceptionallyCompose(StoreFailure.ifMissing(CompletableFuture::allOf));
+                .exceptionallyCompose(RadosErrors.ifMissing(CompletableFuture::allOf));
     }
 
     private record Marked(Bytes object, ShardState state) {}
@@ -81,6 +81,6 @@ record TableObjects(ShardObjects objects, Bytes first) {
                                 return CompletableFuture.completedFuture(dropped);
                             });
                 })
-                .exceptionallyCompose(StoreFailure.ifMissing(() -> CompletableFuture.completedFuture(REMOVED)));
+                .exceptionallyCompose(RadosErrors.ifMissing(() -> CompletableFuture.completedFuture(REMOVED)));
     }
 }

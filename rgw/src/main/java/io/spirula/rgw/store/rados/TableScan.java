@@ -1,8 +1,8 @@
 package io.spirula.rgw.store.rados;
 
 import io.spirula.common.encoding.Bytes;
-import io.spirula.rgw.store.Revision;
-import io.spirula.rgw.store.Section;
+import io.spirula.rgw.store.TableRevision;
+import io.spirula.rgw.store.TableSection;
 import io.spirula.rgw.store.Table;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -18,14 +18,14 @@ final class TableScan {
     private final int max;
     private final long presumedBytes;
     private final ArrayList<Table.Entry> entries = new ArrayList<>();
-    private final Set<Revision> revisions = new LinkedHashSet<>();
+    private final Set<TableRevision> revisions = new LinkedHashSet<>();
     private Bytes row;
     private Bytes after;
     private long bytes;
     private boolean more = true;
 
     /** @param presumed the average size of the section's entries in earlier pages; null if there were none */
-    TableScan(Section section, Bytes fromRow, Bytes fromColumn, int max, @Nullable Long presumed) {
+    TableScan(TableSection section, Bytes fromRow, Bytes fromColumn, int max, @Nullable Long presumed) {
         if (max <= 0) {
             throw new IllegalArgumentException("max is " + max);
         }

@@ -1,7 +1,7 @@
 package io.spirula.rgw.store.rados;
 
 import io.spirula.common.encoding.Bytes;
-import io.spirula.rgw.store.Section;
+import io.spirula.rgw.store.TableSection;
 import io.spirula.rgw.store.StoreException;
 import io.spirula.rgw.store.rados.ShardState.Link;
 import io.spirula.rgw.store.rados.ShardState.Phase;
@@ -28,20 +28,20 @@ final class TableSeal {
     private record Marked(Bytes object, ShardState state) {}
 
     private final ShardObjects objects;
-    private final ShardCare care;
+    private final Resharder resharder;
     private final ShardMap shards;
     private final Bytes first;
     private final List<Marked> marked = new ArrayList<>();
 
-    TableSeal(ShardCare care, ShardMap shards) {
-        this.care = care;
+    TableSeal(Resharder resharder, ShardMap shards) {
+        this.resharder = resharder;
         this.shards = shards;
         objects = shards.objects();
         first = shards.first().object;
     }
 
     /** Returns false if the section has entries. */
-    CompletableFuture<Boolean> seal(Section section) {
+    CompletableFuture<Boolean> seal(TableSection section) {
         Link attempt = new Link(Bytes.EMPTY, shards.newObject());
         return Loop.follow(
                         shards.first(),
@@ -55,15 +55,15 @@ final class TableSeal {
                                     : Optional.of(shard);
                         }))
                 .thenCompose(v ->
-                        marked.isEmpty() ? Steps.done(true) : isEmpty(section).thenCompose(this::decide));
+                        marked.isEmpty() ? ConditionalSteps.done(true) : isEmpty(section).thenCompose(this::decide));
     }
 
     /** Sets a shard to SEALING. Returns that state, or the previous one if the caller must try this shard again. */
     private CompletableFuture<ShardState> mark(Shard shard, Link attempt) {
-        return care.refresh(shards, shard).thenCompose(state -> {
+        return resharder.refresh(shards, shard).thenCompose(state -> {
             boolean isFirst = shard.object.equals(first);
             if (state.isTransient() && state.phase() != Phase.SEALING) {
-                return care.takeOver(shards, shard, state).thenApply(v -> state);
+                return resharder.takeOver(shards, shard, state).thenApply(v -> state);
             }
             if (isFirst && state.phase() == Phase.SEALED) {
                 return CompletableFuture.completedFuture(state);
@@ -82,7 +82,7 @@ final class TableSeal {
         });
     }
 
-    private CompletableFuture<Boolean> isEmpty(Section section) {
+    private CompletableFuture<Boolean> isEmpty(TableSection section) {
         Bytes start = OmapKeys.before(section.code(), Bytes.EMPTY, Bytes.EMPTY);
         Bytes prefix = Bytes.wrap(new byte[] {section.code()});
         return Loop.map(marked, shard -> objects.list(shard.object, start, prefix, 1))
@@ -97,7 +97,7 @@ final class TableSeal {
             }
             // The first shard has decided. If the others cannot follow now, end() completes them later.
             List<Marked> others = marked.subList(1, marked.size());
-            return care.background()
+            return resharder.background()
                     .run(
                             "end the sealing of table " + shards.table,
                             () -> Loop.each(others, shard -> change(shard, phase)))
@@ -115,10 +115,10 @@ final class TableSeal {
         return objects.state(first).thenCompose(found -> {
             Phase phase = found.phase() == Phase.SEALED ? Phase.SEALED : Phase.OPEN;
             boolean mayContinue = Objects.equals(found.moving(), state.moving());
-            return (mayContinue ? change(new Marked(first, found), Phase.OPEN) : Steps.done(true))
+            return (mayContinue ? change(new Marked(first, found), Phase.OPEN) : ConditionalSteps.done(true))
                     .thenCompose(ended -> ended && !shard.object.equals(first)
                             ? change(new Marked(shard.object, state), phase)
-                            : Steps.done(ended));
+                            : ConditionalSteps.done(ended));
         });
     }
 }

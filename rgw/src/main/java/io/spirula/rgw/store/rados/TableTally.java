@@ -14,27 +14,27 @@ import java.util.function.Function;
 final class TableTally {
     private static final int PARALLEL_READS = 32;
 
-    private final StoreContext context;
+    private final RadosStoreContext context;
     private final ShardMap shards;
-    private final TallyReader reader;
-    private final Map<Bytes, TallyReader.Sum> sums = new HashMap<>();
-    private Tally total = Tally.ZERO;
+    private final ShardTallyReader reader;
+    private final Map<Bytes, ShardTallyReader.Sum> sums = new HashMap<>();
+    private ShardTally total = ShardTally.ZERO;
 
-    TableTally(StoreContext context, ShardMap shards) {
+    TableTally(RadosStoreContext context, ShardMap shards) {
         this.context = context;
         this.shards = shards;
-        reader = new TallyReader(shards.objects(), context.random());
+        reader = new ShardTallyReader(shards.objects(), context.random());
     }
 
     /** Reads the total. It must be read again if a shard was merged into another one meanwhile. */
-    CompletableFuture<Attempt<Tally>> read() {
+    CompletableFuture<Attempt<ShardTally>> read() {
         Function<Shard, CompletableFuture<?>> prefetch = shard -> read(shard)
                 .thenApply(sum -> true)
-                .exceptionallyCompose(StoreFailure.ifMissing(() -> Steps.done(false)));
+                .exceptionallyCompose(RadosErrors.ifMissing(() -> ConditionalSteps.done(false)));
         return Loop.inBatches(shards.all().iterator(), PARALLEL_READS, prefetch).thenCompose(v -> inOrder());
     }
 
-    private CompletableFuture<TallyReader.Sum> read(Shard shard) {
+    private CompletableFuture<ShardTallyReader.Sum> read(Shard shard) {
         return reader.shard(shard.object).thenApply(sum -> {
             sums.put(shard.object, sum);
             return sum;
@@ -42,15 +42,15 @@ final class TableTally {
     }
 
     /** Follows the shards from the first one on, and reads those that were not known. */
-    private CompletableFuture<Attempt<Tally>> inOrder() {
+    private CompletableFuture<Attempt<ShardTally>> inOrder() {
         return Loop.iterate(
                 shards.first(),
-                shard -> add(shard).exceptionallyCompose(StoreFailure.ifMissing(() -> endAtMissing(shard))));
+                shard -> add(shard).exceptionallyCompose(RadosErrors.ifMissing(() -> endAtMissing(shard))));
     }
 
     /** Adds a shard's tally to the total, and continues with the next shard if there is one. */
-    private CompletableFuture<Step<Shard, Attempt<Tally>>> add(Shard shard) {
-        TallyReader.Sum known = sums.get(shard.object);
+    private CompletableFuture<Step<Shard, Attempt<ShardTally>>> add(Shard shard) {
+        ShardTallyReader.Sum known = sums.get(shard.object);
         return (known == null ? read(shard) : CompletableFuture.completedFuture(known)).thenApply(sum -> {
             total = total.plus(sum.tally());
             ShardState.Link next = sum.state().next();
@@ -58,9 +58,9 @@ final class TableTally {
         });
     }
 
-    private CompletableFuture<Step<Shard, Attempt<Tally>>> endAtMissing(Shard shard) {
+    private CompletableFuture<Step<Shard, Attempt<ShardTally>>> endAtMissing(Shard shard) {
         return shard.row.isEmpty()
                 ? CompletableFuture.failedFuture(new StoreException.Missing("the first shard is missing"))
-                : context.care().lost(shards, shard).thenApply(v -> Step.last(Attempt.again()));
+                : context.resharder().lost(shards, shard).thenApply(v -> Step.last(Attempt.again()));
     }
 }

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.rgw.gateway.Bucket;
-import io.spirula.rgw.gateway.Listing;
+import io.spirula.rgw.gateway.ObjectListing;
 import io.spirula.rgw.gateway.User;
 import io.spirula.rgw.message.Response;
 import io.spirula.rgw.s3.S3Fixture;
@@ -157,9 +157,9 @@ class ListingCacheTest {
         Bucket bucket = requireNonNull(s3.gateway.buckets().find("", "bucket").join());
 
         for (String prefix : List.of("z", "a", "b", "a", "c", "a", "b")) {
-            Listing.Range range = new Listing.Range(Bytes.of(prefix), Bytes.EMPTY, Bytes.EMPTY, null, 2);
-            ListedPage.Selection selection =
-                    new ListedPage.Selection(bucket.id(), range, new ListingText(false), false);
+            ObjectListing.Range range = new ObjectListing.Range(Bytes.of(prefix), Bytes.EMPTY, Bytes.EMPTY, null, 2);
+            ListingPage.Selection selection =
+                    new ListingPage.Selection(bucket.id(), range, new ListingKeyEncoding(false), false);
             cache.find(selection, s3.gateway.objects(bucket), s3.gateway.users())
                     .join();
         }

@@ -7,7 +7,7 @@ import io.spirula.rgw.checksum.ChecksumAlgorithm;
 import io.spirula.rgw.gateway.Bucket;
 import io.spirula.rgw.s3.S3Fixture;
 import io.spirula.rgw.s3.S3Fixture.Answer;
-import io.spirula.rgw.store.Section;
+import io.spirula.rgw.store.TableSection;
 import io.spirula.rgw.store.Table;
 import java.util.Arrays;
 import java.util.Base64;
@@ -131,7 +131,7 @@ class EncryptionTest {
         assertThat(bucket).isNotNull();
         Table objects = s3.store.table("bucket." + bucket.id());
         List<Table.Entry> data =
-                objects.scan(Section.BODY, Bytes.EMPTY, Bytes.EMPTY, 2).join().entries();
+                objects.scan(TableSection.BODY, Bytes.EMPTY, Bytes.EMPTY, 2).join().entries();
         assertThat(data).hasSize(1);
         assertThat(data.getFirst().value().utf8()).doesNotContain("hello");
     }

@@ -6,7 +6,7 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
-import io.spirula.rgw.operation.Access;
+import io.spirula.rgw.operation.Authorizer;
 import io.spirula.rgw.s3.S3Fixture;
 import io.spirula.rgw.s3.S3Fixture.Answer;
 import io.spirula.rgw.stream.BackgroundTasks;
@@ -52,7 +52,7 @@ class LoggingTest {
                 .toList();
     }
 
-    private void rollAll(LogObjects objects) {
+    private void rollAll(LogObjectWriter objects) {
         var rolled = objects.rollAll(s3.reactor);
         s3.reactor.runUntil(Duration.ZERO, rolled::isDone);
         rolled.join();
@@ -176,7 +176,7 @@ class LoggingTest {
         configure("<ObjectRollTime>60</ObjectRollTime><TargetObjectKeyFormat><PartitionedPrefix>"
                 + "<PartitionDateSource>EventTime</PartitionDateSource></PartitionedPrefix></TargetObjectKeyFormat>");
         s3.sendAs("alice", "PUT", "/source/a", "data");
-        LogObjects objects = new LogObjects(s3.gateway, new Access());
+        LogObjectWriter objects = new LogObjectWriter(s3.gateway, new Authorizer());
         s3.now = s3.now.plus(Duration.ofSeconds(59));
         rollAll(objects);
         assertThat(logObjects()).isEmpty();
@@ -225,7 +225,7 @@ class LoggingTest {
         configure("");
         allow("other");
 
-        var rolled = new LogObjects(s3.gateway, new Access()).rollAll(s3.reactor);
+        var rolled = new LogObjectWriter(s3.gateway, new Authorizer()).rollAll(s3.reactor);
 
         assertThat(rolled).isNotDone();
         s3.reactor.runUntil(Duration.ZERO, rolled::isDone);
@@ -241,7 +241,7 @@ class LoggingTest {
         logger.setLevel(Level.INFO);
         logger.addAppender(log);
         try {
-            LogObjects objects = new LogObjects(s3.gateway, new Access());
+            LogObjectWriter objects = new LogObjectWriter(s3.gateway, new Authorizer());
             rollAll(objects);
             rollAll(objects);
             s3.send("PUT", "/logs");

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.rgw.gateway.ObjectGateway;
 import io.spirula.rgw.gateway.ObjectVersion;
-import io.spirula.rgw.gateway.Objects;
+import io.spirula.rgw.gateway.BucketObjects;
 import io.spirula.rgw.s3.S3Fixture;
-import io.spirula.rgw.store.Placement;
+import io.spirula.rgw.store.StorageClassPlacement;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
@@ -30,7 +30,7 @@ class StorageClassesTest {
     private S3Fixture withPool(String storageClass, @Nullable String before, @Nullable String after) {
         assertThat(first.gateway
                         .settings()
-                        .replace(ObjectGateway.GLOBAL, Placement.SETTING + storageClass, before, after))
+                        .replace(ObjectGateway.GLOBAL, StorageClassPlacement.SETTING + storageClass, before, after))
                 .isCompletedWithValue(true);
         return new S3Fixture(first);
     }
@@ -46,7 +46,7 @@ class StorageClassesTest {
                 .required("UploadId");
         s3.sendAs("alice", "PUT", "/bucket/b?partNumber=1&uploadId=" + id, DATA);
         s3.sendAs("alice", "PUT", "/bucket/c", DATA);
-        Objects objects =
+        BucketObjects objects =
                 s3.gateway.objects(s3.gateway.buckets().find("", "bucket").join());
         objects.transition(Bytes.of("c"), objects.find(Bytes.of("c"), null).join(), "COLD")
                 .join();
@@ -70,7 +70,7 @@ class StorageClassesTest {
                     + "</ETag></Part></CompleteMultipartUpload>";
             assertThat(first.sendAs("alice", "POST", upload, parts).status()).isEqualTo(200);
         }
-        Objects objects =
+        BucketObjects objects =
                 first.gateway.objects(first.gateway.buckets().find("", "bucket").join());
         Bytes key = Bytes.of("a");
         ObjectVersion outdated = objects.findWithData(key, null).join();

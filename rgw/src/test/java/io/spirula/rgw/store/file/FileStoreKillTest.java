@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.msgr.netty.NettyReactor;
-import io.spirula.rgw.store.Blobs;
+import io.spirula.rgw.store.BlobStore;
 import io.spirula.rgw.store.Cell;
 import io.spirula.rgw.store.RowChange;
-import io.spirula.rgw.store.Section;
+import io.spirula.rgw.store.TableSection;
 import io.spirula.rgw.store.Table;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Kills a process while it writes, and checks that the store has everything that was acknowledged. */
 class FileStoreKillTest {
-    private static final Cell OBJECT = new Cell(Section.CURRENT);
+    private static final Cell OBJECT = new Cell(TableSection.CURRENT);
     private static final int WRITERS = 8;
 
     /** The process that is killed. Each writer prints the number of its object when the object is durable. */
@@ -105,7 +105,7 @@ class FileStoreKillTest {
     private static void check(FileStore store, List<Integer> acknowledged) throws Exception {
         Table table = store.table("table");
         Table.Page page =
-                table.scan(Section.CURRENT, Bytes.EMPTY, Bytes.EMPTY, 10_000).get(30, TimeUnit.SECONDS);
+                table.scan(TableSection.CURRENT, Bytes.EMPTY, Bytes.EMPTY, 10_000).get(30, TimeUnit.SECONDS);
         List<Integer> stored = page.entries().stream()
                 .map(entry -> Integer.valueOf(entry.row().utf8()))
                 .toList();
@@ -113,7 +113,7 @@ class FileStoreKillTest {
         assertThat(table.counters().get(30, TimeUnit.SECONDS)).isEqualTo(Map.of("objects", (long) stored.size()));
         for (int number : stored) {
             assertThat(store.blobs("STANDARD")
-                            .read(Integer.toString(number), 0, 0, Blobs.PIECE_BYTES)
+                            .read(Integer.toString(number), 0, 0, BlobStore.PIECE_BYTES)
                             .get(30, TimeUnit.SECONDS))
                     .isEqualTo(data(number));
         }

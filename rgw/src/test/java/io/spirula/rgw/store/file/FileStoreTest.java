@@ -5,12 +5,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.msgr.netty.NettyReactor;
-import io.spirula.rgw.store.Blobs;
+import io.spirula.rgw.store.BlobStore;
 import io.spirula.rgw.store.Cell;
 import io.spirula.rgw.store.GatewayStore;
 import io.spirula.rgw.store.GatewayStoreContract;
 import io.spirula.rgw.store.RowChange;
-import io.spirula.rgw.store.Section;
+import io.spirula.rgw.store.TableSection;
 import io.spirula.rgw.store.StoreException;
 import io.spirula.rgw.store.Table;
 import java.io.IOException;
@@ -67,10 +67,10 @@ class FileStoreTest extends GatewayStoreContract {
 
     @Test
     void futuresCompleteOnTheReactor() throws Exception {
-        Cell cell = new Cell(Section.CURRENT);
+        Cell cell = new Cell(TableSection.CURRENT);
         try (GatewayStore store = open(temp.resolve("other"))) {
             Table table = store.table("table");
-            Blobs blobs = store.blobs("STANDARD");
+            BlobStore blobs = store.blobs("STANDARD");
             assertThat(completesOnReactor(() -> store.createTable("table"))).isTrue();
             assertThat(completesOnReactor(() -> table.commit(new RowChange(Bytes.of("a")).put(cell, Bytes.EMPTY))))
                     .isTrue();
@@ -87,7 +87,7 @@ class FileStoreTest extends GatewayStoreContract {
     void aDamagedPieceIsReported() throws Exception {
         Path folder = temp.resolve("other");
         try (GatewayStore store = open(folder)) {
-            Blobs blobs = store.blobs("STANDARD");
+            BlobStore blobs = store.blobs("STANDARD");
             get(blobs.write("blob", 0, Bytes.zeros(40_000)));
             Path file = files(folder.resolve("blobs")).getFirst();
             byte[] content = Files.readAllBytes(file);
@@ -159,8 +159,8 @@ class FileStoreTest extends GatewayStoreContract {
     void aStoreOfAnotherFormatIsRefused() throws Exception {
         Path folder = temp.resolve("other");
         open(folder).close();
-        try (Database db = Database.open(folder, false);
-                Batch batch = new Batch(db)) {
+        try (MetadataDatabase db = MetadataDatabase.open(folder, false);
+                CommitBatch batch = new CommitBatch(db)) {
             batch.put(FileStore.FORMAT, Bytes.of("3"));
             batch.write();
         }
@@ -188,7 +188,7 @@ class FileStoreTest extends GatewayStoreContract {
 
     @Test
     void aFullDiskRefusesOnlyChangesThatAdd() {
-        Cell cell = new Cell(Section.GARBAGE);
+        Cell cell = new Cell(TableSection.GARBAGE);
         Bytes row = Bytes.of("row");
         assertThat(FileTable.onlyAdds(new RowChange(row).put(cell, Bytes.EMPTY)))
                 .isTrue();
@@ -196,7 +196,7 @@ class FileStoreTest extends GatewayStoreContract {
                 .isTrue();
         assertThat(FileTable.onlyAdds(new RowChange(row).expect(cell, row).put(cell, Bytes.of("new"))))
                 .isFalse();
-        assertThat(FileTable.onlyAdds(new RowChange(row).put(cell, row).remove(new Cell(Section.BODY))))
+        assertThat(FileTable.onlyAdds(new RowChange(row).put(cell, row).remove(new Cell(TableSection.BODY))))
                 .isFalse();
     }
 }

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.rgw.store.RowChange;
-import io.spirula.rgw.store.Scan;
-import io.spirula.rgw.store.Section;
+import io.spirula.rgw.store.SectionScanner;
+import io.spirula.rgw.store.TableSection;
 import io.spirula.rgw.store.StoreException;
 import io.spirula.rgw.store.Table;
 import java.time.Duration;
@@ -43,7 +43,7 @@ class RadosTableTest extends TableSimulation {
         mortal.start(1000, removals);
         if (numbers[0] > 0) { // so the table cannot be sealed
             reactor.schedule(
-                    Duration.ofMillis(random.nextInt(100)), () -> inBackground(lasting.table.seal(Section.BODY)));
+                    Duration.ofMillis(random.nextInt(100)), () -> inBackground(lasting.table.seal(TableSection.BODY)));
         }
         long patience = random.nextInt(60);
         long[] steps = {0};
@@ -73,7 +73,7 @@ class RadosTableTest extends TableSimulation {
         settle();
 
         Gateway fresh = new Gateway(new Random(random.nextLong()));
-        rows(fresh.table, Section.CURRENT); // It sees the shards that the others have left, and completes them.
+        rows(fresh.table, TableSection.CURRENT); // It sees the shards that the others have left, and completes them.
         reactor.runUntil(Duration.ofMinutes(2), () -> !isAnyIn(SPLIT) && !isAnyIn(MERGE));
         check(lasting);
         check(fresh);
@@ -122,7 +122,7 @@ class RadosTableTest extends TableSimulation {
                 Map.of(OmapKeys.STATE, new ShardState(ShardState.Phase.OPEN, next, null).encode())));
         get(writer.access.create(next.object(), Map.of(OmapKeys.STATE, ShardState.INITIAL.encode())));
         if (random.nextBoolean()) {
-            inBackground(mortal.table.seal(Section.CURRENT));
+            inBackground(mortal.table.seal(TableSection.CURRENT));
             reactor.schedule(Duration.ofNanos(random.nextInt(8_000_000)), mortal::die);
         }
         List<CompletableFuture<Boolean>> changes = new ArrayList<>();
@@ -136,14 +136,14 @@ class RadosTableTest extends TableSimulation {
         reactor.schedule(
                 Duration.ofNanos(random.nextInt(8_000_000)),
                 () -> inBackground(other.table
-                        .seal(Section.CURRENT)
+                        .seal(TableSection.CURRENT)
                         .whenComplete((done, error) -> seal.complete(done != null && done))));
         reactor.runUntil(
                 Duration.ofMinutes(2),
                 () -> seal.isDone() && changes.size() == 4 && changes.stream().allMatch(CompletableFuture::isDone));
 
         long added = changes.stream().filter(c -> !c.isCompletedExceptionally()).count();
-        assertThat(rows(other.table, Section.CURRENT)).hasSize((int) added);
+        assertThat(rows(other.table, TableSection.CURRENT)).hasSize((int) added);
         assertThat(changes).allMatch(CompletableFuture::isDone);
         if (seal.join()) {
             assertThat(added).isZero();
@@ -184,7 +184,7 @@ class RadosTableTest extends TableSimulation {
         reactor.advance(Duration.ofSeconds(10));
 
         assertThat(objects).containsOnlyKeys(ShardMap.firstObject(TABLE));
-        assertThat(gateway.care.background().failures()).isPositive();
+        assertThat(gateway.resharder.background().failures()).isPositive();
     }
 
     @Test
@@ -197,7 +197,7 @@ class RadosTableTest extends TableSimulation {
         reactor.advance(Duration.ofSeconds(10));
 
         assertThat(objects).hasSizeGreaterThan(1);
-        assertThat(gateway.care.background().failures()).isZero();
+        assertThat(gateway.resharder.background().failures()).isZero();
     }
 
     @Test
@@ -211,7 +211,7 @@ class RadosTableTest extends TableSimulation {
     }
 
     /** Creates a table with a shard for each letter, and ten rows in each. */
-    private Gateway alphabet(StoreSettings settings) {
+    private Gateway alphabet(RadosStoreSettings settings) {
         Gateway gateway = new Gateway(new Random(1), settings);
         for (char letter = 'a'; letter <= 'z'; letter++) {
             Bytes following = Bytes.of(Character.toString(letter + 1));
@@ -224,7 +224,7 @@ class RadosTableTest extends TableSimulation {
             get(gateway.access.create(
                     letter == 'a' ? ShardMap.firstObject(TABLE) : Bytes.of(Character.toString(letter)), omap));
         }
-        rows(gateway.table, Section.CURRENT);
+        rows(gateway.table, TableSection.CURRENT);
         return gateway;
     }
 
@@ -234,13 +234,13 @@ class RadosTableTest extends TableSimulation {
         Gateway gateway = alphabet(SETTINGS);
         Bytes row = Bytes.of("b5");
         gateway.access.requests = 0;
-        assertThat(get(gateway.table.scanUpTo(Section.VERSION, row, Bytes.EMPTY, row, 1)))
+        assertThat(get(gateway.table.scanUpTo(TableSection.VERSION, row, Bytes.EMPTY, row, 1)))
                 .isEqualTo(new Table.Page(List.of(), false));
         assertThat(gateway.access.requests).isOne();
 
-        Scan current = new Scan(gateway.table, Section.CURRENT, row, 10);
+        SectionScanner current = new SectionScanner(gateway.table, TableSection.CURRENT, row, 10);
         get(current.peek());
-        Scan older = new Scan(gateway.table, Section.VERSION, row, 10);
+        SectionScanner older = new SectionScanner(gateway.table, TableSection.VERSION, row, 10);
         gateway.access.requests = 0;
         assertThat(get(older.peekBehind(current))).isNull();
         assertThat(get(older.peekBehind(current))).isNull();
@@ -262,7 +262,7 @@ class RadosTableTest extends TableSimulation {
     @Test
     void changesThatWaitForABusyShardEndAtTheirDeadline() {
         Duration timeout = Duration.ofSeconds(1);
-        Gateway gateway = alphabet(new StoreSettings(timeout, 1L << 40, SETTINGS.takeover(), SETTINGS.loadPeriod()));
+        Gateway gateway = alphabet(new RadosStoreSettings(timeout, 1L << 40, SETTINGS.takeover(), SETTINGS.loadPeriod()));
         List<CompletableFuture<Boolean>> changes = new ArrayList<>();
         for (int i = 0; i < 2000; i++) {
             changes.add(gateway.table.commit(new RowChange(Bytes.of("row")).add("objects", 1)));

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.rgw.daemon.Gateway;
 import io.spirula.rgw.store.RowChange;
-import io.spirula.rgw.store.Section;
+import io.spirula.rgw.store.TableSection;
 import io.spirula.rgw.stream.Loop;
 import java.time.Duration;
 import java.util.Collections;
@@ -52,7 +52,7 @@ class ShardLoadTest extends TableSimulation {
         assertThat(Duration.ofNanos(reactor.clock().nanoTime() - start))
                 .isGreaterThan(SETTINGS.loadPeriod().multipliedBy(3));
         settle();
-        assertThat(rows(gateway.table, Section.CURRENT)).isEqualTo(List.copyOf(written));
+        assertThat(rows(gateway.table, TableSection.CURRENT)).isEqualTo(List.copyOf(written));
         return objects.values().stream()
                 .flatMap(omap -> Stream.ofNullable(state(omap).next()))
                 .map(ShardState.Link::row)

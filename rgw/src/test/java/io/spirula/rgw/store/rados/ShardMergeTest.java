@@ -88,7 +88,7 @@ class ShardMergeTest extends TableSimulation {
     @MethodSource("seeds")
     void changesBetweenTwoAttemptsAreNotLost(long seed) {
         Random random = new Random(seed);
-        StoreSettings settings = SETTINGS.withShardBytes(1 << 30);
+        RadosStoreSettings settings = SETTINGS.withShardBytes(1 << 30);
         Gateway gateway = new Gateway(new Random(random.nextLong()), settings);
         createShards(gateway);
         Gateway disturber = new Gateway(new Random(random.nextLong()), settings);

@@ -6,7 +6,7 @@ import io.spirula.common.encoding.Bytes;
 import io.spirula.common.env.Futures;
 import io.spirula.rgw.store.Cell;
 import io.spirula.rgw.store.RowChange;
-import io.spirula.rgw.store.Section;
+import io.spirula.rgw.store.TableSection;
 import io.spirula.rgw.store.StoreException;
 import io.spirula.rgw.store.Table;
 import io.spirula.rgw.store.VirtualReactor;
@@ -31,10 +31,10 @@ import java.util.stream.LongStream;
 abstract class TableSimulation {
     private static final int RUNS = 100;
     static final String TABLE = "bucket.1";
-    static final Cell CURRENT = new Cell(Section.CURRENT);
-    static final Cell BODY = new Cell(Section.BODY);
-    static final StoreSettings SETTINGS =
-            new StoreSettings(Duration.ofSeconds(60), 20 << 10, Duration.ofMillis(200), Duration.ofMillis(100));
+    static final Cell CURRENT = new Cell(TableSection.CURRENT);
+    static final Cell BODY = new Cell(TableSection.BODY);
+    static final RadosStoreSettings SETTINGS =
+            new RadosStoreSettings(Duration.ofSeconds(60), 20 << 10, Duration.ofMillis(200), Duration.ofMillis(100));
 
     static LongStream seeds() {
         Long only = Long.getLong("spirula.seed");
@@ -61,7 +61,7 @@ abstract class TableSimulation {
     /** A gateway with several clients that create objects, remove them, and increment numbers. */
     final class Gateway {
         final SimulatedShardObjects access;
-        final ShardCare care;
+        final Resharder resharder;
         final Table table;
         final Random random;
         int clients;
@@ -70,12 +70,12 @@ abstract class TableSimulation {
             this(random, SETTINGS);
         }
 
-        Gateway(Random random, StoreSettings settings) {
+        Gateway(Random random, RadosStoreSettings settings) {
             this.random = random;
             access = new SimulatedShardObjects(objects, reactor, random);
-            care = new ShardCare(reactor, random, settings);
+            resharder = new Resharder(reactor, random, settings);
             ShardMap map = new ShardMap(TABLE, access, random, settings.shardBytes());
-            table = new RadosTable(new StoreContext(reactor, random, settings, care), () -> map);
+            table = new RadosTable(new RadosStoreContext(reactor, random, settings, resharder), () -> map);
         }
 
         /** @param removals the share of changes that remove an object, in percent */
@@ -160,7 +160,7 @@ abstract class TableSimulation {
 
         void die() {
             access.die();
-            care.close();
+            resharder.close();
         }
     }
 
@@ -169,7 +169,7 @@ abstract class TableSimulation {
         return future.join();
     }
 
-    List<Bytes> rows(Table table, Section section) {
+    List<Bytes> rows(Table table, TableSection section) {
         List<Bytes> rows = new ArrayList<>();
         Bytes from = Bytes.EMPTY;
         while (true) {
@@ -197,10 +197,10 @@ abstract class TableSimulation {
 
     /** Compares the table, as one gateway sees it, with what is known of it. */
     void check(Gateway gateway) {
-        List<Bytes> found = rows(gateway.table, Section.CURRENT);
+        List<Bytes> found = rows(gateway.table, TableSection.CURRENT);
         assertThat(found).isSorted().doesNotHaveDuplicates().containsAll(confirmed);
         assertThat(found).doesNotContainAnyElementsOf(removed);
-        List<Bytes> bodies = rows(gateway.table, Section.BODY);
+        List<Bytes> bodies = rows(gateway.table, TableSection.BODY);
         bodies.removeIf(row -> row.utf8().endsWith("number"));
         assertThat(bodies).isEqualTo(found);
         assertThat(get(gateway.table.counters()))

@@ -1,0 +1,118 @@
+package io.spirula.rgw.admin;
+
+import io.spirula.rgw.usage.UsageFilter;
+import java.time.DateTimeException;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.time.LocalDateTime;
+import java.time.LocalTime;
+import java.time.ZoneOffset;
+import java.util.Arrays;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/** The parameters of an administrative function, by the names that radosgw-admin's options have. */
+public final class AdminParameters {
+    private final Map<String, String> values;
+
+    public AdminParameters(Map<String, String> values) {
+        this.values = new TreeMap<>(values);
+    }
+
+    /** Returns these parameters and one more, which replaces one with the same name. */
+    public AdminParameters with(String name, String value) {
+        Map<String, String> all = new TreeMap<>(values);
+        all.put(name, value);
+        return new AdminParameters(all);
+    }
+
+    public @Nullable String get(String name) {
+        return values.get(name);
+    }
+
+    /** Returns a parameter, or an empty text if it is missing. */
+    public String text(String name) {
+        return values.getOrDefault(name, "");
+    }
+
+    public boolean has(String name) {
+        return values.containsKey(name);
+    }
+
+    /** Returns whether a switch is on. A switch without a value is. */
+    public boolean isOn(String name) {
+        return isOn(name, false);
+    }
+
+    public boolean isOn(String name, boolean otherwise) {
+        String value = values.get(name);
+        return value == null
+                ? otherwise
+                : value.isEmpty() || value.equalsIgnoreCase("true") || value.equals("1") || value.equals("yes");
+    }
+
+    public long number(String name, long otherwise) {
+        String value = values.get(name);
+        if (value == null) {
+            return otherwise;
+        }
+        try {
+            return Long.parseLong(value);
+        } catch (NumberFormatException e) {
+            throw AdminError.INVALID.exception("failed to parse " + name.replace('-', ' ')
+                    + ": Expected option value to be integer, got '" + value + "'");
+        }
+    }
+
+    /** Returns the id of the user: the one of the option uid or of the subuser, with the tenant before it. */
+    public String user() {
+        String uid = text("uid");
+        if (uid.isEmpty() && text("subuser").contains(":")) {
+            uid = text("subuser").substring(0, text("subuser").indexOf(':'));
+        }
+        return text("tenant").isEmpty() || uid.isEmpty() || uid.contains("$") ? uid : text("tenant") + "$" + uid;
+    }
+
+    /** Returns the name of the subuser without its user. */
+    public String subuser() {
+        String subuser = text("subuser");
+        return subuser.substring(subuser.indexOf(':') + 1);
+    }
+
+    /**
+     * Returns the selection of the usage log. Throws IllegalArgumentException if a date is malformed.
+     *
+     * @param suffix follows the word start or end in the message
+     */
+    public UsageFilter usageFilter(String suffix) {
+        return new UsageFilter(
+                user(),
+                text("bucket"),
+                date("start-date", UsageFilter.ALL.start(), "start" + suffix),
+                date("end-date", UsageFilter.ALL.end(), "end" + suffix));
+    }
+
+    /** Parses a date such as {@code 2026-03-01} or {@code 2026-03-01 12:00:00}, in UTC. */
+    private Instant date(String name, Instant otherwise, String description) {
+        if (text(name).isEmpty()) {
+            return otherwise;
+        }
+        try {
+            String[] parts = text(name).strip().split("[ T]+", 2);
+            LocalTime time = parts.length == 1 ? LocalTime.MIDNIGHT : LocalTime.parse(parts[1].replace("Z", ""));
+            return LocalDateTime.of(LocalDate.parse(parts[0]), time).toInstant(ZoneOffset.UTC);
+        } catch (DateTimeException e) {
+            throw new IllegalArgumentException("failed to parse " + description, e);
+        }
+    }
+
+    /** Returns the kinds of requests in the parameter categories. */
+    public Set<String> categories() {
+        Set<String> categories = new TreeSet<>(Arrays.asList(text("categories").split(",")));
+        categories.remove("");
+        return categories;
+    }
+}

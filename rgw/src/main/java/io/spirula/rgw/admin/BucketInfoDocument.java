@@ -1,0 +1,85 @@
+package io.spirula.rgw.admin;
+
+import io.spirula.common.format.Formatter;
+import io.spirula.common.format.Times;
+import io.spirula.rgw.gateway.Bucket;
+import io.spirula.rgw.gateway.Quota;
+import io.spirula.rgw.gateway.StorageUsage;
+
+/** Writes what radosgw-admin and the REST API tell about buckets. */
+record BucketInfoDocument(Formatter out) {
+    private static final int KIB = 1024;
+
+    /** Writes a bucket's statistics. Buckets have no shards of their own here, so their number is 0. */
+    void statistics(Bucket bucket, StorageUsage usage) {
+        out.openObject("stats")
+                .put("bucket", bucket.name())
+                .put("num_shards", 0)
+                .put("tenant", bucket.tenant())
+                .put("zonegroup", ZoneDocument.GROUP_ID)
+                .put("placement_rule", ZoneDocument.PLACEMENT);
+        placement();
+        out.put("id", bucket.id())
+                .put("marker", bucket.id())
+                .put("index_type", "Normal")
+                .put("owner", bucket.owner())
+                .put("ver", "0#1")
+                .put("master_ver", "0#0")
+                .put("mtime", Times.utc(bucket.created()))
+                .put("creation_time", Times.utc(bucket.created()))
+                .put("max_marker", "0#");
+        usage(usage);
+        new UserDocument(out).quota("bucket_quota", Quota.of(bucket.document(Quota.OF_BUCKET)));
+        out.close();
+    }
+
+    private void placement() {
+        out.openObject("explicit_placement")
+                .put("data_pool", "")
+                .put("data_extra_pool", "")
+                .put("index_pool", "")
+                .close();
+    }
+
+    void usage(StorageUsage usage) {
+        out.openObject("usage");
+        if (usage.objects() > 0) {
+            category("rgw.main", usage.bytes(), usage.rounded(), usage.objects());
+        }
+        if (usage.parts() > 0) {
+            category("rgw.multimeta", usage.parts(), usage.parts(), 0);
+        }
+        out.close();
+    }
+
+    void category(String name, long bytes, long rounded, long objects) {
+        out.openObject(name)
+                .put("size", bytes)
+                .put("size_actual", rounded)
+                .put("size_utilized", bytes)
+                .put("size_kb", kib(bytes))
+                .put("size_kb_actual", kib(rounded))
+                .put("size_kb_utilized", kib(bytes))
+                .put("num_objects", objects)
+                .close();
+    }
+
+    static long kib(long bytes) {
+        return (bytes + KIB - 1) / KIB;
+    }
+
+    /** Writes the entry that a bucket has among the metadata. */
+    void entryPoint(Bucket bucket) {
+        out.openObject("bucket")
+                .put("name", bucket.name())
+                .put("marker", bucket.id())
+                .put("bucket_id", bucket.id())
+                .put("tenant", bucket.tenant());
+        placement();
+        out.close();
+        out.put("owner", bucket.owner())
+                .put("creation_time", Times.utc(bucket.created()))
+                .put("linked", "true")
+                .put("has_bucket_info", "false");
+    }
+}

@@ -1,0 +1,91 @@
+package io.spirula.rgw.admin;
+
+import io.spirula.rgw.gateway.User;
+import io.spirula.rgw.gateway.UserSettingNames;
+import java.util.Set;
+
+/** The administrative functions that a user may use, by type: 1 for reading, 2 for changes, 3 for both. */
+public final class UserCaps {
+    public static final int READ = 1;
+    public static final int WRITE = 2;
+
+    private static final Set<String> TYPES = Set.of(
+            "accounts",
+            "users",
+            "buckets",
+            "metadata",
+            "info",
+            "usage",
+            "zone",
+            "bilog",
+            "datalog",
+            "mdlog",
+            "opstate",
+            "roles",
+            "user-policy",
+            "amz-cache",
+            "oidc-provider",
+            "ratelimit");
+
+    private UserCaps() {}
+
+    /** Returns the mask of a user's capability. */
+    static int of(User user, String type) {
+        return mask(user.settings().getOrDefault(UserSettingNames.CAPABILITY + type, ""));
+    }
+
+    public static boolean allow(User user, String type, int needed) {
+        return (of(user, type) & needed) == needed;
+    }
+
+    /** Returns the name of a mask. */
+    public static String name(int mask) {
+        return switch (mask) {
+            case READ -> "read";
+            case WRITE -> "write";
+            case READ | WRITE -> "*";
+            default -> "<none>";
+        };
+    }
+
+    private static int mask(String text) {
+        int mask = 0;
+        for (String word : text.split("[, ]+")) {
+            mask |= switch (word) {
+                case "*" -> READ | WRITE;
+                case "read" -> READ;
+                case "write" -> WRITE;
+                default -> 0;
+            };
+        }
+        return mask;
+    }
+
+    /** Adds capabilities in the form {@code users=read,write;usage=*}, or removes them. */
+    static User change(User user, String text, boolean add) {
+        User changed = user;
+        for (String part : text.split(";")) {
+            String cap = part.strip();
+            int equals = cap.indexOf('=');
+            String type = equals < 0 ? cap : cap.substring(0, equals).strip();
+            if (cap.isEmpty()) {
+                continue;
+            }
+            if (equals < 0 || !TYPES.contains(type)) {
+                throw AdminError.INVALID_CAPABILITY.exception(
+                        "unable to " + (add ? "add" : "remove") + " caps: " + text);
+            }
+            int old = of(changed, type);
+            int mask = mask(cap.substring(equals + 1));
+            int now = add ? old | mask : old & ~mask;
+            boolean keep = now != 0 || add;
+            changed = changed.withSetting(UserSettingNames.CAPABILITY + type, keep ? name(now) : null);
+        }
+        return changed;
+    }
+
+    /** Returns a user with all capabilities. */
+    public static User withAll(User user) {
+        return change(user, String.join("=*;", TYPES) + "=*", true);
+    }
+}

@@ -1,0 +1,96 @@
+package io.spirula.rgw.auth;
+
+import io.spirula.common.encoding.Bytes;
+import io.spirula.rgw.checksum.ChecksumAlgorithm;
+import io.spirula.rgw.message.Headers;
+import io.spirula.rgw.message.QueryParameters;
+import io.spirula.rgw.message.Request;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+
+/**
+ * Headers that the signer of a URL put into its query, such as x-amz-acl. They count as if the client had sent them.
+ */
+final class PresignedUrlHeaders {
+    /** Parameters of the signature itself. */
+    private static final Set<String> SIGNATURE = Set.of(
+            "x-amz-algorithm",
+            "x-amz-content-sha256",
+            "x-amz-credential",
+            "x-amz-date",
+            "x-amz-expires",
+            "x-amz-security-token",
+            "x-amz-signature",
+            "x-amz-signedheaders");
+
+    private PresignedUrlHeaders() {}
+
+    /**
+     * Returns a presigned request with the headers of its URL. The checksum of an empty body is left out, because SDKs
+     * sign it when they do not know the body.
+     */
+    static Request added(Request request) {
+        if (!hasAny(request.query())) {
+            return request;
+        }
+        Headers headers = signed(request);
+        for (QueryParameters.Parameter p : request.query().all()) {
+            String name = lower(p);
+            if (!request.headers().has(name) && (SIGNATURE.contains(name) || isPlaceholder(name, p.value()))) {
+                headers.remove(name);
+            }
+        }
+        return request.withHeaders(headers);
+    }
+
+    /** Like {@link #added}, for a signature that covers the whole URL: its values replace unsigned headers. */
+    static Request preferred(Request request, List<String> signedHeaders) {
+        for (QueryParameters.Parameter p : request.query().all()) {
+            String name = lower(p);
+            if (isHeader(name) && !SIGNATURE.contains(name) && !signedHeaders.contains(name)) {
+                request.headers().remove(name);
+            }
+        }
+        return added(request);
+    }
+
+    private static boolean hasAny(QueryParameters query) {
+        for (QueryParameters.Parameter p : query.all()) {
+            String name = lower(p);
+            if (isHeader(name) && !SIGNATURE.contains(name)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private static boolean isHeader(String name) {
+        return name.startsWith("x-amz-") || name.equals("content-type") || name.equals("content-md5");
+    }
+
+    private static boolean isPlaceholder(String name, String value) {
+        return name.equals("x-amz-sdk-checksum-algorithm")
+                || Arrays.stream(ChecksumAlgorithm.values())
+                        .anyMatch(algorithm -> algorithm.header().equals(name)
+                                && algorithm.base64(Bytes.EMPTY).equals(value));
+    }
+
+    /** Returns the request's headers and all those of its URL, as signatures of version 2 cover them. */
+    static Headers signed(Request request) {
+        Headers headers = new Headers();
+        request.headers().forEach(headers::add);
+        for (QueryParameters.Parameter p : request.query().all()) {
+            String name = lower(p);
+            if (isHeader(name) && !request.headers().has(name)) {
+                headers.add(name, Headers.encode(p.value()));
+            }
+        }
+        return headers;
+    }
+
+    private static String lower(QueryParameters.Parameter parameter) {
+        return parameter.name().toLowerCase(Locale.ROOT);
+    }
+}

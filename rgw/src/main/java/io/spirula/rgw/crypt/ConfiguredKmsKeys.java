@@ -1,0 +1,46 @@
+package io.spirula.rgw.crypt;
+
+import io.spirula.common.config.ConfigException;
+import io.spirula.common.encoding.Bytes;
+import io.spirula.rgw.message.S3Error;
+import java.util.Base64;
+import java.util.Map;
+import java.util.TreeMap;
+
+/** Master keys from the gateway's configuration, for tests, like the backend "testing" of rgw_crypt_s3_kms_backend. */
+public record ConfiguredKmsKeys(Map<String, DataKey> keys) {
+    /** Parses rgw_crypt_s3_kms_encryption_keys: names and keys in base64, as {@code name=key}, with blanks between. */
+    public static ConfiguredKmsKeys parse(String text) {
+        Map<String, DataKey> keys = new TreeMap<>();
+        for (String pair : text.strip().split("\\s+")) {
+            int equals = pair.indexOf('=');
+            if (equals > 0) {
+                keys.put(pair.substring(0, equals), decode(pair.substring(equals + 1)));
+            }
+        }
+        return new ConfiguredKmsKeys(keys);
+    }
+
+    private static DataKey decode(String base64) {
+        try {
+            return new DataKey(Bytes.wrap(Base64.getDecoder().decode(base64)));
+        } catch (IllegalArgumentException e) {
+            throw new ConfigException("rgw_crypt_s3_kms_encryption_keys: write NAME=KEY, with 32 bytes in base64", e);
+        }
+    }
+
+    private DataKey find(String masterKey) {
+        return S3Error.INVALID_ARGUMENT.throwIfNull(keys.get(masterKey), "The key %s does not exist.", masterKey);
+    }
+
+    /** Encrypts a key. Fails with InvalidArgument if the master key does not exist. */
+    public Bytes wrap(String masterKey, DataKey key) {
+        return find(masterKey).wrap(key);
+    }
+
+    /** Decrypts a key. Fails with InvalidArgument if the master key does not exist any more. */
+    public DataKey unwrap(String masterKey, Bytes wrapped) {
+        DataKey key = find(masterKey).unwrap(wrapped);
+        return S3Error.INVALID_ARGUMENT.throwIfNull(key, "The key %s has changed.", masterKey);
+    }
+}

@@ -1,0 +1,55 @@
+package io.spirula.rgw.daemon;
+
+import io.spirula.common.config.ConfigException;
+import io.spirula.rgw.admin.UserCaps;
+import io.spirula.rgw.gateway.ObjectGateway;
+import io.spirula.rgw.gateway.User;
+import io.spirula.rgw.gateway.UserSettingNames;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The user {@code admin}, whom a gateway creates at its first start if it is standalone or was given keys.
+ *
+ * @param standalone whether the user gets all capabilities, because radosgw-admin cannot open a folder in use
+ */
+record InitialAdminUser(ObjectGateway gateway, boolean standalone) {
+    private static final String ID = "admin";
+
+    /**
+     * Returns the user's key: the given one, else the one that the user has, else a new one. In a standalone gateway, a
+     * new access key replaces all others, so that a key that has leaked stops working. On a cluster, other gateways may
+     * have been given other keys.
+     */
+    CompletableFuture<User.AccessKey> find(User.@Nullable AccessKey given) {
+        return gateway.users().find(ID).thenCompose(before -> {
+            if (before != null && !before.keys().isEmpty() && given == null) {
+                return CompletableFuture.completedFuture(before.keys().getLast());
+            }
+            User.AccessKey key = given != null ? given : gateway.newAccessKey();
+            User after = (before == null ? newUser() : before).withKey(key);
+            if (standalone && before != null && before.key(key.accessKey()) == null) {
+                after = after.withKeys(List.of(key));
+            }
+            return gateway.users().replace(before, after).thenApply(done -> {
+                if (!done) {
+                    throw new ConfigException("the access key " + key.accessKey() + " belongs to another user");
+                }
+                return key;
+            });
+        });
+    }
+
+    /** Returns whether the user has a key from an earlier start. */
+    CompletableFuture<Boolean> hasKey() {
+        return gateway.users()
+                .find(ID)
+                .thenApply(user -> user != null && !user.keys().isEmpty());
+    }
+
+    private User newUser() {
+        User user = new User(ID, "Administrator").withSetting(UserSettingNames.INCARNATION, gateway.uniqueName());
+        return standalone ? UserCaps.withAll(user) : user;
+    }
+}

@@ -1,0 +1,248 @@
+package io.spirula.rgw.gateway;
+
+import io.spirula.common.encoding.Bytes;
+import io.spirula.rgw.crypt.DataKey;
+import io.spirula.rgw.crypt.StreamEncryptor;
+import io.spirula.rgw.gateway.ObjectVersion.Content;
+import io.spirula.rgw.gateway.ObjectVersion.Place;
+import io.spirula.rgw.message.S3Error;
+import io.spirula.rgw.message.S3Exception;
+import io.spirula.rgw.stream.BackgroundTasks;
+import io.spirula.rgw.stream.ByteSource;
+import io.spirula.rgw.stream.Failures;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/** The objects of one bucket. */
+public final class BucketObjects {
+    private final ObjectDataStore store;
+    private final Bucket bucket;
+    private final ObjectIndex index;
+    private final QuotaEnforcer quotas;
+    private final @Nullable User sender;
+
+    /**
+     * The result of a deletion: the version that is gone and the delete marker that was added, each if there is one.
+     */
+    public record Deleted(
+            @Nullable ObjectVersion removed, @Nullable ObjectVersion marker) {}
+
+    /** The place among the versions of its key that a version must have when it is deleted. */
+    public enum Rank {
+        ANY,
+        /** The version is not the current one. */
+        OLDER,
+        /** The key has no other version. */
+        ONLY
+    }
+
+    /** @param sender the user whose request it is, if the quotas may rely on this state of the user */
+    BucketObjects(ObjectDataStore store, Bucket bucket, ObjectIndex index, QuotaEnforcer quotas, @Nullable User sender) {
+        this.store = store;
+        this.bucket = bucket;
+        this.index = index;
+        this.quotas = quotas;
+        this.sender = sender;
+    }
+
+    /** Returns a version, or the current one if {@code versionId} is null. Returns null if it does not exist. */
+    public CompletableFuture<@Nullable ObjectVersion> find(Bytes key, @Nullable String versionId) {
+        return index.find(key, versionId, false);
+    }
+
+    /** Finds a version as {@link #find} does, and reads the version's data at once if it is short. */
+    public CompletableFuture<@Nullable ObjectVersion> findWithData(Bytes key, @Nullable String versionId) {
+        return index.find(key, versionId, true);
+    }
+
+    /**
+     * Stores a new version with the bytes of a stream.
+     *
+     * @param condition gets the current version when the new one takes its place, and throws to refuse it
+     */
+    public CompletableFuture<ObjectVersion> put(
+            Bytes key, ObjectDraft draft, ByteSource body, Consumer<@Nullable ObjectVersion> condition) {
+        DataKey dataKey = draft.key();
+        StreamEncryptor sealer = dataKey == null ? null : new StreamEncryptor(dataKey.cipher(""));
+        long length = draft.expectedLength();
+        return counted(1, length, upload -> {
+            requireSpace(draft.storageClass());
+            BlobWriter writer = writer(key, draft.storageClass(), upload.limit(body), sealer);
+            return writer.write(length, BlobWriter.INLINE_BYTES, data -> insert(key, draft, data, condition));
+        });
+    }
+
+    /** Stores something that counts against the quotas: see {@link QuotaEnforcer#upload}. */
+    <T> CompletableFuture<T> counted(int objects, long size, QuotaEnforcer.Storing<T> storing) {
+        return quotas.upload(bucket, sender, objects, size, storing);
+    }
+
+    /** Returns the runner of work whose failure no client sees. */
+    public BackgroundTasks background() {
+        return store.background();
+    }
+
+    /** @throws StoreException.Full if the bucket's index or the storage class is full */
+    void requireSpace(String storageClass) {
+        store.driver().requireSpace(bucket.table(), store.placement().place(storageClass));
+    }
+
+    BlobWriter writer(Bytes key, String storageClass, ByteSource body, @Nullable StreamEncryptor sealer) {
+        return new BlobWriter(store, index.table(), index.names(), key, storageClass, body, sealer);
+    }
+
+    private CompletableFuture<ObjectVersion> insert(
+            Bytes key, ObjectDraft draft, BlobWriter.Written data, Consumer<@Nullable ObjectVersion> condition) {
+        Map<String, String> attributes = draft.attributes().apply(data.md5());
+        String etag = draft.etag() == null ? data.md5() : draft.etag();
+        Content content =
+                data.blob() != null ? Content.of(data.blob()) : data.size() == 0 ? Content.NONE : Content.INLINE;
+        return index.insert(key, condition, (order, change) -> {
+            data.adopt(change);
+            ObjectVersion version = version(order, draft, attributes, data.size(), etag, content);
+            if (version.content().place() == Place.INLINE) {
+                change.put(ObjectRow.body(version), data.inline());
+            }
+            return version;
+        });
+    }
+
+    ObjectVersion version(
+            String order, ObjectDraft draft, Map<String, String> attributes, long size, String etag, Content content) {
+        return new ObjectVersion(
+                order,
+                bucket.versioning() != Versioning.ENABLED,
+                false,
+                index.names().now(),
+                size,
+                etag,
+                draft.owner(),
+                draft.storageClass(),
+                draft.acl(),
+                draft.headers(),
+                new TreeMap<>(attributes),
+                content);
+    }
+
+    /**
+     * Returns a range of a version's data.
+     *
+     * @param dataKey decrypts the data; null if it is not encrypted
+     */
+    public CompletableFuture<ByteSource> read(
+            Bytes key, ObjectVersion version, @Nullable DataKey dataKey, long from, long length) {
+        if ((dataKey != null) != (version.attribute(ObjectAttributeNames.ENCRYPTION) != null)) {
+            throw new IllegalArgumentException("encrypted data needs its key");
+        }
+        return new ObjectDataReader(store, index).read(key, version, dataKey, from, length);
+    }
+
+    /** Returns the parts of a version, or an empty list if it was not uploaded in parts. */
+    public CompletableFuture<List<Part>> parts(Bytes key, ObjectVersion version) {
+        return version.content().place() == Place.PARTS
+                ? index.parts(key, version)
+                : CompletableFuture.completedFuture(List.of());
+    }
+
+    /**
+     * Deletes a version, or adds a delete marker if {@code versionId} is null and the bucket has versions. A marker
+     * that hides an object is added beyond the quotas; any other is left out if they have no space for it.
+     *
+     * @param condition gets the version that the deletion concerns, or null if it does not exist
+     */
+    public CompletableFuture<Deleted> delete(
+            Bytes key, @Nullable String versionId, String user, Consumer<@Nullable ObjectVersion> condition) {
+        return delete(key, versionId, user, condition, false);
+    }
+
+    /**
+     * Deletes the current version for a lifecycle rule. Its delete marker hides no version that another zone has
+     * written meanwhile.
+     */
+    public CompletableFuture<Deleted> expire(Bytes key, Consumer<@Nullable ObjectVersion> condition) {
+        return delete(key, null, bucket.owner(), condition, true);
+    }
+
+    private CompletableFuture<Deleted> delete(
+            Bytes key,
+            @Nullable String versionId,
+            String user,
+            Consumer<@Nullable ObjectVersion> condition,
+            boolean yields) {
+        if (versionId != null || bucket.versioning() == Versioning.OFF) {
+            return index.delete(key, versionId, Rank.ANY, condition);
+        }
+        ObjectDraft marker = new ObjectDraft(user, "STANDARD", 0, Bytes.EMPTY, Map.of(), Map::of);
+        ObjectIndex.Draft draft = (order, change) ->
+                version(order, marker, Map.of(), 0, "", Content.NONE).asDeleteMarker();
+        Function<Consumer<@Nullable ObjectVersion>, CompletableFuture<Deleted>> mark =
+                check -> index.insert(key, check, draft, yields).thenApply(version -> new Deleted(null, version));
+        return mark.apply(condition.andThen(this::requireEffect))
+                .exceptionallyCompose(
+                        Failures.on(NothingToHide.class, () -> ifQuotasAdmit(() -> mark.apply(condition))));
+    }
+
+    /** While versioning is suspended, a marker also replaces the key's older null version, and adds none after that. */
+    private void requireEffect(@Nullable ObjectVersion current) {
+        if (current == null || current.deleteMarker() && bucket.versioning() == Versioning.ENABLED) {
+            throw new NothingToHide();
+        }
+    }
+
+    /** Adds a delete marker that hides nothing. The key is deleted already, so a full quota is no error. */
+    private CompletableFuture<Deleted> ifQuotasAdmit(Supplier<CompletableFuture<Deleted>> mark) {
+        return counted(1, 0, upload -> mark.get())
+                .exceptionallyCompose(
+                        error -> Failures.cause(error) instanceof S3Exception e && e.error() == S3Error.QUOTA_EXCEEDED
+                                ? CompletableFuture.completedFuture(new Deleted(null, null))
+                                : CompletableFuture.failedFuture(error));
+    }
+
+    /** A key has no current object for a delete marker to hide. */
+    private static final class NothingToHide extends RuntimeException {}
+
+    /** Deletes a version for good. Fails with PreconditionFailed if it has another rank by now. */
+    public CompletableFuture<Deleted> deleteVersion(
+            Bytes key, String versionId, Rank rank, Consumer<@Nullable ObjectVersion> condition) {
+        return index.delete(key, versionId, rank, condition);
+    }
+
+    /** Changes what is stored with a version. Fails with NoSuchKey or NoSuchVersion if it does not exist. */
+    public CompletableFuture<ObjectVersion> update(
+            Bytes key, @Nullable String versionId, UnaryOperator<ObjectVersion> edit) {
+        return index.update(key, versionId, (version, change) -> edit.apply(version));
+    }
+
+    /**
+     * Moves a version's data to another storage class. Fails with PreconditionFailed or OperationAborted if the version
+     * has changed since it was read.
+     */
+    public CompletableFuture<ObjectVersion> transition(Bytes key, ObjectVersion version, String storageClass) {
+        return new StorageClassTransition(store, index).run(key, version, storageClass);
+    }
+
+    public CompletableFuture<ObjectListing> list(ObjectListing.Range range) {
+        return ObjectListing.objects(index.table(), range);
+    }
+
+    public CompletableFuture<ObjectListing> listVersions(ObjectListing.Range range) {
+        return ObjectListing.versions(index.table(), range);
+    }
+
+    /** Returns the multipart uploads of this bucket. */
+    public MultipartUploads uploads() {
+        return new MultipartUploads(this, index);
+    }
+
+    /** Returns the bucket's usage. */
+    public CompletableFuture<StorageUsage> usage() {
+        return index.table().counters().thenApply(StorageUsage::of);
+    }
+}

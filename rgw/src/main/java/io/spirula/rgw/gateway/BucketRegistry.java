@@ -1,0 +1,383 @@
+package io.spirula.rgw.gateway;
+
+import io.spirula.common.encoding.Bytes;
+import io.spirula.rgw.message.S3Error;
+import io.spirula.rgw.store.Cell;
+import io.spirula.rgw.store.GatewayStore;
+import io.spirula.rgw.store.RowChange;
+import io.spirula.rgw.store.TableSection;
+import io.spirula.rgw.store.StoreException;
+import io.spirula.rgw.store.Table;
+import io.spirula.rgw.stream.Attempt;
+import io.spirula.rgw.stream.Failures;
+import io.spirula.rgw.stream.Loop;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/** The gateway's buckets, by name and by owner. All are in one row, so a name and its owner's list always agree. */
+public final class BucketRegistry {
+    private static final Bytes ROW = Bytes.of("buckets");
+    private static final String ORPHAN = "orphan/";
+    private static final String DROPPED = "dropped/";
+    private static final String NEW = "new/";
+
+    /** The time after which the creation of a bucket cannot succeed any more. */
+    private static final Duration LONGEST_CREATION = Duration.ofHours(1);
+
+    private static final int PARALLEL_READS = 32;
+    private static final int PAGE = 1000;
+
+    private final GatewayStore store;
+    private final Table table;
+    private final IdGenerator names;
+    private final Function<Bucket, CompletableFuture<Void>> checkOtherZones;
+
+    BucketRegistry(GatewayStore store, Table table, IdGenerator names, Function<Bucket, CompletableFuture<Void>> checkOtherZones) {
+        this.checkOtherZones = checkOtherZones;
+        this.store = store;
+        this.table = table;
+        this.names = names;
+    }
+
+    /** Returns a bucket, or null if there is none. */
+    public CompletableFuture<@Nullable Bucket> find(String tenant, String name) {
+        return table.find(ROW, cell(tenant, name), value -> Bucket.CODEC.fromBytes(value));
+    }
+
+    /** Returns the present state of a bucket, or null if it was removed, even if another bucket has its name now. */
+    public CompletableFuture<@Nullable Bucket> findAgain(Bucket known) {
+        return find(known.tenant(), known.name())
+                .thenApply(now -> now != null && now.id().equals(known.id()) ? now : null);
+    }
+
+    /**
+     * Creates a bucket.
+     *
+     * @param draft the bucket, whose id and time of creation are replaced
+     * @return the new bucket, or null if the name is taken
+     */
+    public CompletableFuture<@Nullable Bucket> create(Bucket draft) {
+        Bucket bucket = draft.copy(draft.name(), names.unique(), names.now());
+        Cell cell = cell(bucket.tenant(), bucket.name());
+        return table.read(ROW, List.of(cell)).thenCompose(cells -> {
+            if (cells.containsKey(cell)) {
+                return CompletableFuture.completedFuture(null);
+            }
+            // The table is listed as new until the bucket exists, so that a crash in between leaves nothing behind.
+            Bytes value = Bucket.CODEC.toBytes(bucket);
+            return table.commit(new RowChange(ROW).put(listed(NEW, bucket), value))
+                    .thenCompose(x -> store.createTable(bucket.table()))
+                    .thenCompose(x -> table.commit(new RowChange(ROW)
+                            .replace(cell, null, value)
+                            .put(owned(bucket), Bytes.EMPTY)
+                            .remove(listed(NEW, bucket), value)))
+                    .thenCompose(held -> held
+                            ? CompletableFuture.completedFuture(bucket)
+                            : abandon(bucket).thenApply(x -> null));
+        });
+    }
+
+    /**
+     * Brings back a bucket with its id, and so with the objects that its table has. Returns false if its name is taken.
+     */
+    public CompletableFuture<Boolean> restore(Bucket bucket) {
+        Cell cell = cell(bucket.tenant(), bucket.name());
+        RowChange change = new RowChange(ROW)
+                .replace(cell, null, Bucket.CODEC.toBytes(bucket))
+                .put(owned(bucket), Bytes.EMPTY);
+        return find(bucket.tenant(), bucket.name())
+                .thenCompose(other -> other != null
+                        ? CompletableFuture.completedFuture(false)
+                        : prepare(change).thenCompose(x -> table.commit(change)));
+    }
+
+    /** Lists the table of a new bucket as dropped, unless the bucket exists by now. */
+    private CompletableFuture<Boolean> abandon(Bucket bucket) {
+        Bytes value = Bucket.CODEC.toBytes(bucket);
+        return table.commit(
+                new RowChange(ROW).remove(listed(NEW, bucket), value).put(listed(DROPPED, bucket), value));
+    }
+
+    /** Changes a bucket. Fails with NoSuchBucket if it was removed, even if another bucket has its name now. */
+    public CompletableFuture<Bucket> update(Bucket bucket, UnaryOperator<Bucket> edit) {
+        Cell cell = cell(bucket.tenant(), bucket.name());
+        return Loop.retry(attempt -> table.read(ROW, List.of(cell)).thenCompose(cells -> {
+            Bytes stored = cells.get(cell);
+            Bucket before = stored == null ? null : Bucket.CODEC.fromBytes(stored);
+            if (before == null || !before.id().equals(bucket.id())) {
+                throw S3Error.NO_SUCH_BUCKET.ofBucket(bucket.name());
+            }
+            Bucket after = edit.apply(before);
+            RowChange change = new RowChange(ROW).replace(cell, stored, Bucket.CODEC.toBytes(after));
+            if (!after.owner().equals(before.owner())) {
+                change.remove(owned(before)).put(owned(after), Bytes.EMPTY);
+            }
+            return table.commit(change).thenApply(held -> Attempt.doneIf(held, after));
+        }));
+    }
+
+    /**
+     * Gives a bucket another owner and name, and lists it among the buckets of its owner. Objects stay as they are.
+     *
+     * @return false if the bucket has changed since, or if the new name is taken
+     */
+    public CompletableFuture<Boolean> move(Bucket before, Bucket after) {
+        Cell from = cell(before.tenant(), before.name());
+        Cell to = cell(after.tenant(), after.name());
+        RowChange change = new RowChange(ROW).expect(from, Bucket.CODEC.toBytes(before));
+        if (!from.equals(to)) {
+            change.expect(to, null).remove(from);
+        }
+        return table.commit(change.remove(owned(before))
+                .put(to, Bucket.CODEC.toBytes(after))
+                .put(owned(after), Bytes.EMPTY));
+    }
+
+    /** Removes a bucket from the list of its owner's buckets. The owner can still use it. */
+    public CompletableFuture<Void> unlink(Bucket bucket) {
+        return table.commit(new RowChange(ROW).remove(owned(bucket))).thenAccept(x -> {});
+    }
+
+    /**
+     * Removes an empty bucket. Its table is sealed first, so that no object is lost that another request stores at the
+     * same time, and removed once its garbage has been collected.
+     */
+    public CompletableFuture<Void> remove(Bucket bucket) {
+        return checkOtherZones.apply(bucket).thenCompose(x -> removeIfEmpty(bucket));
+    }
+
+    private CompletableFuture<Void> removeIfEmpty(Bucket bucket) {
+        Table objects = store.table(bucket.table());
+        return isEmpty(objects)
+                .thenCompose(empty -> empty ? objects.seal(TableSection.CURRENT) : CompletableFuture.completedFuture(false))
+                .thenCompose(done -> {
+                    if (!done) {
+                        throw S3Error.BUCKET_NOT_EMPTY.ofBucket(bucket.name());
+                    }
+                    return removeSealed(bucket);
+                });
+    }
+
+    /** Removes a bucket whose table is sealed, unless another request has done so. */
+    public CompletableFuture<Void> removeSealed(Bucket bucket) {
+        return Loop.whileTrue(() -> findAgain(bucket).thenCompose(current -> {
+            if (current == null) {
+                return CompletableFuture.completedFuture(false);
+            }
+            Cell cell = cell(current.tenant(), current.name());
+            Bytes value = Bucket.CODEC.toBytes(current);
+            return table.commit(new RowChange(ROW)
+                            .remove(cell, value)
+                            .remove(owned(current))
+                            .put(listed(DROPPED, current), value))
+                    .thenApply(held -> !held);
+        }));
+    }
+
+    private static CompletableFuture<Boolean> isEmpty(Table objects) {
+        return objects.scan(TableSection.CURRENT, Bytes.EMPTY, Bytes.EMPTY, 1)
+                .thenApply(page -> page.entries().isEmpty());
+    }
+
+    /** Returns up to {@code max} names of a user's buckets above {@code after}, in order. */
+    public CompletableFuture<List<String>> owned(String user, String after, int max) {
+        return owned(user, "", after, max);
+    }
+
+    /** Returns up to {@code max} names of a user's buckets with a prefix above {@code after}, in order. */
+    public CompletableFuture<List<String>> owned(String user, String prefix, String after, int max) {
+        String owner = user + "/";
+        String from = after.compareTo(prefix) < 0 ? prefix : after + "\0";
+        return table.scan(TableSection.OWNED_BUCKET, ROW, Bytes.of(owner + from), max)
+                .thenApply(page -> page.entries().stream()
+                        .map(entry -> entry.column().utf8())
+                        .takeWhile(column -> column.startsWith(owner + prefix))
+                        .map(column -> column.substring(owner.length()))
+                        .toList());
+    }
+
+    /** Returns up to {@code max} of a user's buckets with names above {@code after}, in order. */
+    public CompletableFuture<List<Bucket>> ownedBuckets(User user, String after, int max) {
+        return owned(user.id(), after, max).thenCompose(names -> findAll(user.tenant(), names));
+    }
+
+    /** Returns the named buckets in the order of the names, and skips missing buckets. */
+    public CompletableFuture<List<Bucket>> findAll(String tenant, List<String> names) {
+        return table.readAll(ROW, names.stream().map(name -> cell(tenant, name)).toList(), Bucket.CODEC::fromBytes);
+    }
+
+    /** Returns a bucket's usage. */
+    public CompletableFuture<StorageUsage> usage(Bucket bucket) {
+        return store.table(bucket.table()).counters().thenApply(StorageUsage::of);
+    }
+
+    /** Returns the total usage of a user's buckets. Reads the counters of several buckets in parallel. */
+    public CompletableFuture<StorageUsage> usage(User user) {
+        StorageUsage.Sum sum = new StorageUsage.Sum();
+        Function<Bucket, CompletableFuture<?>> add =
+                bucket -> usage(bucket).exceptionally(ifRemoved(StorageUsage.NONE)).thenAccept(sum::add);
+        return Loop.<Bucket>pages(
+                        last -> ownedBuckets(user, last == null ? "" : last.name(), PARALLEL_READS),
+                        page -> Loop.inBatches(page.iterator(), PARALLEL_READS, add))
+                .thenApply(x -> sum.total());
+    }
+
+    /** Returns a handler for {@code exceptionally} that yields {@code none} if the bucket is removed or being removed. */
+    static <T> Function<Throwable, T> ifRemoved(T none) {
+        return error -> {
+            if (isRemoved(error)) {
+                return none;
+            }
+            throw new CompletionException(Failures.cause(error));
+        };
+    }
+
+    /** Returns whether an access to a bucket's table has failed because the bucket is being removed, or was. */
+    private static boolean isRemoved(Throwable error) {
+        Throwable cause = Failures.cause(error);
+        return cause instanceof StoreException.Missing || cause instanceof StoreException.Sealed;
+    }
+
+    /**
+     * Runs an action for each bucket, one after the other. If it fails for a bucket, the others follow nevertheless,
+     * and the returned future fails at the end with the first failure. A bucket that is removed meanwhile is no
+     * failure.
+     */
+    public CompletableFuture<Void> each(Function<Bucket, ? extends CompletableFuture<?>> action) {
+        return eachPage(last -> list(last == null ? "" : last.tenant(), last == null ? "" : last.name(), PAGE), action);
+    }
+
+    /** Runs an action for each bucket of a user, like {@link #each(Function)}. */
+    public CompletableFuture<Void> each(User user, Function<Bucket, ? extends CompletableFuture<?>> action) {
+        return eachPage(last -> nextOwned(user, last == null ? "" : last.name()), action);
+    }
+
+    /** Returns a page of one bucket, because the documents of each can have megabytes. */
+    private CompletableFuture<List<Bucket>> nextOwned(User user, String after) {
+        return owned(user.id(), after, 1)
+                .thenCompose(next -> next.isEmpty()
+                        ? CompletableFuture.completedFuture(List.of())
+                        : find(user.tenant(), next.getFirst())
+                                .thenCompose(found -> found == null
+                                        ? nextOwned(user, next.getFirst())
+                                        : CompletableFuture.completedFuture(List.of(found))));
+    }
+
+    /** @param next returns the page after a bucket, or the first one for null */
+    private static CompletableFuture<Void> eachPage(
+            Function<@Nullable Bucket, CompletableFuture<List<Bucket>>> next,
+            Function<Bucket, ? extends CompletableFuture<?>> action) {
+        CompletableFuture<Void> result = new CompletableFuture<>();
+        Function<Bucket, CompletableFuture<?>> attempt = bucket -> Failures.attempt(
+                        () -> action.apply(bucket).thenApply(x -> true))
+                .exceptionally(error -> isRemoved(error) || result.completeExceptionally(Failures.cause(error)));
+        return Loop.pages(next, page -> Loop.each(page, attempt)).thenCompose(x -> {
+            result.complete(null);
+            return result;
+        });
+    }
+
+    /** Returns up to {@code max} buckets after the one with this tenant and name, in order. */
+    public CompletableFuture<List<Bucket>> list(String tenant, String after, int max) {
+        Bytes from = after.isEmpty() ? Bytes.EMPTY : Bytes.of(tenant + "/" + after + "\0");
+        return table.scan(TableSection.BUCKET, ROW, from, max).thenApply(page -> page.values(Bucket.CODEC));
+    }
+
+    /**
+     * Runs an action for each removed bucket whose table still exists, like {@link #each(Function)}.
+     *
+     * @param now the time by which it is decided which creations of buckets have been interrupted
+     */
+    CompletableFuture<Void> eachDropped(Instant now, Function<Bucket, ? extends CompletableFuture<?>> action) {
+        Instant oldest = now.minus(LONGEST_CREATION);
+        return listed(NEW, "")
+                .thenCompose(begun -> Loop.each(
+                        begun,
+                        bucket -> bucket.created().isBefore(oldest) ? abandon(bucket) : CompletableFuture.allOf()))
+                .thenCompose(x -> eachPage(last -> listed(DROPPED, last == null ? "" : last.id() + "\0"), action));
+    }
+
+    private CompletableFuture<List<Bucket>> listed(String list, String fromId) {
+        return table.scan(TableSection.SETTING, ROW, Bytes.of(list + fromId), PAGE)
+                .thenApply(page -> page.takeWhile(
+                                e -> e.row().equals(ROW) && e.column().startsWith(Bytes.of(list)))
+                        .values(Bucket.CODEC));
+    }
+
+    /** Forgets a removed bucket whose table is gone. */
+    CompletableFuture<Void> forget(Bucket bucket) {
+        return table.commit(new RowChange(ROW).remove(listed(DROPPED, bucket))).thenAccept(x -> {});
+    }
+
+    /**
+     * Prepares this zone for a change that another zone has made. Creates the tables of new buckets, and adds to the
+     * change that the buckets which it removes become {@link #orphans}.
+     *
+     * @param change a change that expects the old value of each bucket that it changes
+     */
+    public CompletableFuture<Void> prepare(RowChange change) {
+        Map<String, Bucket> before = bucketsIn(change.expected());
+        Map<String, Bucket> after = bucketsIn(change.values());
+        for (Bucket old : before.values()) {
+            if (after.remove(old.id()) == null && change.values().containsKey(cell(old.tenant(), old.name()))) {
+                change.put(listed(ORPHAN, old), Bucket.CODEC.toBytes(old));
+            }
+        }
+        return Loop.each(after.values(), added -> {
+            change.remove(listed(NEW, added)).remove(listed(DROPPED, added)).remove(listed(ORPHAN, added));
+            return store.createTable(added.table());
+        });
+    }
+
+    private static Map<String, Bucket> bucketsIn(Map<Cell, Optional<Bytes>> cells) {
+        Map<String, Bucket> byId = new TreeMap<>();
+        cells.forEach((cell, value) -> value.filter(x -> cell.section() == TableSection.BUCKET)
+                .map(Bucket.CODEC::fromBytes)
+                .ifPresent(bucket -> byId.put(bucket.id(), bucket)));
+        return byId;
+    }
+
+    /** Returns the first page of the orphans: buckets that another zone has removed or renamed. They may still have objects here. */
+    public CompletableFuture<List<Bucket>> orphans() {
+        return listed(ORPHAN, "");
+    }
+
+    /** Takes a bucket from the orphans, and leaves its sealed table to the garbage collector if {@code drop} is set. */
+    public CompletableFuture<Boolean> release(Bucket orphan, boolean drop) {
+        Bytes value = Bucket.CODEC.toBytes(orphan);
+        RowChange change = new RowChange(ROW).remove(listed(ORPHAN, orphan), value);
+        return table.commit(drop ? change.put(listed(DROPPED, orphan), value) : change);
+    }
+
+    /** Returns the row of all buckets. */
+    public static Bytes row() {
+        return ROW;
+    }
+
+    /** Returns the cell of a bucket. */
+    public static Cell cell(String tenant, String name) {
+        return new Cell(TableSection.BUCKET, Bytes.of(tenant + "/" + name));
+    }
+
+    private static Cell owned(Bucket bucket) {
+        return new Cell(TableSection.OWNED_BUCKET, Bytes.of(bucket.owner() + "/" + bucket.name()));
+    }
+
+    /** Returns whether a cell is an entry of a list, and no bucket, user or setting that is found by its name. */
+    static boolean isOnlyListed(Bytes row, Cell cell) {
+        return cell.section() == TableSection.OWNED_BUCKET || cell.section() == TableSection.SETTING && row.equals(ROW);
+    }
+
+    private static Cell listed(String list, Bucket bucket) {
+        return new Cell(TableSection.SETTING, Bytes.of(list + bucket.id()));
+    }
+}

@@ -1,0 +1,45 @@
+package io.spirula.rgw.gateway;
+
+import io.spirula.common.env.Clock;
+import java.time.Instant;
+import java.util.HexFormat;
+import java.util.random.RandomGenerator;
+
+/** Draws names for buckets, blobs, uploads and versions. */
+record IdGenerator(Clock clock, RandomGenerator random) {
+    /** Returns 32 random hexadecimal digits. */
+    String unique() {
+        return hex(random.nextLong()) + hex(random.nextLong());
+    }
+
+    /**
+     * Returns the order of a new version, which sorts before {@code newest}, even if the clock was set back since.
+     *
+     * @param newest the order of the key's newest version, or an empty text
+     */
+    String order(String newest) {
+        Instant now = clock.now();
+        long time = Long.MAX_VALUE - (now.getEpochSecond() * 1_000_000 + now.getNano() / 1000);
+        if (!newest.isEmpty()) {
+            time = Math.min(time, timeJustAfter(newest));
+        }
+        return hex(time) + hex(random.nextLong());
+    }
+
+    /** Returns the order of a version that is newer than another one by the least possible time. */
+    String orderJustAfter(String order) {
+        return hex(timeJustAfter(order)) + hex(random.nextLong());
+    }
+
+    private static long timeJustAfter(String order) {
+        return HexFormat.fromHexDigitsToLong(order.substring(0, 16)) - 1;
+    }
+
+    Instant now() {
+        return clock.now();
+    }
+
+    private static String hex(long value) {
+        return HexFormat.of().toHexDigits(value);
+    }
+}

@@ -1,0 +1,327 @@
+package io.spirula.rgw.gateway;
+
+import static java.util.Objects.requireNonNull;
+
+import io.spirula.common.encoding.Bytes;
+import io.spirula.rgw.crypt.DataKey;
+import io.spirula.rgw.crypt.StreamEncryptor;
+import io.spirula.rgw.gateway.ObjectVersion.Content;
+import io.spirula.rgw.message.S3Error;
+import io.spirula.rgw.store.Cell;
+import io.spirula.rgw.store.RowChange;
+import io.spirula.rgw.store.SectionScanner;
+import io.spirula.rgw.store.TableSection;
+import io.spirula.rgw.store.Table;
+import io.spirula.rgw.stream.Attempt;
+import io.spirula.rgw.stream.ByteSource;
+import io.spirula.rgw.stream.Loop;
+import io.spirula.rgw.stream.Step;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** The multipart uploads of one bucket. A completed upload's parts become the object as they are. */
+public final class MultipartUploads {
+    /** The largest part number. */
+    public static final int MAX_PARTS = 10_000;
+
+    private final BucketObjects objects;
+    private final ObjectIndex index;
+    private final Table table;
+    private final IdGenerator names;
+
+    MultipartUploads(BucketObjects objects, ObjectIndex index) {
+        this.objects = objects;
+        this.index = index;
+        table = index.table();
+        names = index.names();
+    }
+
+    /**
+     * A page of uploads.
+     *
+     * @param prefixes the common prefixes: keys up to and with the delimiter, each once
+     * @param more whether more follow
+     * @param last the last key or common prefix of the page, from which the next page continues
+     * @param lastId the last upload's id; empty if the page ends with a common prefix
+     */
+    public record UploadPage(List<Entry> uploads, List<Bytes> prefixes, boolean more, Bytes last, String lastId) {
+        /** An upload with its key. */
+        public record Entry(Bytes key, MultipartUpload upload) {}
+    }
+
+    /** A page of an upload's parts, and whether more follow. */
+    public record PartPage(List<Part> parts, boolean more) {}
+
+    /**
+     * Starts an upload, which counts as an object from now on. Fails with QuotaExceeded if there is no space for one.
+     */
+    public CompletableFuture<MultipartUpload> start(Bytes key, ObjectDraft draft, String initiator) {
+        MultipartUpload upload = new MultipartUpload(
+                names.unique(),
+                initiator,
+                names.now(),
+                draft.owner(),
+                draft.storageClass(),
+                draft.acl(),
+                draft.headers(),
+                draft.attributes().apply(""));
+        RowChange change = new RowChange(key)
+                .put(cell(upload.id()), MultipartUpload.CODEC.toBytes(upload))
+                .add(ObjectIndex.PLACEHOLDERS, 1);
+        return objects.counted(1, 0, counted -> {
+                    objects.requireSpace(draft.storageClass());
+                    return table.commit(change);
+                })
+                .thenApply(x -> upload);
+    }
+
+    /** Returns an upload. Fails with NoSuchUpload if it does not exist. */
+    public CompletableFuture<MultipartUpload> find(Bytes key, String id) {
+        return table.read(key, List.of(cell(id))).thenApply(cells -> {
+            Bytes value = cells.get(cell(id));
+            if (value == null) {
+                throw S3Error.NO_SUCH_UPLOAD.exception().with("UploadId", id);
+            }
+            return MultipartUpload.CODEC.fromBytes(value);
+        });
+    }
+
+    /**
+     * Stores one part. It replaces an earlier one with the same number.
+     *
+     * @param dataKey encrypts the data; null if it is stored as it is
+     * @param checksums gets the data's MD5 in hexadecimal digits after the last byte has arrived; may throw to refuse
+     *     it
+     */
+    public CompletableFuture<Part> putPart(
+            Bytes key,
+            MultipartUpload upload,
+            int number,
+            long expectedLength,
+            ByteSource body,
+            @Nullable DataKey dataKey,
+            Function<String, Map<String, String>> checksums) {
+        String salt = names.unique();
+        StreamEncryptor sealer = dataKey == null ? null : new StreamEncryptor(dataKey.cipher(salt));
+        Function<BlobWriter.Written, CompletableFuture<Part>> use = data -> {
+            BlobRef blob = requireNonNull(data.blob());
+            Part part = new Part(number, blob, data.size(), salt, data.md5(), names.now(), checksums.apply(data.md5()));
+            return insert(key, upload, part, data);
+        };
+        return objects.counted(
+                0,
+                expectedLength,
+                counted -> objects.writer(key, upload.storageClass(), counted.limit(body), sealer)
+                        .write(expectedLength, -1, use));
+    }
+
+    /** Adds a part to an upload, in place of an earlier one with its number. */
+    private CompletableFuture<Part> insert(Bytes key, MultipartUpload upload, Part part, BlobWriter.Written data) {
+        Cell cell = partCell(upload.id(), part.number());
+        return ObjectIndex.repeat(attempt -> table.read(key, List.of(cell)).thenCompose(cells -> {
+            Bytes replaced = cells.get(cell);
+            RowChange change = new RowChange(key)
+                    .expect(cell(upload.id()), MultipartUpload.CODEC.toBytes(upload))
+                    .replace(cell, replaced, Part.CODEC.toBytes(part));
+            data.adopt(change);
+            change.add(ObjectIndex.PARTS, Quota.rounded(part.size()));
+            if (replaced != null) {
+                Part old = Part.CODEC.fromBytes(replaced);
+                change.add(ObjectIndex.PARTS, -Quota.rounded(old.size()));
+                index.discard(List.of(old.blob()), change);
+            }
+            return commit(change, upload, part);
+        }));
+    }
+
+    /** Makes one attempt at a change. Fails with NoSuchUpload if another change came first and has ended the upload. */
+    private <T> CompletableFuture<Attempt<T>> commit(RowChange change, MultipartUpload upload, T result) {
+        return table.commit(change)
+                .thenCompose(held -> unlessEnded(change.row(), upload, Attempt.doneIf(held, result)));
+    }
+
+    /** Fails with NoSuchUpload instead of asking for another attempt if the upload has ended. */
+    private <T> CompletableFuture<Attempt<T>> unlessEnded(Bytes key, MultipartUpload upload, Attempt<T> outcome) {
+        return outcome instanceof Attempt.Done
+                ? CompletableFuture.completedFuture(outcome)
+                : find(key, upload.id()).thenApply(x -> outcome);
+    }
+
+    /** Returns up to {@code max} parts with numbers above {@code after}. */
+    public CompletableFuture<PartPage> parts(Bytes key, String id, int after, int max) {
+        List<Part> parts = new ArrayList<>();
+        return Loop.iterate(after, last -> {
+            Bytes from = partCell(id, last + 1).column();
+            int wanted = Math.max(1, max - parts.size() + 1);
+            return table.scanUpTo(TableSection.PART, key, from, key, wanted).thenApply(page -> {
+                for (Table.Entry entry : page.entries()) {
+                    boolean isOwn = entry.column().startsWith(Bytes.of(id));
+                    if (!isOwn || parts.size() == max) {
+                        return Step.last(new PartPage(parts, isOwn));
+                    }
+                    parts.add(Part.CODEC.fromBytes(entry.value()));
+                }
+                return page.more() ? Step.next(parts.getLast().number()) : Step.last(new PartPage(parts, false));
+            });
+        });
+    }
+
+    /** The last key or common prefix and the last upload id on a page so far, and the size of the page's uploads. */
+    private record ListCursor(Bytes key, String id, long bytes) {
+        static final ListCursor START = new ListCursor(Bytes.EMPTY, "", 0);
+    }
+
+    /** Lists uploads in the order of their keys and ids. The range's versions stand for ids of uploads. */
+    public CompletableFuture<UploadPage> list(ObjectListing.Range range) {
+        List<UploadPage.Entry> uploads = new ArrayList<>();
+        List<Bytes> prefixes = new ArrayList<>();
+        boolean within = range.afterVersion() != null && range.after().compareTo(range.prefix()) >= 0;
+        SectionScanner scan = new SectionScanner(
+                table,
+                TableSection.UPLOAD,
+                within ? range.after() : range.start(),
+                within ? Bytes.of(range.afterVersion() + "\0") : Bytes.EMPTY,
+                range.max() + 1);
+        return Loop.iterate(
+                ListCursor.START,
+                at -> scan.peek().thenApply(entry -> {
+                    boolean more =
+                            range.max() > 0 && entry != null && entry.row().startsWith(range.prefix());
+                    if (entry == null
+                            || !more
+                            || uploads.size() + prefixes.size() == range.max()
+                            || at.bytes >= Table.PAGE_BYTES) {
+                        return Step.last(new UploadPage(uploads, prefixes, more, at.key, at.id));
+                    }
+                    Bytes common = range.commonPrefix(entry.row());
+                    if (common != null) {
+                        prefixes.add(common);
+                        scan.seek(ObjectListing.successor(common));
+                        return Step.next(new ListCursor(common, "", at.bytes));
+                    }
+                    MultipartUpload upload = MultipartUpload.CODEC.fromBytes(entry.value());
+                    uploads.add(new UploadPage.Entry(entry.row(), upload));
+                    scan.advance();
+                    return Step.next(new ListCursor(
+                            entry.row(), upload.id(), at.bytes + entry.value().size()));
+                }));
+    }
+
+    /** Ends an upload and discards its parts. */
+    public CompletableFuture<Void> abort(Bytes key, MultipartUpload upload) {
+        return Loop.retry(attempt -> parts(key, upload.id(), 0, MAX_PARTS).thenCompose(page -> {
+                    RowChange change = new RowChange(key);
+                    end(upload, change);
+                    removeAll(page.parts(), Set.of(), upload, change);
+                    return commit(change, upload, upload);
+                }))
+                .thenCompose(x -> removeLateParts(key, upload));
+    }
+
+    /** Discards parts that were stored after an ended upload had been read. No more of them can follow. */
+    private CompletableFuture<Void> removeLateParts(Bytes key, MultipartUpload upload) {
+        return parts(key, upload.id(), 0, MAX_PARTS).thenCompose(page -> {
+            if (page.parts().isEmpty()) {
+                return CompletableFuture.completedFuture(null);
+            }
+            RowChange change = new RowChange(key);
+            removeAll(page.parts(), Set.of(), upload, change);
+            return table.commit(change).thenAccept(x -> {});
+        });
+    }
+
+    /** Removes an upload. The change holds only if the upload has not ended yet. */
+    private static void end(MultipartUpload upload, RowChange change) {
+        change.remove(cell(upload.id()), MultipartUpload.CODEC.toBytes(upload)).add(ObjectIndex.PLACEHOLDERS, -1);
+    }
+
+    /** Removes the parts of an upload. The blobs of parts that are not in {@code used} become garbage. */
+    private void removeAll(List<Part> parts, Set<Integer> used, MultipartUpload upload, RowChange change) {
+        List<BlobRef> unused = new ArrayList<>();
+        for (Part part : parts) {
+            Cell cell = partCell(upload.id(), part.number());
+            change.expect(cell, Part.CODEC.toBytes(part)).remove(cell);
+            change.add(ObjectIndex.PARTS, -Quota.rounded(part.size()));
+            if (!used.contains(part.number())) {
+                unused.add(part.blob());
+            }
+        }
+        index.discard(unused, change);
+    }
+
+    /**
+     * The object that an upload becomes.
+     *
+     * @param parts the parts that it consists of, in order
+     * @param attributes its attributes beside those that the upload was started with
+     */
+    public record Assembly(List<Part> parts, String etag, Map<String, String> attributes) {}
+
+    /**
+     * Completes an upload. Reads its parts again if another change of the key comes first, which may have replaced one.
+     *
+     * @param assemble gets the stored parts by number and describes the object; throws to refuse the request
+     * @param condition gets the current version when the new one takes its place, and throws to refuse it
+     */
+    public CompletableFuture<ObjectVersion> complete(
+            Bytes key,
+            MultipartUpload upload,
+            Function<Map<Integer, Part>, Assembly> assemble,
+            Consumer<@Nullable ObjectVersion> condition) {
+        CompletableFuture<ObjectVersion> completed = ObjectIndex.repeat(number -> parts(key, upload.id(), 0, MAX_PARTS)
+                .thenApply(page -> draft(upload, page.parts(), assemble))
+                .thenCompose(draft -> objects.counted(0, 0, counted -> index.tryInsert(key, condition, draft, number)))
+                .thenCompose(outcome -> unlessEnded(key, upload, outcome)));
+        // The object exists, so the request succeeds even if late parts are left to the garbage collector.
+        return completed.thenCompose(version -> objects.background()
+                .run("remove the late parts of a completed upload", () -> removeLateParts(key, upload))
+                .thenApply(x -> version));
+    }
+
+    /** Returns the draft of the version that replaces an upload and its stored parts. */
+    private ObjectIndex.Draft draft(MultipartUpload upload, List<Part> stored, Function<Map<Integer, Part>, Assembly> assemble) {
+        Map<Integer, Part> byNumber = new HashMap<>();
+        stored.forEach(part -> byNumber.put(part.number(), part));
+        Assembly assembly = assemble.apply(byNumber);
+        List<Part> chosen = assembly.parts();
+        Set<Integer> used = new HashSet<>();
+        chosen.forEach(part -> used.add(part.number()));
+        Map<String, String> attributes = new TreeMap<>(upload.attributes());
+        attributes.putAll(assembly.attributes());
+        attributes.put(ObjectAttributeNames.UPLOAD, upload.id());
+        attributes.put(ObjectAttributeNames.PARTS, Integer.toString(chosen.size()));
+        long size = chosen.stream().mapToLong(Part::size).sum();
+        ObjectDraft object =
+                new ObjectDraft(upload.owner(), upload.storageClass(), size, upload.acl(), upload.headers(), Map::of);
+        return (order, change) -> {
+            end(upload, change);
+            removeAll(stored, used, upload, change);
+            ObjectVersion version = objects.version(order, object, attributes, size, assembly.etag(), Content.PARTS);
+            change.put(ObjectRow.body(version), Part.toBytes(chosen));
+            return version;
+        };
+    }
+
+    private static Cell cell(String id) {
+        return new Cell(TableSection.UPLOAD, Bytes.of(id));
+    }
+
+    /** Returns the cell of the upload that the part in a column belongs to. */
+    static Cell uploadOfPart(Bytes column) {
+        return new Cell(TableSection.UPLOAD, column.slice(0, column.size() - "00000".length()));
+    }
+
+    private static Cell partCell(String upload, int number) {
+        return new Cell(TableSection.PART, Bytes.of(upload + String.format(Locale.ROOT, "%05d", number)));
+    }
+}

@@ -1,0 +1,65 @@
+package io.spirula.rgw.gateway;
+
+import io.spirula.common.encoding.Bytes;
+import io.spirula.rgw.crypt.DataKey;
+import io.spirula.rgw.crypt.DecryptedRange;
+import io.spirula.rgw.stream.ByteSource;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/** Reads the data of versions, and decrypts it if they are encrypted. */
+record ObjectDataReader(ObjectDataStore store, ObjectIndex index) {
+    CompletableFuture<ByteSource> read(
+            Bytes key, ObjectVersion version, @Nullable DataKey dataKey, long from, long length) {
+        return switch (version.content().place()) {
+            case NONE -> CompletableFuture.completedFuture(ByteSource.EMPTY);
+            case INLINE -> index.body(key, version).thenApply(data -> inline(data, version, dataKey, from, length));
+            case BLOB -> {
+                List<BlobRef> blob = List.of(
+                        java.util.Objects.requireNonNull(version.content().blob()));
+                yield CompletableFuture.completedFuture(
+                        dataKey == null
+                                ? new BlobReader(store, blob, from, length)
+                                : new DecryptedRange(
+                                        dataKey.cipher(""),
+                                        (sealedFrom, size) -> new BlobReader(store, blob, sealedFrom, size),
+                                        version.size(),
+                                        from,
+                                        length));
+            }
+            case PARTS -> index.parts(key, version).thenApply(parts -> ofParts(parts, dataKey, from, length));
+        };
+    }
+
+    private static ByteSource inline(
+            Bytes data, ObjectVersion version, @Nullable DataKey dataKey, long from, long length) {
+        return dataKey == null
+                ? ByteSource.of(data.slice((int) from, (int) length))
+                : new DecryptedRange(
+                        dataKey.cipher(""),
+                        (sealedFrom, size) -> ByteSource.of(data.slice((int) sealedFrom, (int) size)),
+                        version.size(),
+                        from,
+                        length);
+    }
+
+    /** Returns a stream that keeps only the parts of its range. */
+    private ByteSource ofParts(List<Part> all, @Nullable DataKey dataKey, long from, long length) {
+        List<Part> parts = new ArrayList<>();
+        long skip = from;
+        long start = 0;
+        for (Part part : all) {
+            if (start + part.size() <= from) {
+                skip -= part.size();
+            } else if (start < from + length) {
+                parts.add(part);
+            }
+            start += part.size();
+        }
+        return dataKey == null
+                ? new BlobReader(store, parts.stream().map(Part::blob).toList(), skip, length)
+                : new DecryptedParts(store, parts, dataKey, skip, length);
+    }
+}

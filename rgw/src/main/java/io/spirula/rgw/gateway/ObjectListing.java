@@ -1,0 +1,273 @@
+package io.spirula.rgw.gateway;
+
+import io.spirula.common.encoding.Bytes;
+import io.spirula.common.encoding.Decoder;
+import io.spirula.rgw.store.TableRevision;
+import io.spirula.rgw.store.SectionScanner;
+import io.spirula.rgw.store.TableSection;
+import io.spirula.rgw.store.Table;
+import io.spirula.rgw.stream.Loop;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A page of a bucket's objects or versions, in the order of their keys.
+ *
+ * @param prefixes the common prefixes: keys up to and with the delimiter, each once
+ * @param truncated whether more follow
+ * @param last the last key or common prefix of the page, from which the next page continues; empty if there is none
+ * @param lastVersion the order of the last entry in a list of versions; the next page can continue from it even if the
+ *     version has been deleted since
+ * @param revisions as long as all of them are current, the same range has the same page
+ */
+public record ObjectListing(
+        List<Entry> entries,
+        List<Bytes> prefixes,
+        boolean truncated,
+        Bytes last,
+        String lastVersion,
+        Set<TableRevision> revisions) {
+    /**
+     * A version with its key.
+     *
+     * @param stored the version's stored form; an entry of the section CURRENT has more after it
+     */
+    public record Entry(Bytes key, ObjectVersion.Summary summary, Bytes stored, boolean latest) {
+        /** Decodes the whole version. */
+        public ObjectVersion version() {
+            return new Decoder(stored).get(ObjectVersion.CODEC);
+        }
+    }
+
+    /** Returns the ids of the users who own the entries. */
+    public List<String> owners() {
+        List<String> owners = new ArrayList<>();
+        Bytes before = null;
+        for (Entry entry : entries) {
+            if (before == null || !entry.summary.owner().equals(before)) {
+                before = entry.summary.owner();
+                owners.add(before.utf8());
+            }
+        }
+        return owners.stream().distinct().toList();
+    }
+
+    /**
+     * The selection of objects to list.
+     *
+     * @param delimiter the text that ends a common prefix; empty for none
+     * @param after the last key or common prefix of the page before; empty for the first page
+     * @param afterVersion the id or the order of the version of {@code after} from which on to list its older versions;
+     *     null for the next key
+     * @param max the largest number of entries and common prefixes
+     */
+    public record Range(
+            Bytes prefix,
+            Bytes delimiter,
+            Bytes after,
+            @Nullable String afterVersion,
+            int max) {
+        /** Returns the range of the first page of all keys with a prefix. */
+        public static Range first(Bytes prefix, int max) {
+            return new Range(prefix, Bytes.EMPTY, Bytes.EMPTY, null, max);
+        }
+
+        /** Returns the range of the objects behind a page that ends with this key or common prefix. */
+        public Range behind(Bytes last) {
+            return new Range(prefix, delimiter, last, null, max);
+        }
+
+        /** Returns the range behind a page that ends with this version or upload of a key. */
+        public Range behind(Bytes last, String lastVersion) {
+            return new Range(prefix, delimiter, last, lastVersion, max);
+        }
+
+        /** Returns the common prefix of a key, or null if it is listed itself. */
+        @Nullable
+        Bytes commonPrefix(Bytes key) {
+            int at = delimiter.isEmpty() ? -1 : indexOf(key, delimiter, prefix.size());
+            return at < 0 ? null : key.slice(0, at + delimiter.size());
+        }
+
+        /** Returns the first key that a page may have if it does not continue within a key. */
+        Bytes start() {
+            if (after.isEmpty() || after.compareTo(prefix) < 0) {
+                return prefix;
+            }
+            Bytes common = after.startsWith(prefix) ? commonPrefix(after) : null;
+            return common == null ? Bytes.concat(List.of(after, AFTER)) : successor(common);
+        }
+    }
+
+    private static final Bytes AFTER = Bytes.wrap(new byte[1]);
+
+    /** One more than the longest list of S3, to know whether anything follows. */
+    private static final int PAGE = 1001;
+
+    /** Collects the page. */
+    private static final class Collector {
+        final Range range;
+        final List<Entry> entries = new ArrayList<>();
+        final List<Bytes> prefixes = new ArrayList<>();
+        Bytes last = Bytes.EMPTY;
+        Bytes lastVersion = Bytes.EMPTY;
+        boolean truncated;
+        long bytes;
+
+        Collector(Range range) {
+            this.range = range;
+        }
+
+        /** Returns whether the page is complete. If so, {@code truncated} is set. */
+        boolean full() {
+            truncated = entries.size() + prefixes.size() >= range.max || bytes >= Table.PAGE_BYTES;
+            return truncated;
+        }
+
+        void add(Table.Entry entry, ObjectVersion.Summary version, boolean latest) {
+            entries.add(new Entry(entry.row(), version, entry.value(), latest));
+            bytes += entry.value().size();
+            last = entry.row();
+            lastVersion = version.order();
+        }
+
+        void add(Bytes prefix) {
+            prefixes.add(prefix);
+            last = prefix;
+            lastVersion = Bytes.EMPTY;
+        }
+
+        ObjectListing page(Set<TableRevision> revisions) {
+            return new ObjectListing(entries, prefixes, truncated, last, lastVersion.utf8(), revisions);
+        }
+    }
+
+    /** Lists the current versions that are no delete markers. */
+    static CompletableFuture<ObjectListing> objects(Table table, Range range) {
+        Collector page = new Collector(range);
+        if (range.max == 0) {
+            return CompletableFuture.completedFuture(page.page(Set.of()));
+        }
+        SectionScanner scan = new SectionScanner(table, TableSection.CURRENT, range.start(), Math.min(PAGE, range.max + 1));
+        return Loop.whileTrue(() -> scan.peek().thenApply(first -> first != null && take(scan, page)))
+                .thenApply(x -> page.page(scan.revisions()));
+    }
+
+    /** Adds the entries that a scan has read to a page. Returns whether the page needs more. */
+    private static boolean take(SectionScanner scan, Collector page) {
+        for (Table.Entry entry = scan.peekNow(); entry != null; entry = scan.peekNow()) {
+            if (!entry.row().startsWith(page.range.prefix)) {
+                return false;
+            }
+            ObjectVersion.Summary version = ObjectVersion.Summary.of(entry.value());
+            if (version.deleteMarker()) {
+                scan.advance();
+                continue;
+            }
+            if (page.full()) {
+                return false;
+            }
+            Bytes prefix = page.range.commonPrefix(entry.row());
+            if (prefix != null) {
+                page.add(prefix);
+                scan.seek(successor(prefix));
+            } else {
+                page.add(entry, version, true);
+                scan.advance();
+            }
+        }
+        return true;
+    }
+
+    /** Lists all versions and delete markers, those of one key from the newest on. */
+    static CompletableFuture<ObjectListing> versions(Table table, Range range) {
+        Collector page = new Collector(range);
+        if (range.max == 0) {
+            return CompletableFuture.completedFuture(page.page(Set.of()));
+        }
+        return orderOfMarker(table, range).thenCompose(after -> versions(table, range, after, page));
+    }
+
+    /** Returns the order of the version that the page before ended with; empty if there is none. */
+    private static CompletableFuture<String> orderOfMarker(Table table, Range range) {
+        String id = range.afterVersion;
+        if (id == null || !id.equals("null")) {
+            return CompletableFuture.completedFuture(id == null ? "" : id);
+        }
+        return table.read(range.after, List.of(ObjectRow.CELL)).thenApply(cells -> {
+            ObjectRow row = ObjectRow.of(cells.get(ObjectRow.CELL));
+            return row == null ? "" : row.current().isNull() ? row.current().order() : row.olderNull();
+        });
+    }
+
+    private static CompletableFuture<ObjectListing> versions(Table table, Range range, String after, Collector page) {
+        Bytes start = range.afterVersion == null ? range.start() : range.after;
+        Bytes column = after.isEmpty() ? Bytes.EMPTY : Bytes.concat(List.of(Bytes.of(after), AFTER));
+        int size = Math.min(PAGE, range.max + 1);
+        SectionScanner current = new SectionScanner(table, TableSection.CURRENT, start, size);
+        SectionScanner older = new SectionScanner(table, TableSection.VERSION, start, column, size);
+        return Loop.whileTrue(() -> current.peek()
+                        .thenCompose(newest -> older.peekBehind(current).thenApply(old -> {
+                            // An older version follows the current one of its key, which has been listed before.
+                            boolean takeOlder =
+                                    old != null && (newest == null || old.row().compareTo(newest.row()) < 0);
+                            Table.Entry entry = takeOlder ? old : newest;
+                            if (entry == null || !entry.row().startsWith(range.prefix)) {
+                                return false;
+                            }
+                            ObjectVersion.Summary version = ObjectVersion.Summary.of(entry.value());
+                            if (!takeOlder
+                                    && entry.row().equals(range.after)
+                                    && version.order().compareTo(Bytes.of(after)) <= 0) {
+                                current.advance();
+                                return true;
+                            }
+                            if (takeOlder
+                                    && entry.row().equals(page.last)
+                                    && version.order().compareTo(page.lastVersion) <= 0) {
+                                older.advance(); // The key was written after its current version had been read.
+                                return true;
+                            }
+                            if (page.full()) {
+                                return false;
+                            }
+                            Bytes prefix = range.commonPrefix(entry.row());
+                            if (prefix != null) {
+                                page.add(prefix);
+                                current.seek(successor(prefix));
+                                older.seek(successor(prefix));
+                            } else {
+                                page.add(entry, version, !takeOlder);
+                                (takeOlder ? older : current).advance();
+                            }
+                            return true;
+                        })))
+                .thenApply(x -> page.page(Set.of(TableRevision.UNKNOWN)));
+    }
+
+    /** Returns the first key that is above all keys with this prefix. */
+    static Bytes successor(Bytes prefix) {
+        byte[] next = prefix.toArray();
+        int end = next.length;
+        while (end > 0 && next[end - 1] == (byte) 0xff) {
+            end--;
+        }
+        if (end == 0) { // No key has only bytes 0xff, because keys are UTF-8.
+            return Bytes.concat(List.of(prefix, Bytes.wrap(new byte[] {(byte) 0xff})));
+        }
+        next[end - 1]++;
+        return Bytes.wrap(next, 0, end);
+    }
+
+    private static int indexOf(Bytes text, Bytes part, int from) {
+        for (int at = from; at + part.size() <= text.size(); at++) {
+            if (text.get(at) == part.get(0) && text.slice(at, part.size()).equals(part)) {
+                return at;
+            }
+        }
+        return -1;
+    }
+}

@@ -1,0 +1,141 @@
+package io.spirula.rgw.gateway;
+
+import io.spirula.common.env.Clock;
+import io.spirula.rgw.gateway.Quota.Amount;
+import io.spirula.rgw.stream.ByteSource;
+import io.spirula.rgw.stream.RecentlyUsed;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Refuses uploads that would exceed the quota of the bucket or of its owner. Each gateway counts its own uploads at
+ * once and learns of those of others within 5 s, or within ten times the time that it takes to add up the user's
+ * buckets. So a quota can be exceeded by what other gateways store in this time, and no further. As on Ceph, an upload
+ * that replaces an object counts like a new one.
+ */
+public final class QuotaEnforcer {
+    private static final int MAX_CACHED = 10_000;
+
+    private final UserRegistry users;
+    private final BucketRegistry buckets;
+    private final Clock clock;
+    /** The quotas of users and buckets that have none of their own. */
+    private final Quota defaultOfUsers;
+
+    private final Quota defaultOfBuckets;
+    private final Map<String, QuotaUsageCache> consumptions = new RecentlyUsed<>(MAX_CACHED);
+
+    QuotaEnforcer(UserRegistry users, BucketRegistry buckets, Clock clock, Quota defaultOfUsers, Quota defaultOfBuckets) {
+        this.users = users;
+        this.buckets = buckets;
+        this.clock = clock;
+        this.defaultOfUsers = defaultOfUsers;
+        this.defaultOfBuckets = defaultOfBuckets;
+    }
+
+    /** Returns the quota that applies to all buckets of a user together. */
+    public Quota ofUser(@Nullable User user) {
+        Quota own = user == null ? Quota.NONE : Quota.of(user.settings().get(Quota.OF_USER));
+        return own.enabled() ? own : defaultOfUsers;
+    }
+
+    /** Returns the quota that applies to a bucket: its own, else the one of its owner's buckets. */
+    public Quota ofBucket(@Nullable Bucket bucket, @Nullable User owner) {
+        Quota own = bucket == null ? Quota.NONE : Quota.of(bucket.document(Quota.OF_BUCKET));
+        Quota general = owner == null ? Quota.NONE : Quota.of(owner.settings().get(Quota.OF_BUCKET));
+        return own.enabled() ? own : general.enabled() ? general : defaultOfBuckets;
+    }
+
+    /** The reservation of an upload in flight against the quotas. */
+    final class Upload {
+        private final Bucket bucket;
+        private final @Nullable User owner;
+        private final Map<QuotaUsageCache, Amount> counted = new LinkedHashMap<>();
+        private long size;
+        private long arrived;
+
+        private Upload(Bucket bucket, @Nullable User owner) {
+            this.bucket = bucket;
+            this.owner = owner;
+        }
+
+        /** Returns the upload's body, which fails as soon as more has arrived than the quotas admit. */
+        ByteSource limit(ByteSource body) {
+            return body.through(next -> next.thenCompose(piece -> {
+                arrived += piece.size();
+                return grow(arrived).thenApply(x -> piece);
+            }));
+        }
+
+        /** Checks the upload again if it turns out to be larger than announced. */
+        private CompletableFuture<Void> grow(long newSize) {
+            if (newSize <= size) {
+                return CompletableFuture.completedFuture(null);
+            }
+            Amount more = new Amount(0, Quota.rounded(newSize) - Quota.rounded(size));
+            size = newSize;
+            return count(more);
+        }
+
+        private CompletableFuture<Void> count(Amount amount) {
+            Quota ofBucket = ofBucket(bucket, owner);
+            Quota ofUser = ofUser(owner);
+            CompletableFuture<Void> done = CompletableFuture.completedFuture(null);
+            if (ofBucket.enabled()) {
+                done = count(consumption(bucket), ofBucket, amount);
+            }
+            User user = owner;
+            if (ofUser.enabled() && user != null) {
+                done = done.thenCompose(x -> count(consumption(user), ofUser, amount));
+            }
+            return done;
+        }
+
+        private CompletableFuture<Void> count(QuotaUsageCache consumption, Quota quota, Amount amount) {
+            return consumption.begin(quota, amount).thenAccept(x -> counted.merge(consumption, amount, Amount::plus));
+        }
+
+        private void end(boolean successful) {
+            counted.forEach((consumption, amount) -> consumption.end(amount, successful));
+        }
+    }
+
+    /** Stores an object or a part, while its size is reserved against the quotas. */
+    interface Storing<T> {
+        CompletableFuture<T> run(Upload upload);
+    }
+
+    /**
+     * Runs an upload to a bucket. Fails with QuotaExceeded if a quota has no space for it.
+     *
+     * @param sender a user who was read for this request, and who is often the bucket's owner
+     * @param objects the number of new objects
+     * @param size the number of bytes; negative if it is not known
+     */
+    <T> CompletableFuture<T> upload(Bucket bucket, @Nullable User sender, int objects, long size, Storing<T> storing) {
+        CompletableFuture<@Nullable User> owner = sender != null && sender.id().equals(bucket.owner())
+                ? CompletableFuture.completedFuture(sender)
+                : users.find(bucket.owner());
+        return owner.thenCompose(user -> {
+            Upload upload = new Upload(bucket, user);
+            upload.size = Math.max(0, size);
+            return upload.count(new Amount(objects, Quota.rounded(upload.size)))
+                    .thenCompose(x -> storing.run(upload))
+                    .whenComplete((result, error) -> upload.end(error == null));
+        });
+    }
+
+    private QuotaUsageCache consumption(Bucket bucket) {
+        return consumptions.computeIfAbsent("bucket " + bucket.id(), x -> {
+            Bucket brief = bucket.withOnly();
+            return new QuotaUsageCache(clock, () -> buckets.usage(brief));
+        });
+    }
+
+    private QuotaUsageCache consumption(User user) {
+        return consumptions.computeIfAbsent(
+                "user " + user.id(), x -> new QuotaUsageCache(clock, () -> buckets.usage(user)));
+    }
+}

@@ -1,0 +1,108 @@
+package io.spirula.rgw.gateway;
+
+import io.spirula.common.env.Clock;
+import io.spirula.rgw.gateway.Quota.Amount;
+import io.spirula.rgw.message.S3Error;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The cached usage of a bucket or a user for quota checks: the value that was last read, plus this gateway's uploads since. An upload is refused only because of a usage that was read after its start, so
+ * deletions before it always count.
+ */
+final class QuotaUsageCache {
+    private static final long PERIOD_NS = Duration.ofSeconds(5).toNanos();
+    /** A usage is valid for this many times the time that reading it took. This bounds the load of large users. */
+    private static final int VALIDITY = 10;
+
+    /** The number of reads after which an upload is refused that may or may not fit. */
+    private static final int MAX_READS = 3;
+
+    private final Clock clock;
+    private final Supplier<CompletableFuture<StorageUsage>> reader;
+    /** The usage of the latest read and the uploads that ended since; null before the first read. */
+    private @Nullable Amount stored;
+
+    private Amount running = Amount.ZERO;
+    /** The sum of all uploads that have succeeded. */
+    private Amount ended = Amount.ZERO;
+
+    private long dueNs;
+
+    /** The latest read, which may be running. */
+    private @Nullable CompletableFuture<Reading> reading;
+
+    /** The read that follows the running one, for the uploads that have begun since its start. */
+    private @Nullable CompletableFuture<Reading> following;
+
+    /** @param endedBefore the value of {@link #ended} when the read began */
+    private record Reading(Amount usage, Amount endedBefore) {}
+
+    QuotaUsageCache(Clock clock, Supplier<CompletableFuture<StorageUsage>> reader) {
+        this.clock = clock;
+        this.reader = reader;
+    }
+
+    /** Adds an upload that begins. Fails with QuotaExceeded if the quota has no space for it. */
+    CompletableFuture<Void> begin(Quota quota, Amount upload) {
+        long start = clock.nanoTime();
+        if (stored != null
+                && start - dueNs < 0
+                && quota.admits(stored.plus(running).plus(upload))) {
+            running = running.plus(upload);
+            return CompletableFuture.completedFuture(null);
+        }
+        return beginAfterRead(quota, upload, MAX_READS);
+    }
+
+    /** Checks an upload against a fresh read. Reads again if the result depends on uploads that ended during the read. */
+    private CompletableFuture<Void> beginAfterRead(Quota quota, Amount upload, int readsLeft) {
+        return nextRead().thenCompose(read -> {
+            Amount least = read.usage.plus(running).plus(upload);
+            if (quota.admits(least.plus(ended.minus(read.endedBefore)))) {
+                running = running.plus(upload);
+                return CompletableFuture.completedFuture(null);
+            }
+            S3Error.QUOTA_EXCEEDED.throwIf(readsLeft == 1 || !quota.admits(least));
+            return beginAfterRead(quota, upload, readsLeft - 1);
+        });
+    }
+
+    /** Returns a read that begins now or later. One runs at a time, however many uploads are refused. */
+    private CompletableFuture<Reading> nextRead() {
+        if (following != null) {
+            return following;
+        }
+        if (reading == null || reading.isDone()) {
+            return read();
+        }
+        CompletableFuture<Reading> next = reading.handle((x, error) -> true).thenCompose(x -> read());
+        following = next;
+        return next;
+    }
+
+    private CompletableFuture<Reading> read() {
+        long start = clock.nanoTime();
+        Amount endedBefore = ended;
+        following = null;
+        dueNs = start + PERIOD_NS; // Until the read ends, other uploads use the old value.
+        CompletableFuture<Reading> read = reader.get().thenApply(usage -> {
+            stored = usage.amount().plus(ended.minus(endedBefore));
+            dueNs = start + Math.max(PERIOD_NS, VALIDITY * (clock.nanoTime() - start));
+            return new Reading(usage.amount(), endedBefore);
+        });
+        reading = read;
+        return read;
+    }
+
+    /** Ends an upload. */
+    void end(Amount upload, boolean successful) {
+        running = running.minus(upload);
+        if (successful) {
+            ended = ended.plus(upload);
+            stored = stored == null ? null : stored.plus(upload);
+        }
+    }
+}

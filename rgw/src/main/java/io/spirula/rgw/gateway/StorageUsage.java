@@ -1,0 +1,58 @@
+package io.spirula.rgw.gateway;
+
+import java.util.Map;
+
+/**
+ * The number and the sizes of the objects in a bucket or in all buckets of a user.
+ *
+ * @param objects the number of objects, or of versions in a bucket that has versions
+ * @param bytes the sum of their sizes
+ * @param rounded the sum of their sizes, each rounded up to a multiple of 4 KiB
+ * @param parts the same sum for the parts of unfinished uploads
+ * @param placeholders the number of unfinished uploads and delete markers
+ */
+public record StorageUsage(long objects, long bytes, long rounded, long parts, long placeholders) {
+    public static final StorageUsage NONE = new StorageUsage(0, 0, 0, 0, 0);
+
+    /** Returns the usage of a bucket from the counters of its table. */
+    static StorageUsage of(Map<String, Long> counters) {
+        return new StorageUsage(
+                counters.getOrDefault(ObjectIndex.OBJECTS, 0L),
+                counters.getOrDefault(ObjectIndex.BYTES, 0L),
+                counters.getOrDefault(ObjectIndex.ROUNDED, 0L),
+                counters.getOrDefault(ObjectIndex.PARTS, 0L),
+                counters.getOrDefault(ObjectIndex.PLACEHOLDERS, 0L));
+    }
+
+    /** Returns the usage of one object. */
+    public static StorageUsage ofObject(long size) {
+        return new StorageUsage(1, size, Quota.rounded(size), 0, 0);
+    }
+
+    public StorageUsage plus(StorageUsage other) {
+        return new StorageUsage(
+                objects + other.objects,
+                bytes + other.bytes,
+                rounded + other.rounded,
+                parts + other.parts,
+                placeholders + other.placeholders);
+    }
+
+    /** A running total of usages. Thread-safe. */
+    public static final class Sum {
+        private StorageUsage total = NONE;
+
+        public synchronized void add(StorageUsage usage) {
+            total = total.plus(usage);
+        }
+
+        public synchronized StorageUsage total() {
+            return total;
+        }
+    }
+
+    /** Returns the part of this usage that quotas limit. */
+    Quota.Amount amount() {
+        return new Quota.Amount(objects + placeholders, rounded + parts);
+    }
+}

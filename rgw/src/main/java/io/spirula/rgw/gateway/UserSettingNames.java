@@ -1,0 +1,22 @@
+package io.spirula.rgw.gateway;
+
+/** The names of users' settings, which are part of the stored format. */
+public final class UserSettingNames {
+    /** "true" for a user who may do everything with all buckets. */
+    public static final String ADMIN = "admin";
+    /** "true" for a user that other gateways and services use. May do everything with all buckets. */
+    public static final String SYSTEM = "system";
+    /** The kinds of operations that the user may use: see {@link OperationMask}. */
+    public static final String OPERATIONS = "op-mask";
+    /** The prefix of a subuser's name. The value is the subuser's highest permission, such as read-write. */
+    public static final String SUBUSER = "subuser/";
+    /** The prefix of a subuser's name. The value is the subuser's key for Swift's API. */
+    public static final String SWIFT_KEY = "swift-key/";
+    /** The prefix of a type of administrative functions. The value is "read", "write" or "*". */
+    public static final String CAPABILITY = "cap/";
+
+    /** A random ID, which tells a user from a deleted one of the same name. */
+    public static final String INCARNATION = "incarnation";
+
+    private UserSettingNames() {}
+}

@@ -1,0 +1,86 @@
+package io.spirula.rgw.http;
+
+import java.net.InetAddress;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HexFormat;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.SequencedSet;
+import java.util.Set;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Shares a limited number of connections between clients: users, or addresses while the user is unknown. One client may
+ * use all of them until others want some. Only the reactor may call it.
+ *
+ * @param <C> the type of the connections
+ */
+final class FairConnectionLimit<C> {
+    /** A host can use any address of its IPv6 network, so only the first 64 bits count. */
+    private static final int PREFIX_BYTES = 8;
+
+    private final int max;
+    private final Predicate<C> idle;
+    private final Predicate<C> silent;
+    private final Map<C, String> clients = new HashMap<>();
+
+    /** The connections of each client, the oldest first. */
+    private final Map<String, SequencedSet<C>> shares = new LinkedHashMap<>();
+
+    /** @param silent whether a connection has sent no request yet */
+    FairConnectionLimit(int max, Predicate<C> idle, Predicate<C> silent) {
+        this.silent = silent;
+        this.max = max;
+        this.idle = idle;
+    }
+
+    /** Adds a connection. Returns the one that must be closed for it, which may be the new one itself, or null. */
+    @Nullable
+    C admit(C connection, InetAddress address) {
+        byte[] bytes = address.getAddress();
+        String client = HexFormat.of().formatHex(bytes, 0, Math.min(bytes.length, PREFIX_BYTES));
+        SequencedSet<C> own = shares.computeIfAbsent(client, key -> new LinkedHashSet<>());
+        own.add(connection);
+        clients.put(connection, client);
+        if (clients.size() <= max) {
+            return null;
+        }
+        C evicted = choose(own);
+        remove(evicted);
+        return evicted;
+    }
+
+    /** Chooses from the largest share. A request is interrupted only if that makes the shares more equal. */
+    private C choose(SequencedSet<C> own) {
+        SequencedSet<C> largest = Collections.max(shares.values(), Comparator.comparingInt(Set::size));
+        C added = own.getLast();
+        return shares.values().stream()
+                .filter(share -> share.size() == largest.size() && !share.contains(added))
+                .flatMap(Set::stream)
+                .filter(idle)
+                .findFirst()
+                .orElseGet(() -> largest.size() > own.size()
+                        ? largest.getLast()
+                        : own.stream().filter(silent).findFirst().orElse(added));
+    }
+
+    /** Moves a connection to the share of a user. */
+    void assign(C connection, String user) {
+        if (!clients.getOrDefault(connection, user).equals(user)) {
+            remove(connection);
+            clients.put(connection, user);
+            shares.computeIfAbsent(user, key -> new LinkedHashSet<>()).add(connection);
+        }
+    }
+
+    void remove(C connection) {
+        String client = clients.remove(connection);
+        if (client != null) {
+            shares.computeIfPresent(client, (key, share) -> share.remove(connection) && share.isEmpty() ? null : share);
+        }
+    }
+}

@@ -1,0 +1,154 @@
+package io.spirula.rgw.iam;
+
+import io.spirula.rgw.gateway.ObjectGateway;
+import io.spirula.rgw.gateway.DocumentStore;
+import io.spirula.rgw.gateway.DocumentStore.Edit;
+import io.spirula.rgw.message.S3Error;
+import io.spirula.rgw.store.ThrottledTable;
+import io.spirula.rgw.stream.Loop;
+import io.spirula.rgw.stream.UserThrottle;
+import io.spirula.rgw.stream.Step;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** The groups, the roles or the identity providers of all accounts, by their ID and by a unique key. */
+public record IamEntityRegistry<T extends IamEntityRegistry.Entity>(DocumentStore settings, String kind, Class<T> type) {
+    /** A record that is stored under its ID, which never changes. */
+    public interface Entity {
+        String id();
+
+        /** Returns the owner, a slash, and a name without regard to case. No two entities of a kind have the same. */
+        String key();
+    }
+
+    private static final int PAGE = 32;
+    private static final String ID = "id/";
+    private static final String KEY = "key/";
+
+    public static IamEntityRegistry<IamGroup> groups(ObjectGateway gateway) {
+        return new IamEntityRegistry<>(gateway.settings(), "group", IamGroup.class);
+    }
+
+    public static IamEntityRegistry<Role> roles(ObjectGateway gateway) {
+        return new IamEntityRegistry<>(gateway.settings(), "role", Role.class);
+    }
+
+    public static IamEntityRegistry<OidcProvider> providers(ObjectGateway gateway) {
+        return new IamEntityRegistry<>(gateway.settings(), "oidc-provider", OidcProvider.class);
+    }
+
+    /** Returns the entities that are stored as settings of a kind, or null if the kind has other settings. */
+    public static @Nullable IamEntityRegistry<?> ofKind(ObjectGateway gateway, String kind) {
+        return Stream.of(groups(gateway), roles(gateway), providers(gateway))
+                .filter(records -> records.kind.equals(kind))
+                .findFirst()
+                .orElse(null);
+    }
+
+    /** Returns these records for a request whose work counts against a user. */
+    public IamEntityRegistry<T> paced(UserThrottle pace) {
+        return new IamEntityRegistry<>(new DocumentStore(new ThrottledTable(settings.table(), pace)), kind, type);
+    }
+
+    /** Returns an entity, or null if it does not exist. */
+    public CompletableFuture<@Nullable T> find(String id) {
+        return settings.find(kind, ID + id).thenApply(text -> text == null ? null : IamJson.parse(text, type));
+    }
+
+    public CompletableFuture<@Nullable T> findByKey(String key) {
+        return settings.find(kind, KEY + key)
+                .thenCompose(id -> id == null ? CompletableFuture.completedFuture(null) : find(id));
+    }
+
+    /** Returns the entities with these ids, and skips missing entities. */
+    public CompletableFuture<List<T>> findAll(List<String> ids) {
+        return ids.isEmpty() // as the groups of most users, which each request needs
+                ? CompletableFuture.completedFuture(List.of())
+                : settings.findAll(kind, ids.stream().map(id -> ID + id).toList())
+                        .thenApply(texts -> texts.stream()
+                                .map(text -> IamJson.parse(text, type))
+                                .toList());
+    }
+
+    /** Returns all entities of an account or a tenant, in the order of their keys. */
+    public CompletableFuture<List<T>> list(String owner) {
+        return list(owner, entity -> entity);
+    }
+
+    /** Lists entities like {@link #list(String)}, and keeps only a summary of each in memory. */
+    public <S> CompletableFuture<List<S>> list(String owner, Function<T, S> summary) {
+        String prefix = KEY + owner + "/";
+        List<S> found = new ArrayList<>();
+        return Loop.iterate(
+                prefix,
+                after -> settings.list(kind, after, PAGE).thenCompose(page -> {
+                    List<String> ids = page.entrySet().stream()
+                            .filter(e -> e.getKey().startsWith(prefix))
+                            .map(e -> e.getValue())
+                            .toList();
+                    return findAll(ids).thenApply(some -> {
+                        some.stream().map(summary).forEach(found::add);
+                        return ids.isEmpty()
+                                ? Step.last(found)
+                                : Step.next(page.lastEntry().getKey());
+                    });
+                }));
+    }
+
+    /** Stores the entity that a setting of a backup describes, unless its ID or its key is taken. */
+    public CompletableFuture<Boolean> restore(String name, String text) {
+        return name.startsWith(ID) ? add(IamJson.parse(text, type)) : CompletableFuture.completedFuture(false);
+    }
+
+    private CompletableFuture<Boolean> add(T entity) {
+        Edit byId = new Edit(ID + entity.id(), null, IamJson.text(entity));
+        Edit byKey = new Edit(KEY + entity.key(), null, entity.id());
+        return settings.replace(kind, List.of(byId, byKey));
+    }
+
+    /** Stores a new entity. Fails with EntityAlreadyExists if its key is taken. */
+    public CompletableFuture<T> create(T entity) {
+        return add(entity).thenApply(created -> {
+            S3Error.ENTITY_ALREADY_EXISTS.throwUnless(created);
+            return entity;
+        });
+    }
+
+    /**
+     * Changes an entity. Fails with NoSuchEntity if it does not exist any more, and with EntityAlreadyExists if its new
+     * key is taken.
+     */
+    public CompletableFuture<T> update(String id, UnaryOperator<T> edit) {
+        return update(id, edit, "");
+    }
+
+    private CompletableFuture<T> update(String id, UnaryOperator<T> edit, String refused) {
+        return settings.find(kind, ID + id).thenCompose(found -> {
+            String text = S3Error.NO_SUCH_ENTITY.throwIfNull(found);
+            if (text.equals(refused)) { // It did not change, so the new key must be taken.
+                throw S3Error.ENTITY_ALREADY_EXISTS.exception();
+            }
+            T before = IamJson.parse(text, type);
+            T after = edit.apply(before);
+            List<Edit> edits = new ArrayList<>(List.of(new Edit(ID + id, text, IamJson.text(after))));
+            if (!after.key().equals(before.key())) {
+                edits.add(new Edit(KEY + before.key(), id, null));
+                edits.add(new Edit(KEY + after.key(), null, id));
+            }
+            return settings.replace(kind, edits)
+                    .thenCompose(done -> done ? CompletableFuture.completedFuture(after) : update(id, edit, text));
+        });
+    }
+
+    /** Removes an entity as it was read. Fails with OperationAborted if it has changed since. */
+    public CompletableFuture<Void> remove(T entity) {
+        Edit byId = new Edit(ID + entity.id(), IamJson.text(entity), null);
+        Edit byKey = new Edit(KEY + entity.key(), entity.id(), null);
+        return settings.replace(kind, List.of(byId, byKey)).thenAccept(S3Error.OPERATION_ABORTED::throwUnless);
+    }
+}

@@ -1,0 +1,64 @@
+package io.spirula.rgw.iam;
+
+import io.spirula.rgw.gateway.User;
+import io.spirula.rgw.message.S3Error;
+import io.spirula.rgw.policy.Arn;
+import java.util.List;
+import java.util.Locale;
+
+/**
+ * A group of users in an IAM account. Its policies apply to all its users.
+ *
+ * @param createdMs the time of creation in milliseconds since 1970
+ */
+public record IamGroup(String id, String account, String path, String name, long createdMs, IdentityPolicies policies)
+        implements IamEntityRegistry.Entity {
+    private static final String MEMBERSHIP = "group/";
+
+    /** Each request of a user loads the policies of all its groups. */
+    private static final int MAX_OF_USER = 10;
+
+    private static final int MAX_POLICY_CHARS = 10 << 10;
+
+    /** Returns the IDs of a user's groups. */
+    public static List<String> of(User user) {
+        return List.copyOf(user.settingsUnder(MEMBERSHIP).keySet());
+    }
+
+    /** Returns a user that belongs to this group, or does not. */
+    public User withMember(User user, boolean member) {
+        S3Error.LIMIT_EXCEEDED.throwIf(
+                member && !hasMember(user) && of(user).size() >= MAX_OF_USER,
+                "A user can be in up to " + MAX_OF_USER + " groups.");
+        return user.withSetting(MEMBERSHIP + id, member ? "" : null);
+    }
+
+    public boolean hasMember(User user) {
+        return user.settings().containsKey(MEMBERSHIP + id);
+    }
+
+    /** Returns the key of the group with a name in an account. */
+    public static String key(String account, String name) {
+        return account + "/" + name.toLowerCase(Locale.ROOT);
+    }
+
+    @Override
+    public String key() {
+        return key(account, name);
+    }
+
+    public Arn arn() {
+        return Arn.ofIam(account, "group" + path + name);
+    }
+
+    public IamGroup withName(String newPath, String newName) {
+        return new IamGroup(id, account, newPath, newName, createdMs, policies);
+    }
+
+    public IamGroup withPolicies(IdentityPolicies other) {
+        S3Error.LIMIT_EXCEEDED.throwIf(
+                other.inline().values().stream().mapToInt(String::length).sum() > MAX_POLICY_CHARS,
+                "The policies of a group have at most " + MAX_POLICY_CHARS + " characters together.");
+        return new IamGroup(id, account, path, name, createdMs, other);
+    }
+}

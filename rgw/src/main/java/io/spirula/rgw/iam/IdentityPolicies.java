@@ -1,0 +1,78 @@
+package io.spirula.rgw.iam;
+
+import io.spirula.rgw.gateway.User;
+import io.spirula.rgw.message.S3Error;
+import io.spirula.rgw.policy.PolicyCache;
+import io.spirula.rgw.policy.PolicyDocument;
+import java.util.Collections;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The policies of a user, a group or a role.
+ *
+ * @param inline documents by their name
+ * @param attached the ARNs of managed policies
+ */
+public record IdentityPolicies(SortedMap<String, String> inline, SortedSet<String> attached) {
+    public static final IdentityPolicies NONE = new IdentityPolicies(Collections.emptySortedMap(), Collections.emptySortedSet());
+
+    private static final String SETTING = "policies";
+    private static final int MAX_CHARS = 64 << 10;
+
+    /** Returns the policies of a user. */
+    public static IdentityPolicies of(User user) {
+        String stored = user.settings().get(SETTING);
+        return stored == null ? NONE : IamJson.parse(stored, IdentityPolicies.class);
+    }
+
+    /** Returns a user with these policies instead of its own. */
+    public User storedIn(User user) {
+        return user.withSetting(SETTING, none() ? null : IamJson.text(this));
+    }
+
+    /** Returns these policies with an inline one changed, or removed if {@code document} is null. */
+    public IdentityPolicies with(String name, @Nullable String document) {
+        SortedMap<String, String> changed = new TreeMap<>(inline);
+        if (document == null) {
+            changed.remove(name);
+        } else {
+            changed.put(name, document);
+            if (changed.values().stream().mapToInt(String::length).sum() > MAX_CHARS) {
+                throw S3Error.LIMIT_EXCEEDED.exception(
+                        "The inline policies have at most " + MAX_CHARS + " characters together.");
+            }
+        }
+        return new IdentityPolicies(changed, attached);
+    }
+
+    /** Returns these policies with a managed one attached or detached. */
+    public IdentityPolicies withManaged(String arn, boolean isAttached) {
+        SortedSet<String> changed = new TreeSet<>(attached);
+        if (isAttached) {
+            changed.add(arn);
+        } else {
+            changed.remove(arn);
+        }
+        return new IdentityPolicies(inline, changed);
+    }
+
+    /** Returns whether there is no policy. A name such as isEmpty would become a property in JSON. */
+    public boolean none() {
+        return inline.isEmpty() && attached.isEmpty();
+    }
+
+    /** Returns the parsed documents. The tenant is null for entities of IAM accounts. */
+    List<PolicyDocument> documents(PolicyCache cache, @Nullable String tenant) {
+        return none()
+                ? List.of()
+                : Stream.concat(inline.values().stream(), attached.stream().flatMap(ManagedPolicy::documents))
+                        .map(text -> cache.ofPrincipal(text, tenant))
+                        .toList();
+    }
+}

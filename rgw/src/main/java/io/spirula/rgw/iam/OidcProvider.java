@@ -1,0 +1,59 @@
+package io.spirula.rgw.iam;
+
+import io.spirula.rgw.message.S3Error;
+import io.spirula.rgw.policy.Arn;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * A provider of OpenID Connect that an account or a tenant trusts.
+ *
+ * @param owner the account, or the tenant
+ * @param createdMs the time of creation in milliseconds since 1970
+ */
+public record OidcProvider(
+        String id, String owner, String url, long createdMs, List<String> clientIds, List<String> thumbprints)
+        implements IamEntityRegistry.Entity {
+    private static final int MAX_CHARS = 255;
+    private static final int MAX_CLIENTS = 100;
+    private static final int MAX_THUMBPRINTS = 5;
+
+    /** Fails with LimitExceeded beyond the limits of AWS. */
+    public OidcProvider {
+        S3Error.LIMIT_EXCEEDED.throwIf(
+                clientIds.size() > MAX_CLIENTS
+                        || thumbprints.size() > MAX_THUMBPRINTS
+                        || Stream.of(List.of(url), clientIds, thumbprints)
+                                .flatMap(List::stream)
+                                .anyMatch(text -> text.length() > MAX_CHARS),
+                "The provider has too many or too long values.");
+    }
+
+    /** Returns the key of the provider with a URL, which may lack its scheme. */
+    public static String key(String owner, String url) {
+        return owner + "/" + url.substring(url.indexOf("://") < 0 ? 0 : url.indexOf("://") + 3);
+    }
+
+    @Override
+    public String key() {
+        return key(owner, url);
+    }
+
+    public Arn arn() {
+        return Arn.ofIam(owner, "oidc-provider" + key().substring(owner.length()));
+    }
+
+    public OidcProvider withClient(String client) {
+        Stream<String> all = Stream.concat(clientIds.stream(), Stream.of(client));
+        return new OidcProvider(id, owner, url, createdMs, all.distinct().toList(), thumbprints);
+    }
+
+    public OidcProvider withoutClient(String client) {
+        Stream<String> rest = clientIds.stream().filter(other -> !other.equals(client));
+        return new OidcProvider(id, owner, url, createdMs, rest.toList(), thumbprints);
+    }
+
+    public OidcProvider withThumbprints(List<String> other) {
+        return new OidcProvider(id, owner, url, createdMs, clientIds, other);
+    }
+}

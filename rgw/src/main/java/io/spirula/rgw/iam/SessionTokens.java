@@ -1,0 +1,60 @@
+package io.spirula.rgw.iam;
+
+import io.spirula.common.encoding.Bytes;
+import io.spirula.rgw.crypt.DataKey;
+import io.spirula.rgw.crypt.StreamEncryptor;
+import io.spirula.rgw.gateway.ObjectGateway;
+import io.spirula.rgw.message.S3Error;
+import io.spirula.rgw.store.StoreException;
+import java.util.Base64;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Seals sessions into tokens and opens them. All gateways of a store share the key, so each of them accepts the tokens
+ * of the others. A token is 16 random bytes, which its key is derived with, and the encrypted session.
+ */
+public record SessionTokens(ObjectGateway gateway) {
+    private static final String PURPOSE = "session-token/";
+    private static final int SALT_BYTES = 16;
+    private static final int TAG_BYTES = 16;
+    /** The limit of a session in bytes. Clients send its token as one header. */
+    private static final int MAX_BYTES = 4096;
+
+    /** Returns the token of a session. Fails with PackedPolicyTooLarge if its policies and tags are too long. */
+    public CompletableFuture<String> seal(StsSession session) {
+        Bytes plain = Bytes.of(IamJson.text(session));
+        S3Error.PACKED_POLICY_TOO_LARGE.throwIf(plain.size() > MAX_BYTES);
+        Bytes salt = Bytes.ofHex(gateway.uniqueName());
+        return gateway.masterKey().thenApply(key -> {
+            StreamEncryptor sealer = new StreamEncryptor(key.cipher(PURPOSE + salt.hex()));
+            sealer.add(plain); // less than a chunk
+            Bytes token = Bytes.concat(List.of(salt, sealer.finish()));
+            return Base64.getEncoder().encodeToString(token.toArray());
+        });
+    }
+
+    /** Returns the session of a token. Fails with InvalidToken if the token is not genuine, and with ExpiredToken. */
+    public CompletableFuture<StsSession> open(String token) {
+        return gateway.masterKey().thenApply(key -> {
+            StsSession session = open(token, key);
+            S3Error.EXPIRED_TOKEN.throwIf(gateway.clock().now().toEpochMilli() >= session.expiresMs());
+            return session;
+        });
+    }
+
+    private static StsSession open(String token, DataKey key) {
+        try {
+            Bytes bytes = Bytes.wrap(Base64.getDecoder().decode(token));
+            int length = bytes.size() - SALT_BYTES;
+            if (length > TAG_BYTES && length <= MAX_BYTES + TAG_BYTES) {
+                String salt = bytes.slice(0, SALT_BYTES).hex();
+                Bytes plain = key.cipher(PURPOSE + salt).open(0, bytes.slice(SALT_BYTES, length));
+                return IamJson.parse(plain.utf8(), StsSession.class);
+            }
+        } catch (StoreException | IllegalArgumentException e) {
+            // falls through to the same error
+        }
+        throw S3Error.INVALID_TOKEN.exception();
+    }
+}

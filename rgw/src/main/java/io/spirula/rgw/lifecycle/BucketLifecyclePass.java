@@ -1,0 +1,238 @@
+package io.spirula.rgw.lifecycle;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.spirula.common.encoding.Bytes;
+import io.spirula.rgw.gateway.Bucket;
+import io.spirula.rgw.gateway.EventCause;
+import io.spirula.rgw.gateway.ObjectListing;
+import io.spirula.rgw.gateway.ObjectGateway;
+import io.spirula.rgw.gateway.ObjectVersion;
+import io.spirula.rgw.gateway.BucketObjects;
+import io.spirula.rgw.gateway.MultipartUploads;
+import io.spirula.rgw.lifecycle.LifecycleConfiguration.Action;
+import io.spirula.rgw.message.S3Error;
+import io.spirula.rgw.message.S3Exception;
+import io.spirula.rgw.message.UriEncoding;
+import io.spirula.rgw.s3.lock.ObjectLock;
+import io.spirula.rgw.stream.Failures;
+import io.spirula.rgw.stream.Loop;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Applies the rules of one bucket to all its versions and uploads, page by page. Each page starts with the bucket's
+ * present rules. The next page is read before the versions of the last one are deleted, because it continues after the
+ * last of them, and because an object's last version on a page may not be its only one.
+ */
+final class BucketLifecyclePass {
+    private static final int PAGE = 1000;
+
+    /** The limit for the number of entries on a page times the characters of the rules, which bounds one reactor task. */
+    private static final int STEP_CHARS = 20_000_000;
+
+    /** The number of objects that are changed at the same time. */
+    private static final int CONCURRENT = 16;
+
+    private static final EventCause CAUSE = new EventCause("", "", "", "LifecycleTransition", "LifecycleExpiration");
+
+    private final ObjectGateway gateway;
+    private final Duration day;
+    private final LifecycleWorker.Lease lease;
+    private Bucket bucket;
+    private Instant arrivedUntil = Instant.MIN;
+
+    /** The key of the last version, the time when it was stored, and the number of its versions so far. */
+    private Bytes key = Bytes.EMPTY;
+
+    private Instant newerSince = Instant.EPOCH;
+    private int versions;
+
+    BucketLifecyclePass(ObjectGateway gateway, Bucket bucket, Duration day, LifecycleWorker.Lease lease) {
+        this.gateway = gateway;
+        this.bucket = bucket;
+        this.day = day;
+        this.lease = lease;
+    }
+
+    CompletableFuture<Void> run() {
+        LifecycleConfiguration rules = LifecycleConfiguration.of(bucket);
+        Bytes prefix = rules == null ? null : rules.commonPrefix();
+        if (rules == null || prefix == null) {
+            return completedFuture(null);
+        }
+        CompletableFuture<Void> uploads = rules.concernsUploads() ? abortUploads(rules, prefix) : completedFuture(null);
+        return uploads.thenCompose(x -> list(prefix, lease.cursor(), null))
+                .thenCompose(first -> Loop.follow(first, page -> process(prefix, page)));
+    }
+
+    /** Applies the present rules to a page. Returns the next page, or nothing if the pass ends. */
+    private CompletableFuture<Optional<ObjectListing>> process(Bytes prefix, ObjectListing page) {
+        return refresh().thenCompose(rules -> {
+            if (rules == null) {
+                return completedFuture(Optional.empty());
+            }
+            CompletableFuture<@Nullable ObjectListing> next =
+                    page.truncated() ? list(prefix, page.last(), page.lastVersion()) : completedFuture(null);
+            return next.thenCompose(following -> apply(rules, page, following)
+                    .thenCompose(x -> following == null ? completedFuture(false) : lease.renew(finished(page)))
+                    .thenApply(goesOn -> goesOn ? Optional.ofNullable(following) : Optional.empty()));
+        });
+    }
+
+    private CompletableFuture<ObjectListing> list(Bytes prefix, Bytes after, @Nullable String afterVersion) {
+        return gateway.objects(bucket)
+                .listVersions(new ObjectListing.Range(prefix, Bytes.EMPTY, after, afterVersion, pageSize()));
+    }
+
+    /** Returns fewer entries for longer rules, because the reactor compares a page with all rules in one step. */
+    private int pageSize() {
+        String rules = bucket.documents().getOrDefault(LifecycleConfiguration.DOCUMENT, "");
+        return Math.clamp(STEP_CHARS / (rules.length() + 1), 1, PAGE);
+    }
+
+    /** Reads the bucket again. Returns its rules, or null if the bucket or its rules are gone. */
+    private CompletableFuture<@Nullable LifecycleConfiguration> refresh() {
+        return gateway.replication()
+                .arrivedUntil()
+                .thenCompose(time -> {
+                    arrivedUntil = time;
+                    return gateway.buckets().findAgain(bucket);
+                })
+                .thenApply(found -> {
+                    if (found == null) {
+                        return null;
+                    }
+                    bucket = found;
+                    return LifecycleConfiguration.of(found);
+                });
+    }
+
+    /** Returns the last key of a page whose versions are all on this page or before it. */
+    private Bytes finished(ObjectListing page) {
+        for (ObjectListing.Entry entry : page.entries().reversed()) {
+            if (!entry.key().equals(page.last())) {
+                return entry.key();
+            }
+        }
+        return lease.cursor();
+    }
+
+    private CompletableFuture<Void> apply(LifecycleConfiguration rules, ObjectListing page, @Nullable ObjectListing following) {
+        Instant now = gateway.clock().now();
+        BucketObjects objects = gateway.objects(bucket, CAUSE, null);
+        List<List<Supplier<CompletableFuture<?>>>> changes = new ArrayList<>();
+        List<ObjectListing.Entry> entries = page.entries();
+        for (int i = 0; i < entries.size(); i++) {
+            ObjectListing.Entry entry = entries.get(i);
+            ObjectListing.Entry next = i + 1 < entries.size()
+                    ? entries.get(i + 1)
+                    : following == null || following.entries().isEmpty()
+                            ? null
+                            : following.entries().getFirst();
+            if (i == 0 || !entry.key().equals(key)) {
+                if (!entry.key().equals(key)) {
+                    key = entry.key();
+                    versions = 0;
+                    newerSince = now; // The page lacks the current version if the key was created while it was read.
+                }
+                changes.add(new ArrayList<>());
+            }
+            ObjectVersion version = entry.version();
+            LifecycleCandidate candidate = new LifecycleCandidate(
+                    key,
+                    version,
+                    entry.latest(),
+                    entry.latest() && (next == null || !next.key().equals(key)),
+                    entry.latest() ? version.modified() : newerSince,
+                    Math.max(0, versions - 1));
+            versions++;
+            newerSince = version.modified();
+            Action action = rules.action(candidate, now, day);
+            if (action != null) {
+                changes.getLast().add(() -> apply(objects, candidate, action, now));
+            }
+        }
+        return runAll(changes);
+    }
+
+    private CompletableFuture<?> apply(BucketObjects objects, LifecycleCandidate candidate, Action action, Instant now) {
+        ObjectVersion version = candidate.version();
+        return switch (action) {
+            case Action.Move(String storageClass) ->
+                objects.transition(candidate.key(), version, storageClass)
+                        .handle((moved, error) -> error == null || skip(candidate, Failures.cause(error)));
+            case Action.Expire() -> expire(objects, candidate, now);
+        };
+    }
+
+    /** Leaves an object to the next day's pass. Damaged data or a full pool must not keep others from expiring. */
+    private boolean skip(LifecycleCandidate candidate, Throwable error) {
+        if (!(error instanceof S3Exception)) {
+            String reason = UriEncoding.encodePath(candidate.key().utf8()) + ": " + error;
+            gateway.background()
+                    .failed("move objects of bucket " + bucket.name() + " to another storage class", reason);
+        }
+        return false;
+    }
+
+    private CompletableFuture<?> expire(BucketObjects objects, LifecycleCandidate candidate, Instant now) {
+        ObjectVersion version = candidate.version();
+        Consumer<@Nullable ObjectVersion> unchanged = present -> {
+            S3Error.PRECONDITION_FAILED.throwUnless(version.equals(present));
+        };
+        if (candidate.latest() && !version.deleteMarker()) {
+            return objects.expire(candidate.key(), unchanged);
+        }
+        if (candidate.latest() && !version.modified().isBefore(arrivedUntil)) {
+            // The versions that this marker hides may still be on their way from another zone.
+            return completedFuture(null);
+        }
+        // Since the page was read, a client may have restored the version by deleting the newer ones.
+        BucketObjects.Rank rank = candidate.latest() ? BucketObjects.Rank.ONLY : BucketObjects.Rank.OLDER;
+        return objects.deleteVersion(candidate.key(), version.id(), rank, present -> {
+            unchanged.accept(present);
+            ObjectLock.checkDelete(version, now, false);
+        });
+    }
+
+    private CompletableFuture<Void> abortUploads(LifecycleConfiguration rules, Bytes prefix) {
+        MultipartUploads uploads = gateway.objects(bucket).uploads();
+        Instant now = gateway.clock().now();
+        ObjectListing.Range first = ObjectListing.Range.first(prefix, pageSize());
+        return Loop.follow(
+                first,
+                range -> uploads.list(range).thenCompose(page -> {
+                    List<List<Supplier<CompletableFuture<?>>>> changes = new ArrayList<>();
+                    for (MultipartUploads.UploadPage.Entry entry : page.uploads()) {
+                        LifecycleConfiguration.Expiry expiry = rules.expiry(entry.key(), entry.upload(), day);
+                        if (expiry != null && !expiry.date().isAfter(now)) {
+                            changes.add(List.of(() -> uploads.abort(entry.key(), entry.upload())));
+                        }
+                    }
+                    return runAll(changes)
+                            .thenApply(x -> page.more()
+                                    ? Optional.of(range.behind(page.last(), page.lastId()))
+                                    : Optional.empty());
+                }));
+    }
+
+    /** Runs the changes of several objects at the same time, and those of one object in turn. */
+    private static CompletableFuture<Void> runAll(List<List<Supplier<CompletableFuture<?>>>> changes) {
+        return Loop.each(changes, CONCURRENT, ofObject -> Loop.each(ofObject, BucketLifecyclePass::unlessRefused));
+    }
+
+    /** Runs a change. Succeeds if the object is locked or has changed: the next day's pass looks at it again. */
+    private static CompletableFuture<Void> unlessRefused(Supplier<CompletableFuture<?>> change) {
+        return change.get()
+                .thenAccept(x -> {})
+                .exceptionallyCompose(Failures.on(S3Exception.class, CompletableFuture::allOf));
+    }
+}

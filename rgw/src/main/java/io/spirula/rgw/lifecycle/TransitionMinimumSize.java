@@ -1,0 +1,36 @@
+package io.spirula.rgw.lifecycle;
+
+import io.spirula.rgw.message.S3Error;
+import org.jspecify.annotations.Nullable;
+
+/** The setting that keeps objects of less than 128 KiB from transitions, unless a rule selects objects by size. */
+public enum TransitionMinimumSize {
+    /** Objects of all sizes move, as on Ceph. */
+    NONE,
+    /** Small objects never move. */
+    ALL_CLASSES,
+    /** Small objects move to the classes for archives only. */
+    BY_CLASS;
+
+    /** The name of the header, and of the bucket's document that keeps its value. */
+    public static final String HEADER = "x-amz-transition-default-minimum-object-size";
+
+    private static final long BYTES = 128 << 10;
+
+    /** Reads the header's value. Fails with InvalidRequest. */
+    public static TransitionMinimumSize of(@Nullable String value) {
+        return switch (value) {
+            case null -> NONE;
+            case "all_storage_classes_128K" -> ALL_CLASSES;
+            case "varies_by_storage_class" -> BY_CLASS;
+            default -> throw S3Error.INVALID_REQUEST.exception("The value of " + HEADER + " is not known.");
+        };
+    }
+
+    /** Returns whether an object may move to a storage class. */
+    boolean allows(long sizeBytes, String storageClass) {
+        return sizeBytes >= BYTES
+                || this == NONE
+                || this == BY_CLASS && (storageClass.equals("GLACIER") || storageClass.equals("DEEP_ARCHIVE"));
+    }
+}

@@ -1,0 +1,61 @@
+package io.spirula.rgw.message;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/** The parameters of a request's query, decoded, in the order in which they arrived. */
+public final class QueryParameters {
+    /** One parameter. The value is empty if the parameter has none. */
+    public record Parameter(String name, String value) {}
+
+    private final List<Parameter> parameters = new ArrayList<>();
+
+    /** The lengths of the names as bits, modulo 64. Most look-ups are for absent names, and end here. */
+    private long nameLengths;
+
+    /** Parses the part of a URI after the question mark. */
+    public QueryParameters(String raw) {
+        this(raw, text -> UriEncoding.decode(text, true));
+    }
+
+    /** Parses a query, and converts its names and values with a function. */
+    public QueryParameters(String raw, UnaryOperator<String> convert) {
+        for (String part : raw.split("&")) {
+            if (!part.isEmpty()) {
+                int equals = part.indexOf('=');
+                String name = equals < 0 ? part : part.substring(0, equals);
+                String value = equals < 0 ? "" : part.substring(equals + 1);
+                parameters.add(new Parameter(convert.apply(name), convert.apply(value)));
+                nameLengths |= 1L << parameters.getLast().name.length();
+            }
+        }
+    }
+
+    /** Returns the first value of a parameter, or null if the query does not have it. */
+    public @Nullable String get(String name) {
+        if ((nameLengths & 1L << name.length()) == 0) {
+            return null;
+        }
+        for (Parameter p : parameters) {
+            if (p.name.equals(name)) {
+                return p.value;
+            }
+        }
+        return null;
+    }
+
+    public String get(String name, String otherwise) {
+        String value = get(name);
+        return value == null ? otherwise : value;
+    }
+
+    public boolean has(String name) {
+        return get(name) != null;
+    }
+
+    public List<Parameter> all() {
+        return parameters;
+    }
+}

@@ -1,0 +1,100 @@
+package io.spirula.rgw.notification;
+
+import io.spirula.rgw.gateway.ObjectGateway;
+import io.spirula.rgw.gateway.DocumentStore;
+import io.spirula.rgw.message.S3Error;
+import io.spirula.rgw.message.UriEncoding;
+import io.spirula.rgw.policy.Arn;
+import io.spirula.rgw.stream.Loop;
+import io.spirula.rgw.stream.Step;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/** The topics of all tenants. */
+public record TopicRegistry(ObjectGateway gateway) {
+    private static final String KIND = "topic";
+
+    /** The number of topics of a user or an IAM account. */
+    static final int MAX_OWNED = 1000;
+
+    private static final int ATTEMPTS = 100;
+
+    /** Returns the name of a topic as a resource. */
+    public Arn arn(String tenant, String name) {
+        return new Arn("aws", "sns", ObjectGateway.REGION, tenant, name);
+    }
+
+    /** Returns a topic, or null if there is none. */
+    public CompletableFuture<@Nullable Topic> find(Arn arn) {
+        return gateway.settings()
+                .find(KIND, key(arn))
+                .thenApply(stored -> stored == null ? null : Topic.of(arn, stored));
+    }
+
+    /**
+     * Creates, changes or removes a topic. Fails with LimitExceeded if its owner would have too many.
+     *
+     * @param edit gets the present topic or null, and returns the new one or null
+     */
+    public CompletableFuture<Void> update(Arn arn, UnaryOperator<@Nullable Topic> edit) {
+        return update(arn, edit, ATTEMPTS);
+    }
+
+    private CompletableFuture<Void> update(Arn arn, UnaryOperator<@Nullable Topic> edit, int attempts) {
+        S3Error.OPERATION_ABORTED.throwIf(attempts == 0);
+        return gateway.settings()
+                .find(KIND, key(arn))
+                .thenCompose(stored -> {
+                    Topic before = stored == null ? null : Topic.of(arn, stored);
+                    Topic after = edit.apply(before);
+                    if (before == null && after == null) {
+                        return CompletableFuture.completedFuture(true);
+                    }
+                    var change = new DocumentStore.Edit(key(arn), stored, after == null ? null : after.toDocument());
+                    if (before == null && after != null) {
+                        return commit(change, after.owner(), 1);
+                    }
+                    return before != null && after == null
+                            ? commit(change, before.owner(), -1)
+                            : gateway.settings().replace(KIND, List.of(change));
+                })
+                .thenCompose(done -> done ? CompletableFuture.allOf() : update(arn, edit, attempts - 1));
+    }
+
+    /** Stores a change together with the new number of the owner's topics. */
+    private CompletableFuture<Boolean> commit(DocumentStore.Edit change, String owner, int added) {
+        String name = "count-" + UriEncoding.encode(owner); // Without a slash, it is not the key of any topic.
+        return gateway.settings().find(KIND, name).thenCompose(stored -> {
+            int count = (stored == null ? 0 : Integer.parseInt(stored)) + added;
+            S3Error.LIMIT_EXCEEDED.throwIf(count > MAX_OWNED, "A user can have up to " + MAX_OWNED + " topics.");
+            var counted = new DocumentStore.Edit(name, stored, count > 0 ? Integer.toString(count) : null);
+            return gateway.settings().replace(KIND, List.of(change, counted));
+        });
+    }
+
+    /** Returns up to {@code max} topics of a tenant with names above {@code after}. */
+    public CompletableFuture<List<Topic>> list(String tenant, String after, int max) {
+        List<Topic> found = new ArrayList<>();
+        String prefix = tenant + "/";
+        return Loop.iterate(
+                prefix + after,
+                last -> gateway.settings().list(KIND, last, max).thenApply(page -> {
+                    page.forEach((key, document) -> {
+                        if (key.startsWith(prefix) && found.size() < max) {
+                            found.add(Topic.of(arn(tenant, key.substring(prefix.length())), document));
+                        }
+                    });
+                    boolean more = found.size() < max
+                            && !page.isEmpty()
+                            && page.lastEntry().getKey().startsWith(prefix);
+                    return more ? Step.next(page.lastEntry().getKey()) : Step.last(found);
+                }));
+    }
+
+    private static String key(Arn arn) {
+        return arn.account() + "/" + arn.resource();
+    }
+}

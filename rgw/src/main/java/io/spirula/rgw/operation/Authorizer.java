@@ -1,0 +1,258 @@
+package io.spirula.rgw.operation;
+
+import io.spirula.rgw.gateway.ObjectAttributeNames;
+import io.spirula.rgw.gateway.Bucket;
+import io.spirula.rgw.gateway.ObjectVersion;
+import io.spirula.rgw.gateway.User;
+import io.spirula.rgw.message.S3Error;
+import io.spirula.rgw.message.S3Exception;
+import io.spirula.rgw.policy.AccessControlList;
+import io.spirula.rgw.policy.Action;
+import io.spirula.rgw.policy.Arn;
+import io.spirula.rgw.policy.BucketAccessSettings;
+import io.spirula.rgw.policy.PolicyDecision;
+import io.spirula.rgw.policy.ConditionContext;
+import io.spirula.rgw.policy.ObjectOwnership;
+import io.spirula.rgw.policy.PolicyCache;
+import io.spirula.rgw.policy.PublicAccessBlock;
+import io.spirula.rgw.policy.Requester;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/** Decides whether the sender of a call may do something. */
+public final class Authorizer {
+    /** The document of a bucket's policy, in JSON. */
+    public static final String POLICY = "policy";
+
+    /** The document that exists if the bucket's policy also keeps the owner from changing the policy. */
+    public static final String POLICY_BINDS_OWNER = "policy-binds-owner";
+
+    /** The document of a bucket's {@link PublicAccessBlock}, as text. */
+    public static final String PUBLIC_ACCESS_BLOCK = "publicAccessBlock";
+
+    /** The document of a bucket's {@link ObjectOwnership}, which is its name. */
+    public static final String OWNERSHIP_CONTROLS = "ownershipControls";
+
+    private final PolicyCache policies = new PolicyCache();
+
+    /**
+     * Checks an action on the bucket or the object that a call addresses. Fails with AccessDenied if it is not allowed,
+     * and with an error such as NoSuchKey if it needs an object that does not exist.
+     *
+     * @return the call, with the version that it concerns if the action needs an existing object
+     */
+    public CompletableFuture<RequestContext> authorize(RequestContext call, Action action) {
+        S3Error.ACCESS_DENIED.throwUnless(call.caller().key().allows(action));
+        if (action == Action.LIST_ALL_MY_BUCKETS || action == Action.CREATE_BUCKET) {
+            Arn bucket = Arn.ofBucket(call.target().tenant(), call.target().bucket());
+            S3Error.ACCESS_DENIED.throwUnless(isAllowedOwn(call, action, bucket));
+            return CompletableFuture.completedFuture(call);
+        }
+        call.bucket(); // fails if it does not exist
+        if (!action.needsObject()) {
+            require(call, action);
+            return CompletableFuture.completedFuture(call);
+        }
+        boolean isRead = action == Action.GET_OBJECT && call.request().method().equals("GET");
+        CompletableFuture<@Nullable ObjectVersion> found = isRead
+                ? call.objects().findWithData(call.key(), call.versionId())
+                : call.objects().find(call.key(), call.versionId());
+        return found.thenApply(version -> {
+            RequestContext loaded = call.with(version);
+            if (version == null || version.deleteMarker()) {
+                throw missing(loaded);
+            }
+            require(loaded, action);
+            return loaded;
+        });
+    }
+
+    /**
+     * Returns whether the sender's own policies allow an action. Only members of IAM accounts and roles need any for
+     * what is theirs.
+     */
+    public boolean isAllowedOwn(RequestContext call, Action action, Arn resource) {
+        if (!call.caller().key().allows(action)) {
+            return false;
+        }
+        Requester requester = call.caller().requester();
+        PolicyDecision decision = requester.decide(action, resource, ConditionContextBuilder.of(call));
+        return decision == PolicyDecision.ALLOW || decision == PolicyDecision.PASS && !requester.needsPolicy();
+    }
+
+    /**
+     * Returns the error for an object that does not exist. Only senders that may list the bucket learn that the object
+     * is missing.
+     */
+    private S3Exception missing(RequestContext call) {
+        Bucket bucket = call.bucket();
+        ConditionContext facts = ConditionContextBuilder.of(call).add("s3:prefix", call.key().utf8());
+        Arn resource = Arn.ofBucket(bucket.tenant(), bucket.name());
+        if (!call.caller().isAdministrator()
+                && !call.caller().requester().mayAccess(settings(bucket), null, Action.LIST_BUCKET, resource, facts)) {
+            return S3Error.ACCESS_DENIED.exception();
+        }
+        boolean current = call.versionId() == null;
+        ObjectVersion marker = call.version();
+        if (marker == null) {
+            return new S3Exception(current ? S3Error.NO_SUCH_KEY : S3Error.NO_SUCH_VERSION)
+                    .with("Key", call.key().utf8())
+                    .withHeader("x-amz-delete-marker", "false");
+        }
+        if (!current && call.headers().has("x-amz-copy-source")) {
+            return S3Error.INVALID_REQUEST.exception("A delete marker cannot be copied.");
+        }
+        return new S3Exception(current ? S3Error.NO_SUCH_KEY : S3Error.METHOD_NOT_ALLOWED)
+                .with("Key", call.key().utf8())
+                .withHeader("x-amz-delete-marker", "true")
+                .withHeader("x-amz-version-id", marker.id());
+    }
+
+    /** Fails if the bucket's owner is suspended, unless an administrator sends the request. */
+    public CompletableFuture<Void> checkOwner(RequestContext call) {
+        Bucket bucket = call.found();
+        User sender = call.caller().ownUser();
+        if (bucket == null || sender != null && (sender.id().equals(bucket.owner()) || sender.isAdministrator())) {
+            return CompletableFuture.allOf();
+        }
+        return call.users().find(bucket.owner()).thenAccept(owner -> {
+            S3Error.USER_SUSPENDED.throwIf(owner != null && owner.suspended());
+        });
+    }
+
+    /** Checks an action on the call's bucket and version. Throws AccessDenied if it is not allowed. */
+    public void require(RequestContext call, Action action) {
+        S3Error.ACCESS_DENIED.throwUnless(isAllowed(call, action));
+    }
+
+    /** Throws AccessDenied if the sender may do an action with no object or version of the call's bucket. */
+    public void requireForAnyKey(RequestContext call, Action action) {
+        S3Error.ACCESS_DENIED.throwUnless(call.caller().key().allows(action));
+        BucketAccessSettings bucket = settings(call.bucket());
+        Requester requester = call.caller().requester();
+        if (!call.caller().isAdministrator()
+                && !requester.couldAccess(bucket, action)
+                && !requester.couldAccess(bucket, action.ofVersion())) {
+            throw S3Error.ACCESS_DENIED.exception();
+        }
+    }
+
+    /** Returns whether the sender may do an action on the call's bucket and version. */
+    public boolean isAllowed(RequestContext call, Action action) {
+        ObjectVersion version = call.version();
+        return isAllowed(
+                call, action, version == null ? null : AccessControlList.ofStored(version.acl(), version.owner()));
+    }
+
+    /** Returns whether the sender may do an action on the call's object, which has the given ACL. */
+    public boolean isAllowed(RequestContext call, Action action, @Nullable AccessControlList objectAcl) {
+        if (!call.caller().key().allows(action)) {
+            return false;
+        }
+        Bucket bucket = call.bucket();
+        Requester requester = call.caller().requester();
+        return call.caller().isAdministrator()
+                || requester.mayAccess(
+                        settings(bucket),
+                        objectAcl,
+                        exact(call, action),
+                        resource(call),
+                        ConditionContextBuilder.of(call, action));
+    }
+
+    /** Returns whether the sender may do an action only because of an ACL. The action must be allowed. */
+    public boolean needsAcl(RequestContext call, Action action) {
+        Requester requester = call.caller().requester();
+        return !call.caller().isAdministrator()
+                && requester.needsAcl(
+                        settings(call.bucket()), exact(call, action), resource(call), ConditionContextBuilder.of(call, action));
+    }
+
+    /** Returns the action for one version if the call names one. */
+    private static Action exact(RequestContext call, Action action) {
+        return call.versionId() == null ? action : action.ofVersion();
+    }
+
+    private static Arn resource(RequestContext call) {
+        Bucket bucket = call.bucket();
+        return call.key().isEmpty()
+                ? Arn.ofBucket(bucket.tenant(), bucket.name())
+                : Arn.ofObject(bucket.tenant(), bucket.name(), call.key().utf8());
+    }
+
+    /**
+     * Checks an action on a resource that is neither a bucket nor an object, such as a user. Throws AccessDenied unless
+     * a policy allows it.
+     */
+    public void require(RequestContext call, Action action, Arn resource) {
+        S3Error.ACCESS_DENIED.throwUnless(call.caller().key().allows(action));
+        if (call.caller().requester().decide(action, resource, ConditionContextBuilder.of(call)) != PolicyDecision.ALLOW) {
+            throw S3Error.ACCESS_DENIED.exception();
+        }
+    }
+
+    /** Returns the settings of a bucket that decide who may use it. */
+    public BucketAccessSettings settings(Bucket bucket) {
+        String policy = bucket.document(POLICY);
+        String block = bucket.document(PUBLIC_ACCESS_BLOCK);
+        String ownership = bucket.document(OWNERSHIP_CONTROLS);
+        return new BucketAccessSettings(
+                AccessControlList.ofStored(bucket.acl(), bucket.owner()),
+                policy == null ? null : policies.ofBucket(policy, bucket.tenant(), bucket.name()),
+                bucket.document(POLICY_BINDS_OWNER) != null,
+                block == null ? PublicAccessBlock.NONE : PublicAccessBlock.of(block),
+                ownership == null
+                        ? ObjectOwnership.OBJECT_WRITER
+                        : Objects.requireNonNull(ObjectOwnership.named(ownership)));
+    }
+
+    /** Fails with AccessDenied if a policy denies an action that the request includes and that needs no grant. */
+    public void requireNotDenied(RequestContext call, Action action) {
+        S3Error.ACCESS_DENIED.throwIf(!call.caller().isAdministrator()
+                && call.caller()
+                        .requester()
+                        .isDenied(settings(call.bucket()), action, resource(call), ConditionContextBuilder.of(call)));
+    }
+
+    /**
+     * Checks a copy again, like an upload that names the tags of its source. S3 defines {@code s3:RequestObjectTag} as
+     * the tags that are added to the object. Fails with AccessDenied.
+     */
+    public void requireForCopiedTags(RequestContext call, Map<String, String> tags) {
+        if (call.caller().isAdministrator()) {
+            return;
+        }
+        Requester requester = call.caller().requester();
+        BucketAccessSettings bucket = settings(call.bucket());
+        Arn object = resource(call);
+        S3Error.ACCESS_DENIED.throwUnless(
+                requester.mayAccess(bucket, null, Action.PUT_OBJECT, object, ConditionContextBuilder.ofCopy(call, tags)));
+        S3Error.ACCESS_DENIED.throwIf(
+                requester.isDenied(bucket, Action.PUT_OBJECT_TAGGING, object, ConditionContextBuilder.ofCopy(call, tags)));
+    }
+
+    /** Fails with AccessDenied if a policy denies an action on the call's object or version, whichever it names. */
+    public void requireNotDeniedForVersion(RequestContext call, Action action) {
+        requireNotDenied(call, exact(call, action));
+    }
+
+    /**
+     * Fails with AccessDenied if a policy denies an action because of the tags of the version that it deletes or
+     * replaces. Such actions are authorized before the version is read.
+     */
+    public void requireNotDeniedByTags(RequestContext call, Action action, @Nullable ObjectVersion present) {
+        if (present != null
+                && present.attribute(ObjectAttributeNames.TAGS) != null
+                && call.caller().requester().asksForExistingTags(settings(call.bucket()))) {
+            requireNotDeniedForVersion(call.with(present), action);
+        }
+    }
+
+    /** Fails with AccessDenied if the sender's policies deny an action that the creation of a resource includes. */
+    public void requireNotDenied(RequestContext call, Action action, Arn created) {
+        S3Error.ACCESS_DENIED.throwIf(!call.caller().isAdministrator()
+                && call.caller().requester().decide(action, created, ConditionContextBuilder.of(call)) == PolicyDecision.DENY);
+    }
+}

@@ -1,0 +1,68 @@
+package io.spirula.rgw.operation;
+
+import io.spirula.common.encoding.Bytes;
+import io.spirula.rgw.gateway.Bucket;
+import io.spirula.rgw.message.Response;
+import io.spirula.rgw.message.S3Error;
+import io.spirula.rgw.message.S3Exception;
+import io.spirula.rgw.xml.XmlElement;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A configuration of buckets that is one XML document, with the operations that read, replace and remove it.
+ *
+ * @param name the subresource, which is also the name of the stored document
+ * @param root the name of the document's root element
+ * @param missing the error if a bucket does not have the configuration
+ * @param check throws an {@link S3Exception} if a new document is not valid
+ */
+public record BucketXmlConfiguration(String name, String root, S3Error missing, Consumer<XmlElement> check) {
+    private static final int MAX_CHARS = 64 << 10;
+
+    /** Enough for 1,000 rules. */
+    private static final int MAX_LIFECYCLE_CHARS = 1_000_000;
+
+    /** Returns a bucket's document, or null if it has none. */
+    public @Nullable XmlElement of(Bucket bucket) {
+        String stored = bucket.document(name);
+        return stored == null ? null : XmlElement.ofStored(stored, root);
+    }
+
+    public CompletableFuture<Response> get(RequestContext call) {
+        String stored = call.bucketDocument(name, missing);
+        return CompletableFuture.completedFuture(Response.of(200, "application/xml", Bytes.of(stored)));
+    }
+
+    public CompletableFuture<Response> put(RequestContext call) {
+        return call.xml(root).thenCompose(document -> store(call, document));
+    }
+
+    /** Checks a new document and replaces the bucket's one. */
+    public CompletableFuture<Response> store(RequestContext call, XmlElement document) {
+        check.accept(document);
+        String text = text(document);
+        return call.updateBucket(200, bucket -> bucket.withDocument(name, text));
+    }
+
+    public CompletableFuture<Response> delete(RequestContext call) {
+        return call.updateBucket(204, bucket -> bucket.withDocument(name, null));
+    }
+
+    /** Returns a document as it is stored. Gateways keep it in memory with its bucket, so its length is limited. */
+    public String text(XmlElement document) {
+        return checked(document.toDocument(), root, name.equals("lifecycle") ? MAX_LIFECYCLE_CHARS : MAX_CHARS);
+    }
+
+    /** Returns the text of a document that an operation has written itself. Fails like {@link #text}. */
+    public static String checked(String text, String root) {
+        return checked(text, root, MAX_CHARS);
+    }
+
+    private static String checked(String text, String root, int maxChars) {
+        S3Error.MAX_MESSAGE_LENGTH_EXCEEDED.throwIf(text.length() > maxChars);
+        XmlElement.ofStored(text, root); // XML 1.1 has characters that could not be read again.
+        return text;
+    }
+}

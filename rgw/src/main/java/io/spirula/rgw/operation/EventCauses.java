@@ -1,0 +1,43 @@
+package io.spirula.rgw.operation;
+
+import io.spirula.rgw.gateway.EventCause;
+import io.spirula.rgw.message.QueryParameters;
+import java.util.Map;
+
+/** Finds the event that a request causes. */
+public final class EventCauses {
+    /**
+     * The header in which an operation finds the id of its request. No client can send or sign a header with this name.
+     */
+    public static final String REQUEST_ID = ":request-id";
+
+    /** The events of requests that change a subresource. Changes of others cause no event. */
+    private static final Map<String, String> SUBRESOURCES = Map.of(
+            "PUT tagging", "ObjectTagging:Put",
+            "DELETE tagging", "ObjectTagging:Delete",
+            "PUT acl", "ObjectAcl:Put",
+            "POST uploadId", "ObjectCreated:CompleteMultipartUpload",
+            "PUT retention", "",
+            "PUT legal-hold", "");
+
+    private EventCauses() {}
+
+    static EventCause of(RequestContext call) {
+        return new EventCause(
+                call.userId(), call.request().peer(), call.headers().get(REQUEST_ID, ""), event(call), "ObjectRemoved");
+    }
+
+    private static String event(RequestContext call) {
+        String method = call.request().method();
+        for (QueryParameters.Parameter parameter : call.query().all()) {
+            String event = SUBRESOURCES.get(method + " " + parameter.name());
+            if (event != null) {
+                return event;
+            }
+        }
+        if (method.equals("POST")) {
+            return "ObjectCreated:Post";
+        }
+        return call.headers().has("x-amz-copy-source") ? "ObjectCreated:Copy" : "ObjectCreated:Put";
+    }
+}

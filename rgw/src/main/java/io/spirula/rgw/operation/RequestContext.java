@@ -1,0 +1,210 @@
+package io.spirula.rgw.operation;
+
+import io.spirula.common.encoding.Bytes;
+import io.spirula.rgw.auth.AuthenticatedRequest;
+import io.spirula.rgw.checksum.ChecksummedBody;
+import io.spirula.rgw.checksum.VerifiedSource;
+import io.spirula.rgw.gateway.Bucket;
+import io.spirula.rgw.gateway.BucketRegistry;
+import io.spirula.rgw.gateway.ObjectGateway;
+import io.spirula.rgw.gateway.ObjectVersion;
+import io.spirula.rgw.gateway.BucketObjects;
+import io.spirula.rgw.gateway.User;
+import io.spirula.rgw.gateway.UserRegistry;
+import io.spirula.rgw.gateway.Versioning;
+import io.spirula.rgw.iam.Caller;
+import io.spirula.rgw.message.RequestBodyBudget;
+import io.spirula.rgw.message.Headers;
+import io.spirula.rgw.message.QueryParameters;
+import io.spirula.rgw.message.Request;
+import io.spirula.rgw.message.Response;
+import io.spirula.rgw.message.S3Error;
+import io.spirula.rgw.policy.EvaluationBudget;
+import io.spirula.rgw.store.ThrottledTable;
+import io.spirula.rgw.stream.ByteSource;
+import io.spirula.rgw.stream.UserThrottle;
+import io.spirula.rgw.xml.RequestXmlSchema;
+import io.spirula.rgw.xml.XmlElement;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An authenticated S3 request with its bucket, its key and the services that an operation needs.
+ *
+ * @param sender the request with its decoded body
+ * @param caller the sender with its rights
+ * @param memory counts the request's document until the operation ends
+ * @param keepAlive answers early if the operation takes long
+ * @param budget bounds the evaluation of policies
+ * @param pace counts the work against the sender
+ * @param found the bucket; null if the request addresses none, or one that does not exist yet
+ * @param version the version that the request concerns, if its action depends on an existing object
+ */
+public record RequestContext(
+        ObjectGateway gateway,
+        Authorizer access,
+        AuthenticatedRequest sender,
+        Caller caller,
+        RequestBodyBudget.Share memory,
+        ResponseKeepAlive keepAlive,
+        EvaluationBudget budget,
+        UserThrottle pace,
+        RequestTarget target,
+        @Nullable Bucket found,
+        @Nullable ObjectVersion version) {
+    /** The largest XML or JSON document that a request may have. */
+    private static final int MAX_DOCUMENT_BYTES = 4 << 20;
+
+    public Request request() {
+        return sender.request();
+    }
+
+    public QueryParameters query() {
+        return request().query();
+    }
+
+    public Headers headers() {
+        return request().headers();
+    }
+
+    /** Returns the bucket that the request addresses. */
+    public Bucket bucket() {
+        if (found == null) {
+            throw S3Error.NO_SUCH_BUCKET.ofBucket(target.bucket());
+        }
+        return found;
+    }
+
+    public Bytes key() {
+        return target.key();
+    }
+
+    public BucketObjects objects() {
+        return gateway.objects(bucket(), EventCauses.of(this), user(), pace);
+    }
+
+    public BucketRegistry buckets() {
+        return gateway.buckets(pace);
+    }
+
+    public UserRegistry users() {
+        return new UserRegistry(new ThrottledTable(gateway.users().table(), pace));
+    }
+
+    /** Returns one of the bucket's documents. Fails with {@code missing} if the bucket does not have it. */
+    public String bucketDocument(String name, S3Error missing) {
+        String stored = bucket().document(name);
+        if (stored == null) {
+            throw missing.ofBucket(bucket().name());
+        }
+        return stored;
+    }
+
+    /** Changes the bucket, and returns a response with this status and no body. */
+    public CompletableFuture<Response> updateBucket(int status, UnaryOperator<Bucket> edit) {
+        return buckets().update(bucket(), edit).thenApply(x -> Response.of(status));
+    }
+
+    /** Returns the id of the version that the request addresses, or null if it is for the current one. */
+    public @Nullable String versionId() {
+        return target.versionId();
+    }
+
+    /** Adds the id of a version to a response, unless the bucket has never had versions. */
+    public Response withVersionId(Response response, ObjectVersion of) {
+        return bucket().versioning() == Versioning.OFF ? response : response.with("x-amz-version-id", of.id());
+    }
+
+    /** Returns the existing version that the request concerns. */
+    public ObjectVersion object() {
+        if (version == null) {
+            throw S3Error.NO_SUCH_KEY.exception().with("Key", key().utf8());
+        }
+        return version;
+    }
+
+    /** Returns the user or the IAM account that owns what the request creates; null if the request is anonymous. */
+    public @Nullable User user() {
+        return caller.owner();
+    }
+
+    /** Fails with MissingContentLength unless the request tells where its data ends. */
+    public void requireLength() {
+        S3Error.MISSING_CONTENT_LENGTH.throwIf(sender.length() < 0 && !headers().has("transfer-encoding"));
+    }
+
+    /** Fails with EntityTooLarge if one request must not store this much. */
+    public void checkSize(long bytes) {
+        S3Error.ENTITY_TOO_LARGE.throwIf(bytes > gateway.maxPutBytes());
+    }
+
+    /** Returns the data of an upload, which fails like {@link #checkSize}: at once if its length is known. */
+    public ByteSource limited(ByteSource data) {
+        checkSize(sender.length());
+        return gateway.maxPutBytes() == ObjectGateway.MAX_PUT_BYTES
+                ? data // The store enforces this limit itself.
+                : VerifiedSource.ofSize(data, this::checkSize, size -> {});
+    }
+
+    /** Returns the ID of the owner of what the request creates, or the name of the anonymous user. */
+    public String userId() {
+        User user = user();
+        return user == null ? "anonymous" : user.id();
+    }
+
+    /** Returns the tenant of the buckets that the sender names without one. */
+    public String tenant() {
+        return caller.tenant();
+    }
+
+    public RequestContext with(@Nullable ObjectVersion other) {
+        return new RequestContext(gateway, access, sender, caller, memory, keepAlive, budget, pace, target, found, other);
+    }
+
+    /** Returns the same call for another object of the bucket. */
+    public RequestContext at(Bytes key, @Nullable String versionId) {
+        RequestTarget other = new RequestTarget(target.tenant(), target.bucket(), key, versionId);
+        return new RequestContext(gateway, access, sender, caller, memory, keepAlive, budget, pace, other, found, null);
+    }
+
+    /** Returns the same call for an object of another bucket. */
+    public RequestContext at(RequestTarget other, Bucket bucket) {
+        return new RequestContext(gateway, access, sender, caller, memory, keepAlive, budget, pace, other, bucket, null);
+    }
+
+    /**
+     * Reads the whole body, which is an XML or JSON document, and verifies the checksums that the request declares.
+     * Fails with MaxMessageLengthExceeded if it is too long, and with SlowDown if there is no memory for it.
+     */
+    public CompletableFuture<Bytes> document() {
+        return document(MAX_DOCUMENT_BYTES);
+    }
+
+    /** Reads the body like {@link #document()}, and parses it as XML with this root element. */
+    public CompletableFuture<XmlElement> xml(String root) {
+        return document().thenApply(body -> RequestXmlSchema.parse(body, root));
+    }
+
+    CompletableFuture<Bytes> document(int maxBytes) {
+        return memory.read(new ChecksummedBody(request().body(), headers(), sender.trailer(), List.of()), maxBytes);
+    }
+
+    /** Reads the document of a request whose checksum headers are those of an object. */
+    public CompletableFuture<Bytes> documentAboutObject() {
+        return memory.read(request().body(), MAX_DOCUMENT_BYTES);
+    }
+
+    /**
+     * Changes what is stored with the call's version. Fails with OperationAborted if another object has taken its
+     * place, to which the sender's rights may not extend.
+     */
+    public CompletableFuture<ObjectVersion> update(UnaryOperator<ObjectVersion> edit) {
+        ObjectVersion allowed = object();
+        return objects().update(key(), allowed.id(), present -> {
+            S3Error.OPERATION_ABORTED.throwUnless(present.order().equals(allowed.order()));
+            return edit.apply(present);
+        });
+    }
+}

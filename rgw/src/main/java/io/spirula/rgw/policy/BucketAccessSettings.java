@@ -1,0 +1,47 @@
+package io.spirula.rgw.policy;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The settings of a bucket that decide who may use it. {@code policyBindsOwner} is whether the policy was set with the
+ * header {@code x-amz-confirm-remove-self-bucket-access}: otherwise it cannot keep the owner from changing the policy.
+ */
+public record BucketAccessSettings(
+        AccessControlList acl,
+        @Nullable PolicyDocument policy,
+        boolean policyBindsOwner,
+        PublicAccessBlock block,
+        ObjectOwnership ownership) {
+
+    public String owner() {
+        return acl.owner();
+    }
+
+    /** Returns the status of the bucket for GetBucketPolicyStatus. */
+    public boolean isPublic() {
+        return acl.isPublic() || policy != null && policy.isPublic();
+    }
+
+    /** Returns the part of an ACL, of this bucket or one of its objects, that has an effect. */
+    AccessControlList effective(AccessControlList of) {
+        if (ownership == ObjectOwnership.BUCKET_OWNER_ENFORCED) {
+            return AccessControlList.ofPrivate(owner());
+        }
+        return block.ignorePublicAcls() ? of.withoutPublicGrants() : of;
+    }
+
+    /** Returns whether the bucket is closed to a requester because its policy is public. */
+    boolean isRestricted(Identity identity) {
+        return block.restrictPublicBuckets() && policy != null && policy.isPublic() && !identity.owns(owner());
+    }
+
+    /** Returns the policy that applies to an action, or null. */
+    @Nullable
+    PolicyDocument policyFor(Identity identity, Action action) {
+        boolean ofPolicy = action == Action.GET_BUCKET_POLICY
+                || action == Action.PUT_BUCKET_POLICY
+                || action == Action.DELETE_BUCKET_POLICY;
+        boolean byOwner = identity.owns(owner()) && (identity.account() == null || identity.isRoot());
+        return ofPolicy && byOwner && !policyBindsOwner ? null : policy;
+    }
+}

@@ -1,0 +1,72 @@
+package io.spirula.rgw.policy;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The facts of a request that conditions and policy variables refer to, such as {@code aws:SourceIp} or
+ * {@code s3:ExistingObjectTag/colour}. Keys are compared without case, except for the part after a slash, which is the
+ * key of a tag. A key may have several values.
+ */
+public final class ConditionContext {
+    private final Map<String, List<String>> values = new HashMap<>();
+
+    private final EvaluationBudget budget;
+    private @Nullable Consumer<ConditionContext> deferred;
+
+    /** Creates the facts of a decision that belongs to no client's request. */
+    public ConditionContext() {
+        this(EvaluationBudget.ofRequest());
+    }
+
+    private ConditionContext(EvaluationBudget request) {
+        budget = request.forDecision();
+    }
+
+    /** Returns facts that {@code collect} adds at their first use. Most requests meet no policy that needs any. */
+    public static ConditionContext lazy(EvaluationBudget request, Consumer<ConditionContext> collect) {
+        ConditionContext facts = new ConditionContext(request);
+        facts.deferred = collect;
+        return facts;
+    }
+
+    private Map<String, List<String>> all() {
+        Consumer<ConditionContext> collect = deferred;
+        if (collect != null) {
+            deferred = null;
+            collect.accept(this);
+        }
+        return values;
+    }
+
+    /** Adds a value of a key, unless the value is null. */
+    public ConditionContext add(String key, @Nullable String value) {
+        if (value != null) {
+            budget.count((long) EvaluationBudget.ITEM_STEPS * key.length() + value.length());
+            all().computeIfAbsent(normal(key), k -> new ArrayList<>(1)).add(value);
+        }
+        return this;
+    }
+
+    /** Returns the values of a key. The list is empty if the request lacks the key. */
+    public List<String> values(String key) {
+        budget.count((long) EvaluationBudget.ITEM_STEPS + key.length());
+        return all().getOrDefault(normal(key), List.of());
+    }
+
+    EvaluationBudget budget() {
+        return budget;
+    }
+
+    private static String normal(String key) {
+        int slash = key.indexOf('/');
+        return slash < 0
+                ? key.toLowerCase(Locale.ROOT)
+                : key.substring(0, slash).toLowerCase(Locale.ROOT) + key.substring(slash);
+    }
+}

@@ -1,0 +1,117 @@
+package io.spirula.rgw.ratelimit;
+
+import io.spirula.common.env.Reactor;
+import io.spirula.rgw.message.S3Error;
+import io.spirula.rgw.message.S3Exception;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.SequencedMap;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Shares the memory for requests in progress between users. A user may hold as much as remains free, so one user gets
+ * half, and each of two gets a third. Further requests wait. Reactor only.
+ */
+public final class RequestMemoryBudget {
+    private final Reactor reactor;
+    private final long limitBytes;
+    private final Set<Account> waiting = new LinkedHashSet<>();
+    private long totalBytes;
+
+    public RequestMemoryBudget(Reactor reactor, long limitBytes) {
+        this.reactor = reactor;
+        this.limitBytes = limitBytes;
+    }
+
+    public Account newAccount() {
+        return new Account();
+    }
+
+    /** Returns the error for a request that has found no room. */
+    public static S3Exception refusal() {
+        return S3Error.SLOW_DOWN.exception("Too many of your requests are in progress.");
+    }
+
+    private record Waiter(long bytes, CompletableFuture<Lease> granted) {}
+
+    /** The memory of one user. */
+    public final class Account {
+        private final SequencedMap<Waiter, Reactor.Timer> queue = new LinkedHashMap<>();
+        private long usedBytes;
+
+        private Account() {}
+
+        public boolean fits(long bytes) {
+            return usedBytes == 0 ? totalBytes < limitBytes : usedBytes + bytes <= limitBytes - totalBytes;
+        }
+
+        /** Takes memory now. Fails with SlowDown if it does not fit. */
+        public Lease take(long bytes) {
+            if (!fits(bytes)) {
+                throw refusal();
+            }
+            return new Lease(this, bytes);
+        }
+
+        /** Waits for memory that does not fit now, or fails with SlowDown. The caller bounds the number of waiters. */
+        public CompletableFuture<Lease> await(long bytes, Duration patience) {
+            Waiter waiter = new Waiter(bytes, new CompletableFuture<>());
+            waiting.add(this);
+            queue.put(waiter, reactor.schedule(patience, () -> {
+                queue.remove(waiter);
+                waiter.granted.completeExceptionally(refusal());
+                grantAll();
+            }));
+            return waiter.granted;
+        }
+
+        private void grant() {
+            while (!queue.isEmpty() && fits(queue.firstEntry().getKey().bytes)) {
+                var first = queue.pollFirstEntry();
+                first.getValue().cancel();
+                Lease lease = take(first.getKey().bytes);
+                reactor.execute(() -> first.getKey().granted.complete(lease));
+            }
+        }
+    }
+
+    private void grantAll() {
+        if (!waiting.isEmpty()) {
+            waiting.forEach(Account::grant);
+            waiting.removeIf(account -> account.queue.isEmpty());
+        }
+    }
+
+    /** The memory of one request. */
+    public final class Lease {
+        private final Account account;
+        private long bytes;
+
+        private Lease(Account account, long bytes) {
+            this.account = account;
+            resize(bytes);
+        }
+
+        /** Takes more. Fails with SlowDown if the user's other requests have left much too little. */
+        public void grow(long more) {
+            // Waiting requests fill the account to its limit, so those that run may exceed it a little.
+            if (account.usedBytes > bytes && !account.fits(more - limitBytes / 4)) {
+                throw refusal();
+            }
+            resize(bytes + more);
+        }
+
+        /** Counts memory that is in use already. 0 releases all. */
+        public void resize(long newBytes) {
+            long change = newBytes - bytes;
+            bytes = newBytes;
+            account.usedBytes += change;
+            totalBytes += change;
+            if (change < 0) {
+                grantAll();
+            }
+        }
+    }
+}

@@ -1,0 +1,226 @@
+package io.spirula.rgw.replica;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.spirula.common.encoding.Bytes;
+import io.spirula.rgw.gateway.Bucket;
+import io.spirula.rgw.gateway.ChangeObserver;
+import io.spirula.rgw.gateway.ObjectGateway;
+import io.spirula.rgw.gateway.ObjectRow;
+import io.spirula.rgw.gateway.ObjectVersion;
+import io.spirula.rgw.gateway.ReplicationHooks;
+import io.spirula.rgw.store.BlobStore;
+import io.spirula.rgw.store.Cell;
+import io.spirula.rgw.store.ScanPosition;
+import io.spirula.rgw.store.RowChange;
+import io.spirula.rgw.store.TableSection;
+import io.spirula.rgw.store.Table;
+import io.spirula.rgw.stream.Loop;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** This zone's copy of one bucket: the states of its versions, and its log. */
+public final class BucketReplica implements ReplicationHooks.Journal {
+    /** The result of a merge after which the zone needs nothing more. */
+    public static final long COMPLETE = -1;
+
+    /** The size of a page that another zone can fetch over a slow link before its call times out. */
+    public static final int PAGE_BYTES = 400_000;
+
+    private static final int PAGE = 1000;
+    private static final int PARALLEL = 32;
+
+    private final ObjectGateway gateway;
+    private final Bucket bucket;
+    private final ReplicationTargets audience;
+    private final Table table;
+
+    /** Entries of a section in order, and the place of the next ones; that is null at the section's end. */
+    public record Page<T>(List<T> entries, @Nullable ScanPosition next) {}
+
+    public BucketReplica(ObjectGateway gateway, Bucket bucket, ReplicationTargets audience) {
+        this.gateway = gateway;
+        this.bucket = bucket;
+        this.audience = audience;
+        this.table = gateway.store().table(bucket.table());
+    }
+
+    @Override
+    public String removedOrder(Bytes removal) {
+        return VersionState.ofRemoval(Bytes.EMPTY, VersionState.NULL, removal).order();
+    }
+
+    @Override
+    public ObjectVersion stamp(ObjectVersion before, ObjectVersion after) {
+        return EditTimestamps.stamp(before, after, gateway.clock().now());
+    }
+
+    @Override
+    public Runnable record(ChangeObserver.Kind kind, ObjectVersion version, RowChange change) {
+        VersionState item = VersionState.of(change.row(), version);
+        return record(
+                kind == ChangeObserver.Kind.REMOVED ? item.removed() : item,
+                kind == ChangeObserver.Kind.UPDATED,
+                "",
+                change);
+    }
+
+    /** Adds the removal's record and the marks to a change. Returns a task that runs when the change is durable. */
+    Runnable record(VersionState item, boolean isEdit, String origin, RowChange change) {
+        Cell removal = VersionState.removalCell(item.id());
+        if (item.version() == null) {
+            change.put(removal, item.toRemoval(gateway.clock().now()));
+        } else if (change.expected().getOrDefault(removal, Optional.empty()).isPresent()) {
+            change.remove(removal);
+        }
+        // A version can arrive between two older ones. The removal of the current version, which looks for the next
+        // one, notices that only because the value of the key's main cell never repeats.
+        Bytes row =
+                change.values().getOrDefault(ObjectRow.CELL, Optional.empty()).orElse(null);
+        if (row != null) {
+            Bytes nonce = Bytes.ofHex(gateway.uniqueName().substring(16));
+            change.put(ObjectRow.CELL, Bytes.concat(List.of(row, nonce)));
+        }
+        List<SyncLogMark> marks = new ArrayList<>();
+        audience.zones(bucket, item.key(), origin).forEach(zone -> marks.add(SyncLogMark.of(item, isEdit, zone, gateway)));
+        ObjectRow rest = item.version() != null ? null : ObjectRow.of(row);
+        if (rest != null && rest.current().order().compareTo(item.order()) > 0) {
+            // An older version becomes the current one. A full sync that has passed the current ones would miss it.
+            VersionState uncovered = VersionState.of(item.key(), rest.current());
+            audience.zones(bucket, item.key(), "").forEach(zone -> marks.add(SyncLogMark.of(uncovered, true, zone, gateway)));
+        }
+        marks.forEach(mark -> mark.addTo(change));
+        return () -> marks.forEach(mark -> audience.marked(bucket, mark));
+    }
+
+    /** Returns the state of a version, or null if this zone knows nothing of it. */
+    public CompletableFuture<@Nullable VersionState> find(Bytes key, String id) {
+        return StoredVersionState.read(table, key, id, List.of()).thenApply(StoredVersionState::item);
+    }
+
+    /**
+     * Returns the state of a version with some of its data, or null if this zone knows nothing of it.
+     *
+     * @param first the number of the first piece that is wanted
+     * @param maxBytes the most bytes of pieces
+     */
+    public CompletableFuture<@Nullable VersionTransfer> ship(Bytes key, String id, long first, int maxBytes) {
+        return StoredVersionState.read(table, key, id, List.of(ObjectRow.body(id))).thenCompose(stored -> {
+            VersionState item = stored.item();
+            if (item == null || item.version() == null) {
+                return completedFuture(item == null ? null : new VersionTransfer(item, Bytes.EMPTY, 0, List.of()));
+            }
+            List<CompletableFuture<Bytes>> reads = new ArrayList<>();
+            Iterator<VersionTransfer.Piece> pieces = VersionTransfer.Piece.from(VersionTransfer.blobs(item.version(), stored.body()), first);
+            for (long bytes = 0; pieces.hasNext(); ) {
+                VersionTransfer.Piece piece = pieces.next();
+                bytes += piece.length();
+                if (bytes > maxBytes) {
+                    // A list of parts may be long, and only the first and the last shipment need it.
+                    // Shipments with less room share their request with many others.
+                    boolean withParts = first == 0 && maxBytes >= BlobStore.PIECE_BYTES;
+                    return shipment(item, withParts ? stored.body() : Bytes.EMPTY, first, reads);
+                }
+                reads.add(gateway.store()
+                        .blobs(piece.blob().place())
+                        .read(piece.blob().id(), piece.index(), 0, piece.length())
+                        .thenApply(data -> Bytes.wrap(data.toArray())));
+            }
+            return shipment(item, stored.body(), first, reads);
+        });
+    }
+
+    private static CompletableFuture<@Nullable VersionTransfer> shipment(
+            VersionState item, Bytes body, long first, List<CompletableFuture<Bytes>> reads) {
+        return CompletableFuture.allOf(reads.toArray(CompletableFuture[]::new))
+                .thenApply(x -> new VersionTransfer(
+                        item,
+                        body,
+                        first,
+                        reads.stream().map(CompletableFuture::resultNow).toList()));
+    }
+
+    /**
+     * Joins a state from another zone with this zone's.
+     *
+     * @param origin the id of that zone
+     * @return the number of the next piece that is needed, or {@link #COMPLETE}
+     */
+    public CompletableFuture<Long> merge(VersionTransfer shipment, String origin) {
+        return new VersionMerge(gateway, this, table, shipment, origin).run();
+    }
+
+    /** Reads the states in the section CURRENT, VERSION or REMOVED. */
+    public CompletableFuture<Page<VersionState>> items(ScanPosition from) {
+        return page(
+                from,
+                entry -> from.section() == TableSection.REMOVED
+                        ? VersionState.ofRemoval(entry.row(), entry.column().utf8(), entry.value())
+                        : VersionState.of(entry.row(), ObjectVersion.CODEC.fromBytes(entry.value())));
+    }
+
+    /** Reads the log, which is the section PENDING. */
+    public CompletableFuture<Page<SyncLogMark>> marks(ScanPosition from) {
+        return page(from, SyncLogMark::of);
+    }
+
+    private <T> CompletableFuture<Page<T>> page(ScanPosition from, Function<Table.Entry, T> decode) {
+        return from.scan(table, PAGE)
+                .thenApply(page -> page.limitedTo(PAGE_BYTES))
+                .thenApply(
+                        page -> new Page<>(page.entries().stream().map(decode).toList(), from.behind(page)));
+    }
+
+    /** Returns whether a section has an entry. */
+    public CompletableFuture<Boolean> has(TableSection section) {
+        return ScanPosition.start(section)
+                .scan(table, 1)
+                .thenApply(page -> !page.entries().isEmpty());
+    }
+
+    /** Returns whether the log has a mark of a version for a zone. */
+    public CompletableFuture<Boolean> isMarked(VersionState item, String zone) {
+        Bytes prefix = SyncLogMark.prefix(zone, item.id());
+        return table.scanUpTo(TableSection.PENDING, item.key(), prefix, item.key(), 1)
+                .thenApply(page ->
+                        page.entries().stream().anyMatch(entry -> entry.column().startsWith(prefix)));
+    }
+
+    /** Adds a mark for a state that a zone lacks. */
+    public CompletableFuture<Void> mark(VersionState item, String zone) {
+        SyncLogMark mark = SyncLogMark.of(item, false, zone, gateway);
+        RowChange change = new RowChange(item.key());
+        mark.addTo(change);
+        return table.commit(change).thenRun(() -> audience.marked(bucket, mark));
+    }
+
+    /** Removes marks of one key. */
+    public CompletableFuture<Boolean> unmark(List<SyncLogMark> marks) {
+        RowChange change = new RowChange(marks.getFirst().key());
+        marks.forEach(mark -> change.remove(mark.cell()));
+        return table.commit(change);
+    }
+
+    /** Forgets the removals that happened before a time, except those of keys that are in the log. */
+    public CompletableFuture<Void> forgetRemovals(Instant before) {
+        return ScanPosition.start(TableSection.REMOVED).eachPage(table, PAGE, page -> {
+            List<Table.Entry> old = page.stream()
+                    .filter(entry -> VersionState.timeOfRemoval(entry.value()).isBefore(before))
+                    .toList();
+            return Loop.each(old, PARALLEL, this::forget);
+        });
+    }
+
+    private CompletableFuture<Boolean> forget(Table.Entry removal) {
+        Cell cell = new Cell(TableSection.REMOVED, removal.column());
+        RowChange change = new RowChange(removal.row()).remove(cell, removal.value());
+        return table.scanUpTo(TableSection.PENDING, removal.row(), Bytes.EMPTY, removal.row(), 1)
+                .thenCompose(log -> log.entries().isEmpty() ? table.commit(change) : completedFuture(false));
+    }
+}

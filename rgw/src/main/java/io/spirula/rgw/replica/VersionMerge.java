@@ -1,0 +1,231 @@
+package io.spirula.rgw.replica;
+
+import static java.util.Objects.requireNonNull;
+import static java.util.concurrent.CompletableFuture.completedFuture;
+import static java.util.concurrent.CompletableFuture.failedFuture;
+
+import io.spirula.common.encoding.Bytes;
+import io.spirula.rgw.gateway.BlobRef;
+import io.spirula.rgw.gateway.GarbageEntry;
+import io.spirula.rgw.gateway.ObjectGateway;
+import io.spirula.rgw.gateway.ObjectRow;
+import io.spirula.rgw.gateway.ObjectVersion;
+import io.spirula.rgw.gateway.Part;
+import io.spirula.rgw.store.Cell;
+import io.spirula.rgw.store.RowChange;
+import io.spirula.rgw.store.TableSection;
+import io.spirula.rgw.store.StoreException;
+import io.spirula.rgw.store.Table;
+import io.spirula.rgw.stream.Attempt;
+import io.spirula.rgw.stream.Loop;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Joins one {@link VersionTransfer} with this zone's state of the version. Like every change of a key, it reads the row,
+ * decides, and commits if the row is still the same.
+ *
+ * <p>The data of a large version arrives in many shipments. Until the last one, its new blobs are listed as garbage,
+ * together with the number of pieces that have arrived. So any gateway can continue the transfer, and the blobs of a
+ * transfer that nobody continues are collected.
+ */
+final class VersionMerge {
+
+    private static final int MAX_ATTEMPTS = 100;
+
+    /** The time after which the pieces of a transfer without progress are removed. */
+    private static final Duration LONGEST_PAUSE = Duration.ofDays(3);
+
+    private final ObjectGateway gateway;
+    private final BucketReplica replica;
+    private final Table table;
+    private final VersionTransfer shipment;
+    private final VersionState offered;
+    private final String origin;
+    private final Cell transfer;
+
+    VersionMerge(ObjectGateway gateway, BucketReplica replica, Table table, VersionTransfer shipment, String origin) {
+        this.gateway = gateway;
+        this.replica = replica;
+        this.table = table;
+        this.shipment = shipment;
+        this.offered = shipment.item();
+        this.origin = origin;
+        this.transfer = GarbageEntry.cell("transfer-" + offered.order());
+    }
+
+    CompletableFuture<Long> run() {
+        List<Cell> cells = List.of(ObjectRow.body(offered.id()), transfer);
+        return Loop.retry(number -> number == MAX_ATTEMPTS
+                ? failedFuture(new StoreException("the key changes too often"))
+                : StoredVersionState.read(table, offered.key(), offered.id(), cells).thenCompose(this::attempt));
+    }
+
+    private CompletableFuture<Attempt<Long>> attempt(StoredVersionState stored) {
+        VersionState local = stored.item();
+        VersionState joined = offered.join(local);
+        ObjectVersion version = joined.version();
+        if (joined.isSameAs(local)) {
+            return completedFuture(Attempt.done(BucketReplica.COMPLETE));
+        }
+        if (version == null) {
+            return replace(stored, joined, Bytes.EMPTY, stored.change());
+        }
+        if (local != null && local.version() != null && local.order().equals(joined.order())) {
+            return edit(stored, joined, version);
+        }
+        return switch (version.content().place()) {
+            case NONE, INLINE -> replace(stored, joined, shipment.body(), stored.change());
+            case BLOB, PARTS -> receive(stored, version);
+        };
+    }
+
+    private CompletableFuture<Attempt<Long>> edit(StoredVersionState stored, VersionState joined, ObjectVersion version) {
+        ObjectRow row = requireNonNull(stored.row());
+        RowChange change = stored.change();
+        if (row.current().order().equals(version.order())) {
+            change.put(ObjectRow.CELL, new ObjectRow(version, row.olderNull()).toBytes());
+        } else {
+            change.put(stored.older(), ObjectVersion.CODEC.toBytes(version));
+        }
+        // A mixture of both states is news to all zones.
+        return commit(change, replica.record(joined, true, joined.isSameAs(offered) ? origin : "", change));
+    }
+
+    /** Stores the shipment's pieces, and the version if they were the last ones. */
+    private CompletableFuture<Attempt<Long>> receive(StoredVersionState stored, ObjectVersion version) {
+        Bytes listed = stored.cells().get(transfer);
+        GarbageEntry begun = listed == null ? null : GarbageEntry.CODEC.fromBytes(listed);
+        boolean lacksParts = version.content().place() == ObjectVersion.Place.PARTS
+                && shipment.body().isEmpty();
+        if (listed != null && begun != null && begun.received() >= 0) {
+            return proceed(stored, version, listed, begun, lacksParts);
+        }
+        if (lacksParts) {
+            return completedFuture(Attempt.done(0L));
+        }
+        String place = gateway.placement().place(version.storageClass());
+        List<BlobRef> blobs = VersionTransfer.blobs(version, shipment.body()).stream()
+                .map(blob -> new BlobRef(place, gateway.uniqueName(), blob.length(), blob.pieceBytes()))
+                .toList();
+        GarbageEntry fresh = new GarbageEntry(gateway.clock().now().plus(LONGEST_PAUSE), blobs, 0);
+        Bytes value = GarbageEntry.CODEC.toBytes(fresh);
+        RowChange change = new RowChange(offered.key()).replace(transfer, listed, value);
+        if (begun != null) { // The collector has ended an earlier transfer, and may not have removed its blobs yet.
+            discard(begun.blobs(), change);
+        }
+        return table.commit(change)
+                .thenCompose(held ->
+                        held ? proceed(stored, version, value, fresh, false) : completedFuture(Attempt.again()));
+    }
+
+    private CompletableFuture<Attempt<Long>> proceed(
+            StoredVersionState stored, ObjectVersion version, Bytes listed, GarbageEntry begun, boolean lacksParts) {
+        if (shipment.first() > begun.received()) {
+            return completedFuture(Attempt.done(begun.received()));
+        }
+        long received =
+                Math.max(begun.received(), shipment.first() + shipment.pieces().size());
+        List<CompletableFuture<Void>> writes = new ArrayList<>();
+        Iterator<VersionTransfer.Piece> missing = VersionTransfer.Piece.from(begun.blobs(), begun.received());
+        for (long number = begun.received(); number < received; number++) {
+            Bytes data = shipment.pieces().get((int) (number - shipment.first()));
+            VersionTransfer.Piece piece = missing.hasNext() ? missing.next() : null;
+            if (piece == null || piece.length() != data.size()) {
+                throw new StoreException("piece " + number + " of the data has a wrong length");
+            }
+            writes.add(gateway.store()
+                    .blobs(piece.blob().place())
+                    .write(piece.blob().id(), piece.index(), data));
+        }
+        return CompletableFuture.allOf(writes.toArray(CompletableFuture[]::new)).thenCompose(x -> {
+            if (!missing.hasNext() && !lacksParts) {
+                return adopt(stored, version, begun.blobs(), stored.change().remove(transfer, listed));
+            }
+            if (writes.isEmpty()) {
+                return completedFuture(Attempt.done(received));
+            }
+            GarbageEntry progress = new GarbageEntry(gateway.clock().now().plus(LONGEST_PAUSE), begun.blobs(), received);
+            return table.commit(new RowChange(offered.key()).replace(transfer, listed, GarbageEntry.CODEC.toBytes(progress)))
+                    .thenApply(held -> Attempt.doneIf(held, received));
+        });
+    }
+
+    /** Stores the version with this zone's blobs. */
+    private CompletableFuture<Attempt<Long>> adopt(
+            StoredVersionState stored, ObjectVersion version, List<BlobRef> blobs, RowChange change) {
+        if (version.content().place() == ObjectVersion.Place.BLOB) {
+            ObjectVersion moved = version.moved(version.storageClass(), ObjectVersion.Content.of(blobs.getFirst()));
+            return replace(stored, VersionState.of(offered.key(), moved), Bytes.EMPTY, change);
+        }
+        List<Part> parts = new ArrayList<>();
+        for (Part part : Part.all(shipment.body())) {
+            parts.add(part.moved(blobs.get(parts.size())));
+        }
+        return replace(stored, VersionState.of(offered.key(), version), Part.toBytes(parts), change);
+    }
+
+    /** Takes the stored version out of the key's versions, if there is one, and puts the new state in. */
+    private CompletableFuture<Attempt<Long>> replace(StoredVersionState stored, VersionState next, Bytes body, RowChange change) {
+        return remove(stored, change).thenCompose(rest -> {
+            ObjectVersion version = next.version();
+            ObjectRow row = version == null ? rest : insert(rest, version, change);
+            change.set(ObjectRow.CELL, row == null ? null : row.toBytes());
+            if (!body.isEmpty()) {
+                change.put(ObjectRow.body(next.id()), body);
+            }
+            return commit(change, replica.record(next, false, origin, change));
+        });
+    }
+
+    /** Returns the row without the stored version; null if no version is left. */
+    private CompletableFuture<@Nullable ObjectRow> remove(StoredVersionState stored, RowChange change) {
+        ObjectRow row = stored.row();
+        VersionState local = stored.item();
+        ObjectVersion old = local == null ? null : local.version();
+        if (row == null || old == null) {
+            return completedFuture(row);
+        }
+        ObjectRow.count(change, old, -1);
+        change.remove(ObjectRow.body(old.id()));
+        discard(VersionTransfer.blobs(old, stored.body()), change);
+        if (!row.current().order().equals(old.order())) {
+            change.remove(stored.older());
+            return completedFuture(new ObjectRow(row.current(), old.isNull() ? "" : row.olderNull()));
+        }
+        return table.scanUpTo(TableSection.VERSION, stored.key(), Bytes.EMPTY, stored.key(), 1)
+                .thenApply(page -> row.withoutCurrent(page, change));
+    }
+
+    /** Returns the row with a version at its place in the order. */
+    private static ObjectRow insert(@Nullable ObjectRow row, ObjectVersion version, RowChange change) {
+        ObjectRow.count(change, version, 1);
+        if (row == null) {
+            return new ObjectRow(version, "");
+        }
+        boolean isNewest = version.order().compareTo(row.current().order()) < 0;
+        ObjectVersion older = isNewest ? row.current() : version;
+        change.put(ObjectRow.older(older.order()), ObjectVersion.CODEC.toBytes(older));
+        return new ObjectRow(isNewest ? version : row.current(), older.isNull() ? older.order() : row.olderNull());
+    }
+
+    private void discard(List<BlobRef> blobs, RowChange change) {
+        if (!blobs.isEmpty()) {
+            GarbageEntry garbage = new GarbageEntry(gateway.clock().now().plus(gateway.garbageDelay()), blobs);
+            change.put(GarbageEntry.cell(gateway.uniqueName()), GarbageEntry.CODEC.toBytes(garbage));
+        }
+    }
+
+    private CompletableFuture<Attempt<Long>> commit(RowChange change, Runnable committed) {
+        return table.commit(change).thenApply(held -> {
+            if (held) {
+                committed.run();
+            }
+            return Attempt.doneIf(held, BucketReplica.COMPLETE);
+        });
+    }
+}

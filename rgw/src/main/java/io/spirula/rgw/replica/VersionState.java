@@ -1,0 +1,128 @@
+package io.spirula.rgw.replica;
+
+import io.spirula.common.encoding.Bytes;
+import io.spirula.common.encoding.Codec;
+import io.spirula.common.encoding.Decoder;
+import io.spirula.common.encoding.Encoder;
+import io.spirula.rgw.gateway.ObjectVersion;
+import io.spirula.rgw.store.Cell;
+import io.spirula.rgw.store.TableSection;
+import java.time.Instant;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The state of one version in a zone: the version itself, or the fact that it was removed.
+ *
+ * @param id the version's id. All versions "null" of a key are one item.
+ * @param order the order of the version
+ * @param locked the stamps of the edits that have locked the version: see {@link EditTimestamps#locked}
+ * @param version the version; null if it was removed
+ */
+public record VersionState(
+        Bytes key,
+        String id,
+        String order,
+        String locked,
+        @Nullable ObjectVersion version) {
+    public static final Codec<VersionState> CODEC = Codec.of(VersionState::encode, VersionState::decode);
+
+    static final String NULL = "null";
+
+    public static VersionState of(Bytes key, ObjectVersion version) {
+        return new VersionState(key, version.id(), version.order(), EditTimestamps.locked(version), version);
+    }
+
+    /** Returns the state after this version's removal. */
+    public VersionState removed() {
+        return new VersionState(key, id, order, locked, null);
+    }
+
+    /**
+     * Returns the state that results when this one arrives in a zone. This is the rule for all conflicts:
+     *
+     * <ol>
+     *   <li>Of two versions "null", the newer one wins, whether it was removed or not. But one with a lock is never
+     *       replaced, as within a zone.
+     *   <li>A removal wins, unless the version was locked in a way that the removing zone had not seen.
+     *   <li>Tags, ACL, retention and legal hold are joined one by one: see {@link EditTimestamps}.
+     * </ol>
+     *
+     * @param local the zone's state; null if it has none. If the result is the same version, it has the same data.
+     */
+    public VersionState join(@Nullable VersionState local) {
+        if (local == null) {
+            return this;
+        }
+        if (!order.equals(local.order)) {
+            return (hasLock() == local.hasLock() ? order.compareTo(local.order) < 0 : hasLock()) ? this : local;
+        }
+        if (version != null && local.version != null) {
+            return of(key, EditTimestamps.join(local.version, version));
+        }
+        String locks = EditTimestamps.joinLocks(locked, local.locked);
+        if (version == null && local.version == null) {
+            return new VersionState(key, id, order, locks, null);
+        }
+        VersionState removal = version == null ? this : local;
+        VersionState present = version == null ? local : this;
+        return removal.locked.equals(locks) ? removal : present;
+    }
+
+    private boolean hasLock() {
+        return version != null && version.hasLock();
+    }
+
+    /** Returns whether a zone with the state {@code local} lacks something that its clients would notice. */
+    public boolean isNewsTo(@Nullable VersionState local) {
+        VersionState joined = join(local);
+        return joined.version == null ? local != null && local.version != null : !joined.isSameAs(local);
+    }
+
+    boolean isSameAs(@Nullable VersionState other) {
+        return other != null && shared().equals(other.shared());
+    }
+
+    /** Returns the encoding of all that is the same in each zone. The storage class and the blobs are not. */
+    public Bytes shared() {
+        return CODEC.toBytes(version == null ? this : of(key, version.moved("", ObjectVersion.Content.NONE)));
+    }
+
+    /** Returns the value of a removed version's cell. */
+    Bytes toRemoval(Instant now) {
+        return new Encoder()
+                .struct(1, 1, out -> out.time(now).string(order).string(locked))
+                .toBytes();
+    }
+
+    static VersionState ofRemoval(Bytes key, String id, Bytes removal) {
+        return new Decoder(removal).struct(1, (in, v) -> {
+            in.time();
+            return new VersionState(key, id, in.string(), in.string(), null);
+        });
+    }
+
+    /** Returns the time at which this zone learned of a removal. */
+    static Instant timeOfRemoval(Bytes removal) {
+        return new Decoder(removal).struct(1, (in, v) -> in.time());
+    }
+
+    static Cell removalCell(String id) {
+        return new Cell(TableSection.REMOVED, Bytes.of(id));
+    }
+
+    private void encode(Encoder out) {
+        out.bytes(key).bool(version != null);
+        if (version != null) {
+            out.put(ObjectVersion.CODEC, version);
+        } else {
+            out.string(id).string(order).string(locked);
+        }
+    }
+
+    private static VersionState decode(Decoder in) {
+        Bytes key = in.bytes().compact();
+        return in.bool()
+                ? of(key, in.get(ObjectVersion.CODEC))
+                : new VersionState(key, in.string(), in.string(), in.string(), null);
+    }
+}

@@ -1,0 +1,42 @@
+package io.spirula.rgw.replica;
+
+import io.spirula.common.encoding.Bytes;
+import io.spirula.rgw.gateway.BlobRef;
+import io.spirula.rgw.gateway.ObjectVersion;
+import io.spirula.rgw.gateway.Part;
+import java.util.Iterator;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * The state of a version on its way to another zone, with some of its data. The data travels as it is stored, so
+ * encrypted objects stay encrypted.
+ *
+ * @param body the version's inline data or its list of parts; empty if there is none, or if the zone has no need of it
+ * @param first the number of the first piece, counted over all blobs of the version
+ */
+public record VersionTransfer(VersionState item, Bytes body, long first, List<Bytes> pieces) {
+
+    /** One piece of a blob. */
+    record Piece(BlobRef blob, long index) {
+        int length() {
+            return (int) Math.min(blob.pieceBytes(), blob.length() - index * blob.pieceBytes());
+        }
+
+        /** Returns the pieces of blobs from the one with the number {@code first} on. */
+        static Iterator<Piece> from(List<BlobRef> blobs, long first) {
+            return blobs.stream()
+                    .flatMap(blob ->
+                            java.util.stream.LongStream.range(0, blob.pieces()).mapToObj(i -> new Piece(blob, i)))
+                    .skip(first)
+                    .iterator();
+        }
+    }
+
+    /** Returns the blobs of a version, given the value of its cell in the section BODY. */
+    static List<BlobRef> blobs(ObjectVersion version, Bytes body) {
+        return version.content().place() == ObjectVersion.Place.PARTS
+                ? Part.all(body).stream().map(Part::blob).toList()
+                : Stream.ofNullable(version.content().blob()).toList();
+    }
+}

@@ -1,0 +1,254 @@
+package io.spirula.rgw.s3;
+
+import io.spirula.common.encoding.Bytes;
+import io.spirula.common.env.Futures;
+import io.spirula.common.env.Reactor;
+import io.spirula.rgw.auth.AuthenticatedRequest;
+import io.spirula.rgw.gateway.Bucket;
+import io.spirula.rgw.gateway.MultipartUploads;
+import io.spirula.rgw.gateway.User;
+import io.spirula.rgw.iam.Caller;
+import io.spirula.rgw.message.RequestBodyBudget;
+import io.spirula.rgw.message.Request;
+import io.spirula.rgw.message.Response;
+import io.spirula.rgw.message.S3Error;
+import io.spirula.rgw.message.S3Exception;
+import io.spirula.rgw.notification.NotificationRule;
+import io.spirula.rgw.operation.RequestTarget;
+import io.spirula.rgw.policy.PolicyDocument;
+import io.spirula.rgw.ratelimit.RequestMemoryBudget;
+import io.spirula.rgw.ratelimit.FairScheduler;
+import io.spirula.rgw.s3.bucket.DeleteObjects;
+import io.spirula.rgw.stream.ByteSource;
+import io.spirula.rgw.stream.Failures;
+import io.spirula.rgw.stream.Loop;
+import io.spirula.rgw.stream.RecentlyUsed;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Starts a request when its user has memory for it and has a turn. All members of an IAM account count as one user, and
+ * so do all anonymous requests from one address. The data of objects has a budget of its own.
+ */
+final class AdmissionControl {
+    /** Shorter than the time for which SDKs wait for an answer. */
+    private static final Duration PATIENCE = Duration.ofSeconds(20);
+
+    private static final int MAX_USERS = 10_000;
+    private static final int REQUEST_BYTES = 56 << 10;
+    private static final int SHORT_ANSWER_BYTES = 16 << 10;
+    private static final int EVENT_BYTES = 16 << 10;
+    private static final int COPY_BYTES = 2 << 20;
+    private static final int DOCUMENT_BYTES = 4 << 20;
+    private static final int LIST_ENTRY_BYTES = 8 << 10;
+    private static final int LIST_ENTRIES = 1000;
+    private static final int BYTES_PER_POLICY_CHAR = 40;
+    private static final int BYTES_PER_PART = 512;
+    private static final int SMALLEST_PART_BYTES = 5 << 20;
+
+    /** The state of one user. */
+    record Share(
+            FairScheduler.Lane lane,
+            RequestMemoryBudget.Account running,
+            RequestMemoryBudget.Account waiting,
+            RequestMemoryBudget.Account spare,
+            RequestBodyBudget documents) {}
+
+    /** @param spare for plain requests for objects, when lists and documents have taken the other memory */
+    private record Pool(RequestMemoryBudget running, RequestMemoryBudget waiting, RequestMemoryBudget spare) {
+        Pool(Reactor reactor, long runningBytes, long spareBytes) {
+            this(
+                    new RequestMemoryBudget(reactor, runningBytes),
+                    new RequestMemoryBudget(reactor, runningBytes / 2),
+                    new RequestMemoryBudget(reactor, spareBytes));
+        }
+    }
+
+    /** An admitted request. */
+    record Ticket(Share share, RequestMemoryBudget.Lease lease) {
+        /** Counts the parsed policies of the sender. Fails with SlowDown. */
+        void count(Caller caller) {
+            long bytes = 0;
+            for (PolicyDocument policy : caller.requester().policies()) {
+                bytes += (long) BYTES_PER_POLICY_CHAR * policy.text().length();
+            }
+            grow(bytes);
+        }
+
+        /** Counts the bucket's documents and the events, which a call holds. Fails with SlowDown. */
+        void count(Request request, @Nullable Bucket bucket) {
+            long bytes = 0;
+            if (bucket != null) {
+                for (String document : bucket.documents().values()) {
+                    bytes += document.length();
+                }
+                if (!request.isRead()) {
+                    long changes = request.query().has("delete") ? DeleteObjects.PARALLEL_KEYS : 1;
+                    bytes += changes * EVENT_BYTES * NotificationRule.of(bucket).size();
+                }
+            }
+            grow(bytes);
+        }
+
+        /** Counts the longest list of parts that a download may hold. Fails with SlowDown. */
+        private Response count(Response response) {
+            if (response.body() != ByteSource.EMPTY) {
+                try {
+                    grow(BYTES_PER_PART * Math.min(MultipartUploads.MAX_PARTS, response.length() / SMALLEST_PART_BYTES));
+                } catch (S3Exception refusal) {
+                    response.body().close();
+                    throw refusal;
+                }
+            }
+            return response;
+        }
+
+        private void grow(long bytes) {
+            if (bytes > SHORT_ANSWER_BYTES) {
+                lease.grow(bytes);
+            }
+        }
+    }
+
+    private final Reactor reactor;
+    private final FairScheduler turns;
+    private final Pool ofUsers;
+    /** Separate, because one sender can have any number of addresses. */
+    private final Pool ofAnonymous;
+
+    private final Map<String, Share> shares = new RecentlyUsed<>(MAX_USERS);
+
+    AdmissionControl(Reactor reactor, @Nullable LongSupplier cpuNanos, long heapBytes) {
+        this.reactor = reactor;
+        turns = new FairScheduler(reactor, cpuNanos);
+        ofUsers = new Pool(reactor, heapBytes / 4, 0);
+        ofAnonymous = new Pool(reactor, heapBytes / 8, heapBytes / 64);
+    }
+
+    /**
+     * Runs a request, which counts until its response has been read or closed. Fails with SlowDown.
+     *
+     * @param signer the request's own copy of its user, which it holds also while it waits
+     */
+    CompletableFuture<Response> run(
+            String user,
+            @Nullable User signer,
+            AuthenticatedRequest sender,
+            RequestTarget target,
+            Function<Ticket, CompletableFuture<Response>> work) {
+        Pool pool = sender.user() == null ? ofAnonymous : ofUsers;
+        Share share = shares.computeIfAbsent(
+                user,
+                x -> new Share(
+                        turns.newLane(),
+                        pool.running.newAccount(),
+                        pool.waiting.newAccount(),
+                        pool.spare.newAccount(),
+                        new RequestBodyBudget()));
+        if (sender.user() != null || !target.isService()) { // The health checks of a proxy are no competitor.
+            share.lane.compete();
+        }
+        long workBytes = estimate(sender, target);
+        return reserve(share, sender.request().headBytes() + bytes(signer), workBytes)
+                .thenCompose(lease -> share.lane
+                        .run(() -> {
+                            Ticket ticket = new Ticket(share, lease);
+                            return work.apply(ticket).thenApply(ticket::count);
+                        })
+                        .exceptionallyCompose(error -> delay(share, error))
+                        .whenComplete((response, error) -> {
+                            if (error != null) {
+                                lease.resize(0);
+                            }
+                        })
+                        .thenApply(response -> hold(response, lease, workBytes > 0)));
+    }
+
+    private static long bytes(@Nullable User user) {
+        long chars = 0;
+        if (user != null) {
+            for (String setting : user.settings().values()) {
+                chars += setting.length();
+            }
+        }
+        return Character.BYTES * chars;
+    }
+
+    private static CompletableFuture<RequestMemoryBudget.Lease> reserve(Share share, long headBytes, long workBytes) {
+        long bytes = REQUEST_BYTES + headBytes + workBytes;
+        if (share.running.fits(bytes)) {
+            return CompletableFuture.completedFuture(share.running.take(bytes));
+        }
+        if (workBytes == 0 && share.spare.fits(bytes)) {
+            return CompletableFuture.completedFuture(share.spare.take(bytes));
+        }
+        RequestMemoryBudget.Lease head = share.waiting.take(headBytes);
+        return share.running.await(bytes, PATIENCE).whenComplete((x, error) -> head.resize(0));
+    }
+
+    /** Delays SlowDown while users compete, because a client may try again at once. */
+    private CompletableFuture<Response> delay(Share share, Throwable error) {
+        return share.lane.isContended()
+                        && Failures.cause(error) instanceof S3Exception refusal
+                        && refusal.error() == S3Error.SLOW_DOWN
+                ? share.lane
+                        .resume(Loop.pause(reactor, Duration.ofSeconds(1)))
+                        .thenCompose(x -> CompletableFuture.failedFuture(error))
+                : CompletableFuture.failedFuture(error);
+    }
+
+    /** Returns the memory that a request may need for documents and lists; 0 for plain requests for an object. */
+    private static long estimate(AuthenticatedRequest sender, RequestTarget target) {
+        Request request = sender.request();
+        String subresource = Routes.subresource(request.query());
+        if (!target.key().isEmpty()
+                && (subresource.isEmpty()
+                        || subresource.equals("uploadId") && request.method().equals("PUT"))) {
+            return !request.isRead() && request.headers().has("x-amz-copy-source") ? COPY_BYTES : 0;
+        }
+        if (request.isRead()) {
+            String max =
+                    target.isBucket() && subresource.isEmpty() ? request.query().get("max-keys", "") : "";
+            return (long) LIST_ENTRY_BYTES * (max.matches("[0-9]{1,3}") ? Integer.parseInt(max) + 1 : LIST_ENTRIES);
+        }
+        return DOCUMENT_BYTES + 3L * Math.clamp(sender.length(), 0, DOCUMENT_BYTES);
+    }
+
+    private static Response hold(Response response, RequestMemoryBudget.Lease lease, boolean isDocument) {
+        ByteSource body = response.body();
+        if (body == ByteSource.EMPTY || response.length() >= 0 && response.length() <= SHORT_ANSWER_BYTES) {
+            lease.resize(0);
+            return response;
+        }
+        if (isDocument && response.length() > 0) {
+            lease.resize(REQUEST_BYTES + 2 * response.length()); // Its array has grown by doubling.
+        }
+        ByteSource held = new ByteSource() {
+            @Override
+            public CompletableFuture<Bytes> next() {
+                return body.next().whenComplete((piece, error) -> {
+                    if (error != null || piece.isEmpty()) {
+                        lease.resize(0);
+                    }
+                });
+            }
+
+            @Override
+            public void close() {
+                if (response.length() < 0) { // An early answer: its operation goes on until the body ends.
+                    Futures.whenDone(
+                            Loop.whileTrue(() -> next().thenApply(piece -> !piece.isEmpty())),
+                            (x, error) -> body.close());
+                } else {
+                    lease.resize(0);
+                    body.close();
+                }
+            }
+        };
+        return new Response(response.status(), response.headers(), held, response.length());
+    }
+}

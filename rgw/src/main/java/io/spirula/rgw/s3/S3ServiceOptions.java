@@ -1,0 +1,27 @@
+package io.spirula.rgw.s3;
+
+import io.spirula.rgw.admin.UserAdmin.UserDefaults;
+import io.spirula.rgw.operation.GatewayApi;
+import java.time.Duration;
+import java.util.Set;
+
+/**
+ * The options of the service.
+ *
+ * @param usageLog whether to log what requests transfer (rgw_enable_usage_log)
+ * @param usagePeriod the time between two additions to the usage log (rgw_usage_log_tick_interval)
+ * @param adminEntry the first part of the paths of the administration's API (rgw_admin_entry); empty to serve none
+ * @param userDefaults the settings of users whom the API creates
+ * @param proxy the headers of a proxy that tell about its clients
+ * @param apis the parts of the service that answer (rgw_enable_apis)
+ */
+public record S3ServiceOptions(
+        boolean usageLog,
+        Duration usagePeriod,
+        String adminEntry,
+        UserDefaults userDefaults,
+        TrustedProxy proxy,
+        Set<GatewayApi> apis) {
+    public static final S3ServiceOptions DEFAULT =
+            new S3ServiceOptions(false, Duration.ofSeconds(30), "admin", UserDefaults.NONE, TrustedProxy.NONE, GatewayApi.ALL);
+}

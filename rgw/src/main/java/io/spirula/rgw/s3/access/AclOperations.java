@@ -1,0 +1,44 @@
+package io.spirula.rgw.s3.access;
+
+import io.spirula.rgw.gateway.ObjectVersion;
+import io.spirula.rgw.message.Response;
+import io.spirula.rgw.operation.RequestContext;
+import io.spirula.rgw.policy.AccessControlList;
+import io.spirula.rgw.policy.BucketAccessSettings;
+import java.util.concurrent.CompletableFuture;
+
+/** Reads and changes the ACL of a bucket, an object or one of its versions. */
+public final class AclOperations {
+    private AclOperations() {}
+
+    public static CompletableFuture<Response> getOfBucket(RequestContext call) {
+        return AclDocument.write(
+                call.users(), call.access().settings(call.bucket()).acl());
+    }
+
+    public static CompletableFuture<Response> putOfBucket(RequestContext call) {
+        return RequestedAcl.of(call, call.bucket().owner())
+                .thenCompose(acl -> call.updateBucket(200, bucket -> {
+                    BucketAccessSettings settings = call.access().settings(bucket);
+                    settings.ownership().requireAcls();
+                    settings.block().requireAllowed(acl);
+                    return bucket.withAcl(acl.toStored());
+                }));
+    }
+
+    public static CompletableFuture<Response> getOfObject(RequestContext call) {
+        ObjectVersion version = call.object();
+        return AclDocument.write(call.users(), AccessControlList.ofStored(version.acl(), version.owner()));
+    }
+
+    public static CompletableFuture<Response> putOfObject(RequestContext call) {
+        BucketAccessSettings settings = call.access().settings(call.bucket());
+        settings.ownership().requireAcls();
+        return RequestedAcl.of(call, call.object().owner())
+                .thenCompose(acl -> {
+                    settings.block().requireAllowed(acl);
+                    return call.update(version -> version.withAcl(acl.toStored()));
+                })
+                .thenApply(x -> Response.of(200));
+    }
+}

@@ -1,0 +1,25 @@
+package io.spirula.rgw.s3.configuration;
+
+import io.spirula.rgw.message.Response;
+import io.spirula.rgw.message.S3Error;
+import io.spirula.rgw.operation.RequestContext;
+import io.spirula.rgw.operation.XmlResponses;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * A configuration whose function the gateway does not have. It is always empty: a client that switches it off succeeds,
+ * and one that relies on it gets NotImplemented.
+ */
+public record UnsupportedConfiguration(String root) {
+    public CompletableFuture<Response> get(RequestContext call) {
+        return XmlResponses.answer(root, xml -> {});
+    }
+
+    public CompletableFuture<Response> put(RequestContext call) {
+        return call.xml(root).thenApply(configuration -> {
+            String status = configuration.value("Status");
+            S3Error.NOT_IMPLEMENTED.throwUnless(configuration.children().isEmpty() || "Suspended".equals(status));
+            return Response.of(200);
+        });
+    }
+}

@@ -1,0 +1,301 @@
+package io.spirula.rgw.s3.logging;
+
+import io.spirula.common.encoding.Bytes;
+import io.spirula.common.env.Reactor;
+import io.spirula.rgw.gateway.Bucket;
+import io.spirula.rgw.gateway.ChangeLog;
+import io.spirula.rgw.gateway.ObjectDraft;
+import io.spirula.rgw.gateway.ObjectGateway;
+import io.spirula.rgw.message.S3Error;
+import io.spirula.rgw.operation.Authorizer;
+import io.spirula.rgw.policy.Action;
+import io.spirula.rgw.policy.Arn;
+import io.spirula.rgw.policy.BucketAccessSettings;
+import io.spirula.rgw.policy.ConditionContext;
+import io.spirula.rgw.policy.Identity;
+import io.spirula.rgw.policy.Requester;
+import io.spirula.rgw.s3.encryption.ServerSideEncryption;
+import io.spirula.rgw.s3.lock.ObjectLock;
+import io.spirula.rgw.stream.ByteSource;
+import io.spirula.rgw.stream.Loop;
+import io.spirula.rgw.stream.RecentlyUsed;
+import io.spirula.rgw.stream.Step;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.time.temporal.ChronoField;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Collects the records of bucket logging and writes them to log objects. Records wait in the table of the bucket that
+ * the log goes to, one row for each prefix. One change replaces them by the content of a new object, so each record
+ * gets into one object even if several gateways do this at the same time, or die.
+ */
+public final class LogObjectWriter {
+    private static final DateTimeFormatter DAY =
+            DateTimeFormatter.ofPattern("yyyy/MM/dd/").withZone(ZoneOffset.UTC);
+    private static final DateTimeFormatter TIME =
+            DateTimeFormatter.ofPattern("yyyy-MM-dd-HH-mm-ss-").withZone(ZoneOffset.UTC);
+    /** The beginning of the names of records, which continue with the time in hexadecimal microseconds. */
+    private static final String RECORD = "record/";
+    /** The beginning of the names of contents whose objects may not exist yet. */
+    private static final String CONTENT = "content/";
+
+    private static final int MAX_RECORDS = 10_000;
+    private static final int MAX_COMPARED = 10_000;
+
+    /** The number of records in flight that no request waits for. */
+    private static final int MAX_UNAWAITED = 32;
+
+    private static final int PAUSE_FACTOR = 4;
+    private static final Duration MAX_PAUSE = Duration.ofMillis(200);
+
+    private final ObjectGateway gateway;
+    private final Authorizer access;
+    /** The times at which this gateway last compared the age of records with the roll time, by the ID of the bucket. */
+    private final Map<String, Instant> compared = new RecentlyUsed<>(MAX_COMPARED);
+
+    private int unawaited;
+
+    public LogObjectWriter(ObjectGateway gateway, Authorizer access) {
+        this.gateway = gateway;
+        this.access = access;
+    }
+
+    /**
+     * Returns the bucket that a log goes to. Fails with NoSuchKey if it does not exist, and with AccessDenied if its
+     * policy does not let the logging service write there.
+     */
+    CompletableFuture<Bucket> target(Bucket source, LoggingConfiguration log) {
+        return findTarget(source, log)
+                .thenApply(target -> S3Error.NO_SUCH_KEY.throwIfNull(target, "The logging bucket does not exist."));
+    }
+
+    /** Returns the bucket that a log goes to, or null if this zone group does not have it. */
+    CompletableFuture<@Nullable Bucket> findTarget(Bucket source, LoggingConfiguration log) {
+        return gateway.buckets().find(log.tenant(), log.bucket()).thenApply(target -> {
+            if (target == null || gateway.location(target).elsewhere() != null) {
+                return null;
+            }
+            if (!allows(target, source, log)) {
+                throw S3Error.ACCESS_DENIED.exception("Logging bucket '" + target.name()
+                        + "' does not allow logs of bucket '" + source.name() + "'.");
+            }
+            return target;
+        });
+    }
+
+    /** Returns whether a bucket lets the logging service write the log of another one. */
+    private boolean allows(Bucket target, Bucket source, LoggingConfiguration log) {
+        ConditionContext facts = new ConditionContext()
+                .add(
+                        "aws:SourceArn",
+                        Arn.ofBucket(source.tenant(), source.name()).toString())
+                .add("aws:SourceAccount", source.owner())
+                .add("aws:PrincipalIsAWSService", "true");
+        Arn resource = Arn.ofObject(target.tenant(), target.name(), log.prefix());
+        // Any user can have the service write, so a grant to it in an ACL means only the owner's own logs.
+        BucketAccessSettings settings =
+                access.settings(source.owner().equals(target.owner()) ? target : target.withAcl(Bytes.EMPTY));
+        return new Requester(Identity.Service.LOGGING, List.of(), List.of())
+                .mayAccess(settings, null, Action.PUT_OBJECT, resource, facts);
+    }
+
+    private static Bytes row(LoggingConfiguration log) {
+        return Bytes.of("/" + log.prefix());
+    }
+
+    /** Adds a record that may be lost. Completes at once, unless the store lags behind the requests. */
+    CompletableFuture<Void> addLater(Bucket source, LoggingConfiguration log, String record) {
+        Supplier<CompletableFuture<Void>> add =
+                () -> target(source, log).thenCompose(target -> add(source, gateway.changeLog(target), log, record));
+        if (unawaited == MAX_UNAWAITED) {
+            return gateway.background().run(recording(source), add);
+        }
+        unawaited++;
+        gateway.background().start(recording(source), add, () -> unawaited--);
+        return CompletableFuture.allOf();
+    }
+
+    /** Returns the name of the background task that stores single records of a bucket's log. */
+    static String recording(Bucket source) {
+        return "store a record in the log of bucket " + source.name();
+    }
+
+    /** Returns the name of the background task that writes the log objects of a bucket. */
+    private static String rolling(Bucket source) {
+        return "write the log of bucket " + source.name();
+    }
+
+    /** Stores one record. Makes an object of earlier ones first if the roll time has passed, as Ceph's gateway does. */
+    CompletableFuture<Void> add(Bucket source, ChangeLog target, LoggingConfiguration log, String record) {
+        Instant now = gateway.clock().now();
+        long time = ChronoUnit.MICROS.between(Instant.EPOCH, now);
+        String name = RECORD + HexFormat.of().toHexDigits(time) + gateway.uniqueName();
+        Instant last = compared.putIfAbsent(source.id(), now);
+        boolean due =
+                last != null && !last.plus(log.rollTime()).isAfter(now) && compared.replace(source.id(), last, now);
+        CompletableFuture<Void> rolled =
+                due ? gateway.background().run(rolling(source), () -> roll(source)) : CompletableFuture.allOf();
+        return rolled.thenCompose(x -> target.put(row(log), name, Bytes.of(record)))
+                .thenCompose(x -> log.journal() ? finishIfEnded(source, log) : CompletableFuture.allOf());
+    }
+
+    /** Flushes the records if journal logging was turned off during the request, because no later flush will. */
+    private CompletableFuture<Void> finishIfEnded(Bucket source, LoggingConfiguration log) {
+        return gateway.buckets().find(source.tenant(), source.name()).thenCompose(now -> {
+            LoggingConfiguration current = now == null ? null : LoggingConfiguration.of(now);
+            boolean goesOn = current != null
+                    && current.tenant().equals(log.tenant())
+                    && current.bucket().equals(log.bucket())
+                    && current.prefix().equals(log.prefix());
+            return goesOn
+                    ? CompletableFuture.allOf()
+                    : finish(source, log, false).thenAccept(key -> {});
+        });
+    }
+
+    /**
+     * Writes the pending records to a log object.
+     *
+     * @param evenIfEmpty whether to make an object without records if there are none
+     * @return the object's key, or an empty text if there is none
+     */
+    CompletableFuture<String> flush(Bucket source, LoggingConfiguration log, boolean evenIfEmpty) {
+        return inTurn(source, () -> target(source, log).thenCompose(target -> flush(source, target, log, evenIfEmpty)));
+    }
+
+    /** Writes one log object at a time for each owner, because that takes memory which no request has reserved. */
+    private <T> CompletableFuture<T> inTurn(Bucket source, Supplier<CompletableFuture<T>> work) {
+        return gateway.queues("logs").add(Bytes.of(source.owner()), work);
+    }
+
+    private CompletableFuture<String> flush(
+            Bucket source, Bucket target, LoggingConfiguration log, boolean evenIfEmpty) {
+        ChangeLog records = gateway.changeLog(target);
+        Bytes row = row(log);
+        return Loop.iterate(
+                "",
+                lastKey -> records.list(row, RECORD, MAX_RECORDS).thenCompose(page -> {
+                    List<ChangeLog.Entry> waiting = new ArrayList<>(page.entries());
+                    waiting.removeIf(e -> !e.key().equals(row) || !e.name().startsWith(RECORD));
+                    if (waiting.isEmpty() && (!evenIfEmpty || !lastKey.isEmpty())) {
+                        return CompletableFuture.completedFuture(Step.last(lastKey));
+                    }
+                    String key = objectKey(source, log);
+                    Bytes content = Bytes.concat(
+                            waiting.stream().map(ChangeLog.Entry::value).toList());
+                    return records.replace(row, waiting, CONTENT + key, content)
+                            .thenCompose(won -> won
+                                    ? store(target, row, key, content)
+                                            .thenApply(x -> page.more() ? Step.next(key) : Step.last(key))
+                                    : CompletableFuture.completedFuture(Step.next(lastKey)));
+                }));
+    }
+
+    /**
+     * Writes the waiting records of a log that ends to log objects. They need no permission, because the target bucket
+     * allowed them earlier. An empty object in the bucket of another owner does. Does nothing if the bucket is gone.
+     */
+    CompletableFuture<String> finish(Bucket source, LoggingConfiguration log, boolean evenIfEmpty) {
+        return inTurn(
+                        source,
+                        () -> gateway.buckets().find(log.tenant(), log.bucket()).thenCompose(target -> {
+                            if (target == null) {
+                                return CompletableFuture.completedFuture("");
+                            }
+                            boolean welcome = source.owner().equals(target.owner()) || allows(target, source, log);
+                            return flush(source, target, log, evenIfEmpty && welcome);
+                        }))
+                .exceptionally(error -> {
+                    gateway.background().failed("write the last records of the log of bucket " + source.name(), error);
+                    return "";
+                });
+    }
+
+    /** Stores a log object with the default encryption and retention of its bucket, as an upload would get them. */
+    private CompletableFuture<Void> store(Bucket target, Bytes row, String key, Bytes content) {
+        return ServerSideEncryption.ofBucket(gateway, target)
+                .thenCompose(encryption -> {
+                    Map<String, String> attributes = new TreeMap<>(encryption.attributes());
+                    attributes.putAll(
+                            ObjectLock.defaults(target, gateway.clock().now()));
+                    Map<String, String> headers = Map.of("content-type", "text/plain");
+                    ObjectDraft draft = new ObjectDraft(
+                                    target.owner(), "STANDARD", content.size(), Bytes.EMPTY, headers, () -> attributes)
+                            .withKey(encryption.key());
+                    return gateway.objects(target).put(Bytes.of(key), draft, ByteSource.of(content), present -> {});
+                })
+                .thenCompose(x -> gateway.changeLog(target).remove(row, CONTENT + key));
+    }
+
+    private String objectKey(Bucket source, LoggingConfiguration log) {
+        Instant now = gateway.clock().now();
+        // Starts with the microseconds, so that the objects of one second sort by their time.
+        String unique = "%05x".formatted(now.get(ChronoField.MICRO_OF_SECOND))
+                + gateway.uniqueName().substring(0, 11);
+        String name = TIME.format(now) + unique.toUpperCase(Locale.ROOT);
+        return log.partitioned() == null
+                ? log.prefix() + name
+                : log.prefix() + source.owner() + "/" + ObjectGateway.REGION + "/" + source.name() + "/"
+                        + DAY.format(now) + name;
+    }
+
+    /** Writes all records that are older than the roll time of their log to log objects. */
+    public CompletableFuture<Void> rollAll(Reactor reactor) {
+        return gateway.buckets().each(source -> rollAndPause(source, reactor));
+    }
+
+    /** Flushes a bucket's due records, and pauses in proportion to the time it took, so that requests keep most of it. */
+    private CompletableFuture<Void> rollAndPause(Bucket source, Reactor reactor) {
+        if (source.document(LoggingConfiguration.DOCUMENT) == null) {
+            return CompletableFuture.allOf();
+        }
+        long startNanos = reactor.clock().nanoTime();
+        return gateway.background()
+                .run(rolling(source), () -> roll(source))
+                .thenApply(x -> PAUSE_FACTOR * (reactor.clock().nanoTime() - startNanos))
+                .thenCompose(nanos -> Loop.pause(reactor, Duration.ofNanos(Math.min(nanos, MAX_PAUSE.toNanos()))))
+                .thenAccept(x -> {});
+    }
+
+    private CompletableFuture<Void> roll(Bucket source) {
+        LoggingConfiguration log = LoggingConfiguration.of(source);
+        if (log == null) {
+            return CompletableFuture.completedFuture(null);
+        }
+        return inTurn(source, () -> target(source, log).thenCompose(target -> roll(source, target, log)));
+    }
+
+    private CompletableFuture<Void> roll(Bucket source, Bucket target, LoggingConfiguration log) {
+        return gateway.changeLog(target).list(row(log), "", 1).thenCompose(page -> {
+            ChangeLog.Entry first =
+                    page.entries().isEmpty() ? null : page.entries().getFirst();
+            if (first == null || !first.key().equals(row(log))) {
+                return CompletableFuture.allOf();
+            }
+            if (first.name().startsWith(CONTENT)) { // A gateway died before it stored the object.
+                return store(target, row(log), first.name().substring(CONTENT.length()), first.value());
+            }
+            boolean due = age(first).compareTo(log.rollTime()) >= 0;
+            return due ? flush(source, target, log, false).thenAccept(key -> {}) : CompletableFuture.allOf();
+        });
+    }
+
+    private Duration age(ChangeLog.Entry record) {
+        String time = record.name().substring(RECORD.length(), RECORD.length() + 16);
+        return Duration.between(
+                Instant.EPOCH.plus(HexFormat.fromHexDigitsToLong(time), ChronoUnit.MICROS),
+                gateway.clock().now());
+    }
+}

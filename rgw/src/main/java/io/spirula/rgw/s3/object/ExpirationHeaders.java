@@ -1,0 +1,36 @@
+package io.spirula.rgw.s3.object;
+
+import io.spirula.rgw.gateway.ObjectVersion;
+import io.spirula.rgw.gateway.MultipartUpload;
+import io.spirula.rgw.lifecycle.LifecycleConfiguration;
+import io.spirula.rgw.lifecycle.LifecycleConfiguration.Expiry;
+import io.spirula.rgw.message.Headers;
+import io.spirula.rgw.message.Response;
+import io.spirula.rgw.operation.RequestContext;
+
+/** The headers that announce what the bucket's lifecycle rules will remove. */
+public final class ExpirationHeaders {
+    private ExpirationHeaders() {}
+
+    /** Adds when the object will expire, if a rule says that. */
+    public static Response write(Response response, RequestContext call, ObjectVersion version) {
+        LifecycleConfiguration rules = call.versionId() == null ? LifecycleConfiguration.of(call.bucket()) : null;
+        Expiry expiry = rules == null ? null : rules.expiry(call.key(), version);
+        return expiry == null
+                ? response
+                : response.with(
+                        "x-amz-expiration",
+                        "expiry-date=\"" + HttpTime.format(expiry.date()) + "\", rule-id=\""
+                                + Headers.encode(expiry.rule()) + "\"");
+    }
+
+    /** Adds when the upload will be aborted, if a rule says that. */
+    public static Response write(Response response, RequestContext call, MultipartUpload upload) {
+        LifecycleConfiguration rules = LifecycleConfiguration.of(call.bucket());
+        Expiry expiry = rules == null ? null : rules.expiry(call.key(), upload);
+        return expiry == null
+                ? response
+                : response.with("x-amz-abort-date", HttpTime.format(expiry.date()))
+                        .with("x-amz-abort-rule-id", Headers.encode(expiry.rule()));
+    }
+}

@@ -1,0 +1,31 @@
+package io.spirula.rgw.store;
+
+import io.spirula.common.encoding.Bytes;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Large pieces of data that are written once and never changed. A blob consists of pieces, which may be written in any
+ * order and several at a time.
+ */
+public interface BlobStore {
+    /** The largest size of a piece: Ceph's rgw_obj_stripe_size. */
+    int PIECE_BYTES = 4 << 20;
+
+    /**
+     * Writes one piece durably. Writing the same piece again replaces it.
+     *
+     * @param id a name that is unique among all blobs: up to 128 letters, digits, dots, hyphens and underscores
+     * @param index the piece's number, from 0
+     */
+    CompletableFuture<Void> write(String id, long index, Bytes data);
+
+    /**
+     * Reads up to {@code length} bytes of one piece from {@code offset} on. Returns fewer if the piece ends before.
+     * Fails with {@link StoreException.Missing} if the piece does not exist. The bytes may be in a
+     * {@link io.spirula.common.encoding.LentBuffer}.
+     */
+    CompletableFuture<Bytes> read(String id, long index, int offset, int length);
+
+    /** Removes a blob's first {@code pieces} pieces. Succeeds if some or all of them do not exist. */
+    CompletableFuture<Void> remove(String id, long pieces);
+}

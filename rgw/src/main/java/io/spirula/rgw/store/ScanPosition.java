@@ -1,0 +1,56 @@
+package io.spirula.rgw.store;
+
+import io.spirula.common.encoding.Bytes;
+import io.spirula.rgw.stream.Loop;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/** A place in a section of a table, at which a scan begins. */
+public record ScanPosition(TableSection section, Bytes row, Bytes column) {
+    public static ScanPosition start(TableSection section) {
+        return new ScanPosition(section, Bytes.EMPTY, Bytes.EMPTY);
+    }
+
+    public CompletableFuture<Table.Page> scan(Table table, int max) {
+        return table.scan(section, row, column, max);
+    }
+
+    /** Returns the place behind a page that was read from here, or null if the section ends with the page. */
+    public @Nullable ScanPosition behind(Table.Page page) {
+        if (!page.more()) {
+            return null;
+        }
+        Table.Entry last = page.entries().getLast();
+        return new ScanPosition(section, last.row().compact(), Bytes.concat(List.of(last.column(), Bytes.zeros(1))));
+    }
+
+    /** Passes the pages from here to the section's end to a visitor, one after the other. */
+    public CompletableFuture<Void> eachPage(
+            Table table, int max, Function<List<Table.Entry>, CompletableFuture<?>> visitor) {
+        return eachPageWhile(table, max, entry -> true, visitor);
+    }
+
+    /** Passes pages like {@link #eachPage}, up to the first entry that is not wanted. */
+    public CompletableFuture<Void> eachPageWhile(
+            Table table,
+            int max,
+            Predicate<Table.Entry> wanted,
+            Function<List<Table.Entry>, CompletableFuture<?>> visitor) {
+        return Loop.follow(
+                this,
+                from -> from.scan(table, max)
+                        .thenApply(page -> page.takeWhile(wanted))
+                        .thenCompose(page ->
+                                visitor.apply(page.entries()).thenApply(x -> Optional.ofNullable(from.behind(page)))));
+    }
+
+    /** Returns whether an entry lies before this place. */
+    public boolean isAfter(Table.Entry entry) {
+        int byRow = row.compareTo(entry.row());
+        return byRow > 0 || byRow == 0 && column.compareTo(entry.column()) > 0;
+    }
+}

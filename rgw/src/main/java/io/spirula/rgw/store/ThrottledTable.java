@@ -1,0 +1,46 @@
+package io.spirula.rgw.store;
+
+import io.spirula.common.encoding.Bytes;
+import io.spirula.rgw.stream.UserThrottle;
+import java.util.Collection;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+
+/** A table whose calls count against a user. */
+public record ThrottledTable(Table table, UserThrottle pace) implements Table {
+    private static final int ENTRY_BYTES = 4 << 10;
+
+    @Override
+    public CompletableFuture<Map<Cell, Bytes>> read(Bytes row, Collection<Cell> cells) {
+        return pace.call(0, () -> table.read(row, cells));
+    }
+
+    @Override
+    public CompletableFuture<Page> scan(TableSection section, Bytes fromRow, Bytes fromColumn, int max) {
+        return pace.call(pageBytes(max), () -> table.scan(section, fromRow, fromColumn, max));
+    }
+
+    @Override
+    public CompletableFuture<Page> scanUpTo(TableSection section, Bytes fromRow, Bytes fromColumn, Bytes lastRow, int max) {
+        return pace.call(pageBytes(max), () -> table.scanUpTo(section, fromRow, fromColumn, lastRow, max));
+    }
+
+    private static int pageBytes(int entries) {
+        return (int) Math.min(PAGE_BYTES, (long) entries * ENTRY_BYTES);
+    }
+
+    @Override
+    public CompletableFuture<Boolean> commit(RowChange change) {
+        return pace.call(0, () -> table.commit(change));
+    }
+
+    @Override
+    public CompletableFuture<Boolean> seal(TableSection section) {
+        return pace.call(0, () -> table.seal(section));
+    }
+
+    @Override
+    public CompletableFuture<Map<String, Long>> counters() {
+        return pace.call(0, table::counters);
+    }
+}

@@ -1,0 +1,35 @@
+package io.spirula.rgw.store;
+
+import io.spirula.common.encoding.Bytes;
+import java.util.Collection;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+
+/** A table that is read as it is, and whose changes a function carries out. */
+public record WriteForwardingTable(Table table, Function<RowChange, CompletableFuture<Boolean>> committer) implements Table {
+    @Override
+    public CompletableFuture<Map<Cell, Bytes>> read(Bytes row, Collection<Cell> cells) {
+        return table.read(row, cells);
+    }
+
+    @Override
+    public CompletableFuture<Page> scan(TableSection section, Bytes fromRow, Bytes fromColumn, int max) {
+        return table.scan(section, fromRow, fromColumn, max);
+    }
+
+    @Override
+    public CompletableFuture<Boolean> commit(RowChange change) {
+        return committer.apply(change);
+    }
+
+    @Override
+    public CompletableFuture<Boolean> seal(TableSection section) {
+        return table.seal(section);
+    }
+
+    @Override
+    public CompletableFuture<Map<String, Long>> counters() {
+        return table.counters();
+    }
+}

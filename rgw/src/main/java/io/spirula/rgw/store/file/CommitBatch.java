@@ -1,0 +1,96 @@
+package io.spirula.rgw.store.file;
+
+import io.spirula.common.encoding.Bytes;
+import io.spirula.rgw.store.StoreException;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import org.rocksdb.RocksDBException;
+import org.rocksdb.WriteBatch;
+
+/** Changes that are written together. A change reads through the batch, so that it sees the changes before it. */
+final class CommitBatch implements AutoCloseable {
+    private static final int FULL_BYTES = 8 << 20;
+
+    private final MetadataDatabase db;
+    private final WriteBatch writes = new WriteBatch();
+    /** The values that were read or changed; an empty one stands for a key without a value. */
+    private final Map<Bytes, Optional<Bytes>> known = new HashMap<>();
+
+    private long bytes;
+    private boolean hasRemovedRange;
+
+    CommitBatch(MetadataDatabase db) {
+        this.db = db;
+    }
+
+    @Nullable
+    Bytes find(Bytes key) {
+        return known.computeIfAbsent(key, k -> Optional.ofNullable(db.find(k))).orElse(null);
+    }
+
+    /** Returns whether there is a key from {@code first} (inclusive) to {@code last} (exclusive). */
+    boolean hasAny(Bytes first, Bytes last) {
+        boolean[] found = {
+            known.entrySet().stream()
+                    .anyMatch(e -> e.getValue().isPresent()
+                            && e.getKey().compareTo(first) >= 0
+                            && e.getKey().compareTo(last) < 0)
+        };
+        db.scan(first, last, (key, value) -> {
+            found[0] |= !known.containsKey(key); // those that are known were counted above
+            return !found[0];
+        });
+        return found[0];
+    }
+
+    void put(Bytes key, Bytes value) {
+        try {
+            writes.put(key.toReadOnlyArray(), value.toReadOnlyArray());
+        } catch (RocksDBException e) {
+            throw rejected(e);
+        }
+        known.put(key, Optional.of(value));
+        bytes += key.size() + value.size();
+    }
+
+    void remove(Bytes key) {
+        try {
+            writes.delete(key.toReadOnlyArray());
+        } catch (RocksDBException e) {
+            throw rejected(e);
+        }
+        known.put(key, Optional.empty());
+    }
+
+    /** Removes all keys from {@code first} (inclusive) to {@code last} (exclusive). The batch is full afterwards. */
+    void removeRange(Bytes first, Bytes last) {
+        try {
+            writes.deleteRange(first.toReadOnlyArray(), last.toReadOnlyArray());
+        } catch (RocksDBException e) {
+            throw rejected(e);
+        }
+        hasRemovedRange = true;
+    }
+
+    private static StoreException rejected(RocksDBException e) {
+        return new StoreException("RocksDB does not accept a change: " + e.getMessage(), e);
+    }
+
+    /** Returns whether the batch must be written before the next change. */
+    boolean isFull() {
+        return hasRemovedRange || bytes >= FULL_BYTES;
+    }
+
+    void write() {
+        if (writes.count() > 0) {
+            db.write(writes);
+        }
+    }
+
+    @Override
+    public void close() {
+        writes.close();
+    }
+}

@@ -1,0 +1,117 @@
+package io.spirula.rgw.store.file;
+
+import io.spirula.common.encoding.Bytes;
+import io.spirula.rgw.store.BlobStore;
+import io.spirula.rgw.store.NameValidator;
+import io.spirula.rgw.store.StoreException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.HexFormat;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.IntStream;
+
+/**
+ * The blobs of one storage class. A piece is written to a file with a temporary name, which is renamed when the data is
+ * durable. So a piece with its final name is complete.
+ */
+final class FileBlobStore implements BlobStore {
+    private static final int FOLDERS = 256;
+
+    private final FileStore store;
+    private final Path folder;
+    private final DirectorySync[] folders;
+    private final AtomicLong temporary = new AtomicLong();
+
+    FileBlobStore(FileStore store, String storageClass) {
+        this.store = store;
+        folder = store.blobFolder().resolve(storageClass);
+        DirectorySync parent = new DirectorySync(folder, new DirectorySync(store.blobFolder(), null));
+        folders = IntStream.range(0, FOLDERS)
+                .mapToObj(i -> new DirectorySync(folder.resolve(HexFormat.of().toHexDigits((byte) i)), parent))
+                .toArray(DirectorySync[]::new);
+    }
+
+    private DirectorySync folder(String id) {
+        int hash = NameValidator.check(id).hashCode();
+        return folders[(hash ^ hash >>> 8 ^ hash >>> 16) & FOLDERS - 1];
+    }
+
+    private static Path file(DirectorySync folder, String id, long index) {
+        return folder.path().resolve(id + "." + index);
+    }
+
+    @Override
+    public CompletableFuture<Void> write(String id, long index, Bytes data) {
+        DirectorySync home = folder(id);
+        return store.writers.run(() -> {
+            store.space.require(data.size());
+            Path fresh = store.newFiles().resolve(folder.getFileName() + "." + temporary.incrementAndGet());
+            try {
+                try {
+                    PieceFile.write(fresh, data, store.durable);
+                    move(fresh, home, file(home, id, index));
+                } finally {
+                    Files.deleteIfExists(fresh);
+                }
+                if (store.durable) {
+                    home.sync();
+                }
+            } catch (IOException e) {
+                throw failure("write", id, e);
+            }
+            return null;
+        });
+    }
+
+    private static void move(Path fresh, DirectorySync home, Path file) throws IOException {
+        try {
+            Files.move(fresh, file, StandardCopyOption.ATOMIC_MOVE);
+        } catch (NoSuchFileException e) { // The first piece in this folder.
+            Files.createDirectories(home.path());
+            Files.move(fresh, file, StandardCopyOption.ATOMIC_MOVE);
+        }
+    }
+
+    @Override
+    public CompletableFuture<Bytes> read(String id, long index, int offset, int length) {
+        DirectorySync home = folder(id);
+        return store.readers.run(() -> {
+            try {
+                return PieceFile.read(file(home, id, index), offset, length);
+            } catch (NoSuchFileException e) {
+                throw new StoreException.Missing("blob " + id + " has no piece " + index);
+            } catch (IOException e) {
+                throw failure("read", id, e);
+            }
+        });
+    }
+
+    @Override
+    public CompletableFuture<Void> remove(String id, long pieces) {
+        DirectorySync home = folder(id);
+        return store.writers.run(() -> {
+            try {
+                boolean removed = false;
+                for (long index = 0; index < pieces; index++) {
+                    removed |= Files.deleteIfExists(file(home, id, index));
+                }
+                if (removed && store.durable) {
+                    home.sync();
+                }
+            } catch (IOException e) {
+                throw failure("remove", id, e);
+            }
+            return null;
+        });
+    }
+
+    private StoreException failure(String what, String id, IOException e) {
+        return FreeSpaceReserve.isFull(String.valueOf(e.getMessage()))
+                ? FreeSpaceReserve.full(folder)
+                : new StoreException("cannot " + what + " blob " + id + ": " + e.getMessage(), e);
+    }
+}

@@ -1,0 +1,134 @@
+package io.spirula.rgw.store.file;
+
+import io.spirula.rgw.store.StoreException;
+import io.spirula.rgw.stream.Failures;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The commit thread. It applies changes one after the other. All changes that are queued during a sync become durable
+ * with the next one.
+ */
+final class FileCommitThread {
+    private static final int MAX_QUEUED = 16_384;
+
+    /** A queued change, and what came of it. */
+    private static final class Waiting<T> {
+        private final Function<CommitBatch, T> change;
+        private final CompletableFuture<T> answer;
+        private @Nullable T result;
+        private @Nullable StoreException failure;
+
+        Waiting(Function<CommitBatch, T> change, CompletableFuture<T> answer) {
+            this.change = change;
+            this.answer = answer;
+        }
+
+        void apply(CommitBatch batch) {
+            if (answer.isDone()) {
+                return; // Its deadline has passed while it was queued.
+            }
+            try {
+                result = change.apply(batch);
+            } catch (RuntimeException e) {
+                failure = DiskThreads.failure(e);
+            }
+        }
+
+        void complete(@Nullable StoreException writeFailure) {
+            Failures.settle(answer, result, failure != null ? failure : writeFailure);
+        }
+    }
+
+    private final MetadataDatabase db;
+    private final DiskDeadlines answers;
+    private final Thread thread = new Thread(this::run, "rgw-store-commit");
+    private final Object lock = new Object();
+    private List<Waiting<?>> queue = new ArrayList<>();
+    private boolean stopping;
+
+    FileCommitThread(MetadataDatabase db, DiskDeadlines answers) {
+        this.db = db;
+        this.answers = answers;
+        thread.setDaemon(true);
+        thread.start();
+    }
+
+    /**
+     * Queues a change. The future completes on the reactor with the change's result when it is durable. A change must
+     * not write anything before it throws an exception.
+     */
+    <T> CompletableFuture<T> commit(Function<CommitBatch, T> change) {
+        CompletableFuture<T> answer = answers.begin();
+        synchronized (lock) {
+            if (!stopping && queue.size() < MAX_QUEUED) {
+                queue.add(new Waiting<>(change, answer));
+                lock.notifyAll();
+                return answer;
+            }
+        }
+        answer.completeExceptionally(
+                new StoreException(stopping ? "the store is closed" : "too many changes wait for the disk"));
+        return answer;
+    }
+
+    private void run() {
+        for (List<Waiting<?>> group = take(); !group.isEmpty(); group = take()) {
+            int from = 0;
+            while (from < group.size()) {
+                from = write(group, from);
+            }
+        }
+    }
+
+    /** Writes as many changes as fit into a batch, and returns the index of the next one. */
+    private int write(List<Waiting<?>> group, int from) {
+        int to = from;
+        StoreException failure = null;
+        try (CommitBatch batch = new CommitBatch(db)) {
+            while (to < group.size() && !batch.isFull()) {
+                group.get(to++).apply(batch);
+            }
+            batch.write();
+        } catch (RuntimeException | OutOfMemoryError e) {
+            failure = DiskThreads.failure(e);
+        }
+        List<Waiting<?>> done = group.subList(from, to);
+        StoreException why = failure;
+        answers.reactor().execute(() -> done.forEach(one -> one.complete(why)));
+        return to;
+    }
+
+    /** Waits for changes and returns all that are queued. Returns none if the thread has to end. */
+    private List<Waiting<?>> take() {
+        synchronized (lock) {
+            while (queue.isEmpty() && !stopping) {
+                try {
+                    lock.wait();
+                } catch (InterruptedException e) {
+                    stopping = true;
+                }
+            }
+            List<Waiting<?>> group = queue;
+            queue = new ArrayList<>(group.size());
+            return group;
+        }
+    }
+
+    /** Refuses new changes, and waits up to {@code seconds} until the queued ones are durable. */
+    void close(int seconds) {
+        synchronized (lock) {
+            stopping = true;
+            lock.notifyAll();
+        }
+        try {
+            thread.join(TimeUnit.SECONDS.toMillis(seconds));
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}

@@ -1,0 +1,39 @@
+package io.spirula.rgw.store.file;
+
+import io.spirula.rgw.store.StoreException;
+import java.io.IOException;
+import java.nio.file.FileStore;
+import java.nio.file.Files;
+import java.nio.file.Path;
+
+/**
+ * Keeps some space of the file system free, so that objects can be removed when it is full. RocksDB needs space for
+ * that, and accepts no changes for a while after it had none.
+ */
+record FreeSpaceReserve(Path folder, FileStore fileSystem) {
+    static final long RESERVE_BYTES = 64 << 20;
+
+    FreeSpaceReserve(Path folder) throws IOException {
+        this(folder, Files.getFileStore(folder));
+    }
+
+    /** Throws {@link StoreException.Full} if less than the reserve would be left after a write of {@code bytes}. */
+    void require(long bytes) {
+        try {
+            if (fileSystem.getUsableSpace() < RESERVE_BYTES + bytes) {
+                throw full(folder);
+            }
+        } catch (IOException e) {
+            throw new StoreException("cannot read the free space of '" + folder + "': " + e.getMessage(), e);
+        }
+    }
+
+    static StoreException.Full full(Path folder) {
+        return new StoreException.Full("the file system of '" + folder + "' is full: remove objects, or enlarge it");
+    }
+
+    /** Returns whether a message of the operating system says that the disk or the user's quota is full. */
+    static boolean isFull(String message) {
+        return message.contains("No space left on device") || message.contains("Disk quota exceeded");
+    }
+}

@@ -1,0 +1,70 @@
+package io.spirula.rgw.store.rados;
+
+import io.spirula.common.maps.OsdMap;
+import io.spirula.common.maps.pool.PgPool;
+import io.spirula.librados.AsyncRados;
+import io.spirula.librados.RadosInternals;
+import io.spirula.rgw.store.StoreException;
+import io.spirula.rgw.stream.Loop;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+
+/** The pools of the gateway. They have the names that Ceph's gateway gives them in its default zone. */
+public final class GatewayPools {
+    public static final String META = "default.rgw.meta";
+    public static final String INDEX = "default.rgw.buckets.index";
+    public static final String DATA = "default.rgw.buckets.data";
+
+    static final String CONTROL = "default.rgw.control";
+
+    private static final int FEW_GROUPS = 8;
+    private static final int INDEX_GROUPS = 16;
+    private static final int DATA_GROUPS = 32;
+
+    private GatewayPools() {}
+
+    /** Returns the pool of a table: tables of buckets have one of their own, which deserves fast disks. */
+    static String ofTable(String table) {
+        return table.startsWith("bucket.") ? INDEX : META;
+    }
+
+    /** Creates the pools that do not exist, and says in its failure which one could not be created and why. */
+    static CompletableFuture<Void> create(AsyncRados rados) {
+        Map<String, Integer> groups = new LinkedHashMap<>();
+        groups.put(".rgw.root", FEW_GROUPS);
+        groups.put("default.rgw.log", FEW_GROUPS);
+        groups.put(CONTROL, FEW_GROUPS);
+        groups.put(META, FEW_GROUPS);
+        groups.put(INDEX, INDEX_GROUPS);
+        groups.put(DATA, DATA_GROUPS);
+        return RadosInternals.latestOsdMap(rados)
+                .thenCompose(map -> Loop.each(groups.entrySet(), pool -> create(rados, map, pool)));
+    }
+
+    private static CompletableFuture<Boolean> create(AsyncRados rados, OsdMap map, Map.Entry<String, Integer> pool) {
+        String name = pool.getKey();
+        PgPool known = map.pool(map.poolId(name));
+        if (known != null && !known.applications().isEmpty()) {
+            return CompletableFuture.completedFuture(false);
+        }
+        String enable = "{\"prefix\":\"osd pool application enable\",\"pool\":\"" + name + "\",\"app\":\"rgw\"}";
+        if (known != null) {
+            return run(rados, name, enable);
+        }
+        // Without the confirmation, Ceph since quincy refuses a name that starts with a dot, but answers with code 0.
+        // The second command fails if the first one had no effect.
+        String create = "{\"prefix\":\"osd pool create\",\"pool\":\"" + name + "\",\"pg_num\":" + pool.getValue()
+                + (name.startsWith(".") ? ",\"yes_i_really_mean_it\":true}" : "}");
+        return run(rados, name, create).thenCompose(created -> run(rados, name, enable));
+    }
+
+    private static CompletableFuture<Boolean> run(AsyncRados rados, String pool, String command) {
+        return rados.monCommand(command).thenApply(result -> {
+            if (result.code() < 0) {
+                throw new StoreException("the gateway's pool '" + pool + "' could not be created: " + result.status());
+            }
+            return true;
+        });
+    }
+}

@@ -1,0 +1,77 @@
+package io.spirula.rgw.store.rados;
+
+import io.spirula.common.encoding.Bytes;
+import io.spirula.common.encoding.LentBuffer;
+import io.spirula.common.message.op.OsdOp;
+import io.spirula.librados.AsyncIoCtx;
+import io.spirula.librados.RadosInternals;
+import io.spirula.librados.WriteOperation;
+import io.spirula.rgw.store.BlobStore;
+import io.spirula.rgw.store.NameValidator;
+import io.spirula.rgw.store.StoreException;
+import io.spirula.rgw.stream.Loop;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.LongStream;
+
+/** Blobs in one pool. The piece with the number N of a blob ID is the object {@code ID.N}. */
+record RadosBlobStore(RadosStoreContext context, Supplier<CompletableFuture<AsyncIoCtx>> pool) implements BlobStore {
+    private static final int PARALLEL_REMOVALS = 16;
+
+    /** The pool of a storage class does not exist. */
+    static final class MissingPool extends StoreException {
+        MissingPool(String name) {
+            super("the pool '" + name + "' does not exist");
+        }
+    }
+
+    private static Bytes object(String id, long index) {
+        return Bytes.of(NameValidator.check(id) + "." + index);
+    }
+
+    @Override
+    public CompletableFuture<Void> write(String id, long index, Bytes data) {
+        Bytes object = object(id, index);
+        LentBuffer.keep(data); // The data may come from a read, and the write may have to be sent again.
+        return context.call(() -> operate(object, new WriteOperation().writeFull(data)));
+    }
+
+    /** Fails instead of waiting if the pool is full. */
+    private CompletableFuture<Void> operate(Bytes object, WriteOperation operation) {
+        return pool.get()
+                .thenCompose(io -> RadosInternals.operate(io, object, operation, OsdOp.FLAG_FULL_TRY))
+                .handle((result, error) -> {
+                    if (error != null) {
+                        throw RadosErrors.of(error);
+                    }
+                    return null;
+                });
+    }
+
+    @Override
+    public CompletableFuture<Bytes> read(String id, long index, int offset, int length) {
+        if (offset < 0 || length <= 0 || offset + length > PIECE_BYTES) {
+            throw new IllegalArgumentException("no range within a piece: " + offset + " and " + length + " bytes");
+        }
+        Bytes object = object(id, index);
+        return context.call(() ->
+                pool.get().thenCompose(io -> io.read(object, offset, length)).handle(RadosErrors::translate));
+    }
+
+    @Override
+    public CompletableFuture<Void> remove(String id, long pieces) {
+        NameValidator.check(id);
+        Function<Long, CompletableFuture<?>> remove = index ->
+                operate(object(id, index), new WriteOperation().remove()).exceptionallyCompose(RadosBlobStore::doneIfGone);
+        return context.call(() -> Loop.inBatches(LongStream.range(0, pieces).iterator(), PARALLEL_REMOVALS, remove));
+    }
+
+    /** A pool that was deleted must not stop the collection of other garbage. */
+    private static CompletableFuture<Void> doneIfGone(Throwable error) {
+        StoreException failure = RadosErrors.of(error);
+        return failure instanceof StoreException.Missing || failure instanceof MissingPool
+                ? CompletableFuture.allOf()
+                : CompletableFuture.failedFuture(failure);
+    }
+}

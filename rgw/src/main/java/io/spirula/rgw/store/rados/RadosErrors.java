@@ -1,0 +1,57 @@
+package io.spirula.rgw.store.rados;
+
+import io.spirula.common.types.Errno;
+import io.spirula.librados.RadosException;
+import io.spirula.rgw.store.StoreException;
+import io.spirula.rgw.stream.Failures;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Translates the errors of the cluster to those of a storage driver. */
+final class RadosErrors {
+    private RadosErrors() {}
+
+    /** Returns a handler for a failed call: it continues with {@code next} if the object does not exist. */
+    static <T> Function<Throwable, CompletableFuture<T>> ifMissing(Supplier<CompletableFuture<T>> next) {
+        return error -> {
+            StoreException failure = of(error);
+            return failure instanceof StoreException.Missing ? next.get() : CompletableFuture.failedFuture(failure);
+        };
+    }
+
+    static int errno(Throwable error) {
+        return Failures.cause(error) instanceof RadosException e ? e.errno() : 0;
+    }
+
+    /** Returns whether an operation has succeeded. Throws its translated error unless that is {@code refusal}. */
+    static boolean succeeded(@Nullable Throwable error, int refusal) {
+        if (error != null && errno(error) != refusal) {
+            throw of(error);
+        }
+        return error == null;
+    }
+
+    /** Returns the result of an operation of the cluster, or throws its translated error. */
+    static <T> T translate(T result, @Nullable Throwable error) {
+        if (error != null) {
+            throw of(error);
+        }
+        return result;
+    }
+
+    static StoreException of(Throwable error) {
+        Throwable cause = Failures.cause(error);
+        if (cause instanceof StoreException e) {
+            return e;
+        }
+        RadosException e = RadosException.of(cause);
+        String message = String.valueOf(e.getMessage());
+        return switch (e.errno()) {
+            case Errno.ENOENT -> new StoreException.Missing(message);
+            case Errno.ENOSPC, Errno.EDQUOT -> new StoreException.Full(message);
+            default -> new StoreException(message, e);
+        };
+    }
+}

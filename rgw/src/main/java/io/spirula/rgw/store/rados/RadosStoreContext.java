@@ -1,0 +1,29 @@
+package io.spirula.rgw.store.rados;
+
+import io.spirula.common.env.Futures;
+import io.spirula.common.env.Reactor;
+import io.spirula.rgw.store.StoreException;
+import io.spirula.rgw.stream.Failures;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
+
+/** The services that all tables of a store share. */
+record RadosStoreContext(Reactor reactor, RandomGenerator random, RadosStoreSettings settings, Resharder resharder) {
+    /** Starts a call on the reactor, to which all state belongs. */
+    <T> CompletableFuture<T> call(Supplier<CompletableFuture<T>> start) {
+        if (reactor.isCurrent()) {
+            return begin(start);
+        }
+        CompletableFuture<T> result = new CompletableFuture<>();
+        reactor.execute(() -> Futures.forward(begin(start), result));
+        return result;
+    }
+
+    private <T> CompletableFuture<T> begin(Supplier<CompletableFuture<T>> start) {
+        if (resharder.isClosed()) {
+            return CompletableFuture.failedFuture(new StoreException("the store is closed"));
+        }
+        return Failures.attempt(start);
+    }
+}

@@ -1,0 +1,258 @@
+package io.spirula.rgw.store.rados;
+
+import io.spirula.common.encoding.Bytes;
+import io.spirula.common.env.Reactor;
+import io.spirula.rgw.store.StoreException;
+import io.spirula.rgw.store.rados.ShardState.Link;
+import io.spirula.rgw.store.rados.ShardState.Phase;
+import io.spirula.rgw.stream.BackgroundTasks;
+import io.spirula.rgw.stream.Failures;
+import io.spirula.rgw.stream.Loop;
+import io.spirula.rgw.stream.Step;
+import java.util.IdentityHashMap;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
+
+/**
+ * Splits shards that have grown too large or too busy and merges small ones, in the background, and finishes the splits
+ * and merges that other gateways have abandoned. A failure is logged and counted, and a later change of the shard
+ * starts the work again.
+ *
+ * <p>Shards are merged if both together have less than a quarter of the size from which a shard is split. So neither is
+ * undone by a few changes. For the same reason, a busy shard is split only if it has that quarter.
+ */
+final class Resharder {
+    private static final int PARALLEL = 2;
+
+    private final RandomGenerator random;
+    private final RadosStoreSettings settings;
+    private final Reactor reactor;
+    private final BackgroundTasks background;
+    /** The timers of the pauses in progress. */
+    private final IdentityHashMap<CompletableFuture<Boolean>, Reactor.Timer> timers = new IdentityHashMap<>();
+
+    private int running;
+    private boolean closed;
+
+    Resharder(Reactor reactor, RandomGenerator random, RadosStoreSettings settings) {
+        this.random = random;
+        this.settings = settings;
+        this.reactor = reactor;
+        background = new BackgroundTasks(reactor.clock());
+    }
+
+    /** Returns the log and the counter for failures of the store's background work. */
+    BackgroundTasks background() {
+        return background;
+    }
+
+    /** Reads a shard's state. */
+    CompletableFuture<ShardState> refresh(ShardMap shards, Shard shard) {
+        return shards.objects().state(shard.object).thenApply(found -> {
+            learn(shards, shard, found);
+            return found;
+        });
+    }
+
+    /**
+     * Remembers the state that an operation has found in a shard.
+     *
+     * @throws StoreException.Missing if the table is being removed
+     */
+    void learn(ShardMap shards, Shard shard, ShardState state) {
+        if (state.phase() == Phase.DROPPED) {
+            throw new StoreException.Missing("table '" + shards.table + "' is being removed");
+        }
+        shard.state = state;
+        if (state.isTransient() && !shard.busy && !closed) {
+            shard.busy = true;
+            start("take over the resharding of table " + shards.table, () -> watch(shards, shard, state), () -> {
+                shard.busy = false;
+                changed(shards, shard, 0);
+            });
+        }
+    }
+
+    /** Waits until the shard has left a transient state. Takes over if the gateway that set it makes no progress. */
+    private CompletableFuture<Boolean> watch(ShardMap shards, Shard shard, ShardState state) {
+        return Loop.follow(
+                        Bytes.EMPTY,
+                        before -> pause().thenCompose(v -> progress(shards, shard, state))
+                                .thenApply(now -> now.equals(before) ? Optional.empty() : Optional.of(now)))
+                .thenCompose(v -> shards.objects().state(shard.object))
+                .thenCompose(found -> found.equals(state) ? takeOver(shards, shard, state) : ConditionalSteps.done(false));
+    }
+
+    private CompletableFuture<Boolean> pause() {
+        CompletableFuture<Boolean> over = new CompletableFuture<>();
+        timers.put(over, reactor.schedule(settings.takeover(), () -> {
+            timers.remove(over);
+            over.complete(true);
+        }));
+        return over;
+    }
+
+    /** Returns a value that changes while a split copies entries. In all other phases, a takeover does no harm. */
+    private CompletableFuture<Bytes> progress(ShardMap shards, Shard shard, ShardState state) {
+        Link target = state.moving();
+        return target != null && state.isLogging()
+                ? new ShardSplit(random, shards, shard).progress(target)
+                : CompletableFuture.completedFuture(Bytes.EMPTY);
+    }
+
+    /** Finishes or rolls back a split, a merge or a seal that another gateway started, without waiting for it. */
+    CompletableFuture<Boolean> takeOver(ShardMap shards, Shard shard, ShardState state) {
+        return switch (state.phase()) {
+            case ABSORBING -> new ShardMerge(random, shards, shard).finish(state);
+            case SEALING -> new TableSeal(this, shards).end(shard, state);
+            case MERGING -> finishMerge(shards, shard, state);
+            default -> new ShardSplit(random, shards, shard).finish(state);
+        };
+    }
+
+    /** Finishes a merge if the preceding shard has joined it. Otherwise rolls it back and reopens this shard. */
+    private CompletableFuture<Boolean> finishMerge(ShardMap shards, Shard shard, ShardState state) {
+        Shard lower = shards.before(shard);
+        ShardMerge merge = new ShardMerge(random, shards, lower);
+        return shards.objects()
+                .state(lower.object)
+                .thenCompose(
+                        found -> found.hasSameMove(state) ? merge.finish(found) : merge.reopen(shard.object, state))
+                .exceptionallyCompose(RadosErrors.ifMissing(() -> merge.reopen(shard.object, state)));
+    }
+
+    /**
+     * Finds out why a shard's object is missing. If it was merged into the one before it, this gateway completes the
+     * merge if necessary. Otherwise the table was dropped, and the cached list of shards is discarded.
+     */
+    CompletableFuture<Boolean> lost(ShardMap shards, Shard shard) {
+        Shard before = shards.before(shard);
+        return refresh(shards, before)
+                .thenCompose(state ->
+                        state.phase() == Phase.ABSORBING && shard.link().equals(state.next())
+                                ? new ShardMerge(random, shards, before).finish(state)
+                                : ConditionalSteps.done(false))
+                .exceptionallyCompose(RadosErrors.ifMissing(() -> {
+                    shards.reset();
+                    return ConditionalSteps.done(false);
+                }))
+                .thenCompose(v -> shards.forget(shard.link()))
+                .exceptionallyCompose(RadosErrors.ifMissing(() -> ConditionalSteps.done(false)));
+    }
+
+    /** Accounts for a write. Measures the shard after enough writes, and splits or merges it if necessary. */
+    void changed(ShardMap shards, Shard shard, long weight) {
+        long limit = settings.shardBytes();
+        shard.allowance -= Math.max(0, weight);
+        shard.decline = Math.max(0, shard.decline - weight);
+        if (shard.busy || running >= PARALLEL || closed) {
+            return;
+        }
+        if (shard.allowance < 0) {
+            shard.allowance = limit / 4;
+            inBackground("split", shards, shard, () -> splitIfLarge(shards, shard, limit));
+        } else if (shard.decline > limit / 16) {
+            shard.decline = 0;
+            inBackground("merge", shards, shard, () -> mergeWhileSmall(shards, shard, limit / 4));
+        }
+    }
+
+    /** Splits a busy shard at the row that halves its write load, unless the shard is small. */
+    void overloaded(ShardMap shards, Shard shard, Bytes row) {
+        if (!shard.busy && running < PARALLEL && !closed) {
+            inBackground("split", shards, shard, () -> splitUnlessSmall(shards, shard, row));
+        }
+    }
+
+    private CompletableFuture<Boolean> splitUnlessSmall(ShardMap shards, Shard shard, Bytes row) {
+        return new ShardTallyReader(shards.objects(), random).shard(shard.object).thenCompose(sum -> {
+            ShardState state = sum.state();
+            return state.phase() == Phase.OPEN
+                            && state.covers(row)
+                            && sum.tally().weight() >= settings.shardBytes() / 4
+                    ? new ShardSplit(random, shards, shard).splitAt(state, row)
+                    : ConditionalSteps.done(false);
+        });
+    }
+
+    private CompletableFuture<Boolean> splitIfLarge(ShardMap shards, Shard shard, long limit) {
+        return new ShardTallyReader(shards.objects(), random).shard(shard.object).thenCompose(sum -> {
+            long size = sum.tally().weight();
+            if (size < limit || sum.state().phase() != Phase.OPEN) {
+                shard.allowance = Math.max(limit / 64, (limit - size) / 4);
+                return ConditionalSteps.done(false);
+            }
+            return new ShardSplit(random, shards, shard).split(sum.state(), size, limit);
+        });
+    }
+
+    /** Merges a shard with its neighbours as long as two of them together weigh less than {@code limit}. */
+    private CompletableFuture<Boolean> mergeWhileSmall(ShardMap shards, Shard shard, long limit) {
+        return Loop.iterate(
+                shard,
+                small -> mergeNext(shards, small, limit).thenCompose(merged -> {
+                    if (merged) {
+                        return CompletableFuture.completedFuture(Step.next(small));
+                    }
+                    Shard lower = shards.before(small);
+                    return mergeNext(shards, lower, limit).thenApply(done -> done ? Step.next(lower) : Step.last(true));
+                }));
+    }
+
+    private CompletableFuture<Boolean> mergeNext(ShardMap shards, Shard lower, long limit) {
+        ShardObjects objects = shards.objects();
+        return refresh(shards, lower).thenCompose(state -> {
+            Link upper = state.next();
+            if (upper == null || state.phase() != Phase.OPEN) {
+                return ConditionalSteps.done(false);
+            }
+            return objects.state(upper.object()).thenCompose(upperState -> {
+                ShardEntryReader first = ShardEntryReader.ofEntries(objects, lower.object, state, Bytes.EMPTY);
+                ShardEntryReader second = ShardEntryReader.ofEntries(objects, upper.object(), upperState, Bytes.EMPTY);
+                return ConditionalSteps.take(
+                        () -> ConditionalSteps.done(upperState.phase() == Phase.OPEN),
+                        () -> first.roomBelow(limit)
+                                .thenCompose(second::roomBelow)
+                                .thenApply(room -> room > 0),
+                        () -> new ShardMerge(random, shards, lower).merge(state, upper, upperState));
+            });
+        });
+    }
+
+    private void inBackground(String verb, ShardMap shards, Shard shard, Supplier<CompletableFuture<Boolean>> work) {
+        running++;
+        shard.busy = true;
+        start(verb + " shards of table " + shards.table, work, () -> {
+            running--;
+            shard.busy = false;
+            shards.all().forEach(waiting -> changed(shards, waiting, 0));
+        });
+    }
+
+    private void start(String task, Supplier<CompletableFuture<Boolean>> work, Runnable afterwards) {
+        background.start(
+                task,
+                () -> work.get()
+                        .exceptionallyCompose(
+                                error -> isHarmless(error) ? ConditionalSteps.done(false) : CompletableFuture.failedFuture(error)),
+                afterwards);
+    }
+
+    /** It is no failure if another gateway has taken the work over, if the shard is gone, or if the store is closed. */
+    private boolean isHarmless(Throwable error) {
+        Throwable cause = Failures.cause(error);
+        return closed || cause instanceof ShardEntryReader.ShardChanged || cause instanceof StoreException.Missing;
+    }
+
+    boolean isClosed() {
+        return closed;
+    }
+
+    void close() {
+        closed = true;
+        timers.values().forEach(Reactor.Timer::cancel);
+        timers.clear();
+    }
+}

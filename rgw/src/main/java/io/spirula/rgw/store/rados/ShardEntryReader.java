@@ -1,0 +1,97 @@
+package io.spirula.rgw.store.rados;
+
+import io.spirula.common.encoding.Bytes;
+import io.spirula.rgw.store.StoreException;
+import io.spirula.rgw.stream.Loop;
+import io.spirula.rgw.stream.Step;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Reads the source shard of a split or a merge page by page: either its entries, including those of sections that this release does not know, or the log of their changes.
+ */
+final class ShardEntryReader {
+    private static final int FIRST_PAGE = 64;
+    private static final long PAGE_BYTES = 1 << 20;
+
+    /** Another gateway has changed the shard's state. */
+    static final class ShardChanged extends StoreException {
+        ShardChanged(Bytes object) {
+            super("another gateway has changed the state of shard " + object);
+        }
+    }
+
+    private final ShardObjects objects;
+    private final Bytes object;
+    private final ShardState state;
+    private final Bytes log;
+    private final Bytes fromRow;
+    private Bytes after;
+    private int max = FIRST_PAGE;
+
+    private ShardEntryReader(ShardObjects objects, Bytes object, ShardState state, Bytes log, Bytes after, Bytes fromRow) {
+        this.objects = objects;
+        this.object = object;
+        this.state = state;
+        this.log = log;
+        this.after = after;
+        this.fromRow = fromRow;
+    }
+
+    /**
+     * Returns a reader of entries.
+     *
+     * @param state the state that the shard must keep while it is read
+     */
+    static ShardEntryReader ofEntries(ShardObjects objects, Bytes object, ShardState state, Bytes fromRow) {
+        return new ShardEntryReader(objects, object, state, Bytes.EMPTY, OmapKeys.BEFORE_ENTRIES, fromRow);
+    }
+
+    /** Returns a reader of all changes in a log. The value of a removed entry is empty. */
+    static ShardEntryReader ofLog(ShardObjects objects, Bytes object, ShardState state, Bytes log) {
+        return new ShardEntryReader(objects, object, state, log, log, Bytes.EMPTY);
+    }
+
+    /** Returns the next entries, and none at the end. */
+    CompletableFuture<Map<Bytes, Bytes>> next() {
+        return objects.list(object, after, log, max).thenCompose(page -> {
+            if (!page.state().equals(state)) {
+                throw new ShardChanged(object);
+            }
+            Map<Bytes, Bytes> wanted = new TreeMap<>();
+            long bytes = 0;
+            boolean skipped = false;
+            for (Map.Entry<Bytes, Bytes> e : page.pairs()) {
+                Bytes key = e.getKey().slice(log.size(), e.getKey().size() - log.size());
+                Bytes start = OmapKeys.before(key.get(0), fromRow, Bytes.EMPTY);
+                if (key.compareTo(start) < 0) {
+                    after = start;
+                    skipped = true;
+                    break;
+                }
+                after = e.getKey();
+                wanted.put(key, e.getValue());
+                bytes += key.size() + e.getValue().size();
+            }
+            max = bytes > PAGE_BYTES ? Math.max(1, max / 2) : Math.min(ShardObjects.MAX_ENTRIES, max * 2);
+            return wanted.isEmpty() && (skipped || page.more()) ? next() : CompletableFuture.completedFuture(wanted);
+        });
+    }
+
+    /** Returns a limit minus the weight of the entries. Stops reading when nothing of the limit is left. */
+    CompletableFuture<Long> roomBelow(long limit) {
+        return Loop.iterate(
+                limit,
+                room -> room <= 0
+                        ? CompletableFuture.completedFuture(Step.last(0L))
+                        : next().thenApply(entries ->
+                                entries.isEmpty() ? Step.last(room) : Step.next(room - weight(entries))));
+    }
+
+    private static long weight(Map<Bytes, Bytes> entries) {
+        return entries.entrySet().stream()
+                .mapToLong(entry -> ShardTally.weight(entry.getKey(), entry.getValue()))
+                .sum();
+    }
+}

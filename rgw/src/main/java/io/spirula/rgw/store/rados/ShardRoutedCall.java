@@ -1,0 +1,75 @@
+package io.spirula.rgw.store.rados;
+
+import io.spirula.common.encoding.Bytes;
+import io.spirula.common.env.Reactor;
+import io.spirula.rgw.store.StoreException;
+import io.spirula.rgw.stream.Attempt;
+import io.spirula.rgw.stream.Loop;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+
+/**
+ * A read or write of one row. Routes it to the row's shard, and retries until a deadline while resharding has moved the row or blocks writes.
+ */
+final class ShardRoutedCall<T> {
+    private static final int QUICK_ATTEMPTS = 3;
+    private static final Duration PAUSE = Duration.ofMillis(10);
+    private static final int LONGEST_PAUSE = 20;
+
+    private final ShardMap shards;
+    private final Bytes row;
+    private final Reactor reactor;
+    private final Resharder resharder;
+    private final long deadline;
+    private final Duration timeout;
+    private final Function<Shard, CompletableFuture<Attempt<T>>> attempt;
+    private int refusals;
+
+    /** @param attempt makes the call on the shard that holds the row, as far as this gateway knows */
+    ShardRoutedCall(ShardMap shards, Bytes row, RadosStoreContext context, Function<Shard, CompletableFuture<Attempt<T>>> attempt) {
+        this.shards = shards;
+        this.row = row;
+        reactor = context.reactor();
+        resharder = context.resharder();
+        timeout = context.settings().timeout();
+        this.attempt = attempt;
+        deadline = reactor.clock().nanoTime() + timeout.toNanos();
+    }
+
+    CompletableFuture<T> start() {
+        return Loop.retry(number -> next());
+    }
+
+    private CompletableFuture<Attempt<T>> next() {
+        if (reactor.clock().nanoTime() - deadline > 0) {
+            return CompletableFuture.failedFuture(new StoreException("table '" + shards.table + "': a row could not be "
+                    + "reached for " + timeout.toSeconds() + " s, because its shard is busy or keeps changing"));
+        }
+        Shard shard = shards.find(row);
+        if (shards.isBehind()) {
+            return shards.synchronize().thenApply(v -> Attempt.again());
+        }
+        return attempt.apply(shard)
+                .thenCompose(this::pauseIfRefusedOften)
+                .exceptionallyCompose(RadosErrors.ifMissing(() -> missing(shard)));
+    }
+
+    private CompletableFuture<Attempt<T>> pauseIfRefusedOften(Attempt<T> outcome) {
+        if (outcome instanceof Attempt.Done || refusals++ < QUICK_ATTEMPTS) {
+            return CompletableFuture.completedFuture(outcome);
+        }
+        Duration pause = PAUSE.multipliedBy(Math.min(refusals - QUICK_ATTEMPTS, LONGEST_PAUSE));
+        return Loop.pause(reactor, pause).thenApply(v -> outcome);
+    }
+
+    /** If only a later shard is missing, it was merged into another one, or the table was dropped. */
+    private CompletableFuture<Attempt<T>> missing(Shard shard) {
+        if (shard.row.isEmpty()) {
+            shards.reset();
+            return CompletableFuture.failedFuture(
+                    new StoreException.Missing("table '" + shards.table + "' does not exist"));
+        }
+        return resharder.lost(shards, shard).thenApply(v -> Attempt.again());
+    }
+}

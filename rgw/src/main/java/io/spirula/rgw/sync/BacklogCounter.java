@@ -1,0 +1,135 @@
+package io.spirula.rgw.sync;
+
+import io.spirula.rgw.gateway.Bucket;
+import io.spirula.rgw.replica.SyncLogMark;
+import io.spirula.rgw.replica.BucketReplica;
+import io.spirula.rgw.store.ScanPosition;
+import io.spirula.rgw.store.TableSection;
+import io.spirula.rgw.store.StoreException;
+import io.spirula.rgw.stream.Failures;
+import io.spirula.rgw.stream.Loop;
+import io.spirula.rgw.zone.SyncBacklog;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+
+/** One pass over the sync logs of all buckets that computes the backlog of each zone. Removes the marks that the sync policy no longer selects. */
+final class BacklogCounter {
+    private static final int MAX_LISTED = 1000;
+    private static final int MAX_BUCKETS = 20;
+    private static final int PARALLEL = 32;
+
+    /** The counts for one zone. */
+    private static final class Count {
+        final PeerZone peer;
+        final List<Bucket> behind = new ArrayList<>();
+        final List<SyncBacklog.OfBucket> buckets = new ArrayList<>();
+        final List<SyncBacklog.Change> listed = new ArrayList<>();
+        long bytes;
+        long uncompared;
+
+        /** The number of marks of the bucket that is being counted. */
+        long changes;
+
+        long oldestMs;
+
+        Count(PeerZone peer) {
+            this.peer = peer;
+        }
+
+        void add(Bucket bucket, SyncLogMark mark) {
+            long since = mark.since().toEpochMilli();
+            oldestMs = changes++ == 0 ? since : Math.min(oldestMs, since);
+            bytes += mark.size();
+            if (listed.size() < MAX_LISTED) {
+                String change = mark.change().name().toLowerCase(Locale.ROOT);
+                String key = mark.key().utf8();
+                listed.add(new SyncBacklog.Change(
+                        bucket.tenant(), bucket.name(), key, mark.id(), mark.order(), change, since));
+            }
+        }
+
+        void end(Bucket bucket) {
+            if (changes > 0) {
+                behind.add(RealmView.brief(bucket));
+                buckets.add(new SyncBacklog.OfBucket(
+                        ZoneRpc.BucketName.of(bucket).toString(), changes, oldestMs, peer.problem(bucket)));
+            }
+            changes = 0;
+        }
+
+        /** @param complete false if a log could not be read. Then no backlog is published. */
+        void publish(long countedMs, boolean complete) {
+            buckets.sort(Comparator.comparingLong(SyncBacklog.OfBucket::oldestMs));
+            long total = buckets.stream().mapToLong(SyncBacklog.OfBucket::changes).sum();
+            long sinceMs = buckets.isEmpty() ? countedMs : buckets.getFirst().oldestMs();
+            List<SyncBacklog.OfBucket> first = buckets.stream().limit(MAX_BUCKETS).toList();
+            SyncBacklog backlog = new SyncBacklog(countedMs, total, bytes, sinceMs, uncompared, first, listed);
+            peer.counted(behind, complete ? backlog : null);
+        }
+    }
+
+    private final RealmView zones;
+    private final Map<String, Count> counts = new TreeMap<>();
+
+    /** @param peers the other zones by their ids */
+    BacklogCounter(RealmView zones, Map<String, PeerZone> peers) {
+        this.zones = zones;
+        peers.forEach((zone, peer) -> counts.put(zone, new Count(peer)));
+    }
+
+    CompletableFuture<Void> run() {
+        long countedMs = zones.nowMs();
+        return zones.buckets()
+                .each(this::count)
+                .whenComplete((x, error) -> counts.values().forEach(count -> count.publish(countedMs, error == null)));
+    }
+
+    private CompletableFuture<Void> count(Bucket bucket) {
+        BucketReplica replica = zones.replica(bucket);
+        counts.values().forEach(count -> count.uncompared += count.peer.awaitsFullSync(bucket) ? 1 : 0);
+        ScanPosition start = ScanPosition.start(TableSection.PENDING);
+        return Loop.follow(
+                        start,
+                        from -> replica.marks(from)
+                                .thenCompose(page ->
+                                        count(bucket, page.entries()).thenApply(x -> Optional.ofNullable(page.next()))))
+                .whenComplete((x, error) -> counts.values().forEach(count -> count.end(bucket)))
+                .exceptionallyCompose(Failures.on(StoreException.Missing.class, () -> restoreTable(bucket)));
+    }
+
+    /** Counts a page of marks. Reads the bucket's sync policy again first, because a new full sync may rely on them. */
+    private CompletableFuture<Void> count(Bucket listed, List<SyncLogMark> marks) {
+        if (marks.isEmpty()) {
+            return CompletableFuture.allOf();
+        }
+        return zones.buckets().findAgain(listed).thenCompose(found -> {
+            Bucket bucket = found == null ? listed : found;
+            Map<String, List<String>> prefixes = new TreeMap<>();
+            zones.peers().forEach(zone -> prefixes.put(zone, zones.prefixes(bucket, zone)));
+            List<SyncLogMark> unwanted = new ArrayList<>();
+            for (SyncLogMark mark : marks) {
+                Count count = counts.get(mark.zone());
+                if (!RealmView.includes(prefixes.getOrDefault(mark.zone(), List.of()), mark.key())) {
+                    unwanted.add(mark);
+                } else if (count != null) {
+                    count.add(bucket, mark);
+                }
+            }
+            return Loop.each(unwanted, PARALLEL, mark -> zones.replica(bucket).unmark(List.of(mark)));
+        });
+    }
+
+    /** A new master may bring back a bucket whose table is being dropped here. The other zones fill a new one. */
+    private CompletableFuture<Void> restoreTable(Bucket bucket) {
+        return zones.buckets()
+                .findAgain(bucket)
+                .thenCompose(now ->
+                        now != null ? zones.gateway().store().createTable(bucket.table()) : CompletableFuture.allOf());
+    }
+}

@@ -1,0 +1,227 @@
+package io.spirula.rgw.sync;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+import static java.util.concurrent.CompletableFuture.failedFuture;
+
+import io.spirula.common.encoding.Bytes;
+import io.spirula.rgw.gateway.Bucket;
+import io.spirula.rgw.gateway.DocumentStore;
+import io.spirula.rgw.replica.VersionState;
+import io.spirula.rgw.replica.BucketReplica;
+import io.spirula.rgw.store.ScanPosition;
+import io.spirula.rgw.store.StoreException;
+import io.spirula.rgw.stream.Failures;
+import io.spirula.rgw.stream.Loop;
+import io.spirula.rgw.zone.ZoneJson;
+import io.spirula.rgw.zone.Period;
+import io.spirula.rgw.zone.SyncPolicy;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Compares all buckets with one other zone again and again, and adds a mark for each state that the zone lacks. The
+ * first comparison of a bucket is its full sync. The pause between two comparisons doubles as long as they find
+ * nothing. The progress is stored with the bucket after each page, so another gateway can continue.
+ */
+final class FullSyncScanner {
+    private static final Logger LOG = LoggerFactory.getLogger(FullSyncScanner.class);
+
+    /** The time between two searches for buckets that are due. It lets all gateways learn of a new zone, too. */
+    static final Duration PAUSE = Duration.ofSeconds(5);
+
+    private static final String KIND = "sync";
+    private static final Duration SHORTEST_INTERVAL = Duration.ofMinutes(1);
+    private static final Duration LONGEST_INTERVAL = Duration.ofDays(1);
+
+    /** The time for which a removal is remembered after all zones have got it. */
+    private static final Duration REMOVAL_MEMORY = Duration.ofDays(30);
+
+    /** The pause after each page of a comparison that is not a full sync. */
+    private static final Duration PACE = Duration.ofMillis(100);
+
+    private static final int PAGES_OF_A_TURN = 20;
+    private static final int PARALLEL = 32;
+
+    /**
+     * The progress of one bucket. Times are milliseconds since 1970.
+     *
+     * @param scope changes whenever objects may have been written without marks. Then a new full sync begins.
+     * @param at the next page of the running comparison; null if none is running
+     * @param beganMs the beginning of the running comparison, or of the last one
+     * @param completeMs the beginning of the last comparison that has ended; 0 during the full sync
+     */
+    record Progress(String scope, @Nullable ScanPosition at, long beganMs, long completeMs, long intervalMs) {}
+
+    private final RealmView zones;
+    private final String zone;
+
+    /** The progress of the buckets by their ids, as far as it has been read. */
+    private final Map<String, Progress> known = new HashMap<>();
+
+    private boolean hasMore;
+    private long mended;
+
+    FullSyncScanner(RealmView zones, String zone) {
+        this.zones = zones;
+        this.zone = zone;
+    }
+
+    long mended() {
+        return mended;
+    }
+
+    boolean awaitsFullSync(Bucket bucket) {
+        Progress progress = known.get(bucket.id());
+        return !zones.prefixes(bucket, zone).isEmpty()
+                && (progress == null || progress.completeMs == 0 || !progress.scope.equals(scope(bucket)));
+    }
+
+    /** Compares the next pages of each bucket that is due. Returns the pause before the next call. */
+    CompletableFuture<Duration> run() {
+        Set<String> seen = new HashSet<>();
+        hasMore = false;
+        return zones.buckets()
+                .each(bucket -> {
+                    seen.add(bucket.id());
+                    Progress progress = known.get(bucket.id());
+                    boolean isDue = progress == null || begin(bucket, progress).at != null;
+                    return isDue && zones.link(zone).problem().isEmpty()
+                            ? turn(bucket).exceptionallyCompose(error -> endDeletion(bucket, error))
+                            : CompletableFuture.allOf();
+                })
+                .thenApply(x -> {
+                    known.keySet().retainAll(seen);
+                    return hasMore ? Duration.ZERO : PAUSE;
+                });
+    }
+
+    /** Completes an interrupted deletion, which has left a bucket that takes no change. */
+    private CompletableFuture<Void> endDeletion(Bucket bucket, Throwable error) {
+        return Failures.cause(error) instanceof StoreException.Sealed
+                ? zones.buckets().removeSealed(bucket)
+                : failedFuture(error);
+    }
+
+    /** The name counts because the policy of a zone group may select buckets by it. */
+    private String scope(Bucket bucket) {
+        Period period = zones.membership().period();
+        return period.id() + " " + period.epoch() + " " + bucket.document(SyncPolicy.REVISION) + " "
+                + ZoneRpc.BucketName.of(bucket);
+    }
+
+    /** Returns the progress with which to go on. It has no position if the bucket is not due. */
+    private Progress begin(Bucket bucket, @Nullable Progress last) {
+        long now = zones.nowMs();
+        if (last == null || !last.scope.equals(scope(bucket))) {
+            return new Progress(scope(bucket), BucketComparison.START, now, 0, SHORTEST_INTERVAL.toMillis() / 2);
+        }
+        // The clock may have been set back.
+        boolean isDue = last.at == null && Math.abs(now - last.beganMs) >= last.intervalMs;
+        return isDue ? new Progress(last.scope, BucketComparison.START, now, last.completeMs, last.intervalMs) : last;
+    }
+
+    private CompletableFuture<Long> completeMs(Bucket bucket, String ofZone) {
+        DocumentStore settings = zones.gateway().settings(bucket);
+        return settings.find(KIND, ofZone)
+                .thenApply(FullSyncScanner::parse)
+                .thenApply(read -> read == null ? 0 : read.completeMs);
+    }
+
+    private static @Nullable Progress parse(@Nullable String stored) {
+        return stored == null ? null : ZoneJson.read(Bytes.of(stored), Progress.class);
+    }
+
+    private CompletableFuture<Void> turn(Bucket bucket) {
+        DocumentStore settings = zones.gateway().settings(bucket);
+        return Loop.follow(
+                0,
+                pages -> settings.find(KIND, zone).thenCompose(stored -> {
+                    Progress progress = begin(bucket, parse(stored));
+                    known.put(bucket.id(), progress);
+                    if (progress.at == null || pages == PAGES_OF_A_TURN) {
+                        hasMore |= progress.at != null;
+                        return completedFuture(Optional.empty());
+                    }
+                    return step(bucket, progress, progress.at)
+                            .thenCompose(next -> settings.replace(
+                                            KIND,
+                                            zone,
+                                            stored,
+                                            ZoneJson.write(next).utf8())
+                                    .thenCompose(held -> {
+                                        known.put(bucket.id(), next);
+                                        return next.at == null
+                                                ? forgetRemovals(bucket).thenApply(x -> Optional.empty())
+                                                : zones.after(next.completeMs == 0 ? Duration.ZERO : PACE)
+                                                        .thenApply(x -> Optional.of(pages + 1));
+                                    }));
+                }));
+    }
+
+    private CompletableFuture<Progress> step(Bucket bucket, Progress progress, ScanPosition from) {
+        List<String> prefixes = zones.prefixes(bucket, zone);
+        if (prefixes.isEmpty()) {
+            return completedFuture(advance(progress, null, false));
+        }
+        BucketReplica replica = zones.replica(bucket);
+        BucketComparison comparison = new BucketComparison(zones, bucket, zone, prefixes);
+        boolean isFullSync = progress.completeMs == 0;
+        List<VersionState> unmarked = new ArrayList<>();
+        return comparison
+                .lackingThere(from)
+                .thenCompose(step -> Loop.each(
+                                step.lacking(),
+                                PARALLEL,
+                                item -> replica.isMarked(item, zone).thenApply(marked -> marked || unmarked.add(item)))
+                        // A state may have arrived since the comparison, and lost its mark by that.
+                        .thenCompose(
+                                x -> isFullSync ? completedFuture(unmarked) : comparison.lackingThere(from, unmarked))
+                        .thenCompose(missed -> {
+                            boolean mends = !isFullSync && !missed.isEmpty();
+                            if (mends) {
+                                mended += missed.size();
+                                LOG.info(
+                                        "zone {} lacks {} versions of bucket {} that are not in the log: they are sent now",
+                                        zones.nameOf(zone),
+                                        missed.size(),
+                                        bucket.name());
+                            }
+                            return Loop.each(missed, PARALLEL, item -> replica.mark(item, zone))
+                                    .thenApply(x -> advance(progress, step.next(), mends));
+                        }));
+    }
+
+    /** @param next the next page; null at the end of the comparison */
+    private Progress advance(Progress progress, @Nullable ScanPosition next, boolean hasMended) {
+        long interval = hasMended ? SHORTEST_INTERVAL.toMillis() / 2 : progress.intervalMs;
+        if (next != null) {
+            return new Progress(progress.scope, next, progress.beganMs, progress.completeMs, interval);
+        }
+        long took = Math.abs(zones.nowMs() - progress.beganMs);
+        return new Progress(
+                progress.scope,
+                null,
+                progress.beganMs,
+                progress.beganMs,
+                Math.min(LONGEST_INTERVAL.toMillis(), Math.max(2 * interval, 10 * took)));
+    }
+
+    /** Removes old tombstones of deleted versions once all zones have been compared since the deletion. */
+    private CompletableFuture<Void> forgetRemovals(Bucket bucket) {
+        long nowMs = zones.nowMs();
+        return Loop.map(zones.neighbours(), peer -> completeMs(bucket, peer))
+                .thenApply(times -> Instant.ofEpochMilli(times.stream().reduce(nowMs, Math::min)))
+                .thenCompose(compared -> zones.replica(bucket).forgetRemovals(compared.minus(REMOVAL_MEMORY)));
+    }
+}

@@ -1,0 +1,252 @@
+package io.spirula.rgw.sync;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.spirula.common.encoding.Bytes;
+import io.spirula.rgw.checksum.ChecksumAlgorithm;
+import io.spirula.rgw.gateway.BucketRegistry;
+import io.spirula.rgw.gateway.ObjectGateway;
+import io.spirula.rgw.replica.BucketReplica;
+import io.spirula.rgw.store.Cell;
+import io.spirula.rgw.store.StorageClassPlacement;
+import io.spirula.rgw.store.ScanPosition;
+import io.spirula.rgw.store.RowChange;
+import io.spirula.rgw.store.TableSection;
+import io.spirula.rgw.store.Table;
+import io.spirula.rgw.stream.Loop;
+import io.spirula.rgw.stream.Step;
+import io.spirula.rgw.zone.ZoneJson;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps users, buckets and settings the same in all zones. Only the master zone commits changes of them. Another
+ * zone forwards each conditional change to it as it is, so every operation works in every zone: those of S3, IAM and
+ * SNS, and those of administrators. It then copies the master's values of the cells, so its clients see their own
+ * changes at once. All other changes arrive by comparing pages, whenever the master's count of changes has moved.
+ *
+ * <p>A copy always expects the values that this zone had before it asked the master. So a late answer cannot replace a
+ * newer one.
+ */
+final class MetadataSync {
+    private static final String CHANGES = "changes";
+    private static final int PAGE = 1000;
+    private static final int PARALLEL = 16;
+    private static final int MAX_ATTEMPTS = 3;
+    private static final Bytes SETTINGS = Bytes.of("setting.");
+    private static final Bytes GLOBAL = Bytes.of("setting." + ObjectGateway.GLOBAL);
+
+    /** The sections, in an order in which a record arrives before those that refer to it. */
+    private static final List<ScanPosition> SECTIONS = List.of(
+            ScanPosition.start(TableSection.USER),
+            ScanPosition.start(TableSection.USER_ALIAS),
+            new ScanPosition(TableSection.SETTING, SETTINGS, Bytes.EMPTY),
+            ScanPosition.start(TableSection.BUCKET),
+            ScanPosition.start(TableSection.OWNED_BUCKET));
+
+    /** The time after which all pages are compared even if the master has counted no change. */
+    private static final Duration LONGEST_TRUST = Duration.ofMinutes(1);
+
+    private final RealmView zones;
+    private final Table root;
+    private final Table uncached;
+
+    /** The term and the master's count of changes before the last complete copy. */
+    private String copied = "";
+
+    private long trustedUntilNanos;
+
+    MetadataSync(RealmView zones) {
+        this.zones = zones;
+        this.root = zones.gateway().root();
+        this.uncached = zones.gateway().store().table(ObjectGateway.ROOT);
+    }
+
+    /** Returns whether all zones have a cell. The pools of storage classes, for example, are each zone's own. */
+    private static boolean isShared(Bytes row, Cell cell) {
+        return cell.section() == TableSection.SETTING
+                ? row.startsWith(SETTINGS)
+                        && !(row.equals(GLOBAL) && cell.column().startsWith(Bytes.of(StorageClassPlacement.SETTING)))
+                : SECTIONS.stream().anyMatch(start -> start.section() == cell.section());
+    }
+
+    /** Commits a change that was made in this zone. */
+    CompletableFuture<Boolean> commit(RowChange change) {
+        List<ZoneRpc.Value> values = shared(change.row(), change.values());
+        if (values.isEmpty() || !zones.membership().isInRealm()) {
+            return root.commit(change);
+        }
+        // An administrator may have chosen another master since the period was last read.
+        return zones.refresh()
+                .thenCompose(membership -> !membership.isInRealm() || membership.isMaster()
+                        ? root.commit(change.add(CHANGES, 1))
+                        : commitAtMaster(change, values));
+    }
+
+    private CompletableFuture<Boolean> commitAtMaster(RowChange change, List<ZoneRpc.Value> values) {
+        List<ZoneRpc.Value> expected = shared(change.row(), change.expected());
+        List<Cell> cells = Stream.concat(expected.stream(), values.stream())
+                .map(ZoneRpc.Value::cell)
+                .distinct()
+                .toList();
+        return forward(new ZoneRpc.Change(change.row(), expected, values, cells), MAX_ATTEMPTS)
+                .exceptionally(error -> {
+                    throw new SyncException(
+                            "users and buckets are changed by the master zone: " + SyncException.reason(error));
+                });
+    }
+
+    private static List<ZoneRpc.Value> shared(Bytes row, Map<Cell, Optional<Bytes>> cells) {
+        return cells.entrySet().stream()
+                .filter(entry -> isShared(row, entry.getKey()))
+                .map(entry -> new ZoneRpc.Value(entry.getKey(), entry.getValue().orElse(null)))
+                .toList();
+    }
+
+    /** Copies the master's record of a bucket now. */
+    CompletableFuture<Boolean> refresh(ZoneRpc.BucketName bucket) {
+        Cell cell = BucketRegistry.cell(bucket.tenant(), bucket.name());
+        ZoneRpc.Change read = new ZoneRpc.Change(BucketRegistry.row(), List.of(), List.of(), List.of(cell));
+        return zones.membership().isMaster() ? completedFuture(true) : forward(read, 1);
+    }
+
+    private CompletableFuture<Boolean> forward(ZoneRpc.Change change, int attempts) {
+        return uncached.read(change.row(), change.wanted())
+                .thenCompose(before -> zones.master().call(ZoneRpc.COMMIT, change).thenCompose(outcome -> {
+                    RowChange copy = new RowChange(change.row());
+                    for (ZoneRpc.Value value : outcome.values()) {
+                        copy.replace(value.cell(), before.get(value.cell()), value.value());
+                    }
+                    ZoneRpc.Change readAgain = new ZoneRpc.Change(change.row(), List.of(), List.of(), change.wanted());
+                    return install(copy)
+                            .thenCompose(held ->
+                                    held || attempts == 1 ? completedFuture(true) : forward(readAgain, attempts - 1))
+                            .thenApply(x -> outcome.held());
+                }));
+    }
+
+    private CompletableFuture<Boolean> install(RowChange change) {
+        return zones.buckets().prepare(change).thenCompose(x -> root.commit(change));
+    }
+
+    /** Handles another zone's change in the master zone. */
+    CompletableFuture<ZoneRpc.Outcome> decide(ZoneRpc.Change asked) {
+        RowChange change = new RowChange(asked.row()).add(CHANGES, 1);
+        asked.expected().forEach(value -> change.expect(value.cell(), value.value()));
+        asked.values().forEach(value -> change.set(value.cell(), value.value()));
+        return (asked.values().isEmpty() ? completedFuture(true) : install(change))
+                .thenCompose(held -> uncached.read(asked.row(), asked.wanted())
+                        .thenApply(cells -> new ZoneRpc.Outcome(
+                                held,
+                                asked.wanted().stream()
+                                        .map(cell -> new ZoneRpc.Value(cell, cells.get(cell)))
+                                        .toList())));
+    }
+
+    CompletableFuture<Long> generation() {
+        return uncached.counters().thenApply(counters -> counters.getOrDefault(CHANGES, 0L));
+    }
+
+    /** Returns a page, without its entries if the caller has the same. */
+    CompletableFuture<ZoneRpc.Entries> page(ZoneRpc.Range range) {
+        return page(range.from())
+                .thenApply(
+                        page -> digest(page).equals(range.digest()) ? new ZoneRpc.Entries(true, List.of(), null) : page);
+    }
+
+    private CompletableFuture<ZoneRpc.Entries> page(ScanPosition from) {
+        return from.scan(uncached, PAGE)
+                .thenApply(page -> page.limitedTo(BucketReplica.PAGE_BYTES))
+                .thenApply(page -> new ZoneRpc.Entries(
+                        false,
+                        page.entries().stream()
+                                .filter(e -> isShared(e.row(), new Cell(from.section(), e.column())))
+                                .toList(),
+                        from.behind(page)));
+    }
+
+    private static Bytes digest(ZoneRpc.Entries page) {
+        return ChecksumAlgorithm.SHA256.of(ZoneJson.write(page));
+    }
+
+    /** Copies all that differs from the master zone. Returns false if some cells have to be copied again. */
+    CompletableFuture<Boolean> copy() {
+        long start = zones.nanoTime();
+        String term = zones.membership().term();
+        return zones.master().call(ZoneRpc.GENERATION, "").thenCompose(count -> {
+            String generation = term + " " + count;
+            if (generation.equals(copied) && start - trustedUntilNanos < 0) {
+                return completedFuture(true);
+            }
+            return Loop.map(SECTIONS, this::copySection).thenApply(sections -> {
+                boolean complete = !sections.contains(false);
+                copied = complete ? generation : "";
+                trustedUntilNanos = start + Math.max(LONGEST_TRUST.toNanos(), 20 * (zones.nanoTime() - start));
+                return complete;
+            });
+        });
+    }
+
+    /** The next page to copy, and whether all cells before it were copied. */
+    private record Cursor(ScanPosition from, boolean complete) {}
+
+    /** Copies the cells of one section that differ. Returns false if some of them have to be copied again. */
+    private CompletableFuture<Boolean> copySection(ScanPosition start) {
+        return Loop.iterate(new Cursor(start, true), this::copyPage);
+    }
+
+    private CompletableFuture<Step<Cursor, Boolean>> copyPage(Cursor at) {
+        ScanPosition from = at.from;
+        return page(from).thenCompose(own -> {
+            ZoneRpc.Range range = new ZoneRpc.Range(from, digest(own));
+            return zones.master().call(ZoneRpc.METADATA, range).thenCompose(answer -> {
+                ZoneRpc.Entries master = answer.same() ? own : answer;
+                ScanPosition end = first(own.next(), master.next());
+                List<RowChange> changes = differences(from.section(), own, master, end);
+                List<Boolean> held = new ArrayList<>();
+                return Loop.each(changes, PARALLEL, change -> install(change).thenAccept(held::add))
+                        .thenApply(x -> {
+                            boolean complete = at.complete && !held.contains(false);
+                            return end == null ? Step.last(complete) : Step.next(new Cursor(end, complete));
+                        });
+            });
+        });
+    }
+
+    /** Returns the earlier one of two places. Null is the section's end. */
+    private static @Nullable ScanPosition first(@Nullable ScanPosition one, @Nullable ScanPosition other) {
+        return one == null || other != null && one.isAfter(new Table.Entry(other.row(), other.column(), Bytes.EMPTY))
+                ? other
+                : one;
+    }
+
+    /** Returns a change for each cell before {@code end} that differs. */
+    private static List<RowChange> differences(
+            TableSection section, ZoneRpc.Entries own, ZoneRpc.Entries master, @Nullable ScanPosition end) {
+        Map<ScanPosition, Bytes> before = values(section, own, end);
+        Map<ScanPosition, Bytes> after = values(section, master, end);
+        return Stream.concat(after.keySet().stream(), before.keySet().stream())
+                .distinct()
+                .filter(at -> !Optional.ofNullable(before.get(at)).equals(Optional.ofNullable(after.get(at))))
+                .map(at -> {
+                    Cell cell = new Cell(section, at.column());
+                    return new RowChange(at.row()).replace(cell, before.get(at), after.get(at));
+                })
+                .toList();
+    }
+
+    private static Map<ScanPosition, Bytes> values(TableSection section, ZoneRpc.Entries page, @Nullable ScanPosition end) {
+        Map<ScanPosition, Bytes> values = new LinkedHashMap<>();
+        page.entries().stream()
+                .filter(e -> end == null || end.isAfter(e))
+                .forEach(e -> values.put(new ScanPosition(section, e.row(), e.column()), e.value()));
+        return values;
+    }
+}

@@ -1,0 +1,326 @@
+package io.spirula.rgw.sync;
+
+import static java.util.Objects.requireNonNull;
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.spirula.common.encoding.Bytes;
+import io.spirula.common.env.Reactor;
+import io.spirula.rgw.gateway.Bucket;
+import io.spirula.rgw.gateway.ObjectGateway;
+import io.spirula.rgw.gateway.ReplicationHooks;
+import io.spirula.rgw.message.Request;
+import io.spirula.rgw.message.Response;
+import io.spirula.rgw.message.S3Error;
+import io.spirula.rgw.replica.SyncLogMark;
+import io.spirula.rgw.store.RowChange;
+import io.spirula.rgw.stream.Loop;
+import io.spirula.rgw.zone.SyncBacklog;
+import io.spirula.rgw.zone.ZoneJson;
+import io.spirula.rgw.zone.RealmMembership;
+import io.spirula.rgw.zone.Period;
+import io.spirula.rgw.zone.SyncStatus;
+import io.spirula.rgw.zone.ZoneStore;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs multisite replication in one gateway. Each gateway sends its own changes and answers other zones. One gateway of a zone, the worker, also runs metadata sync, full sync and retries. It shows that it is alive by rewriting the zone's status, and
+ * another one takes over if that stays the same for ten seconds. Two workers at a time only do some work twice.
+ */
+public final class MultisiteAgent implements ReplicationHooks, AutoCloseable {
+    private static final Duration TAKEOVER = Duration.ofSeconds(10);
+    private static final Duration POLL = Duration.ofSeconds(1);
+
+    /** The time for which the deletion of a bucket waits for the deletions of its objects to reach all zones. */
+    private static final Duration DRAINING = Duration.ofSeconds(20);
+
+    /** The pause after counting the sync logs is this many times the duration of the count. This bounds the load of many buckets. */
+    private static final int REST = 20;
+
+    private static final Duration LONGEST_REST = Duration.ofMinutes(1);
+    private static final String RESCUE = "clean up deleted buckets";
+
+    private final RealmView zones;
+    private final SyncLimits limits;
+    private final MetadataSync metadata;
+    private final SyncService service;
+    private final SyncTasks tasks;
+    private final Map<String, PeerZone> peers = new TreeMap<>();
+    private String name = "";
+    private boolean isWorker;
+    private boolean isRescuing;
+    private long metadataMs;
+
+    /** The {@link RealmMembership#term} of {@link #metadataMs}; empty until this gateway has copied the metadata. */
+    private String copiedTerm = "";
+
+    private volatile @Nullable SyncStatus status;
+    private long statusSinceNanos;
+
+    private MultisiteAgent(ObjectGateway gateway, Reactor reactor, Transport transport, SyncLimits limits) {
+        this.limits = limits;
+        zones = new RealmView(gateway, reactor, transport, this::send);
+        metadata = new MetadataSync(zones);
+        service = new SyncService(zones, metadata);
+        tasks = new SyncTasks(reactor, gateway.background());
+    }
+
+    /**
+     * Reads the zone's period. From then on the gateway logs its changes of objects, and forwards those of the
+     * metadata.
+     *
+     * @param reactor the reactor on which the gateway's store completes its futures
+     */
+    public static CompletableFuture<MultisiteAgent> open(
+            ObjectGateway gateway, Reactor reactor, Transport transport, SyncLimits limits) {
+        MultisiteAgent site = new MultisiteAgent(gateway, reactor, transport, limits);
+        gateway.replicate(site);
+        return site.zones.refresh().thenApply(x -> site);
+    }
+
+    /** Starts to send changes, and to follow the period. A command of an administrator leaves that to the gateways. */
+    public void start() {
+        name = zones.gateway().uniqueName();
+        CompletableFuture<Duration> idle = completedFuture(SyncTasks.PAUSE);
+        tasks.repeat(
+                "read the period",
+                Duration.ZERO,
+                () -> zones.refresh().thenCompose(this::follow).thenApply(x -> SyncTasks.PAUSE));
+        tasks.repeat(SyncStatus.METADATA, POLL, () -> isWorker ? copyMetadata() : idle);
+        tasks.repeat("count the logs", POLL, () -> isWorker ? count() : idle);
+    }
+
+    public ObjectGateway gateway() {
+        return zones.gateway();
+    }
+
+    public ZoneStore store() {
+        return zones.store();
+    }
+
+    /** Returns the period as it was last read. */
+    public RealmMembership membership() {
+        return zones.membership();
+    }
+
+    /** Returns the zone's status as it was last read, or null if there is none. */
+    public @Nullable SyncStatus status() {
+        return status;
+    }
+
+    public PeriodAdmin periods() {
+        return new PeriodAdmin(zones);
+    }
+
+    public SyncVerifier audit() {
+        return new SyncVerifier(zones);
+    }
+
+    /** Returns whether a request is a call of another zone. */
+    public static boolean serves(Request request) {
+        return request.path().equals(Transport.PATH)
+                && request.headers().get("authorization", "").startsWith(RpcEnvelope.SCHEME);
+    }
+
+    /** Answers a call of another zone. */
+    public CompletableFuture<Response> handle(Request request) {
+        return service.handle(request);
+    }
+
+    @Override
+    public @Nullable Journal journal(Bucket bucket) {
+        return zones.neighbours().isEmpty() ? null : zones.replica(bucket);
+    }
+
+    @Override
+    public CompletableFuture<Boolean> commit(RowChange change) {
+        return metadata.commit(change);
+    }
+
+    @Override
+    public CompletableFuture<Void> checkEmpty(Bucket bucket) {
+        // An administrator may have removed a lost zone since the period was last read.
+        return zones.peers().isEmpty()
+                ? CompletableFuture.allOf()
+                : zones.refresh().thenCompose(x -> checkOtherZones(bucket));
+    }
+
+    private CompletableFuture<Void> checkOtherZones(Bucket bucket) {
+        long start = zones.nanoTime();
+        Period.Group home = membership().period().home(bucket.documents());
+        List<String> others =
+                zones.peers().stream().filter(zone -> home.zone(zone) != null).toList();
+        return others.isEmpty() ? CompletableFuture.allOf() : Loop.whileTrue(() -> isDraining(bucket, others, start));
+    }
+
+    /** Fails if any zone has objects in the bucket. Returns true, after a pause, while changes are being replicated. */
+    private CompletableFuture<Boolean> isDraining(Bucket bucket, List<String> others, long startNanos) {
+        return SyncService.contents(zones.replica(bucket)).thenCompose(own -> {
+            if (own.objects()) {
+                throw S3Error.BUCKET_NOT_EMPTY.ofBucket(bucket.name());
+            }
+            return Loop.map(others, zone -> contents(bucket, zone)).thenCompose(answers -> {
+                boolean pending = own.pending() || answers.stream().anyMatch(ZoneRpc.Contents::pending);
+                int filled =
+                        answers.stream().map(ZoneRpc.Contents::objects).toList().indexOf(true);
+                if (pending && zones.nanoTime() - startNanos < DRAINING.toNanos()) {
+                    return zones.after(POLL.dividedBy(4));
+                }
+                if (pending || filled >= 0) {
+                    String reason = pending
+                            ? "Changes of the bucket are still being replicated."
+                            : "The bucket has objects in zone " + zones.nameOf(others.get(filled)) + ".";
+                    throw S3Error.BUCKET_NOT_EMPTY.exception(reason).with("BucketName", bucket.name());
+                }
+                return completedFuture(false);
+            });
+        });
+    }
+
+    private CompletableFuture<ZoneRpc.Contents> contents(Bucket bucket, String zone) {
+        return zones.link(zone).call(ZoneRpc.CONTENTS, ZoneRpc.BucketName.of(bucket)).exceptionally(error -> {
+            throw S3Error.SERVICE_UNAVAILABLE.exception("A bucket can only be deleted while all zones answer, and zone "
+                    + zones.nameOf(zone) + " does not.");
+        });
+    }
+
+    @Override
+    public CompletableFuture<Instant> arrivedUntil() {
+        return Loop.map(zones.neighbours(), zone -> store().find(ZoneStore.BACKLOG + zone, SyncBacklog.class))
+                .thenApply(backlogs -> Instant.ofEpochMilli(backlogs.stream()
+                        .mapToLong(backlog -> backlog == null ? 0 : backlog.arrivedUntilMs())
+                        .reduce(Long.MAX_VALUE, Math::min)));
+    }
+
+    @Override
+    public boolean isReadOnly() {
+        Period.Member own = membership().period().zone(membership().self().id());
+        return own != null && own.readOnly();
+    }
+
+    @Override
+    public Location location(Bucket bucket) {
+        RealmMembership membership = membership();
+        Period.Group home = membership.period().home(bucket.documents());
+        Period.Group own = membership.group();
+        // A zone that has been removed from the period still serves the objects that it has.
+        return own.id().isEmpty()
+                ? new Location(ObjectGateway.REGION, null)
+                : new Location(home.apiName(), home.id().equals(own.id()) ? null : home.endpoint());
+    }
+
+    @Override
+    public Bucket locate(Bucket draft, String region) {
+        List<Period.Group> groups = membership().period().groups();
+        Period.Group own = membership().group();
+        Optional<Period.Group> named = Stream.concat(Stream.of(own), groups.stream())
+                .filter(group -> group.apiName().equals(region))
+                .findFirst();
+        if (named.isEmpty() && !region.isEmpty() && groups.size() > 1) {
+            // A misspelled region must not put the objects into another country.
+            throw S3Error.INVALID_LOCATION_CONSTRAINT.exception();
+        }
+        String id = named.orElse(own).id();
+        return id.isEmpty() || id.equals(groups.getFirst().id()) ? draft : draft.withDocument(Period.BUCKET_GROUP, id);
+    }
+
+    private void send(Bucket bucket, SyncLogMark mark) {
+        PeerZone peer = peers.get(mark.zone());
+        if (peer != null) {
+            peer.send(bucket, mark);
+        }
+    }
+
+    /** Starts the tasks for zones that have joined the period, stops those of removed zones, and elects the worker. */
+    private CompletableFuture<Void> follow(RealmMembership membership) {
+        for (String zone : List.copyOf(peers.keySet())) {
+            if (!zones.peers().contains(zone)) {
+                requireNonNull(peers.remove(zone)).close();
+            }
+        }
+        zones.peers().forEach(zone -> peers.computeIfAbsent(zone, x -> new PeerZone(zones, zone, limits, () -> isWorker)));
+        if (!membership.isInRealm()) {
+            isWorker = false;
+            status = null;
+            return CompletableFuture.allOf();
+        }
+        return zones.store().read(ZoneStore.STATUS).thenCompose(this::renew);
+    }
+
+    private CompletableFuture<Void> renew(@Nullable Bytes stored) {
+        SyncStatus read = stored == null ? null : ZoneJson.read(stored, SyncStatus.class);
+        if (read == null || !read.equals(status)) {
+            statusSinceNanos = zones.nanoTime();
+        }
+        status = read;
+        if (read != null
+                && !read.worker().startsWith(name)
+                && zones.nanoTime() - statusSinceNanos < TAKEOVER.toNanos()) {
+            isWorker = false;
+            return CompletableFuture.allOf();
+        }
+        SortedMap<String, String> problems = new TreeMap<>(tasks.problems());
+        List<SyncStatus.Peer> all =
+                peers.values().stream().map(peer -> peer.status(problems)).toList();
+        long copiedMs = copiedTerm.isEmpty() && read != null
+                ? read.metadataMs()
+                : copiedTerm.equals(zones.membership().term()) ? metadataMs : 0;
+        SyncStatus next = new SyncStatus(name + " " + zones.nanoTime(), zones.nowMs(), copiedMs, problems, all);
+        // A zone whose disk is full cannot store this, and must still send its changes.
+        return zones.store()
+                .replace(ZoneStore.STATUS, stored, next)
+                .whenComplete((held, error) -> isWorker = error != null || held)
+                .thenAccept(held -> status = held ? next : read);
+    }
+
+    private CompletableFuture<Duration> count() {
+        long start = zones.nanoTime();
+        return new BacklogCounter(zones, peers)
+                .run()
+                .thenApply(x -> Duration.ofNanos(
+                        Math.clamp(REST * (zones.nanoTime() - start), SyncTasks.PAUSE.toNanos(), LONGEST_REST.toNanos())));
+    }
+
+    private CompletableFuture<Duration> copyMetadata() {
+        long startMs = zones.nowMs();
+        boolean isMaster = zones.membership().isMaster();
+        String period = zones.membership().period().id();
+        String term = zones.membership().term();
+        return zones.buckets()
+                .orphans()
+                .thenCompose(orphans -> (isMaster ? completedFuture(true) : metadata.copy()).thenCompose(complete -> {
+                    if (!complete) {
+                        return completedFuture(POLL);
+                    }
+                    if (orphans.isEmpty()) {
+                        tasks.report(RESCUE, "");
+                    } else if (!isRescuing) {
+                        isRescuing = true;
+                        tasks.watch(RESCUE, new OrphanBucketRescue(zones).run(orphans), () -> isRescuing = false);
+                    }
+                    return (term.equals(copiedTerm)
+                                    ? completedFuture(true)
+                                    : zones.store().put(ZoneStore.COPIED, period))
+                            .thenApply(x -> {
+                                metadataMs = startMs;
+                                copiedTerm = term;
+                                return POLL;
+                            });
+                }));
+    }
+
+    /** Ends the background tasks. */
+    @Override
+    public void close() {
+        tasks.close();
+        zones.reactor().execute(() -> peers.values().forEach(PeerZone::close));
+    }
+}

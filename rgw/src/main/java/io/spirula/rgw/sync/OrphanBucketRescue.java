@@ -1,0 +1,125 @@
+package io.spirula.rgw.sync;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.spirula.common.encoding.Bytes;
+import io.spirula.rgw.gateway.Bucket;
+import io.spirula.rgw.replica.ReplicationTargets;
+import io.spirula.rgw.replica.VersionState;
+import io.spirula.rgw.replica.SyncLogMark;
+import io.spirula.rgw.replica.BucketReplica;
+import io.spirula.rgw.replica.VersionTransfer;
+import io.spirula.rgw.store.BlobStore;
+import io.spirula.rgw.store.ScanPosition;
+import io.spirula.rgw.store.TableSection;
+import io.spirula.rgw.store.StoreException;
+import io.spirula.rgw.stream.Failures;
+import io.spirula.rgw.stream.Loop;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Removes orphans: buckets of this zone that the master zone no longer has. Such a bucket may have objects here: a client has stored
+ * one just after all zones had agreed that it was empty, or a lost master had created the bucket and its successor
+ * never heard of it. Those objects were acknowledged, so they move to a new bucket with the same settings, and with the
+ * same name if that is free.
+ */
+record OrphanBucketRescue(RealmView zones) {
+    private static final Logger LOG = LoggerFactory.getLogger(OrphanBucketRescue.class);
+
+    /** The document of a bucket that names the id of the bucket whose objects it has got. */
+    private static final String RESCUED = "rescued-from";
+
+    private static final int PARALLEL = 8;
+
+    private static final ReplicationTargets NOBODY = new ReplicationTargets() {
+        @Override
+        public List<String> zones(Bucket bucket, Bytes key, String origin) {
+            return List.of();
+        }
+
+        @Override
+        public void marked(Bucket bucket, SyncLogMark mark) {}
+    };
+
+    /** Handles orphans. The metadata must have been copied since they were listed: some may have new names. */
+    CompletableFuture<Void> run(List<Bucket> orphans) {
+        Set<String> renamed = new HashSet<>();
+        Set<String> ids = orphans.stream().map(Bucket::id).collect(Collectors.toSet());
+        return zones.buckets()
+                .each(bucket -> completedFuture(ids.contains(bucket.id()) && renamed.add(bucket.id())))
+                .thenCompose(x -> Loop.each(
+                        orphans,
+                        PARALLEL,
+                        orphan ->
+                                renamed.contains(orphan.id()) ? zones.buckets().release(orphan, false) : drop(orphan)));
+    }
+
+    private CompletableFuture<Boolean> drop(Bucket orphan) {
+        return zones.gateway()
+                .store()
+                .table(orphan.table())
+                .seal(TableSection.CURRENT)
+                .exceptionallyCompose(Failures.on(StoreException.Missing.class, () -> completedFuture(true)))
+                .thenCompose(empty -> empty
+                        ? zones.buckets().release(orphan, true)
+                        : successor(orphan, orphan.name(), 0)
+                                .thenCompose(target -> move(orphan, target))
+                                .thenApply(x -> false));
+    }
+
+    /** Finds or creates the bucket for an orphan's objects. Several zones may do so at the same time. */
+    private CompletableFuture<Bucket> successor(Bucket orphan, String name, int taken) {
+        return zones.buckets().find(orphan.tenant(), name).thenCompose(found -> {
+            if (found != null) {
+                return orphan.id().equals(found.document(RESCUED))
+                        ? completedFuture(found)
+                        : successor(orphan, "rescued-" + orphan.id() + (taken == 0 ? "" : "-" + taken), taken + 1);
+            }
+            Bucket draft = orphan.copy(name, "", orphan.created());
+            return zones.buckets()
+                    .create(draft.withDocument(RESCUED, orphan.id()))
+                    .thenCompose(created -> {
+                        if (created == null) {
+                            return successor(orphan, name, taken);
+                        }
+                        LOG.warn(
+                                "the master zone has no bucket {}, which has objects here: they move to the new bucket {}",
+                                orphan.name(),
+                                name);
+                        return completedFuture(created);
+                    });
+        });
+    }
+
+    /** Moves the current versions. Older ones take their places, and are moved by the next rounds. */
+    private CompletableFuture<Void> move(Bucket orphan, Bucket successor) {
+        BucketReplica from = new BucketReplica(zones.gateway(), orphan, NOBODY);
+        BucketReplica to = zones.replica(successor);
+        return Loop.whileTrue(() -> from.items(ScanPosition.start(TableSection.CURRENT))
+                .thenCompose(page -> Loop.each(page.entries(), PARALLEL, item -> move(from, to, item))
+                        .thenApply(x -> !page.entries().isEmpty())));
+    }
+
+    private static CompletableFuture<Void> move(BucketReplica from, BucketReplica to, VersionState item) {
+        return Loop.follow(
+                0L,
+                next -> from.ship(item.key(), item.id(), next, BlobStore.PIECE_BYTES)
+                        .thenCompose(shipment -> {
+                            if (shipment == null) {
+                                return completedFuture(Optional.empty());
+                            }
+                            VersionTransfer removal = new VersionTransfer(shipment.item().removed(), Bytes.EMPTY, 0, List.of());
+                            return to.merge(shipment, "")
+                                    .thenCompose(needed -> needed != BucketReplica.COMPLETE
+                                            ? completedFuture(Optional.of(needed))
+                                            : from.merge(removal, "").thenApply(x -> Optional.empty()));
+                        }));
+    }
+}

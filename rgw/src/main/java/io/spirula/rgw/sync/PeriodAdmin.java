@@ -1,0 +1,247 @@
+package io.spirula.rgw.sync;
+
+import static java.util.concurrent.CompletableFuture.failedFuture;
+
+import io.spirula.common.env.Futures;
+import io.spirula.common.env.Reactor;
+import io.spirula.rgw.stream.Loop;
+import io.spirula.rgw.zone.RealmMembership;
+import io.spirula.rgw.zone.Period;
+import io.spirula.rgw.zone.ZoneStore;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+
+/** Commits and fetches periods. Its refusals are {@link SyncException}s. */
+public final class PeriodAdmin {
+    private static final String HAS_BUCKETS = "this cluster has buckets, and only one without buckets can join a realm";
+
+    /** The time for which a promotion waits for zones that may be lost. */
+    private static final Duration PATIENCE = Duration.ofSeconds(5);
+
+    /** The time that a promotion has for copying the master's metadata. */
+    private static final Duration LONGEST_COPY = Duration.ofMinutes(5);
+
+    private final RealmView zones;
+    private final ZoneStore store;
+
+    PeriodAdmin(RealmView zones) {
+        this.zones = zones;
+        this.store = zones.store();
+    }
+
+    /**
+     * Makes the draft the current period. The master zone does that, unless the draft makes this zone the master. The
+     * draft is discarded if the period has changed since it was begun.
+     *
+     * @param force whether this zone may become the master although it has not had all of the present master's metadata
+     */
+    public CompletableFuture<Period> commit(boolean force) {
+        return commit(List.of(), force);
+    }
+
+    /** Commits the draft, and calls the master zone at these endpoints, or at those of the period if there are none. */
+    public CompletableFuture<Period> commit(List<String> endpoints, boolean force) {
+        return zones.refresh()
+                .thenCompose(membership -> store.draft().thenCompose(draft -> {
+                    Period current = membership.period();
+                    if (!draft.hasVersionOf(current)) {
+                        return store.remove(ZoneStore.DRAFT).thenCompose(x -> failedFuture(outdated()));
+                    }
+                    String self = membership.self().id();
+                    String master = draft.master();
+                    if (draft.realmId().isEmpty() || draft.zone(master) == null) {
+                        throw new SyncException(
+                                draft.realmId().isEmpty()
+                                        ? "there is no realm: create or pull one"
+                                        : "the zone group has no master zone: name one with 'zone modify --master'");
+                    }
+                    requireZones(draft);
+                    if (!master.equals(self) && !master.equals(current.master())) {
+                        throw new SyncException("only zone " + draft.nameOf(master)
+                                + " can make itself the master: commit the period there");
+                    }
+                    ZoneLink link = endpoints.isEmpty() ? zones.master() : linkTo(endpoints);
+                    CompletableFuture<Period> committed = master.equals(self)
+                            ? commitHere(membership, draft, force)
+                            : link.call(ZoneRpc.PERIOD, draft).thenCompose(this::adopt);
+                    return committed.thenCompose(
+                            period -> store.remove(ZoneStore.DRAFT).thenApply(x -> period));
+                }));
+    }
+
+    /**
+     * Gets the latest period from the zones that answer, and the latest metadata if the master is one of them. This
+     * zone's gateways may be behind, and the realm loses all metadata that its new master lacks.
+     */
+    public CompletableFuture<Void> preparePromotion() {
+        Set<String> answered = new HashSet<>();
+        return zones.refresh()
+                .thenCompose(membership -> {
+                    ZoneRpc.Hello hello = new ZoneRpc.Hello(membership.period(), null);
+                    CompletableFuture<Void> asked = CompletableFuture.allOf(zones.peers().stream()
+                            .map(zone -> zones.link(zone)
+                                    .call(ZoneRpc.HELLO, hello)
+                                    .thenCompose(greeting -> zones.adopt(greeting.period()))
+                                    .handle((x, error) -> error == null && answered.add(zone)))
+                            .toArray(CompletableFuture<?>[]::new));
+                    return CompletableFuture.anyOf(asked, asked.isDone() ? asked : zones.after(PATIENCE));
+                })
+                .thenCompose(x -> {
+                    String master = zones.membership().period().master();
+                    return answered.contains(master) && zones.peers().contains(master)
+                            ? copyMetadata()
+                            : CompletableFuture.allOf();
+                });
+    }
+
+    /** Fails at a deadline: each call has a timeout, but the numbers of pages and of repeated copies have no limit. */
+    private CompletableFuture<Void> copyMetadata() {
+        MetadataSync metadata = new MetadataSync(zones);
+        CompletableFuture<Void> copied = new CompletableFuture<>();
+        String late = "the copy has not ended within " + LONGEST_COPY.toMinutes() + " minutes; run the command again";
+        Reactor.Timer deadline =
+                zones.reactor().schedule(LONGEST_COPY, () -> copied.completeExceptionally(new SyncException(late)));
+        Futures.forward(
+                Loop.whileTrue(() -> metadata.copy().thenApply(complete -> !complete && !copied.isDone())), copied);
+        return copied.whenComplete((x, error) -> deadline.cancel());
+    }
+
+    private ZoneLink linkTo(List<String> endpoints) {
+        return new ZoneLink(zones, () -> new Period.Member("", String.join(",", endpoints), endpoints));
+    }
+
+    private static void requireZones(Period draft) {
+        for (Period.Group group : draft.groups()) {
+            if (group.zones().isEmpty()) {
+                throw new SyncException("zonegroup " + group.name() + " should have a master zone");
+            }
+        }
+    }
+
+    private CompletableFuture<Period> commitHere(RealmMembership membership, Period draft, boolean force) {
+        return store.find(ZoneStore.COPIED, String.class).thenCompose(copied -> {
+            if (!membership.isMaster() && copied == null) {
+                // The others would lose their users, and the key without which their encrypted objects cannot be read.
+                throw new SyncException(
+                        "this zone has never had all users and buckets, so it cannot become the master; to join as an ordinary zone, give --master=false to 'zone modify' or 'zonegroup modify'");
+            }
+            if (!membership.isMaster() && !membership.period().id().equals(copied) && !force) {
+                throw new SyncException(
+                        "this zone has not caught up with the present master, whose changes of users and buckets would be lost; --yes-i-really-mean-it makes it the master all the same");
+            }
+            // All zones must get the key for SSE-S3 before they use it, or a new master could make another one.
+            return advance(draft)
+                    .thenCompose(period -> store.put(ZoneStore.COPIED, period.id())
+                            .thenCompose(x -> zones.gateway().masterKey())
+                            .thenApply(x -> period));
+        });
+    }
+
+    /**
+     * Prepares a cluster that has pulled a realm for becoming a zone of it. It may have got buckets since then. Its own
+     * key for SSE-S3 must not encrypt anything more, because the master's key will replace it.
+     */
+    public CompletableFuture<Void> prepareJoin() {
+        return zones.refresh().thenCompose(membership -> {
+            if (membership.isInRealm() || membership.period().master().isEmpty()) {
+                return CompletableFuture.allOf();
+            }
+            return hasBuckets()
+                    .thenCompose(has -> has
+                            ? failedFuture(new SyncException(HAS_BUCKETS))
+                            : zones.gateway().forgetMasterKey());
+        });
+    }
+
+    private CompletableFuture<Boolean> hasBuckets() {
+        return zones.buckets().list("", "", 1).thenApply(buckets -> !buckets.isEmpty());
+    }
+
+    /** Handles another zone's draft. */
+    CompletableFuture<Period> commitAsMaster(Period draft) {
+        RealmMembership membership = zones.membership();
+        String self = membership.self().id();
+        if (!membership.isInRealm()
+                || !membership.isMaster()
+                || !draft.master().equals(self)
+                || draft.zone(self) == null) {
+            throw new SyncException("it is not the master zone; run 'radosgw-admin period pull'");
+        }
+        return advance(draft);
+    }
+
+    private CompletableFuture<Period> advance(Period draft) {
+        String id = newId();
+        return store.change(current -> {
+                    if (!draft.hasVersionOf(current)) {
+                        throw outdated();
+                    }
+                    return current.next(draft, id);
+                })
+                .thenCompose(period -> zones.refresh().thenApply(x -> period));
+    }
+
+    private CompletableFuture<Period> adopt(Period period) {
+        return zones.adopt(period).thenApply(x -> period);
+    }
+
+    private static SyncException outdated() {
+        return new SyncException(
+                "the period has changed since these changes were begun: run 'radosgw-admin period pull', and make them again");
+    }
+
+    /** Returns an id for a realm, a zone group, a zone or a period, in the form that Ceph gives them. */
+    public String newId() {
+        return zones.gateway().uniqueName().replaceFirst("(.{8})(.{4})(.{4})(.{4})", "$1-$2-$3-$4-");
+    }
+
+    /**
+     * Fetches the period from a gateway of another zone, and discards the draft.
+     *
+     * @param key the key with which to ask
+     * @param force whether to take a period that does not follow this zone's
+     */
+    public CompletableFuture<Period> pull(String endpoint, RealmMembership.Self key, boolean force) {
+        return pull(List.of(endpoint), "", key, force);
+    }
+
+    /** Fetches the period if its realm has this name or id. An empty text stands for any realm. */
+    public CompletableFuture<Period> pull(List<String> endpoints, String realm, RealmMembership.Self key, boolean force) {
+        return linkTo(endpoints)
+                .call(ZoneRpc.HELLO, new ZoneRpc.Hello(Period.DEFAULT, null), key)
+                .thenCompose(greeting -> hasBuckets()
+                        .thenCompose(has -> store.change(own -> choose(own, greeting.period(), realm, has, force))))
+                .thenCompose(period -> store.remove(ZoneStore.DRAFT)
+                        .thenCompose(x -> zones.refresh())
+                        .thenApply(x -> period));
+    }
+
+    private static Period choose(Period own, Period other, String realm, boolean hasBuckets, boolean force) {
+        if (other.realmId().isEmpty() || other.master().isEmpty()) {
+            throw new SyncException("the other cluster has no committed period");
+        }
+        if (!List.of("", other.realmId(), other.realmName(), own.realmName()).contains(realm)) {
+            throw new SyncException("the other cluster's realm is " + other.realmName() + ", not " + realm);
+        }
+        if (own.realmId().isEmpty() ? hasBuckets : !own.realmId().equals(other.realmId())) {
+            throw new SyncException(
+                    own.realmId().isEmpty()
+                            ? HAS_BUCKETS
+                            : "this cluster belongs to another realm, " + own.realmName() + " with the id "
+                                    + own.realmId()
+                                    + "; a cluster that joins creates no realm, and 'realm delete' takes it out of this one");
+        }
+        // A master that the other zones have removed can only come back by giving up its period.
+        if (own.follows(other) && other.zone(own.master()) != null) {
+            return own;
+        }
+        if (!own.realmId().isEmpty() && !other.follows(own) && !other.hasVersionOf(own) && !force) {
+            throw new SyncException(
+                    "that period does not follow this zone's. With --yes-i-really-mean-it this zone takes it, and loses the changes of users and of the settings of buckets that only it has");
+        }
+        return other;
+    }
+}

@@ -1,0 +1,181 @@
+package io.spirula.rgw.sync;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.spirula.common.encoding.Bytes;
+import io.spirula.common.env.Reactor;
+import io.spirula.rgw.gateway.Bucket;
+import io.spirula.rgw.gateway.BucketRegistry;
+import io.spirula.rgw.gateway.ObjectGateway;
+import io.spirula.rgw.replica.ReplicationTargets;
+import io.spirula.rgw.replica.SyncLogMark;
+import io.spirula.rgw.replica.BucketReplica;
+import io.spirula.rgw.stream.BackgroundTasks;
+import io.spirula.rgw.stream.Loop;
+import io.spirula.rgw.zone.RealmMembership;
+import io.spirula.rgw.zone.Period;
+import io.spirula.rgw.zone.SyncPolicy;
+import io.spirula.rgw.zone.ZoneStore;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiConsumer;
+
+/** This zone's view of its realm: the other zones, the links to them, and which objects flow where. */
+final class RealmView implements ReplicationTargets {
+    private final ObjectGateway gateway;
+    private final Reactor reactor;
+    private final Transport transport;
+    private final ZoneStore store;
+    private final BiConsumer<Bucket, SyncLogMark> marked;
+    private final Map<String, ZoneLink> links = new ConcurrentHashMap<>();
+    private volatile RealmMembership membership = RealmMembership.NONE;
+    private volatile List<String> peers = List.of();
+    private volatile List<String> neighbours = List.of();
+
+    /** @param marked gets each new mark when it is durable */
+    RealmView(ObjectGateway gateway, Reactor reactor, Transport transport, BiConsumer<Bucket, SyncLogMark> marked) {
+        this.gateway = gateway;
+        this.reactor = reactor;
+        this.transport = transport;
+        this.marked = marked;
+        this.store = new ZoneStore(gateway.store().table(ObjectGateway.ROOT));
+    }
+
+    ObjectGateway gateway() {
+        return gateway;
+    }
+
+    BucketRegistry buckets() {
+        return gateway.buckets();
+    }
+
+    Reactor reactor() {
+        return reactor;
+    }
+
+    Transport transport() {
+        return transport;
+    }
+
+    ZoneStore store() {
+        return store;
+    }
+
+    RealmMembership membership() {
+        return membership;
+    }
+
+    /** Returns the ids of the other zones. */
+    List<String> peers() {
+        return peers;
+    }
+
+    /** Returns the ids of the other zones of this zone's group. */
+    List<String> neighbours() {
+        return neighbours;
+    }
+
+    String nameOf(String zone) {
+        return membership.period().nameOf(zone);
+    }
+
+    long nowMs() {
+        return gateway.clock().now().toEpochMilli();
+    }
+
+    long nanoTime() {
+        return reactor.clock().nanoTime();
+    }
+
+    /** Returns a future that completes after a time. */
+    CompletableFuture<Boolean> after(Duration delay) {
+        return Loop.pause(reactor, delay);
+    }
+
+    BackgroundTasks background() {
+        return gateway().background();
+    }
+
+    /** Reads the period again. */
+    CompletableFuture<RealmMembership> refresh() {
+        return store.membership().thenApply(read -> {
+            membership = read;
+            peers = read.peers().stream().map(Period.Member::id).toList();
+            neighbours = read.neighbours().stream().map(Period.Member::id).toList();
+            return read;
+        });
+    }
+
+    /**
+     * Makes another zone's period the current one if it follows this zone's. A removed zone that has made itself the
+     * master is not followed: it would bring back its old users, and send its deletions.
+     */
+    CompletableFuture<RealmMembership> adopt(Period other) {
+        return other.follows(membership.period())
+                ? hasRemoved(other.master())
+                        .thenCompose(removed -> store.change(own -> !removed && other.follows(own) ? other : own))
+                        .thenCompose(x -> refresh())
+                : completedFuture(membership);
+    }
+
+    private CompletableFuture<Boolean> hasRemoved(String zone) {
+        return membership.period().zone(zone) != null
+                ? completedFuture(false)
+                : store.read(ZoneStore.REMOVED + zone).thenApply(name -> name != null);
+    }
+
+    ZoneLink link(String zone) {
+        return links.computeIfAbsent(
+                zone,
+                id -> new ZoneLink(this, () -> {
+                    Period.Member member = membership.period().zone(id);
+                    return member == null ? new Period.Member(id, id, List.of()) : member;
+                }));
+    }
+
+    ZoneLink master() {
+        return link(membership.period().master());
+    }
+
+    BucketReplica replica(Bucket bucket) {
+        return new BucketReplica(gateway, bucket, this);
+    }
+
+    /** Returns the prefixes of a bucket's keys that this zone sends to another one. */
+    List<String> prefixes(Bucket bucket, String to) {
+        return prefixes(bucket, membership.self().id(), to);
+    }
+
+    List<String> prefixes(Bucket bucket, String from, String to) {
+        return membership.period().pipes(ZoneRpc.BucketName.of(bucket).toString(), bucket.documents(), from, to).stream()
+                .map(SyncPolicy.Pipe::prefix)
+                .distinct()
+                .toList();
+    }
+
+    static boolean includes(List<String> prefixes, Bytes key) {
+        return prefixes.stream().anyMatch(prefix -> key.startsWith(Bytes.of(prefix)));
+    }
+
+    /** Passes a change from another zone on only to the zones to which that zone does not send it itself. */
+    @Override
+    public List<String> zones(Bucket bucket, Bytes key, String origin) {
+        return peers.stream()
+                .filter(zone -> !zone.equals(origin) && includes(prefixes(bucket, zone), key))
+                .filter(zone -> origin.isEmpty() || !includes(prefixes(bucket, origin, zone), key))
+                .toList();
+    }
+
+    @Override
+    public void marked(Bucket bucket, SyncLogMark mark) {
+        marked.accept(bucket, mark);
+    }
+
+    /** Returns a bucket with only the documents that {@link #prefixes} reads, so that many copies of it can wait. */
+    static Bucket brief(Bucket bucket) {
+        return bucket.withOnly(Period.BUCKET_GROUP, SyncPolicy.DOCUMENT, SyncPolicy.DISABLED);
+    }
+}

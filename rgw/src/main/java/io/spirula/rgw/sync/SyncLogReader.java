@@ -1,0 +1,110 @@
+package io.spirula.rgw.sync;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.spirula.rgw.gateway.Bucket;
+import io.spirula.rgw.replica.SyncLogMark;
+import io.spirula.rgw.store.ScanPosition;
+import io.spirula.rgw.store.TableSection;
+import io.spirula.rgw.stream.Loop;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+
+/**
+ * Reads the buckets' sync logs and passes their marks to an {@link SyncOutbox}. This retries changes that were made while the link was down, whose gateway has died, or whose transfer has failed. It takes a page from each bucket in turn, so no bucket waits for another one.
+ */
+final class SyncLogReader {
+    /** Younger marks are left to the gateway that has made them. */
+    private static final Duration GRACE = Duration.ofSeconds(2);
+
+    private static final int MAX_MARKS_OF_A_VERSION = 100;
+
+    private final RealmView zones;
+    private final String zone;
+    private final SyncOutbox outbox;
+
+    /** The places of the logs that have been read in part, by the ids of their buckets. */
+    private final Map<String, ScanPosition> positions = new HashMap<>();
+
+    /** The times since which logs have been left unread because of failures, by the ids of their buckets. */
+    private final Map<String, Long> restingSinceNanos = new HashMap<>();
+
+    private final Deque<Bucket> round = new ArrayDeque<>();
+
+    SyncLogReader(RealmView zones, String zone, SyncOutbox outbox) {
+        this.zones = zones;
+        this.zone = zone;
+        this.outbox = outbox;
+    }
+
+    /**
+     * Reads pages as long as the outbox has room. Returns the pause before the next call.
+     *
+     * @param behind the buckets that had marks for the zone when they were last counted
+     */
+    CompletableFuture<Duration> feed(List<Bucket> behind) {
+        if (round.isEmpty()) {
+            positions.keySet().retainAll(behind.stream().map(Bucket::id).collect(Collectors.toSet()));
+            restingSinceNanos.keySet().retainAll(outbox.problems().keySet());
+            round.addAll(behind);
+        }
+        return Loop.whileTrue(() ->
+                        round.isEmpty() || !outbox.wantsMore() ? completedFuture(false) : feed(round.removeFirst()))
+                .thenApply(x -> Duration.ofMillis(round.isEmpty() && positions.isEmpty() ? 1000 : 50));
+    }
+
+    private CompletableFuture<Boolean> feed(Bucket bucket) {
+        ScanPosition from = positions.remove(bucket.id());
+        if (from == null && rests(bucket)) {
+            return completedFuture(true);
+        }
+        restingSinceNanos.remove(bucket.id());
+        return outbox.read(bucket, from == null ? ScanPosition.start(TableSection.PENDING) : from)
+                .thenApply(page -> {
+                    add(bucket, page.entries());
+                    if (page.next() != null) {
+                        positions.put(bucket.id(), page.next());
+                    }
+                    return true;
+                })
+                .exceptionally(error -> true); // Census reports a log that cannot be read.
+    }
+
+    /** Returns whether a log waits after a failure. The wait has an end even if new changes fail all the time. */
+    private boolean rests(Bucket bucket) {
+        long now = zones.nanoTime();
+        SyncOutbox.Problem problem = outbox.problems().get(bucket.id());
+        return problem != null
+                && !problem.isDue(now)
+                && now - restingSinceNanos.computeIfAbsent(bucket.id(), id -> now) < SyncOutbox.RETRY.toNanos();
+    }
+
+    /** Passes the marks of each version on together, so that its state is sent once. */
+    private void add(Bucket bucket, List<SyncLogMark> marks) {
+        Instant now = zones.gateway().clock().now();
+        List<SyncLogMark> same = new ArrayList<>();
+        for (SyncLogMark mark : marks) {
+            if (!mark.zone().equals(zone)
+                    || Duration.between(mark.since(), now).abs().compareTo(GRACE) < 0) {
+                continue;
+            }
+            if (same.size() == MAX_MARKS_OF_A_VERSION
+                    || !same.isEmpty()
+                            && !(same.getLast().key().equals(mark.key())
+                                    && same.getLast().id().equals(mark.id()))) {
+                outbox.add(bucket, same);
+                same.clear();
+            }
+            same.add(mark);
+        }
+        outbox.add(bucket, same);
+    }
+}

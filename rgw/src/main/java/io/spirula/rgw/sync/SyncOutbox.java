@@ -1,0 +1,356 @@
+package io.spirula.rgw.sync;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.spirula.common.encoding.Bytes;
+import io.spirula.rgw.gateway.Bucket;
+import io.spirula.rgw.replica.VersionState;
+import io.spirula.rgw.replica.SyncLogMark;
+import io.spirula.rgw.replica.BucketReplica;
+import io.spirula.rgw.store.BlobStore;
+import io.spirula.rgw.store.ScanPosition;
+import io.spirula.rgw.stream.Loop;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Sends changed object versions to one zone, and removes their marks (the entries of the sync log) when that zone has stored them. It only holds
+ * copies of marks, so it may drop any of them: the {@link SyncLogReader} brings them back from the log.
+ *
+ * <p>Small versions travel many in a request. Large ones travel a piece in a request, and only in some of the requests
+ * in progress, so that they never hold up the small ones. If there is only one request at a time, both kinds take
+ * turns.
+ */
+final class SyncOutbox {
+    private static final int MAX_MARKS = 10_000;
+    private static final int BATCH_VERSIONS = 128;
+    private static final int BATCH_BYTES = 1 << 20;
+
+    /** The bytes by which the encryption may lengthen a small object. */
+    private static final int SLACK_BYTES = 1 << 10;
+
+    /** The number of pieces after which a large version lets the next one have a turn. */
+    private static final int TURN = 16;
+
+    /** Leaves room for the short last piece of a part, which would otherwise cost a round trip of its own. */
+    private static final int LARGE_BYTES = BlobStore.PIECE_BYTES * 3 / 2;
+
+    /** The time for which changes are gathered for one request. */
+    private static final Duration GATHERING = Duration.ofMillis(100);
+
+    private static final Duration PAUSE = Duration.ofMillis(250);
+
+    /** The number of requests that keep most links busy. More of them mostly wait, and then all end at one time. */
+    private static final int USUAL_WINDOW = 4;
+
+    /** More than the usual number of requests are sent only as long as they take less than this. */
+    private static final Duration QUICK = Duration.ofSeconds(1);
+
+    /** The longest time after which the changes of a bucket are sent again if one of them has failed. */
+    static final Duration RETRY = Duration.ofSeconds(10);
+
+    /** If requests take longer, fewer of them are sent at a time. Otherwise all would time out on a slow link. */
+    private static final Duration SLOW = Duration.ofSeconds(10);
+
+    /** A version that is to be sent. */
+    private static final class Entry {
+        final Bucket bucket;
+        final List<SyncLogMark> marks;
+
+        /** The next piece that the zone has asked for. */
+        long next;
+
+        /** The number of times that the zone has asked for pieces. */
+        int rounds;
+
+        Entry(Bucket bucket, List<SyncLogMark> marks) {
+            this.bucket = RealmView.brief(bucket);
+            this.marks = marks;
+        }
+
+        /** Returns the bytes of pieces to send. The first request for a large version asks where to begin. */
+        int bytes() {
+            long size = marks.stream().mapToLong(SyncLogMark::size).max().orElse(0);
+            return rounds > 0 ? LARGE_BYTES : size == 0 || size > BATCH_BYTES ? 0 : (int) size + SLACK_BYTES;
+        }
+    }
+
+    /** The last failure of a change in a bucket, and the time of the first one. */
+    record Problem(String text, long sinceNanos, long atNanos) {
+        /** A failure that has not recurred for this time is over, even if its bucket has new changes all the time. */
+        private static final Duration LIFE = Duration.ofMinutes(1);
+
+        boolean isOver(long nowNanos) {
+            return nowNanos - atNanos > LIFE.toNanos();
+        }
+
+        /** Returns whether it is time for another attempt. The pauses grow as long as the failures go on. */
+        boolean isDue(long nowNanos) {
+            return nowNanos - atNanos >= Math.min(RETRY.toNanos(), (atNanos - sinceNanos) / 2);
+        }
+    }
+
+    private final RealmView zones;
+    private final ZoneLink link;
+    private final SyncLimits limits;
+    private final Deque<Entry> small = new ArrayDeque<>();
+    private final Deque<Entry> large = new ArrayDeque<>();
+
+    /** The nonces of the marks that wait or are being sent. */
+    private final Set<String> held = new HashSet<>();
+
+    /** The problems by the ids of their buckets. */
+    private final Map<String, Problem> problems = new HashMap<>();
+
+    /** The nonces of the marks that were removed while a page of a log is read; null if none is. */
+    private @Nullable Set<String> removed;
+
+    private int window;
+    /** The requests in progress are counted only if they began after this number of outages. */
+    private int outages;
+
+    private int sending;
+    private int sendingLarge;
+    private boolean lastWasLarge;
+    private boolean hasTimer;
+    private boolean isBehind;
+    private boolean closed;
+    private long pausedUntilNanos;
+    private long freeAtNanos;
+
+    SyncOutbox(RealmView zones, ZoneLink link, SyncLimits limits) {
+        this.zones = zones;
+        this.link = link;
+        this.limits = limits;
+        this.window = Math.min(USUAL_WINDOW, limits.requests());
+        this.pausedUntilNanos = zones.nanoTime();
+        this.freeAtNanos = zones.nanoTime();
+    }
+
+    /** Adds marks of one version, unless there is no room or the link is down. */
+    void add(Bucket bucket, List<SyncLogMark> marks) {
+        List<SyncLogMark> fresh =
+                marks.stream().filter(mark -> !held.contains(mark.nonce())).toList();
+        if (!fresh.isEmpty() && held.size() < MAX_MARKS && !isPaused()) {
+            fresh.forEach(mark -> held.add(mark.nonce()));
+            small.add(new Entry(bucket, fresh));
+            sendSoon();
+        }
+    }
+
+    /**
+     * Reads a page of a log, and leaves out the marks that are removed meanwhile, or their data would be sent again.
+     */
+    CompletableFuture<BucketReplica.Page<SyncLogMark>> read(Bucket bucket, ScanPosition from) {
+        Set<String> gone = new HashSet<>();
+        removed = gone;
+        return zones.replica(bucket)
+                .marks(from)
+                .whenComplete((page, error) -> removed = null)
+                .thenApply(page -> new BucketReplica.Page<>(
+                        page.entries().stream()
+                                .filter(mark -> !gone.contains(mark.nonce()))
+                                .toList(),
+                        page.next()));
+    }
+
+    /** Returns whether requests wait because of the limit of the bandwidth. */
+    boolean isThrottled() {
+        return freeAtNanos - zones.nanoTime() > QUICK.toNanos();
+    }
+
+    /** Returns whether there is room for more marks from the log. The remaining room is for new changes. */
+    boolean wantsMore() {
+        return held.size() < MAX_MARKS / 3 && !isPaused();
+    }
+
+    Map<String, Problem> problems() {
+        return problems;
+    }
+
+    void close() {
+        closed = true;
+    }
+
+    /** Nothing is sent while the link is down, because a lost request would hold its versions until its timeout. */
+    private boolean isPaused() {
+        return closed || !link.problem().isEmpty() || zones.nanoTime() - pausedUntilNanos < 0;
+    }
+
+    private void sendSoon() {
+        if (!hasTimer && !closed && !(small.isEmpty() && large.isEmpty())) {
+            hasTimer = true;
+            zones.reactor().schedule(GATHERING, () -> {
+                hasTimer = false;
+                send(true);
+            });
+        }
+    }
+
+    /** @param evenFew whether to send small versions that have only begun to gather */
+    private void send(boolean evenFew) {
+        if (outages != link.outages()) {
+            outages = link.outages();
+            sending = 0;
+            sendingLarge = 0;
+        }
+        while (sending < window && !isPaused()) {
+            boolean hasSmall = (evenFew || isBehind) && !small.isEmpty();
+            if (!large.isEmpty()
+                    && sendingLarge < Math.clamp(window - 1, 1, USUAL_WINDOW)
+                    && (window > 1 || !hasSmall || !lastWasLarge)) {
+                sendingLarge++;
+                send(List.of(large.removeFirst()), 1);
+            } else if (hasSmall) {
+                List<Entry> batch = new ArrayList<>();
+                for (int bytes = 0; bytes < BATCH_BYTES && batch.size() < BATCH_VERSIONS && !small.isEmpty(); ) {
+                    batch.add(small.removeFirst());
+                    bytes += batch.getLast().bytes();
+                }
+                send(batch, 0);
+            } else {
+                break;
+            }
+        }
+        isBehind = (evenFew || isBehind) && !small.isEmpty();
+        sendSoon();
+    }
+
+    private void send(List<Entry> batch, int largeOnes) {
+        sending++;
+        lastWasLarge = largeOnes > 0;
+        int era = outages;
+        List<Entry> loaded = new ArrayList<>();
+        List<ZoneRpc.Parcel> parcels = new ArrayList<>();
+        zones.background()
+                .start(
+                        "send changes to another zone",
+                        () -> Loop.each(batch, batch.size(), entry -> load(entry, loaded, parcels))
+                                .thenCompose(x -> zones.after(reserve(parcels)))
+                                .thenCompose(x ->
+                                        parcels.isEmpty() ? completedFuture(List.<ZoneRpc.Receipt>of()) : offer(parcels))
+                                .whenComplete((receipts, error) -> {
+                                    boolean counts = era == outages;
+                                    sending -= counts ? 1 : 0;
+                                    sendingLarge -= counts ? largeOnes : 0;
+                                    if (error != null || receipts.size() != loaded.size()) {
+                                        pausedUntilNanos =
+                                                counts ? zones.nanoTime() + PAUSE.toNanos() : pausedUntilNanos;
+                                        String reason = error == null
+                                                ? "the answer is incomplete"
+                                                : SyncException.reason(error);
+                                        loaded.forEach(entry -> fail(entry, reason));
+                                    } else {
+                                        for (int i = 0; i < loaded.size(); i++) {
+                                            handle(loaded.get(i), receipts.get(i));
+                                        }
+                                    }
+                                    send(false);
+                                }));
+    }
+
+    private CompletableFuture<Void> load(Entry entry, List<Entry> loaded, List<ZoneRpc.Parcel> parcels) {
+        SyncLogMark mark = entry.marks.getFirst();
+        return zones.replica(entry.bucket)
+                .ship(mark.key(), mark.id(), entry.next, entry.bytes())
+                .thenAccept(shipment -> {
+                    if (shipment == null) {
+                        finish(entry);
+                    } else {
+                        loaded.add(entry);
+                        parcels.add(new ZoneRpc.Parcel(ZoneRpc.BucketName.of(entry.bucket), shipment));
+                    }
+                })
+                .exceptionally(error -> fail(entry, "cannot read it here: " + SyncException.reason(error)));
+    }
+
+    /** Returns the time for which parcels must wait because of the limit of the bandwidth. */
+    private Duration reserve(List<ZoneRpc.Parcel> parcels) {
+        if (limits.bytesPerSecond() <= 0) {
+            return Duration.ZERO;
+        }
+        long bytes = parcels.stream()
+                .map(ZoneRpc.Parcel::shipment)
+                .mapToLong(s -> VersionState.CODEC.toBytes(s.item()).size()
+                        + s.body().size()
+                        + s.pieces().stream().mapToLong(Bytes::size).sum())
+                .sum();
+        long wait = Math.max(0, freeAtNanos - zones.nanoTime());
+        freeAtNanos = zones.nanoTime() + wait + bytes * Duration.ofSeconds(1).toNanos() / limits.bytesPerSecond();
+        return Duration.ofNanos(wait);
+    }
+
+    private CompletableFuture<List<ZoneRpc.Receipt>> offer(List<ZoneRpc.Parcel> parcels) {
+        long start = zones.nanoTime();
+        int era = link.outages();
+        return link.call(ZoneRpc.OFFER, parcels).whenComplete((receipts, error) -> {
+            int wanted = error != null ? window / 2 : window + growth(zones.nanoTime() - start);
+            window = era == link.outages() ? Math.clamp(wanted, 1, limits.requests()) : window;
+        });
+    }
+
+    /** Returns the change of the window after a request that has succeeded. */
+    private int growth(long tookNanos) {
+        if (tookNanos > (window > USUAL_WINDOW ? 2 * QUICK.toNanos() : SLOW.toNanos())) {
+            return -1;
+        }
+        boolean hasRoom = window < USUAL_WINDOW
+                ? tookNanos < SLOW.toNanos() / 2
+                : tookNanos < QUICK.toNanos() && sending >= window;
+        return hasRoom ? 1 : 0;
+    }
+
+    private void handle(Entry entry, ZoneRpc.Receipt receipt) {
+        if (!receipt.problem().isEmpty()) {
+            fail(entry, "the other zone cannot store it: " + receipt.problem());
+        } else if (receipt.next() < 0) {
+            finish(entry);
+        } else {
+            entry.next = receipt.next();
+            if (entry.rounds++ % TURN == 0) {
+                large.addLast(entry);
+            } else {
+                large.addFirst(entry);
+            }
+        }
+    }
+
+    private void finish(Entry entry) {
+        zones.replica(entry.bucket)
+                .unmark(entry.marks)
+                .thenAccept(x -> {
+                    if (removed != null) {
+                        removed.addAll(entry.marks.stream().map(SyncLogMark::nonce).toList());
+                    }
+                    release(entry);
+                })
+                .exceptionally(error -> fail(entry, "cannot remove it from the log: " + SyncException.reason(error)));
+    }
+
+    private @Nullable Void fail(Entry entry, String reason) {
+        if (problems.size() >= MAX_MARKS) {
+            problems.clear();
+        }
+        String text = SyncException.reason(
+                        new SyncException(entry.marks.getFirst().key().utf8())) + ": " + reason;
+        long now = zones.nanoTime();
+        Problem last = problems.get(entry.bucket.id());
+        problems.put(
+                entry.bucket.id(), new Problem(text, last == null || last.isOver(now) ? now : last.sinceNanos, now));
+        release(entry);
+        return null;
+    }
+
+    private void release(Entry entry) {
+        entry.marks.forEach(mark -> held.remove(mark.nonce()));
+    }
+}

@@ -1,0 +1,74 @@
+package io.spirula.rgw.sync;
+
+import io.spirula.common.env.Futures;
+import io.spirula.common.env.Reactor;
+import io.spirula.rgw.stream.BackgroundTasks;
+import io.spirula.rgw.stream.Failures;
+import java.time.Duration;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+
+/** Repeats background tasks, and keeps the reason why each one has failed for {@code radosgw-admin sync status}. */
+final class SyncTasks {
+    /** The pause of a task that has failed or has nothing to do. */
+    static final Duration PAUSE = Duration.ofSeconds(2);
+
+    private final Reactor reactor;
+    private final BackgroundTasks background;
+    private final SortedMap<String, String> problems = new TreeMap<>();
+    private volatile boolean closed;
+
+    SyncTasks(Reactor reactor, BackgroundTasks background) {
+        this.background = background;
+        this.reactor = reactor;
+    }
+
+    /**
+     * Runs a task until these tasks are closed.
+     *
+     * @param name the words that follow "cannot" if it fails
+     * @param task returns the pause before its next run
+     */
+    void repeat(String name, Duration delay, Supplier<CompletableFuture<Duration>> task) {
+        reactor.schedule(delay, () -> {
+            if (!closed) {
+                CompletableFuture<Duration> run = Failures.attempt(task);
+                watch(name, run, () -> repeat(name, run.isCompletedExceptionally() ? PAUSE : run.join(), task));
+            }
+        });
+    }
+
+    /** Records the outcome of one run of a task, and then runs {@code afterwards}. */
+    void watch(String name, CompletableFuture<?> run, Runnable afterwards) {
+        Futures.whenDone(run, (x, error) -> {
+            if (error == null) {
+                report(name, "");
+            } else if (!closed) {
+                problems.put(name, SyncException.reason(error));
+                background.failed(name, error);
+            }
+            afterwards.run();
+        });
+    }
+
+    /** Records the state of work that has no future: the reason for its failure, or an empty text. */
+    void report(String name, String problem) {
+        if (problem.isEmpty()) {
+            problems.remove(name);
+            background.succeeded(name);
+        } else if (!closed) {
+            problems.put(name, problem);
+            background.failed(name, problem);
+        }
+    }
+
+    SortedMap<String, String> problems() {
+        return problems;
+    }
+
+    void close() {
+        closed = true;
+    }
+}

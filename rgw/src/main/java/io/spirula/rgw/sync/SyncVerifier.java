@@ -1,0 +1,148 @@
+package io.spirula.rgw.sync;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.spirula.common.encoding.Bytes;
+import io.spirula.rgw.gateway.Bucket;
+import io.spirula.rgw.replica.VersionState;
+import io.spirula.rgw.replica.SyncLogMark;
+import io.spirula.rgw.store.ScanPosition;
+import io.spirula.rgw.store.TableSection;
+import io.spirula.rgw.stream.Loop;
+import io.spirula.rgw.stream.Step;
+import io.spirula.rgw.zone.SyncBacklog;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Finds the objects that this zone or another one lacks, for the sync commands of {@code radosgw-admin}. */
+public final class SyncVerifier {
+    private static final int MAX_LISTED = 100;
+
+    private final RealmView zones;
+
+    /**
+     * The result of comparing a bucket with one other zone.
+     *
+     * @param prefixes the prefixes of the keys that flow in either direction; only those were compared
+     * @param versions the number of versions and delete markers in this zone
+     * @param differences the number of states that one of the zones lacks
+     * @param listed the first of them
+     */
+    public record Report(List<String> prefixes, long versions, long differences, List<Difference> listed) {}
+
+    /** A state that one zone lacks: this one if {@code here} is set. */
+    public record Difference(VersionState item, boolean here) {}
+
+    private static final class Sum {
+        final List<Difference> listed = new ArrayList<>();
+        long versions;
+        long differences;
+        boolean same = true;
+    }
+
+    SyncVerifier(RealmView zones) {
+        this.zones = zones;
+    }
+
+    /** Compares all versions of a bucket with those in another zone. Changes nothing. */
+    public CompletableFuture<Report> verify(Bucket bucket, String zone) {
+        List<String> prefixes = Stream.concat(
+                        zones.prefixes(bucket, zone).stream(),
+                        zones.prefixes(bucket, zone, zones.membership().self().id()).stream())
+                .distinct()
+                .toList();
+        BucketComparison comparison = new BucketComparison(zones, bucket, zone, prefixes);
+        Sum sum = new Sum();
+        return (prefixes.isEmpty() ? CompletableFuture.allOf() : walk(comparison::lackingThere, false, sum))
+                .thenCompose(x -> sum.same ? CompletableFuture.allOf() : walk(comparison::lackingHere, true, sum))
+                .thenApply(x -> new Report(prefixes, sum.versions, sum.differences, sum.listed));
+    }
+
+    private static CompletableFuture<Void> walk(
+            Function<ScanPosition, CompletableFuture<BucketComparison.Step>> compare, boolean here, Sum sum) {
+        return Loop.follow(
+                BucketComparison.START,
+                from -> compare.apply(from).thenApply(step -> {
+                    sum.same &= step.same();
+                    sum.versions += here ? 0 : step.versions();
+                    sum.differences += step.lacking().size();
+                    step.lacking().stream()
+                            .limit(MAX_LISTED - sum.listed.size())
+                            .forEach(item -> sum.listed.add(new Difference(item, here)));
+                    return Optional.ofNullable(step.next());
+                }));
+    }
+
+    /** Returns the first marks in a bucket's log, of the keys with a prefix. */
+    public CompletableFuture<List<SyncLogMark>> waiting(Bucket bucket, Bytes prefix, int max) {
+        List<SyncLogMark> found = new ArrayList<>();
+        ScanPosition start = new ScanPosition(TableSection.PENDING, prefix, Bytes.EMPTY);
+        return Loop.follow(
+                        start,
+                        from -> zones.replica(bucket).marks(from).thenApply(page -> {
+                            List<SyncLogMark> wanted = page.entries().stream()
+                                    .filter(mark -> mark.key().startsWith(prefix))
+                                    .limit(max - found.size())
+                                    .toList();
+                            found.addAll(wanted);
+                            return wanted.size() == page.entries().size()
+                                    ? Optional.ofNullable(page.next())
+                                    : Optional.empty();
+                        }))
+                .thenApply(x -> found);
+    }
+
+    /**
+     * Waits until this zone has all versions that another zone has in a bucket. Each page is compared until it lacks nothing, so
+     * later changes hold up only their own page. Returns false if the time is over.
+     */
+    public CompletableFuture<Boolean> catchUp(Bucket bucket, String zone, Duration pause, Duration timeout) {
+        List<String> prefixes =
+                zones.prefixes(bucket, zone, zones.membership().self().id());
+        BucketComparison comparison = new BucketComparison(zones, bucket, zone, prefixes);
+        long start = zones.nanoTime();
+        if (prefixes.isEmpty()) {
+            return completedFuture(true);
+        }
+        return Loop.iterate(
+                BucketComparison.START,
+                from -> comparison.lackingHere(from).thenCompose(page -> {
+                    if (page.lacking().isEmpty()) {
+                        ScanPosition next = page.next();
+                        return completedFuture(next == null ? Step.last(true) : Step.next(next));
+                    }
+                    boolean isLate = zones.nanoTime() - start >= timeout.toNanos();
+                    return isLate
+                            ? completedFuture(Step.last(false))
+                            : zones.after(pause).thenApply(x -> Step.next(from));
+                }));
+    }
+
+    /** Returns the listed changes of another zone's backlog, without those that have surely arrived here since. */
+    public CompletableFuture<List<SyncBacklog.Change>> missing(SyncBacklog backlog) {
+        List<SyncBacklog.Change> missing = new ArrayList<>();
+        return Loop.each(
+                        backlog.listed(),
+                        change -> zones.buckets()
+                                .find(change.tenant(), change.bucket())
+                                .thenCompose(bucket -> bucket == null
+                                        ? CompletableFuture.<@Nullable VersionState>completedFuture(null)
+                                        : zones.replica(bucket).find(Bytes.of(change.key()), change.versionId()))
+                                .thenApply(item -> hasArrived(change, item) || missing.add(change)))
+                .thenApply(x -> missing);
+    }
+
+    private static boolean hasArrived(SyncBacklog.Change change, @Nullable VersionState item) {
+        if (item == null) {
+            return false;
+        }
+        int age = item.order().compareTo(change.order());
+        return age < 0 || age == 0 && (item.version() == null || change.change().equals("written"));
+    }
+}

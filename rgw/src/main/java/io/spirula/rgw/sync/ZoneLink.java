@@ -1,0 +1,234 @@
+package io.spirula.rgw.sync;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+import static java.util.concurrent.CompletableFuture.failedFuture;
+
+import io.spirula.common.encoding.Bytes;
+import io.spirula.common.encoding.Decoder;
+import io.spirula.common.encoding.Encoder;
+import io.spirula.rgw.zone.RealmMembership;
+import io.spirula.rgw.zone.Period;
+import java.net.ConnectException;
+import java.time.Duration;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+
+/**
+ * Calls the gateways of one other zone. After a failure it uses the zone's next endpoint. It learns the zone's clock
+ * from a refusal, so a wrong clock on either side stops nothing.
+ */
+final class ZoneLink {
+    /**
+     * The status of a refusal because of the request's time. Its body is the receiver's time in milliseconds. It is
+     * sealed, or a stranger could obtain requests that are valid at a time in the future.
+     */
+    static final int SKEWED = 412;
+
+    private static final Duration TIMEOUT = Duration.ofSeconds(20);
+
+    /** The slowest connection on which a request ends in time. */
+    private static final int MIN_BYTES_PER_MS = 32;
+
+    private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(2);
+
+    /** The link is probed if a call is in progress and none has got through for this time. */
+    private static final Duration SILENCE = Duration.ofSeconds(1);
+
+    /** The number of probes that must fail in a row for an outage. */
+    private static final int OUTAGE_PROBES = 4;
+
+    /** The time after an outage within which the calls from before it must end. */
+    private static final Duration GRACE = Duration.ofSeconds(5);
+
+    /** A call in progress. */
+    private record Open(CompletableFuture<Bytes> answer, Duration timeout) {}
+
+    private final RealmView zones;
+    private final Supplier<Period.Member> peer;
+    /** Selects the endpoint. */
+    private int turn;
+
+    private long calls;
+
+    /** The number of the latest call that has got through. */
+    private long answered;
+
+    /** The calls in progress by their numbers. */
+    private final NavigableMap<Long, Open> open = new TreeMap<>();
+
+    private long silentSinceNanos;
+    private int failedProbes;
+    private int outages;
+
+    /** No outage is assumed before this time. */
+    private long patientUntilNanos;
+
+    private long clockAheadMs;
+    private String problem = "";
+
+    ZoneLink(RealmView zones, Supplier<Period.Member> peer) {
+        this.zones = zones;
+        this.peer = peer;
+        this.patientUntilNanos = zones.nanoTime();
+    }
+
+    /** Returns the reason why the last call did not get through, or an empty text if it did. */
+    String problem() {
+        return problem;
+    }
+
+    /** Returns the number of outages that have ended. The calls that began before the last end are probably lost. */
+    int outages() {
+        return outages;
+    }
+
+    /** Makes a call. Fails with a {@link SyncException}; then the call may have been carried out. */
+    <Q, A> CompletableFuture<A> call(ZoneRpc<Q, A> call, Q question) {
+        return call(call, question, zones.membership().self());
+    }
+
+    /** Makes a call with another key than the zone's. */
+    <Q, A> CompletableFuture<A> call(ZoneRpc<Q, A> call, Q question, RealmMembership.Self self) {
+        return call(call, question, self, peer.get().endpoints().size());
+    }
+
+    /** A call that has got no connection has not been carried out, so it is repeated at the next endpoint. */
+    private <Q, A> CompletableFuture<A> call(ZoneRpc<Q, A> call, Q question, RealmMembership.Self self, int attempts) {
+        Period.Member zone = peer.get();
+        if (zone.endpoints().isEmpty() || self.accessKey().isEmpty()) {
+            problem = self.accessKey().isEmpty()
+                    ? "this zone has no system key: set it with 'zone modify --access-key --secret'"
+                    : "zone " + zone.name() + " has no endpoint: set it with 'zone modify --endpoints'";
+            return failedFuture(new SyncException(problem));
+        }
+        long number = ++calls;
+        int used = turn;
+        Bytes plain = encode(call, question, self);
+        CompletableFuture<Bytes> sent = send(endpoint(zone, used), self, plain, TIMEOUT, true);
+        silentSinceNanos = open.isEmpty() ? zones.nanoTime() : silentSinceNanos;
+        open.put(number, new Open(sent, timeout(TIMEOUT, plain)));
+        CompletableFuture<A> result = sent.handle((answer, error) -> {
+            open.remove(number);
+            if (error != null) {
+                String reason = "cannot call " + endpoint(zone, used) + ": " + SyncException.reason(error);
+                // A call that was lost while the link was down says nothing about the time after its healing.
+                if (number > answered) {
+                    turn = turn == used ? used + 1 : turn;
+                    problem = reason;
+                }
+                throw new SyncException(reason);
+            }
+            gotThrough(number);
+            Decoder in = new Decoder(answer);
+            if (!in.bool()) {
+                throw new SyncException("zone " + zone.name() + " answers: " + in.string());
+            }
+            return in.get(call.answer());
+        });
+        return result.exceptionallyCompose(error ->
+                attempts > 1 && sent.isCompletedExceptionally() && sent.exceptionNow() instanceof ConnectException
+                        ? call(call, question, self, attempts - 1)
+                        : failedFuture(error));
+    }
+
+    /**
+     * Sends a ping if the link is down or silent. It does not wait for earlier calls, which may have been
+     * lost and end only with their long timeouts.
+     */
+    void probe() {
+        Period.Member zone = peer.get();
+        RealmMembership.Self self = zones.membership().self();
+        boolean isSilent = !open.isEmpty() && zones.nanoTime() - silentSinceNanos > SILENCE.toNanos();
+        if (problem.isEmpty() && !isSilent
+                || zone.endpoints().isEmpty()
+                || self.accessKey().isEmpty()) {
+            return;
+        }
+        long number = ++calls;
+        int tried = problem.isEmpty() ? turn : zones.gateway().uniqueName().hashCode();
+        Bytes ping = encode(ZoneRpc.PING, "", self);
+        // A probe without an answer is a result. The task that greets the zone reports that the link is down.
+        zones.background()
+                .start(
+                        "probe the link to zone " + zone.name(),
+                        () -> send(endpoint(zone, tried), self, ping, PROBE_TIMEOUT, true)
+                                .handle((x, error) -> error == null)
+                                .thenAccept(isAnswered -> probed(number, tried, isAnswered)));
+    }
+
+    private void probed(long number, int tried, boolean isAnswered) {
+        if (!isAnswered) {
+            failedProbes += number > answered ? 1 : 0;
+            return;
+        }
+        if (failedProbes >= OUTAGE_PROBES && zones.nanoTime() - patientUntilNanos >= 0) {
+            outages++;
+            zones.reactor().schedule(GRACE, () -> abandonBefore(number));
+        }
+        turn = tried;
+        gotThrough(number);
+    }
+
+    /**
+     * Fails the calls from before an outage. They may only be slow, and then share the link with their repetitions. So no new outage is assumed until the retries have had their full timeout. Otherwise each flap of a slow link would add to its load, until no call could end.
+     */
+    private void abandonBefore(long number) {
+        for (Open lost : List.copyOf(open.headMap(number).values())) {
+            long until = zones.nanoTime() + 2 * lost.timeout.toNanos();
+            patientUntilNanos = until - patientUntilNanos > 0 ? until : patientUntilNanos;
+            lost.answer.completeExceptionally(new SyncException("no answer since the link was down"));
+        }
+    }
+
+    private static Duration timeout(Duration least, Bytes request) {
+        return least.plusMillis(request.size() / MIN_BYTES_PER_MS);
+    }
+
+    private void gotThrough(long number) {
+        answered = Math.max(answered, number);
+        silentSinceNanos = zones.nanoTime();
+        failedProbes = 0;
+        problem = "";
+    }
+
+    private static String endpoint(Period.Member zone, int turn) {
+        return zone.endpoints().get(Math.floorMod(turn, zone.endpoints().size()));
+    }
+
+    private <Q> Bytes encode(ZoneRpc<Q, ?> call, Q question, RealmMembership.Self self) {
+        return new Encoder()
+                .string(peer.get().id())
+                .string(call.name())
+                .string(self.id())
+                .string(zones.membership().period().id())
+                .put(call.question(), question)
+                .toBytes();
+    }
+
+    private CompletableFuture<Bytes> send(
+            String endpoint, RealmMembership.Self self, Bytes plain, Duration timeout, boolean mayAdjust) {
+        RpcEnvelope envelope = new RpcEnvelope(
+                self.accessKey(),
+                zones.nowMs() + clockAheadMs,
+                plain.size() + RpcEnvelope.TAG_BYTES,
+                zones.gateway().uniqueName());
+        String secret = self.secretKey();
+        return zones.transport()
+                .post(endpoint, envelope.header(secret), envelope.sealRequest(secret, plain), timeout(timeout, plain))
+                .thenCompose(reply -> {
+                    if (reply.status() == 200) {
+                        return completedFuture(envelope.openResponse(secret, reply.body()));
+                    }
+                    boolean isSkewed = reply.status() == SKEWED;
+                    String text = (isSkewed ? envelope.openResponse(secret, reply.body()) : reply.body()).utf8();
+                    if (isSkewed && mayAdjust && text.matches("\\d{1,16}")) {
+                        clockAheadMs = Long.parseLong(text) - zones.nowMs();
+                        return send(endpoint, self, plain, timeout, false);
+                    }
+                    throw new SyncException("status " + reply.status() + (text.startsWith("<") ? "" : ", " + text));
+                });
+    }
+}

@@ -1,0 +1,51 @@
+package io.spirula.rgw.zone;
+
+import java.util.List;
+
+/**
+ * This zone and the current period of its realm.
+ *
+ * @param period {@link Period#DEFAULT} if there is no realm
+ */
+public record RealmMembership(Period period, Self self) {
+    public static final RealmMembership NONE = new RealmMembership(Period.DEFAULT, Self.DEFAULT);
+
+    /** The id of this zone, and the key of a system user with which it calls other zones. */
+    public record Self(String id, String accessKey, String secretKey) {
+        public static final Self DEFAULT = new Self("default", "", "");
+    }
+
+    /** Returns whether this zone belongs to a realm, or did until it was removed from the period. */
+    public boolean isInRealm() {
+        return !period.realmId().isEmpty() && !period.master().isEmpty() && !self.id.equals(Self.DEFAULT.id);
+    }
+
+    /** Returns whether this zone decides on users, buckets and settings itself. */
+    public boolean isMaster() {
+        return !isInRealm() || period.master().equals(self.id);
+    }
+
+    /** Returns a text that changes with the master, and when this cluster joins the realm again as a new zone. */
+    public String term() {
+        return period.id() + " " + self.id;
+    }
+
+    /** Returns the zone group of this zone, or {@link Period.Group#NONE} if it is not in the period. */
+    public Period.Group group() {
+        return period.groupOf(self.id);
+    }
+
+    /** Returns the other zones of this zone's group. */
+    public List<Period.Member> neighbours() {
+        return peers().stream().filter(group().zones()::contains).toList();
+    }
+
+    /** Returns the other zones of the realm. */
+    public List<Period.Member> peers() {
+        return !isInRealm() || period.zone(self.id) == null
+                ? List.of()
+                : period.zones().stream()
+                        .filter(zone -> !zone.id().equals(self.id))
+                        .toList();
+    }
+}

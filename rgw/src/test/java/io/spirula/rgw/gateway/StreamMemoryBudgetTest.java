@@ -1,0 +1,249 @@
+package io.spirula.rgw.gateway;
+
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.spirula.common.encoding.Bytes;
+import io.spirula.rgw.checksum.ChecksumAlgorithm;
+import io.spirula.rgw.checksum.RunningChecksum;
+import io.spirula.rgw.crypt.DataKey;
+import io.spirula.rgw.crypt.StreamEncryptor;
+import io.spirula.rgw.message.S3Exception;
+import io.spirula.rgw.store.MemoryStore;
+import io.spirula.rgw.store.StorageClassPlacement;
+import io.spirula.rgw.store.SlowStore;
+import io.spirula.rgw.stream.BackgroundTasks;
+import io.spirula.rgw.stream.ByteSource;
+import io.spirula.rgw.stream.Loop;
+import io.spirula.rgw.stream.UserThrottle;
+import io.spirula.rgw.stream.WorkerPool;
+import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class StreamMemoryBudgetTest {
+    private static final int PIECE = 4 << 20;
+    private static final long UNKNOWN = 5L << 30;
+
+    @Test
+    void manyUploadsGetSmallPiecesAndNeverMoreThanTheLimit() {
+        StreamMemoryBudget memory = new StreamMemoryBudget(64 << 20);
+        List<StreamMemoryBudget.Share> shares = new ArrayList<>();
+        assertThatThrownBy(() -> {
+                    while (true) {
+                        shares.add(memory.upload(PIECE, UNKNOWN));
+                    }
+                })
+                .isInstanceOf(S3Exception.class)
+                .hasMessage("Too many uploads are in progress.");
+
+        assertThat(shares.getFirst().pieceBytes()).isEqualTo(PIECE);
+        assertThat(shares.getLast().pieceBytes()).isEqualTo(PIECE / 64);
+        assertThat(shares.stream().mapToLong(StreamMemoryBudget.Share::pieceBytes).sum())
+                .isBetween(63L << 20, 64L << 20);
+        assertThat(shares).hasSizeGreaterThan(400);
+
+        shares.forEach(StreamMemoryBudget.Share::release);
+        shares.forEach(StreamMemoryBudget.Share::release);
+        assertThat(memory.upload(PIECE, UNKNOWN).pieceBytes()).isEqualTo(PIECE);
+    }
+
+    @Test
+    void slowClientsInLargeNumbersLeaveMemoryForOthers() {
+        StreamMemoryBudget memory = new StreamMemoryBudget(32 << 20); // with a heap of 256 MiB
+        for (int i = 0; i < 200; i++) {
+            memory.upload(PIECE, UNKNOWN);
+            memory.download(PIECE, UNKNOWN);
+        }
+        assertThat(memory.upload(PIECE, 8 << 20).pieceBytes()).isEqualTo(PIECE / 64);
+    }
+
+    @Test
+    void shortUploadsCountAsWhatTheyNeed() {
+        StreamMemoryBudget memory = new StreamMemoryBudget(64 << 20);
+        for (int i = 0; i < 500; i++) {
+            assertThat(memory.upload(PIECE, 30_000).pieceBytes()).isEqualTo(PIECE);
+        }
+    }
+
+    @Test
+    void aBlobOfSmallPiecesIsReadInAnyRange() {
+        MemoryStore driver = new MemoryStore();
+        StreamMemoryBudget memory = new StreamMemoryBudget(4 << 20);
+        ObjectDataStore store =
+                new ObjectDataStore(driver, StorageClassPlacement.NONE, memory, WorkerPool.NONE, new BackgroundTasks(new FixedClock()));
+        Bytes data = random(300_000);
+
+        StreamMemoryBudget.Share others = memory.upload(PIECE, 3 << 20); // leaves a quarter
+        BlobRef blob = writer(store, data, null)
+                .write(40_000, 0, CompletableFuture::completedFuture)
+                .join()
+                .blob();
+        others.release();
+
+        assertThat(blob).isNotNull();
+        assertThat(blob.pieceBytes()).isEqualTo(PIECE / 64);
+        assertThat(blob.pieces()).isEqualTo(5);
+        for (int[] range :
+                new int[][] {{0, 300_000}, {65_535, 2}, {65_536, 65_536}, {299_999, 1}, {100_000, 150_000}}) {
+            ByteSource reader = new BlobReader(store, List.of(blob), range[0], range[1]);
+            assertThat(all(reader)).isEqualTo(data.slice(range[0], range[1]));
+        }
+        assertThat(memory.upload(PIECE, 10).pieceBytes()).isEqualTo(PIECE);
+    }
+
+    private static BlobWriter writer(ObjectDataStore store, Bytes data, @Nullable StreamEncryptor sealer) {
+        store.driver().createTable("bucket").join();
+        return new BlobWriter(
+                store,
+                store.driver().table("bucket"),
+                new IdGenerator(new FixedClock(), new Random(2)),
+                Bytes.of("key"),
+                "STANDARD",
+                ByteSource.of(data),
+                sealer);
+    }
+
+    private static CompletableFuture<BlobRef> write(ObjectDataStore store, Bytes data, @Nullable StreamEncryptor sealer) {
+        return writer(store, data, sealer)
+                .write(data.size(), 0, written -> CompletableFuture.completedFuture(requireNonNull(written.blob())));
+    }
+
+    private static Bytes random(int size) {
+        byte[] bytes = new byte[size];
+        new Random(1).nextBytes(bytes);
+        return Bytes.wrap(bytes);
+    }
+
+    private static Bytes all(ByteSource source) {
+        List<Bytes> pieces = new ArrayList<>();
+        Loop.whileTrue(() -> source.next().thenApply(piece -> pieces.add(piece) && !piece.isEmpty()))
+                .join();
+        return Bytes.concat(pieces);
+    }
+
+    @Test
+    void encryptedPartsReleaseTheirMemory() {
+        StreamMemoryBudget memory = new StreamMemoryBudget(1 << 20);
+        ObjectDataStore store = new ObjectDataStore(
+                new MemoryStore(), StorageClassPlacement.NONE, memory, WorkerPool.NONE, new BackgroundTasks(new FixedClock()));
+        DataKey key = new DataKey(random(DataKey.BYTES));
+        Bytes data = random(100_000);
+        BlobRef blob = write(store, data, new StreamEncryptor(key.cipher(""))).join();
+        Part part = new Part(1, blob, data.size(), "", "", Instant.EPOCH, Map.of());
+
+        ByteSource parts = new DecryptedParts(store, Collections.nCopies(5, part), key, 0, 5L * data.size());
+        assertThat(all(parts).size()).isEqualTo(5 * data.size());
+        parts.close();
+
+        assertThat(memory.download(PIECE, 10).pieceBytes()).isEqualTo(PIECE);
+    }
+
+    @Test
+    void anUploadWaitsForWorkersThatGetItsPiecesOneAfterTheOther() {
+        Queue<Runnable> tasks = new ArrayDeque<>();
+        WorkerPool workers = task -> CompletableFuture.runAsync(task, tasks::add);
+        StreamMemoryBudget memory = new StreamMemoryBudget(256 << 20);
+        ObjectDataStore store = new ObjectDataStore(
+                new MemoryStore(), StorageClassPlacement.NONE, memory, workers, new BackgroundTasks(new FixedClock()));
+        Bytes data = random(6 * PIECE + 1);
+        RunningChecksum expected = ChecksumAlgorithm.MD5.start();
+        expected.update(data);
+
+        CompletableFuture<BlobWriter.Written> written =
+                writer(store, data, null).write(data.size(), 0, CompletableFuture::completedFuture);
+        for (int piece = 0; piece < 6; piece++) {
+            assertThat(written).isNotDone();
+            assertThat(tasks).hasSize(1);
+            tasks.remove().run();
+        }
+
+        assertThat(tasks).isEmpty();
+        assertThat(written.join().md5()).isEqualTo(expected.value().hex());
+    }
+
+    /** Half of the limit can be borrowed. */
+    @ParameterizedTest
+    @CsvSource({"256, 4", "8, 2", "4, 1"})
+    void asManyPiecesAreWrittenAtATimeAsTheMemoryAllows(int limitMiB, int window) {
+        SlowStore driver = new SlowStore(new MemoryStore());
+        ObjectDataStore store = new ObjectDataStore(
+                driver,
+                StorageClassPlacement.NONE,
+                new StreamMemoryBudget(limitMiB << 20),
+                WorkerPool.NONE,
+                new BackgroundTasks(new FixedClock()));
+        Bytes data = random(6 * PIECE + 1);
+        for (int round = 0; round < 2; round++) {
+            driver.holdsBlobs = true;
+            CompletableFuture<BlobRef> blob = write(store, data, null);
+            assertThat(driver.waiting()).isEqualTo(window);
+            driver.releaseOne();
+            assertThat(driver.waiting()).isEqualTo(window);
+            driver.release();
+            assertThat(all(new BlobReader(store, List.of(blob.join()), 0, data.size())))
+                    .isEqualTo(data);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"256, 0, 4, 4096", "256, 6, 4, 1024", "8, 0, 2, 4096", "4, 0, 1, 4096"})
+    void asManyPiecesAreReadAtATimeAsTheMemoryAllows(int limitMiB, int others, int window, int pieceKiB) {
+        SlowStore driver = new SlowStore(new MemoryStore());
+        Bytes data = random(5 * PIECE);
+        BlobRef blob = write(
+                        new ObjectDataStore(
+                                driver,
+                                StorageClassPlacement.NONE,
+                                new StreamMemoryBudget(64 << 20),
+                                WorkerPool.NONE,
+                                new BackgroundTasks(new FixedClock())),
+                        data,
+                        null)
+                .join();
+        ObjectDataStore store = new ObjectDataStore(
+                driver,
+                StorageClassPlacement.NONE,
+                new StreamMemoryBudget(limitMiB << 20),
+                WorkerPool.NONE,
+                new BackgroundTasks(new FixedClock()));
+        for (int i = 0; i < others; i++) {
+            store.memory().download(PIECE, UNKNOWN);
+        }
+
+        for (int round = 0; round < 2; round++) {
+            driver.holdsBlobs = true;
+            ByteSource reader = new BlobReader(store, List.of(blob), 0, data.size());
+            CompletableFuture<Bytes> first = reader.next();
+            assertThat(driver.waiting()).isEqualTo(window);
+            reader.close(); // The client has gone.
+            driver.release();
+            assertThat(first).isCompletedWithValue(data.slice(0, pieceKiB << 10));
+            assertThat(reader.next()).isCompletedExceptionally();
+        }
+    }
+
+    @Test
+    void oneUserCannotKeepAnotherFromUploading() {
+        StreamMemoryBudget memory = new StreamMemoryBudget(64 << 20);
+        assertThatThrownBy(() -> {
+                    while (true) {
+                        memory.upload(PIECE, UNKNOWN);
+                    }
+                })
+                .isInstanceOf(S3Exception.class);
+
+        assertThat(memory.of(new UserThrottle() {}).upload(PIECE, UNKNOWN).pieceBytes()).isEqualTo(PIECE / 4);
+    }
+}
