@@ -39,12 +39,14 @@ public record Request(
 
     /** Estimates the memory of the request without its body. Its texts exist in several forms. */
     public long headBytes() {
-        long[] bytes = {
-            3L * (path.length() + rawQuery.length())
-                    + (long) FIELD_BYTES * query.all().size()
-        };
-        headers.forEach((name, value) -> bytes[0] += FIELD_BYTES + 2L * (name.length() + value.length()));
-        return bytes[0];
+        long bytes = 3L * (path.length() + rawQuery.length())
+                + (long) FIELD_BYTES * query.all().size();
+        for (String name : headers.names()) {
+            for (String value : headers.all(name)) {
+                bytes += FIELD_BYTES + 2L * (name.length() + value.length());
+            }
+        }
+        return bytes;
     }
 
     public boolean isRead() {

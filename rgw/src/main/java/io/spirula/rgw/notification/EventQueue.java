@@ -11,6 +11,7 @@ import io.spirula.rgw.gateway.DocumentStore;
 import io.spirula.rgw.message.QueryParameters;
 import io.spirula.rgw.policy.Arn;
 import io.spirula.rgw.store.RowChange;
+import io.spirula.rgw.stream.Failures;
 import io.spirula.rgw.stream.Loop;
 import io.spirula.rgw.stream.RecentlyUsed;
 import java.time.Duration;
@@ -251,7 +252,7 @@ public final class EventQueue implements ChangeObserver {
             refused.removeFirst();
         }
         paused.put(arn, gateway.clock().now().plus(PAUSE));
-        gateway.background().failed(task, error);
+        gateway.background().failed(task, Failures.text(error));
         return false;
     }
 

@@ -60,6 +60,7 @@ class AsyncStyleTest {
                 tree instanceof ExpressionStatementTree statement && calls(statement.getExpression(), "exceptionally")
                         || calls(tree, "whenDone")
                         || tree instanceof VariableTree local
+                                && local.getType() == null
                                 && local.getInitializer() instanceof MethodInvocationTree
                                 && local.getName().toString().matches("|_|unused.*")
                         || tree instanceof AnnotationTree && tree.toString().contains("FutureReturnValueIgnored"));

@@ -32,17 +32,12 @@ final class CommitBatch implements AutoCloseable {
 
     /** Returns whether there is a key from {@code first} (inclusive) to {@code last} (exclusive). */
     boolean hasAny(Bytes first, Bytes last) {
-        boolean[] found = {
-            known.entrySet().stream()
-                    .anyMatch(e -> e.getValue().isPresent()
-                            && e.getKey().compareTo(first) >= 0
-                            && e.getKey().compareTo(last) < 0)
-        };
-        db.scan(first, last, (key, value) -> {
-            found[0] |= !known.containsKey(key); // those that are known were counted above
-            return !found[0];
-        });
-        return found[0];
+        boolean isKnown = known.entrySet().stream()
+                .anyMatch(e -> e.getValue().isPresent()
+                        && e.getKey().compareTo(first) >= 0
+                        && e.getKey().compareTo(last) < 0);
+        // The scan passes over the keys that this batch has removed, and stops at any other one.
+        return isKnown || !db.scan(first, last, (key, value) -> known.containsKey(key));
     }
 
     void put(Bytes key, Bytes value) {

@@ -187,8 +187,12 @@ final class MetadataDatabase implements AutoCloseable {
         return found;
     }
 
-    /** Passes the pairs from {@code first} (inclusive) to {@code last} (exclusive) to a visitor until it says false. */
-    void scan(Bytes first, Bytes last, BiPredicate<Bytes, Bytes> visitor) {
+    /**
+     * Passes the pairs from {@code first} (inclusive) to {@code last} (exclusive) to a visitor until it returns false.
+     *
+     * @return whether the scan has reached the end of the range
+     */
+    boolean scan(Bytes first, Bytes last, BiPredicate<Bytes, Bytes> visitor) {
         begin();
         try (Slice end = new Slice(last.toReadOnlyArray());
                 ReadOptions range = new ReadOptions().setIterateUpperBound(end);
@@ -198,6 +202,7 @@ final class MetadataDatabase implements AutoCloseable {
                 at.next();
             }
             at.status();
+            return !at.isValid();
         } catch (RocksDBException e) {
             throw failure(folder, e);
         } finally {
