@@ -4,13 +4,13 @@ import io.spirula.common.encoding.Bytes;
 import io.spirula.common.msgr.netty.NettyReactor;
 import io.spirula.librados.Rados;
 import io.spirula.librados.RadosEnvironment;
-import io.spirula.rgw.crypt.EncryptionSettings;
 import io.spirula.rgw.crypt.ConfiguredKmsKeys;
+import io.spirula.rgw.crypt.EncryptionSettings;
 import io.spirula.rgw.gateway.Bucket;
-import io.spirula.rgw.gateway.ObjectListing;
+import io.spirula.rgw.gateway.BucketObjects;
 import io.spirula.rgw.gateway.ObjectDraft;
 import io.spirula.rgw.gateway.ObjectGateway;
-import io.spirula.rgw.gateway.BucketObjects;
+import io.spirula.rgw.gateway.ObjectListing;
 import io.spirula.rgw.gateway.User;
 import io.spirula.rgw.gateway.Versioning;
 import io.spirula.rgw.store.rados.RadosStore;
@@ -77,8 +77,12 @@ public record LargeBucket(NettyReactor reactor, BucketObjects objects, int keys)
 
         Function<Random, Bytes> folder = random -> Bytes.of(String.format("data/%04d/", random.nextInt(keys / FOLDER)));
         Bytes slash = Bytes.of("/");
-        report("a folder's first 1000 keys", folder.andThen(f -> new ObjectListing.Range(f, slash, Bytes.EMPTY, null, 1000)));
-        report("10 common prefixes", folder.andThen(f -> new ObjectListing.Range(Bytes.of("data/"), slash, f, null, 10)));
+        report(
+                "a folder's first 1000 keys",
+                folder.andThen(f -> new ObjectListing.Range(f, slash, Bytes.EMPTY, null, 1000)));
+        report(
+                "10 common prefixes",
+                folder.andThen(f -> new ObjectListing.Range(Bytes.of("data/"), slash, f, null, 10)));
     }
 
     private <T> T onReactor(Supplier<CompletableFuture<T>> work) throws Exception {
@@ -114,12 +118,13 @@ public record LargeBucket(NettyReactor reactor, BucketObjects objects, int keys)
     private CompletableFuture<Integer> listAll() {
         Bytes[] after = {Bytes.EMPTY};
         int[] found = {0};
-        return Loop.whileTrue(() -> objects.list(new ObjectListing.Range(Bytes.EMPTY, Bytes.EMPTY, after[0], null, 1000))
-                        .thenApply(page -> {
-                            found[0] += page.entries().size();
-                            after[0] = page.last();
-                            return page.truncated();
-                        }))
+        return Loop.whileTrue(
+                        () -> objects.list(new ObjectListing.Range(Bytes.EMPTY, Bytes.EMPTY, after[0], null, 1000))
+                                .thenApply(page -> {
+                                    found[0] += page.entries().size();
+                                    after[0] = page.last();
+                                    return page.truncated();
+                                }))
                 .thenApply(x -> found[0]);
     }
 

@@ -4,8 +4,8 @@ import io.spirula.common.msgr.netty.NettyReactor;
 import io.spirula.librados.Rados;
 import io.spirula.librados.RadosEnvironment;
 import io.spirula.rgw.admin.UserAdmin;
-import io.spirula.rgw.crypt.EncryptionSettings;
 import io.spirula.rgw.crypt.ConfiguredKmsKeys;
+import io.spirula.rgw.crypt.EncryptionSettings;
 import io.spirula.rgw.daemon.AllowedEndpoints;
 import io.spirula.rgw.daemon.Gateway;
 import io.spirula.rgw.daemon.GatewaySettings;
@@ -56,7 +56,12 @@ public final class S3TestsGateway {
                 new EncryptionSettings(false, ConfiguredKmsKeys.parse(KMS_KEYS)),
                 Duration.ofSeconds(Long.parseLong(args[0])),
                 new S3ServiceOptions(
-                        true, Duration.ofSeconds(1), "admin", UserAdmin.UserDefaults.NONE, TrustedProxy.NONE, GatewayApi.ALL),
+                        true,
+                        Duration.ofSeconds(1),
+                        "admin",
+                        UserAdmin.UserDefaults.NONE,
+                        TrustedProxy.NONE,
+                        GatewayApi.ALL),
                 SyncLimits.DEFAULT,
                 true,
                 AllowedEndpoints.ALL,
@@ -122,7 +127,8 @@ public final class S3TestsGateway {
                 .join();
         add(
                 objects,
-                AccountRegistry.withRoot(AccountRegistry.member(root, id, "/", objects.clock().now()), true));
+                AccountRegistry.withRoot(
+                        AccountRegistry.member(root, id, "/", objects.clock().now()), true));
         describe(section, account.withKeys(root.keys()));
     }
 

@@ -63,7 +63,8 @@ final class PolicyTarget {
         };
         policy.isPublic();
         for (Identity identity : IDENTITIES) {
-            ConditionContext facts = new ConditionContext().add("aws:Referer", value).add("aws:username", value);
+            ConditionContext facts =
+                    new ConditionContext().add("aws:Referer", value).add("aws:username", value);
             policy.evaluate(identity, Action.GET_OBJECT, Arn.ofObject("", "b", value), facts);
             policy.evaluate(identity, Action.ASSUME_ROLE, Arn.ofIam("RGW1", "role/role"), facts);
         }

@@ -227,7 +227,8 @@ class SecretsTest {
                         200,
                         "POST /",
                         "Action=CreateTopic&Name=a&Attributes.entry.1.key=push-endpoint&Attributes.entry.1.value="
-                                + UriEncoding.encode("https://ann:" + MARKER + "endpoint@127.0.0.1:1/" + MARKER + "path")));
+                                + UriEncoding.encode(
+                                        "https://ann:" + MARKER + "endpoint@127.0.0.1:1/" + MARKER + "path")));
         user.send(
                 200,
                 "PUT /bucket?notification",
@@ -269,7 +270,8 @@ class SecretsTest {
                     .encodeToString(Hmac.sha1(key, words[0] + "\n\n\n" + expires + "\n" + headers + words[1]));
             Collections.addAll(secrets, signature, UriEncoding.encode(signature));
             String url = "http://127.0.0.1:%d%s%sAWSAccessKeyId=%s&Expires=%d&Signature=%s"
-                    .formatted(port, words[1], line.contains("?") ? "&" : "?", id, expires, UriEncoding.encode(signature));
+                    .formatted(
+                            port, words[1], line.contains("?") ? "&" : "?", id, expires, UriEncoding.encode(signature));
             HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(line.equals("POST /") ? formUrl() : url))
                     .header("x-forwarded-proto", "https")
                     .timeout(Duration.ofMinutes(1))

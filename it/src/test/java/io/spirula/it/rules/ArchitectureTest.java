@@ -127,9 +127,7 @@ class ArchitectureTest {
         check(noClasses()
                 .that()
                 .resideOutsideOfPackages(
-                        "io.spirula.common.admin.http..",
-                        "io.spirula.common.msgr.netty..",
-                        "io.spirula.rgw.http..")
+                        "io.spirula.common.admin.http..", "io.spirula.common.msgr.netty..", "io.spirula.rgw.http..")
                 .should()
                 .dependOnClassesThat()
                 .resideInAPackage("io.netty.."));

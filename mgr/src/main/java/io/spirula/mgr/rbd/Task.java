@@ -1,10 +1,10 @@
 package io.spirula.mgr.rbd;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.spirula.common.json.Jackson;
 import io.spirula.common.command.Json;
 import io.spirula.common.control.Answers;
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.json.Jackson;
 import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.Map;

@@ -53,7 +53,8 @@ public record AccountAdmin(ObjectGateway gateway, AccountRegistry accounts) {
                 throw AdminError.INVALID.exception("the user's tenant is not that of the account");
             }
             AdminError.USER_EXISTS.throwIf(other != null, "the account has a user with this display name");
-            return AccountRegistry.member(user, account.id(), "/", gateway.clock().now());
+            return AccountRegistry.member(
+                    user, account.id(), "/", gateway.clock().now());
         });
     }
 

@@ -47,7 +47,9 @@ public record BucketAdmin(ObjectGateway gateway) {
     }
 
     public CompletableFuture<Void> statistics(Bucket bucket, Formatter out) {
-        return gateway.buckets().usage(bucket).thenAccept(usage -> new BucketInfoDocument(out).statistics(bucket, usage));
+        return gateway.buckets()
+                .usage(bucket)
+                .thenAccept(usage -> new BucketInfoDocument(out).statistics(bucket, usage));
     }
 
     /** Compares a bucket's counters with its objects. */

@@ -1,9 +1,9 @@
 package io.spirula.rgw.admin;
 
 import io.spirula.common.encoding.Bytes;
-import io.spirula.rgw.gateway.ObjectListing;
 import io.spirula.rgw.gateway.BucketObjects;
 import io.spirula.rgw.gateway.MultipartUploads;
+import io.spirula.rgw.gateway.ObjectListing;
 import io.spirula.rgw.stream.Loop;
 import io.spirula.rgw.stream.Step;
 import java.util.List;

@@ -12,11 +12,11 @@ import io.spirula.rgw.gateway.ObjectGateway;
 import io.spirula.rgw.gateway.User;
 import io.spirula.rgw.iam.IamEntityRegistry;
 import io.spirula.rgw.store.Cell;
-import io.spirula.rgw.store.ScanPosition;
 import io.spirula.rgw.store.RowChange;
-import io.spirula.rgw.store.TableSection;
+import io.spirula.rgw.store.ScanPosition;
 import io.spirula.rgw.store.StoreException;
 import io.spirula.rgw.store.Table;
+import io.spirula.rgw.store.TableSection;
 import io.spirula.rgw.stream.Failures;
 import io.spirula.rgw.stream.Loop;
 import io.spirula.rgw.zone.ZoneJson;
@@ -38,7 +38,8 @@ public record GatewayBackup(List<Entry> entries) {
             (backup, out) -> out.struct(1, 1, body -> body.list(backup.entries, Entry::encode)),
             in -> in.struct(1, (body, version) -> new GatewayBackup(body.list(Entry::decode))));
 
-    private static final List<TableSection> SECTIONS = List.of(TableSection.USER, TableSection.SETTING, TableSection.BUCKET);
+    private static final List<TableSection> SECTIONS =
+            List.of(TableSection.USER, TableSection.SETTING, TableSection.BUCKET);
     private static final Bytes SETTINGS = Bytes.of("setting.");
     private static final Bytes ENCRYPTION = Bytes.of("setting." + ObjectGateway.ENCRYPTION);
 
@@ -160,7 +161,8 @@ public record GatewayBackup(List<Entry> entries) {
         if (!entry.row.startsWith(SETTINGS)) {
             return completedFuture(false);
         }
-        IamEntityRegistry<?> entities = IamEntityRegistry.ofKind(gateway, entry.row.utf8().substring(SETTINGS.size()));
+        IamEntityRegistry<?> entities =
+                IamEntityRegistry.ofKind(gateway, entry.row.utf8().substring(SETTINGS.size()));
         if (entities != null) {
             return entities.restore(entry.cell.column().utf8(), entry.value.utf8());
         }
@@ -189,6 +191,7 @@ public record GatewayBackup(List<Entry> entries) {
 
     @Override
     public String toString() {
-        return in(TableSection.USER).size() + " users and " + in(TableSection.BUCKET).size() + " buckets of the S3 gateway";
+        return in(TableSection.USER).size() + " users and "
+                + in(TableSection.BUCKET).size() + " buckets of the S3 gateway";
     }
 }

@@ -30,7 +30,8 @@ public record SubuserAdmin(ObjectGateway gateway, UserAdmin users) {
         String setting = setting(parameters);
         String access = access(parameters);
         String type = parameters.text("key-type").equals("s3") ? "s3" : "swift";
-        AccessKeyChange key = new AccessKeyChange(gateway, parameters.with("key-type", type).with("gen-secret", ""));
+        AccessKeyChange key =
+                new AccessKeyChange(gateway, parameters.with("key-type", type).with("gen-secret", ""));
         return users.edit(parameters.user(), UserAdmin.notLoaded(), user -> {
             User changed = user.settings().containsKey(setting)
                     ? user

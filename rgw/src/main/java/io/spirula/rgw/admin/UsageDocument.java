@@ -45,7 +45,8 @@ public record UsageDocument(UsageFilter filter, Set<String> categories, boolean 
                     if (summary) {
                         out.objects("summary", "user", sums.entrySet(), sum -> {
                             categories(sum.getValue(), out.put("user", sum.getKey()));
-                            UsageCounts total = sum.getValue().values().stream().reduce(UsageCounts.NONE, UsageCounts::plus);
+                            UsageCounts total =
+                                    sum.getValue().values().stream().reduce(UsageCounts.NONE, UsageCounts::plus);
                             out.object("total", () -> counts(total, out));
                         });
                     }

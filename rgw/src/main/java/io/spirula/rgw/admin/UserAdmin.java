@@ -88,8 +88,9 @@ public record UserAdmin(ObjectGateway gateway, UserDefaults defaults) {
             }
             User user =
                     apply(defaults.newUser(id, parameters.text("display-name")), parameters, "unable to create user");
-            AccessKeyChange wanted =
-                    key.isWanted() ? key : new AccessKeyChange(gateway, new AdminParameters(Map.of("gen-access-key", "")));
+            AccessKeyChange wanted = key.isWanted()
+                    ? key
+                    : new AccessKeyChange(gateway, new AdminParameters(Map.of("gen-access-key", "")));
             User complete = during("unable to create user, unable to create access key", wanted::add, user);
             return new AccountAdmin(gateway).join(complete, parameters).thenCompose(this::add);
         });
@@ -253,7 +254,8 @@ public record UserAdmin(ObjectGateway gateway, UserDefaults defaults) {
         return changeKey(parameters, parameters.has("access-key") || key.isSwift(), key::remove);
     }
 
-    private CompletableFuture<User> changeKey(AdminParameters parameters, boolean namesKey, UnaryOperator<User> change) {
+    private CompletableFuture<User> changeKey(
+            AdminParameters parameters, boolean namesKey, UnaryOperator<User> change) {
         AdminError.INVALID_ACCESS_KEY.throwUnless(namesKey, "unable to parse request, empty access key");
         return edit(parameters.user(), notLoaded(), change);
     }

@@ -37,7 +37,8 @@ public record UserDocument(Formatter out) {
         capabilities(user);
         out.put(
                 "op_mask",
-                OperationMask.of(user.settings().get(UserSettingNames.OPERATIONS)).toString());
+                OperationMask.of(user.settings().get(UserSettingNames.OPERATIONS))
+                        .toString());
         for (String flag : new String[] {UserSettingNames.SYSTEM, UserSettingNames.ADMIN}) {
             boolean set = user.settings().containsKey(flag);
             if (set || api) {
@@ -60,7 +61,10 @@ public record UserDocument(Formatter out) {
 
     public void subusers(User user) {
         out.objects(
-                "subusers", "subuser", user.settingsUnder(UserSettingNames.SUBUSER).entrySet(), subuser -> {
+                "subusers",
+                "subuser",
+                user.settingsUnder(UserSettingNames.SUBUSER).entrySet(),
+                subuser -> {
                     out.put("id", user.id() + ":" + subuser.getKey());
                     out.put("permissions", subuser.getValue());
                 });
@@ -79,10 +83,11 @@ public record UserDocument(Formatter out) {
     }
 
     public void capabilities(User user) {
-        out.objects("caps", "cap", user.settingsUnder(UserSettingNames.CAPABILITY).keySet(), type -> {
-            out.put("type", type);
-            out.put("perm", UserCaps.name(UserCaps.of(user, type)));
-        });
+        out.objects(
+                "caps", "cap", user.settingsUnder(UserSettingNames.CAPABILITY).keySet(), type -> {
+                    out.put("type", type);
+                    out.put("perm", UserCaps.name(UserCaps.of(user, type)));
+                });
     }
 
     public void rateLimit(String name, RateLimit limit) {

@@ -7,8 +7,8 @@ import io.spirula.rgw.checksum.ChecksumAlgorithm;
 import io.spirula.rgw.gateway.Quota;
 import io.spirula.rgw.store.StorageClassPlacement;
 import io.spirula.rgw.store.rados.GatewayPools;
-import io.spirula.rgw.zone.RealmMembership;
 import io.spirula.rgw.zone.Period;
+import io.spirula.rgw.zone.RealmMembership;
 import io.spirula.rgw.zone.SyncPolicy;
 import java.util.List;
 import java.util.Locale;
@@ -50,7 +50,9 @@ public final class ZoneDocument {
                 .put("secret_key", self.secretKey())
                 .close();
         placementPools(out, placement);
-        out.put("realm_id", period.realmId()).put("notif_pool", GatewayPools.META).close();
+        out.put("realm_id", period.realmId())
+                .put("notif_pool", GatewayPools.META)
+                .close();
     }
 
     /** Writes the list of a zone's placement targets, which has one. */
@@ -64,7 +66,10 @@ public final class ZoneDocument {
         pools(placement)
                 .forEach((name, pool) ->
                         out.openObject(name).put("data_pool", pool).close());
-        out.close().put("data_extra_pool", GatewayPools.DATA).put("index_type", 0).close();
+        out.close()
+                .put("data_extra_pool", GatewayPools.DATA)
+                .put("index_type", 0)
+                .close();
     }
 
     /** Writes a zone group's placement target. */

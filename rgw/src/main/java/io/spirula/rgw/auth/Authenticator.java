@@ -5,10 +5,10 @@ import io.spirula.rgw.checksum.ChecksumAlgorithm;
 import io.spirula.rgw.checksum.Hmac;
 import io.spirula.rgw.checksum.RunningChecksum;
 import io.spirula.rgw.checksum.VerifiedSource;
-import io.spirula.rgw.message.RequestBodyBudget;
 import io.spirula.rgw.message.Headers;
 import io.spirula.rgw.message.QueryParameters;
 import io.spirula.rgw.message.Request;
+import io.spirula.rgw.message.RequestBodyBudget;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.message.S3Exception;
 import io.spirula.rgw.stream.ByteSource;
@@ -141,7 +141,8 @@ public final class Authenticator {
         throw S3Error.INVALID_ARGUMENT.exception("Unsupported Authorization Type");
     }
 
-    private CompletableFuture<AuthenticatedRequest> version2(Request request, SignatureV2 signature, @Nullable String bucket) {
+    private CompletableFuture<AuthenticatedRequest> version2(
+            Request request, SignatureV2 signature, @Nullable String bucket) {
         return key(signature.accessKey(), signature.sessionToken(request)).thenApply(key -> {
             signature.verify(request, bucket, key.secret());
             Request complete = signature.presigned() ? PresignedUrlHeaders.added(request) : request;

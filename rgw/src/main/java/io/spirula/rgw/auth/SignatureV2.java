@@ -101,7 +101,8 @@ record SignatureV2(String accessKey, String signature, String date, boolean pres
                 }
             }
         }
-        throw SignatureMismatch.of(accessKey, signature, signedText(request, headers, resource + subresources, contentType));
+        throw SignatureMismatch.of(
+                accessKey, signature, signedText(request, headers, resource + subresources, contentType));
     }
 
     /** Returns the session token that came with the request, or null if there is none. */

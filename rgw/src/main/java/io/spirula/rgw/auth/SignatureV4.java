@@ -148,7 +148,8 @@ record SignatureV4(
 
     private String canonicalQuery(String raw) {
         List<QueryParameters.Parameter> parameters = new QueryParameters(raw, UriEncoding::normalParameter).all();
-        parameters.sort(Comparator.comparing(QueryParameters.Parameter::name).thenComparing(QueryParameters.Parameter::value));
+        parameters.sort(
+                Comparator.comparing(QueryParameters.Parameter::name).thenComparing(QueryParameters.Parameter::value));
         StringBuilder out = new StringBuilder();
         for (QueryParameters.Parameter p : parameters) {
             if (!presigned || !p.name().equals("X-Amz-Signature")) {

@@ -14,7 +14,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param disablingFile the file whose existence makes the check fail, so that a balancer drains this gateway
  */
-record HealthEndpoint(RequestTargetParser addressing, @Nullable Path disablingFile, WorkerThreads workers) {
+record HealthEndpoint(
+        RequestTargetParser addressing, @Nullable Path disablingFile, WorkerThreads workers) {
     /** Returns whether a request is a probe. Signed requests are for an object in the bucket {@code swift}. */
     boolean serves(Request request) {
         return request.path().equals("/swift/healthcheck")

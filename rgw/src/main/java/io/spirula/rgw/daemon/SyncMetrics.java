@@ -47,7 +47,8 @@ record SyncMetrics(MetricsText out, MultisiteAgent site, SyncStatus status, Stri
         ofBacklogs("behind_seconds", "Age of the oldest change that the zone lacks", SyncBacklog::behindSeconds);
         ofBacklogs("pending_changes", "Changes that the zone lacks", SyncBacklog::changes);
         ofBacklogs("pending_bytes", "Bytes of the changes that the zone lacks", SyncBacklog::bytes);
-        ofBacklogs("full_sync_buckets", "Buckets whose full sync has not looked at all objects", SyncBacklog::uncompared);
+        ofBacklogs(
+                "full_sync_buckets", "Buckets whose full sync has not looked at all objects", SyncBacklog::uncompared);
         ofPeers("mended_versions", "Versions that comparisons have found missing in the zone", SyncStatus.Peer::mended);
         ofPeers("clock_ahead_seconds", "Time by which the zone's clock is ahead", peer -> peer.clockAheadMs() / 1e3);
     }

@@ -68,7 +68,8 @@ final class BlobReader extends AbstractByteSource {
         }
         StreamMemoryBudget.Share share = memory;
         while (!abandoned && left > 0 && ahead.size() < WINDOW && share.borrow(ahead.size())) {
-            ahead.add(read(Math.min(share.pieceBytes(), store.pace().isContended() ? STEP_BYTES : BlobStore.PIECE_BYTES)));
+            ahead.add(read(
+                    Math.min(share.pieceBytes(), store.pace().isContended() ? STEP_BYTES : BlobStore.PIECE_BYTES)));
         }
     }
 

@@ -44,7 +44,8 @@ public final class BucketObjects {
     }
 
     /** @param sender the user whose request it is, if the quotas may rely on this state of the user */
-    BucketObjects(ObjectDataStore store, Bucket bucket, ObjectIndex index, QuotaEnforcer quotas, @Nullable User sender) {
+    BucketObjects(
+            ObjectDataStore store, Bucket bucket, ObjectIndex index, QuotaEnforcer quotas, @Nullable User sender) {
         this.store = store;
         this.bucket = bucket;
         this.index = index;

@@ -5,9 +5,9 @@ import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.store.Cell;
 import io.spirula.rgw.store.GatewayStore;
 import io.spirula.rgw.store.RowChange;
-import io.spirula.rgw.store.TableSection;
 import io.spirula.rgw.store.StoreException;
 import io.spirula.rgw.store.Table;
+import io.spirula.rgw.store.TableSection;
 import io.spirula.rgw.stream.Attempt;
 import io.spirula.rgw.stream.Failures;
 import io.spirula.rgw.stream.Loop;
@@ -41,7 +41,11 @@ public final class BucketRegistry {
     private final IdGenerator names;
     private final Function<Bucket, CompletableFuture<Void>> checkOtherZones;
 
-    BucketRegistry(GatewayStore store, Table table, IdGenerator names, Function<Bucket, CompletableFuture<Void>> checkOtherZones) {
+    BucketRegistry(
+            GatewayStore store,
+            Table table,
+            IdGenerator names,
+            Function<Bucket, CompletableFuture<Void>> checkOtherZones) {
         this.checkOtherZones = checkOtherZones;
         this.store = store;
         this.table = table;
@@ -158,7 +162,8 @@ public final class BucketRegistry {
     private CompletableFuture<Void> removeIfEmpty(Bucket bucket) {
         Table objects = store.table(bucket.table());
         return isEmpty(objects)
-                .thenCompose(empty -> empty ? objects.seal(TableSection.CURRENT) : CompletableFuture.completedFuture(false))
+                .thenCompose(
+                        empty -> empty ? objects.seal(TableSection.CURRENT) : CompletableFuture.completedFuture(false))
                 .thenCompose(done -> {
                     if (!done) {
                         throw S3Error.BUCKET_NOT_EMPTY.ofBucket(bucket.name());
@@ -223,15 +228,17 @@ public final class BucketRegistry {
     /** Returns the total usage of a user's buckets. Reads the counters of several buckets in parallel. */
     public CompletableFuture<StorageUsage> usage(User user) {
         StorageUsage.Sum sum = new StorageUsage.Sum();
-        Function<Bucket, CompletableFuture<?>> add =
-                bucket -> usage(bucket).exceptionally(ifRemoved(StorageUsage.NONE)).thenAccept(sum::add);
+        Function<Bucket, CompletableFuture<?>> add = bucket ->
+                usage(bucket).exceptionally(ifRemoved(StorageUsage.NONE)).thenAccept(sum::add);
         return Loop.<Bucket>pages(
                         last -> ownedBuckets(user, last == null ? "" : last.name(), PARALLEL_READS),
                         page -> Loop.inBatches(page.iterator(), PARALLEL_READS, add))
                 .thenApply(x -> sum.total());
     }
 
-    /** Returns a handler for {@code exceptionally} that yields {@code none} if the bucket is removed or being removed. */
+    /**
+     * Returns a handler for {@code exceptionally} that yields {@code none} if the bucket is removed or being removed.
+     */
     static <T> Function<Throwable, T> ifRemoved(T none) {
         return error -> {
             if (isRemoved(error)) {
@@ -346,7 +353,10 @@ public final class BucketRegistry {
         return byId;
     }
 
-    /** Returns the first page of the orphans: buckets that another zone has removed or renamed. They may still have objects here. */
+    /**
+     * Returns the first page of the orphans: buckets that another zone has removed or renamed. They may still have
+     * objects here.
+     */
     public CompletableFuture<List<Bucket>> orphans() {
         return listed(ORPHAN, "");
     }

@@ -3,8 +3,8 @@ package io.spirula.rgw.gateway;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.rgw.store.Cell;
 import io.spirula.rgw.store.RowChange;
-import io.spirula.rgw.store.TableSection;
 import io.spirula.rgw.store.Table;
+import io.spirula.rgw.store.TableSection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.SequencedMap;
@@ -57,11 +57,13 @@ public record DocumentStore(Table table) {
     /** Returns up to {@code max} documents of one kind with names above {@code after}, in order. */
     public CompletableFuture<SequencedMap<String, String>> list(String kind, String after, int max) {
         Bytes from = after.isEmpty() ? Bytes.EMPTY : Bytes.of(after + "\0");
-        return table.scanUpTo(TableSection.SETTING, row(kind), from, row(kind), max).thenApply(page -> {
-            SequencedMap<String, String> found = new LinkedHashMap<>();
-            page.entries().forEach(e -> found.put(e.column().utf8(), e.value().utf8()));
-            return found;
-        });
+        return table.scanUpTo(TableSection.SETTING, row(kind), from, row(kind), max)
+                .thenApply(page -> {
+                    SequencedMap<String, String> found = new LinkedHashMap<>();
+                    page.entries()
+                            .forEach(e -> found.put(e.column().utf8(), e.value().utf8()));
+                    return found;
+                });
     }
 
     private static Bytes row(String kind) {

@@ -34,7 +34,8 @@ public record GarbageEntry(Instant due, List<BlobRef> blobs, long received) {
 
         static Intent of(BlobRef blob, Instant now) {
             return new Intent(
-                    GarbageEntry.cell(blob.id()), CODEC.toBytes(new GarbageEntry(now.plus(LONGEST_UPLOAD), List.of(blob))));
+                    GarbageEntry.cell(blob.id()),
+                    CODEC.toBytes(new GarbageEntry(now.plus(LONGEST_UPLOAD), List.of(blob))));
         }
 
         /** Returns whether a cell with this content is the note of an upload. */
@@ -57,7 +58,8 @@ public record GarbageEntry(Instant due, List<BlobRef> blobs, long received) {
 
         /** Returns the change after which no other one can use the blob. It fails if one has used it. */
         RowChange withdraw(Bytes key) {
-            GarbageEntry due = new GarbageEntry(Instant.EPOCH, CODEC.fromBytes(listed).blobs());
+            GarbageEntry due =
+                    new GarbageEntry(Instant.EPOCH, CODEC.fromBytes(listed).blobs());
             return new RowChange(key).replace(cell, listed, CODEC.toBytes(due));
         }
     }

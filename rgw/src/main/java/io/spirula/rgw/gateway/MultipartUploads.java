@@ -10,8 +10,8 @@ import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.store.Cell;
 import io.spirula.rgw.store.RowChange;
 import io.spirula.rgw.store.SectionScanner;
-import io.spirula.rgw.store.TableSection;
 import io.spirula.rgw.store.Table;
+import io.spirula.rgw.store.TableSection;
 import io.spirula.rgw.stream.Attempt;
 import io.spirula.rgw.stream.ByteSource;
 import io.spirula.rgw.stream.Loop;
@@ -289,7 +289,8 @@ public final class MultipartUploads {
     }
 
     /** Returns the draft of the version that replaces an upload and its stored parts. */
-    private ObjectIndex.Draft draft(MultipartUpload upload, List<Part> stored, Function<Map<Integer, Part>, Assembly> assemble) {
+    private ObjectIndex.Draft draft(
+            MultipartUpload upload, List<Part> stored, Function<Map<Integer, Part>, Assembly> assemble) {
         Map<Integer, Part> byNumber = new HashMap<>();
         stored.forEach(part -> byNumber.put(part.number(), part));
         Assembly assembly = assemble.apply(byNumber);

@@ -7,12 +7,12 @@ import io.spirula.rgw.crypt.EncryptionSettings;
 import io.spirula.rgw.message.AccessDeniedLog;
 import io.spirula.rgw.store.CachedTable;
 import io.spirula.rgw.store.GatewayStore;
-import io.spirula.rgw.store.ThrottledTable;
-import io.spirula.rgw.store.StorageClassPlacement;
-import io.spirula.rgw.store.WriteForwardingTable;
 import io.spirula.rgw.store.RowQueues;
+import io.spirula.rgw.store.StorageClassPlacement;
 import io.spirula.rgw.store.StoreException;
 import io.spirula.rgw.store.Table;
+import io.spirula.rgw.store.ThrottledTable;
+import io.spirula.rgw.store.WriteForwardingTable;
 import io.spirula.rgw.stream.BackgroundTasks;
 import io.spirula.rgw.stream.Failures;
 import io.spirula.rgw.stream.UserThrottle;
@@ -175,7 +175,8 @@ public final class ObjectGateway {
 
     /** Returns the buckets for a request whose work counts against a user. */
     public BucketRegistry buckets(UserThrottle pace) {
-        return new BucketRegistry(store, new ThrottledTable(users.table(), pace), names, bucket -> replication.checkEmpty(bucket));
+        return new BucketRegistry(
+                store, new ThrottledTable(users.table(), pace), names, bucket -> replication.checkEmpty(bucket));
     }
 
     public BucketRegistry buckets() {

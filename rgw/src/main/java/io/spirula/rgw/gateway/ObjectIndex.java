@@ -3,18 +3,18 @@ package io.spirula.rgw.gateway;
 import static java.util.Objects.requireNonNull;
 
 import io.spirula.common.encoding.Bytes;
-import io.spirula.rgw.gateway.ChangeObserver.Kind;
-import io.spirula.rgw.gateway.ObjectVersion.Place;
 import io.spirula.rgw.gateway.BucketObjects.Deleted;
 import io.spirula.rgw.gateway.BucketObjects.Rank;
-import io.spirula.rgw.message.VersionReplacedException;
+import io.spirula.rgw.gateway.ChangeObserver.Kind;
+import io.spirula.rgw.gateway.ObjectVersion.Place;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.message.S3Exception;
+import io.spirula.rgw.message.VersionReplacedException;
 import io.spirula.rgw.store.Cell;
 import io.spirula.rgw.store.RowChange;
 import io.spirula.rgw.store.RowQueues;
-import io.spirula.rgw.store.TableSection;
 import io.spirula.rgw.store.Table;
+import io.spirula.rgw.store.TableSection;
 import io.spirula.rgw.stream.Attempt;
 import io.spirula.rgw.stream.Loop;
 import java.time.Duration;
@@ -304,7 +304,10 @@ record ObjectIndex(
         return body(key, version).thenApply(Part::all);
     }
 
-    /** Returns the value of a version's cell in the section BODY. Fails with {@link VersionReplacedException} if it is gone. */
+    /**
+     * Returns the value of a version's cell in the section BODY. Fails with {@link VersionReplacedException} if it is
+     * gone.
+     */
     CompletableFuture<Bytes> body(Bytes key, ObjectVersion version) {
         Bytes known = version.content().body();
         return known != null
@@ -385,7 +388,8 @@ record ObjectIndex(
 
     private <T> CompletableFuture<Attempt<T>> once(Bytes key, Mutation<T> attempt) {
         boolean isAlone = journals.get() == null;
-        return table.read(key, isAlone ? List.of(ObjectRow.CELL) : List.of(ObjectRow.CELL, ReplicationHooks.REMOVED_NULL))
+        return table.read(
+                        key, isAlone ? List.of(ObjectRow.CELL) : List.of(ObjectRow.CELL, ReplicationHooks.REMOVED_NULL))
                 .thenCompose(cells -> attempt.run(
                         stored(cells),
                         ObjectRow.of(stored(cells)),

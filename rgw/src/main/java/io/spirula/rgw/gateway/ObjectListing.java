@@ -2,10 +2,10 @@ package io.spirula.rgw.gateway;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Decoder;
-import io.spirula.rgw.store.TableRevision;
 import io.spirula.rgw.store.SectionScanner;
-import io.spirula.rgw.store.TableSection;
 import io.spirula.rgw.store.Table;
+import io.spirula.rgw.store.TableRevision;
+import io.spirula.rgw.store.TableSection;
 import io.spirula.rgw.stream.Loop;
 import java.util.ArrayList;
 import java.util.List;
@@ -151,7 +151,8 @@ public record ObjectListing(
         if (range.max == 0) {
             return CompletableFuture.completedFuture(page.page(Set.of()));
         }
-        SectionScanner scan = new SectionScanner(table, TableSection.CURRENT, range.start(), Math.min(PAGE, range.max + 1));
+        SectionScanner scan =
+                new SectionScanner(table, TableSection.CURRENT, range.start(), Math.min(PAGE, range.max + 1));
         return Loop.whileTrue(() -> scan.peek().thenApply(first -> first != null && take(scan, page)))
                 .thenApply(x -> page.page(scan.revisions()));
     }

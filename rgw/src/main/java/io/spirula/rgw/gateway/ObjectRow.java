@@ -5,8 +5,8 @@ import io.spirula.common.encoding.Decoder;
 import io.spirula.common.encoding.Encoder;
 import io.spirula.rgw.store.Cell;
 import io.spirula.rgw.store.RowChange;
-import io.spirula.rgw.store.TableSection;
 import io.spirula.rgw.store.Table;
+import io.spirula.rgw.store.TableSection;
 import org.jspecify.annotations.Nullable;
 
 /**

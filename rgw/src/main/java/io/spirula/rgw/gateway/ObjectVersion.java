@@ -22,7 +22,8 @@ import org.jspecify.annotations.Nullable;
  * @param owner the id of the user who owns the version
  * @param acl the encoded access control list
  * @param headers the headers that a GET returns, such as Content-Type and x-amz-meta-*, by their names in lower case
- * @param attributes everything else that S3 keeps with a version, such as tags and retention, by {@link ObjectAttributeNames}
+ * @param attributes everything else that S3 keeps with a version, such as tags and retention, by
+ *     {@link ObjectAttributeNames}
  * @param content where the data is
  */
 public record ObjectVersion(
@@ -71,8 +72,8 @@ public record ObjectVersion(
     }
 
     /**
-     * The part of a version that a bucket listing shows. Its texts are slices of the stored form, so it is read much faster than
-     * the whole version.
+     * The part of a version that a bucket listing shows. Its texts are slices of the stored form, so it is read much
+     * faster than the whole version.
      *
      * @param checksumAlgorithms the names of the algorithms of the version's checksums
      * @param checksumType the attribute {@link ObjectAttributeNames#CHECKSUM_TYPE}; empty if there is none
@@ -149,7 +150,9 @@ public record ObjectVersion(
     /** Returns the version's tags in the order of their keys. */
     public SortedMap<String, String> tags() {
         SortedMap<String, String> tags = new TreeMap<>();
-        new QueryParameters(attributes.getOrDefault(ObjectAttributeNames.TAGS, "")).all().forEach(tag -> tags.put(tag.name(), tag.value()));
+        new QueryParameters(attributes.getOrDefault(ObjectAttributeNames.TAGS, ""))
+                .all()
+                .forEach(tag -> tags.put(tag.name(), tag.value()));
         return tags;
     }
 

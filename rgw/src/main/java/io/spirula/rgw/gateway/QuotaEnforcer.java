@@ -27,7 +27,8 @@ public final class QuotaEnforcer {
     private final Quota defaultOfBuckets;
     private final Map<String, QuotaUsageCache> consumptions = new RecentlyUsed<>(MAX_CACHED);
 
-    QuotaEnforcer(UserRegistry users, BucketRegistry buckets, Clock clock, Quota defaultOfUsers, Quota defaultOfBuckets) {
+    QuotaEnforcer(
+            UserRegistry users, BucketRegistry buckets, Clock clock, Quota defaultOfUsers, Quota defaultOfBuckets) {
         this.users = users;
         this.buckets = buckets;
         this.clock = clock;

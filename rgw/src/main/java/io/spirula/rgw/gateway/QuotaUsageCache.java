@@ -9,8 +9,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The cached usage of a bucket or a user for quota checks: the value that was last read, plus this gateway's uploads since. An upload is refused only because of a usage that was read after its start, so
- * deletions before it always count.
+ * The cached usage of a bucket or a user for quota checks: the value that was last read, plus this gateway's uploads
+ * since. An upload is refused only because of a usage that was read after its start, so deletions before it always
+ * count.
  */
 final class QuotaUsageCache {
     private static final long PERIOD_NS = Duration.ofSeconds(5).toNanos();
@@ -57,7 +58,9 @@ final class QuotaUsageCache {
         return beginAfterRead(quota, upload, MAX_READS);
     }
 
-    /** Checks an upload against a fresh read. Reads again if the result depends on uploads that ended during the read. */
+    /**
+     * Checks an upload against a fresh read. Reads again if the result depends on uploads that ended during the read.
+     */
     private CompletableFuture<Void> beginAfterRead(Quota quota, Amount upload, int readsLeft) {
         return nextRead().thenCompose(read -> {
             Amount least = read.usage.plus(running).plus(upload);

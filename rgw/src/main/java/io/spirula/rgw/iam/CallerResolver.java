@@ -63,7 +63,8 @@ public final class CallerResolver {
         String account = user.account();
         Identity.Member member = account == null
                 ? null
-                : new Identity.Member(account, AccountRegistry.path(user), user.displayName(), AccountRegistry.isRoot(user));
+                : new Identity.Member(
+                        account, AccountRegistry.path(user), user.displayName(), AccountRegistry.isRoot(user));
         String id = user.id().substring(user.id().indexOf('$') + 1);
         Identity identity = new Identity.User(user.tenant(), id, member);
         IamEntityRegistry<IamGroup> all = IamEntityRegistry.groups(gateway).paced(pace);
@@ -79,7 +80,8 @@ public final class CallerResolver {
                 }));
     }
 
-    private CompletableFuture<Caller> ofRole(User user, KeyPermissions key, StsSession.AssumedRole assumed, UserThrottle pace) {
+    private CompletableFuture<Caller> ofRole(
+            User user, KeyPermissions key, StsSession.AssumedRole assumed, UserThrottle pace) {
         return IamEntityRegistry.roles(gateway).paced(pace).find(assumed.id()).thenCompose(found -> {
             Role role = S3Error.INVALID_ACCESS_KEY_ID.throwIfNull(found);
             String tenant = role.account() == null ? role.tenant() : null;

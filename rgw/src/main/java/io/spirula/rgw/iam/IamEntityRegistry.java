@@ -1,13 +1,13 @@
 package io.spirula.rgw.iam;
 
-import io.spirula.rgw.gateway.ObjectGateway;
 import io.spirula.rgw.gateway.DocumentStore;
 import io.spirula.rgw.gateway.DocumentStore.Edit;
+import io.spirula.rgw.gateway.ObjectGateway;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.store.ThrottledTable;
 import io.spirula.rgw.stream.Loop;
-import io.spirula.rgw.stream.UserThrottle;
 import io.spirula.rgw.stream.Step;
+import io.spirula.rgw.stream.UserThrottle;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -17,7 +17,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The groups, the roles or the identity providers of all accounts, by their ID and by a unique key. */
-public record IamEntityRegistry<T extends IamEntityRegistry.Entity>(DocumentStore settings, String kind, Class<T> type) {
+public record IamEntityRegistry<T extends IamEntityRegistry.Entity>(
+        DocumentStore settings, String kind, Class<T> type) {
     /** A record that is stored under its ID, which never changes. */
     public interface Entity {
         String id();

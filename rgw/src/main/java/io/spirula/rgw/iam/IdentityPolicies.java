@@ -20,7 +20,8 @@ import org.jspecify.annotations.Nullable;
  * @param attached the ARNs of managed policies
  */
 public record IdentityPolicies(SortedMap<String, String> inline, SortedSet<String> attached) {
-    public static final IdentityPolicies NONE = new IdentityPolicies(Collections.emptySortedMap(), Collections.emptySortedSet());
+    public static final IdentityPolicies NONE =
+            new IdentityPolicies(Collections.emptySortedMap(), Collections.emptySortedSet());
 
     private static final String SETTING = "policies";
     private static final int MAX_CHARS = 64 << 10;

@@ -4,12 +4,12 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.rgw.gateway.Bucket;
-import io.spirula.rgw.gateway.EventCause;
-import io.spirula.rgw.gateway.ObjectListing;
-import io.spirula.rgw.gateway.ObjectGateway;
-import io.spirula.rgw.gateway.ObjectVersion;
 import io.spirula.rgw.gateway.BucketObjects;
+import io.spirula.rgw.gateway.EventCause;
 import io.spirula.rgw.gateway.MultipartUploads;
+import io.spirula.rgw.gateway.ObjectGateway;
+import io.spirula.rgw.gateway.ObjectListing;
+import io.spirula.rgw.gateway.ObjectVersion;
 import io.spirula.rgw.lifecycle.LifecycleConfiguration.Action;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.message.S3Exception;
@@ -35,7 +35,9 @@ import org.jspecify.annotations.Nullable;
 final class BucketLifecyclePass {
     private static final int PAGE = 1000;
 
-    /** The limit for the number of entries on a page times the characters of the rules, which bounds one reactor task. */
+    /**
+     * The limit for the number of entries on a page times the characters of the rules, which bounds one reactor task.
+     */
     private static final int STEP_CHARS = 20_000_000;
 
     /** The number of objects that are changed at the same time. */
@@ -125,7 +127,8 @@ final class BucketLifecyclePass {
         return lease.cursor();
     }
 
-    private CompletableFuture<Void> apply(LifecycleConfiguration rules, ObjectListing page, @Nullable ObjectListing following) {
+    private CompletableFuture<Void> apply(
+            LifecycleConfiguration rules, ObjectListing page, @Nullable ObjectListing following) {
         Instant now = gateway.clock().now();
         BucketObjects objects = gateway.objects(bucket, CAUSE, null);
         List<List<Supplier<CompletableFuture<?>>>> changes = new ArrayList<>();
@@ -163,7 +166,8 @@ final class BucketLifecyclePass {
         return runAll(changes);
     }
 
-    private CompletableFuture<?> apply(BucketObjects objects, LifecycleCandidate candidate, Action action, Instant now) {
+    private CompletableFuture<?> apply(
+            BucketObjects objects, LifecycleCandidate candidate, Action action, Instant now) {
         ObjectVersion version = candidate.version();
         return switch (action) {
             case Action.Move(String storageClass) ->

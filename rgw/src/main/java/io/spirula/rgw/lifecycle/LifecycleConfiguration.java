@@ -2,8 +2,8 @@ package io.spirula.rgw.lifecycle;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.rgw.gateway.Bucket;
-import io.spirula.rgw.gateway.ObjectVersion;
 import io.spirula.rgw.gateway.MultipartUpload;
+import io.spirula.rgw.gateway.ObjectVersion;
 import io.spirula.rgw.message.S3Exception;
 import io.spirula.rgw.xml.XmlElement;
 import java.time.Duration;
@@ -65,7 +65,9 @@ public final class LifecycleConfiguration {
         String stored = bucket.document(DOCUMENT);
         return stored == null
                 ? null
-                : of(XmlElement.ofStored(stored, ROOT), TransitionMinimumSize.of(bucket.document(TransitionMinimumSize.HEADER)));
+                : of(
+                        XmlElement.ofStored(stored, ROOT),
+                        TransitionMinimumSize.of(bucket.document(TransitionMinimumSize.HEADER)));
     }
 
     /** Returns the storage classes that objects may get. */

@@ -37,7 +37,9 @@ record LifecycleDueDate(int days, @Nullable Instant date) {
         if ((date == null) == (element.child("Days") == null)) {
             throw XmlElement.malformed(element.name() + " needs either Days or Date.");
         }
-        return date == null ? new LifecycleDueDate(number(element, "Days", minDays), null) : new LifecycleDueDate(0, midnight(date));
+        return date == null
+                ? new LifecycleDueDate(number(element, "Days", minDays), null)
+                : new LifecycleDueDate(0, midnight(date));
     }
 
     /** Reads a child with a number. Fails with InvalidArgument if it is below {@code min}. */

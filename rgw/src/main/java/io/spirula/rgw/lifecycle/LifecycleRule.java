@@ -55,11 +55,14 @@ record LifecycleRule(
         XmlElement older = rule.child("NoncurrentVersionExpiration");
         XmlElement uploads = rule.child("AbortIncompleteMultipartUpload");
         List<Move> moves = new ArrayList<>();
-        rule.all("Transition").forEach(t -> moves.add(new Move(LifecycleDueDate.of(t, 0), t.required("StorageClass"), 0)));
+        rule.all("Transition")
+                .forEach(t -> moves.add(new Move(LifecycleDueDate.of(t, 0), t.required("StorageClass"), 0)));
         List<Move> olderMoves = new ArrayList<>();
         rule.all("NoncurrentVersionTransition")
                 .forEach(t -> olderMoves.add(new Move(
-                        new LifecycleDueDate(LifecycleDueDate.number(t, "NoncurrentDays", 0), null), t.required("StorageClass"), kept(t))));
+                        new LifecycleDueDate(LifecycleDueDate.number(t, "NoncurrentDays", 0), null),
+                        t.required("StorageClass"),
+                        kept(t))));
         if (expiration == null && older == null && uploads == null && moves.isEmpty() && olderMoves.isEmpty()) {
             throw S3Error.INVALID_REQUEST.exception("A rule needs at least one action.");
         }
@@ -76,7 +79,9 @@ record LifecycleRule(
                 older == null ? null : new LifecycleDueDate(LifecycleDueDate.number(older, "NoncurrentDays", 1), null),
                 older == null ? 0 : kept(older),
                 olderMoves,
-                uploads == null ? null : new LifecycleDueDate(LifecycleDueDate.number(uploads, "DaysAfterInitiation", 1), null));
+                uploads == null
+                        ? null
+                        : new LifecycleDueDate(LifecycleDueDate.number(uploads, "DaysAfterInitiation", 1), null));
     }
 
     private static int kept(XmlElement older) {
@@ -97,7 +102,8 @@ record LifecycleRule(
         return candidate.version().deleteMarker() ? candidate.only() && (expiresMarkers || due) : due;
     }
 
-    private static boolean isDue(@Nullable LifecycleDueDate due, LifecycleCandidate candidate, Instant now, Duration day) {
+    private static boolean isDue(
+            @Nullable LifecycleDueDate due, LifecycleCandidate candidate, Instant now, Duration day) {
         return due != null && !due.after(candidate.since(), day).isAfter(now);
     }
 }

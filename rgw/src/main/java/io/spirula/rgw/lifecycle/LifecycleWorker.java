@@ -2,8 +2,8 @@ package io.spirula.rgw.lifecycle;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.rgw.gateway.Bucket;
-import io.spirula.rgw.gateway.ObjectGateway;
 import io.spirula.rgw.gateway.DocumentStore;
+import io.spirula.rgw.gateway.ObjectGateway;
 import io.spirula.rgw.lifecycle.LifecycleProgress.Status;
 import java.time.Duration;
 import java.time.Instant;

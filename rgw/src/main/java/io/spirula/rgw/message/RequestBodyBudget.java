@@ -1,8 +1,8 @@
 package io.spirula.rgw.message;
 
 import io.spirula.common.encoding.Bytes;
-import io.spirula.rgw.stream.ByteSource;
 import io.spirula.rgw.stream.ByteAccumulator;
+import io.spirula.rgw.stream.ByteSource;
 import java.util.concurrent.CompletableFuture;
 
 /**

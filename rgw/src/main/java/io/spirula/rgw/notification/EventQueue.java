@@ -2,12 +2,12 @@ package io.spirula.rgw.notification;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.rgw.gateway.Bucket;
-import io.spirula.rgw.gateway.EventCause;
 import io.spirula.rgw.gateway.ChangeLog;
 import io.spirula.rgw.gateway.ChangeObserver;
+import io.spirula.rgw.gateway.DocumentStore;
+import io.spirula.rgw.gateway.EventCause;
 import io.spirula.rgw.gateway.ObjectGateway;
 import io.spirula.rgw.gateway.ObjectVersion;
-import io.spirula.rgw.gateway.DocumentStore;
 import io.spirula.rgw.message.QueryParameters;
 import io.spirula.rgw.policy.Arn;
 import io.spirula.rgw.store.RowChange;
@@ -123,7 +123,8 @@ public final class EventQueue implements ChangeObserver {
     }
 
     @Override
-    public Runnable observe(Bucket bucket, EventCause cause, Kind kind, Bytes key, ObjectVersion version, RowChange change) {
+    public Runnable observe(
+            Bucket bucket, EventCause cause, Kind kind, Bytes key, ObjectVersion version, RowChange change) {
         String event = switch (kind) {
             case CREATED, UPDATED -> cause.event();
             case REMOVED -> cause.removal() + ":Delete";
@@ -334,8 +335,8 @@ public final class EventQueue implements ChangeObserver {
     }
 
     /**
-     * One pass over the stored events of a bucket. Events that were refused before are sent last, because a refusal pauses the topic:
-     * an event that its endpoint never accepts would keep all that follow it from being sent.
+     * One pass over the stored events of a bucket. Events that were refused before are sent last, because a refusal
+     * pauses the topic: an event that its endpoint never accepts would keep all that follow it from being sent.
      */
     private final class RetryPass {
         private static final int WIDTH = MAX_ACTIVE / SHARES;

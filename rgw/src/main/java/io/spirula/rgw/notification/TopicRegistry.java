@@ -1,7 +1,7 @@
 package io.spirula.rgw.notification;
 
-import io.spirula.rgw.gateway.ObjectGateway;
 import io.spirula.rgw.gateway.DocumentStore;
+import io.spirula.rgw.gateway.ObjectGateway;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.message.UriEncoding;
 import io.spirula.rgw.policy.Arn;

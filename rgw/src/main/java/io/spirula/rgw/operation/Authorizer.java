@@ -1,7 +1,7 @@
 package io.spirula.rgw.operation;
 
-import io.spirula.rgw.gateway.ObjectAttributeNames;
 import io.spirula.rgw.gateway.Bucket;
+import io.spirula.rgw.gateway.ObjectAttributeNames;
 import io.spirula.rgw.gateway.ObjectVersion;
 import io.spirula.rgw.gateway.User;
 import io.spirula.rgw.message.S3Error;
@@ -10,10 +10,10 @@ import io.spirula.rgw.policy.AccessControlList;
 import io.spirula.rgw.policy.Action;
 import io.spirula.rgw.policy.Arn;
 import io.spirula.rgw.policy.BucketAccessSettings;
-import io.spirula.rgw.policy.PolicyDecision;
 import io.spirula.rgw.policy.ConditionContext;
 import io.spirula.rgw.policy.ObjectOwnership;
 import io.spirula.rgw.policy.PolicyCache;
+import io.spirula.rgw.policy.PolicyDecision;
 import io.spirula.rgw.policy.PublicAccessBlock;
 import io.spirula.rgw.policy.Requester;
 import java.util.Map;
@@ -88,7 +88,8 @@ public final class Authorizer {
      */
     private S3Exception missing(RequestContext call) {
         Bucket bucket = call.bucket();
-        ConditionContext facts = ConditionContextBuilder.of(call).add("s3:prefix", call.key().utf8());
+        ConditionContext facts =
+                ConditionContextBuilder.of(call).add("s3:prefix", call.key().utf8());
         Arn resource = Arn.ofBucket(bucket.tenant(), bucket.name());
         if (!call.caller().isAdministrator()
                 && !call.caller().requester().mayAccess(settings(bucket), null, Action.LIST_BUCKET, resource, facts)) {
@@ -167,7 +168,10 @@ public final class Authorizer {
         Requester requester = call.caller().requester();
         return !call.caller().isAdministrator()
                 && requester.needsAcl(
-                        settings(call.bucket()), exact(call, action), resource(call), ConditionContextBuilder.of(call, action));
+                        settings(call.bucket()),
+                        exact(call, action),
+                        resource(call),
+                        ConditionContextBuilder.of(call, action));
     }
 
     /** Returns the action for one version if the call names one. */
@@ -188,7 +192,8 @@ public final class Authorizer {
      */
     public void require(RequestContext call, Action action, Arn resource) {
         S3Error.ACCESS_DENIED.throwUnless(call.caller().key().allows(action));
-        if (call.caller().requester().decide(action, resource, ConditionContextBuilder.of(call)) != PolicyDecision.ALLOW) {
+        if (call.caller().requester().decide(action, resource, ConditionContextBuilder.of(call))
+                != PolicyDecision.ALLOW) {
             throw S3Error.ACCESS_DENIED.exception();
         }
     }
@@ -227,10 +232,10 @@ public final class Authorizer {
         Requester requester = call.caller().requester();
         BucketAccessSettings bucket = settings(call.bucket());
         Arn object = resource(call);
-        S3Error.ACCESS_DENIED.throwUnless(
-                requester.mayAccess(bucket, null, Action.PUT_OBJECT, object, ConditionContextBuilder.ofCopy(call, tags)));
-        S3Error.ACCESS_DENIED.throwIf(
-                requester.isDenied(bucket, Action.PUT_OBJECT_TAGGING, object, ConditionContextBuilder.ofCopy(call, tags)));
+        S3Error.ACCESS_DENIED.throwUnless(requester.mayAccess(
+                bucket, null, Action.PUT_OBJECT, object, ConditionContextBuilder.ofCopy(call, tags)));
+        S3Error.ACCESS_DENIED.throwIf(requester.isDenied(
+                bucket, Action.PUT_OBJECT_TAGGING, object, ConditionContextBuilder.ofCopy(call, tags)));
     }
 
     /** Fails with AccessDenied if a policy denies an action on the call's object or version, whichever it names. */
@@ -253,6 +258,7 @@ public final class Authorizer {
     /** Fails with AccessDenied if the sender's policies deny an action that the creation of a resource includes. */
     public void requireNotDenied(RequestContext call, Action action, Arn created) {
         S3Error.ACCESS_DENIED.throwIf(!call.caller().isAdministrator()
-                && call.caller().requester().decide(action, created, ConditionContextBuilder.of(call)) == PolicyDecision.DENY);
+                && call.caller().requester().decide(action, created, ConditionContextBuilder.of(call))
+                        == PolicyDecision.DENY);
     }
 }

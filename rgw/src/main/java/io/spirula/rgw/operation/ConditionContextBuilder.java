@@ -32,7 +32,8 @@ public final class ConditionContextBuilder {
                     if (query.has("max-keys")) {
                         facts.add(
                                 "s3:max-keys",
-                                Integer.toString(NumberParser.upTo(query.get("max-keys"), "max-keys", Integer.MAX_VALUE)));
+                                Integer.toString(
+                                        NumberParser.upTo(query.get("max-keys"), "max-keys", Integer.MAX_VALUE)));
                     }
                 });
     }
@@ -135,7 +136,8 @@ public final class ConditionContextBuilder {
                 && !call.query().has("uploadId")
                 && !"REPLACE".equals(headers.get("x-amz-tagging-directive"));
         if (!keepsTags) {
-            for (QueryParameters.Parameter tag : new QueryParameters(Headers.decode(headers.get("x-amz-tagging", ""))).all()) {
+            for (QueryParameters.Parameter tag :
+                    new QueryParameters(Headers.decode(headers.get("x-amz-tagging", ""))).all()) {
                 addTag(facts, tag.name(), tag.value());
             }
         }

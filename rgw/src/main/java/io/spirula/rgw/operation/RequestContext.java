@@ -5,18 +5,18 @@ import io.spirula.rgw.auth.AuthenticatedRequest;
 import io.spirula.rgw.checksum.ChecksummedBody;
 import io.spirula.rgw.checksum.VerifiedSource;
 import io.spirula.rgw.gateway.Bucket;
+import io.spirula.rgw.gateway.BucketObjects;
 import io.spirula.rgw.gateway.BucketRegistry;
 import io.spirula.rgw.gateway.ObjectGateway;
 import io.spirula.rgw.gateway.ObjectVersion;
-import io.spirula.rgw.gateway.BucketObjects;
 import io.spirula.rgw.gateway.User;
 import io.spirula.rgw.gateway.UserRegistry;
 import io.spirula.rgw.gateway.Versioning;
 import io.spirula.rgw.iam.Caller;
-import io.spirula.rgw.message.RequestBodyBudget;
 import io.spirula.rgw.message.Headers;
 import io.spirula.rgw.message.QueryParameters;
 import io.spirula.rgw.message.Request;
+import io.spirula.rgw.message.RequestBodyBudget;
 import io.spirula.rgw.message.Response;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.policy.EvaluationBudget;
@@ -160,7 +160,8 @@ public record RequestContext(
     }
 
     public RequestContext with(@Nullable ObjectVersion other) {
-        return new RequestContext(gateway, access, sender, caller, memory, keepAlive, budget, pace, target, found, other);
+        return new RequestContext(
+                gateway, access, sender, caller, memory, keepAlive, budget, pace, target, found, other);
     }
 
     /** Returns the same call for another object of the bucket. */
@@ -171,7 +172,8 @@ public record RequestContext(
 
     /** Returns the same call for an object of another bucket. */
     public RequestContext at(RequestTarget other, Bucket bucket) {
-        return new RequestContext(gateway, access, sender, caller, memory, keepAlive, budget, pace, other, bucket, null);
+        return new RequestContext(
+                gateway, access, sender, caller, memory, keepAlive, budget, pace, other, bucket, null);
     }
 
     /**

@@ -5,7 +5,11 @@ import java.util.List;
 
 /** An ARN whose parts may contain wildcards and variables. Each part is compared on its own. */
 record ArnPattern(
-        PolicyTemplate partition, PolicyTemplate service, PolicyTemplate region, PolicyTemplate account, PolicyTemplate resource) {
+        PolicyTemplate partition,
+        PolicyTemplate service,
+        PolicyTemplate region,
+        PolicyTemplate account,
+        PolicyTemplate resource) {
 
     /**
      * Parses a pattern; {@code *} alone matches every ARN. Throws {@link IllegalArgumentException} if it is not one.

@@ -143,7 +143,9 @@ enum ConditionOperator {
             T value = type.apply(source);
             return (actual, environment) -> {
                 long length = (long) actual.length() + source.length();
-                environment.budget().spend(length * length / EvaluationBudget.ITEM_STEPS); // Decimal numbers take quadratic time.
+                environment
+                        .budget()
+                        .spend(length * length / EvaluationBudget.ITEM_STEPS); // Decimal numbers take quadratic time.
                 try {
                     return accepted.test(type.apply(actual).compareTo(value));
                 } catch (IllegalArgumentException e) {

@@ -75,7 +75,8 @@ public final class PolicyDocument {
      * Evaluates the policy without the statements that allow something to the identity's IAM account as a whole. These
      * delegate: the account passes the right on with its own policies (IAM User Guide, "AWS account principals").
      */
-    PolicyDecision evaluateWithoutDelegation(Identity identity, Action action, Arn resource, ConditionContext environment) {
+    PolicyDecision evaluateWithoutDelegation(
+            Identity identity, Action action, Arn resource, ConditionContext environment) {
         Predicate<Statement> considered = s -> s.effect() == PolicyDecision.DENY || s.namesDirectly(identity);
         return evaluate(identity, action, resource, environment, considered);
     }
@@ -87,7 +88,11 @@ public final class PolicyDocument {
     }
 
     private PolicyDecision evaluate(
-            Identity identity, Action action, Arn resource, ConditionContext environment, Predicate<Statement> considered) {
+            Identity identity,
+            Action action,
+            Arn resource,
+            ConditionContext environment,
+            Predicate<Statement> considered) {
         PolicyDecision decision = PolicyDecision.PASS;
         try {
             for (Statement statement : statements) {
@@ -104,7 +109,11 @@ public final class PolicyDocument {
 
     /** Evaluates several policies as one. */
     static PolicyDecision evaluate(
-            List<PolicyDocument> policies, Identity identity, Action action, Arn resource, ConditionContext environment) {
+            List<PolicyDocument> policies,
+            Identity identity,
+            Action action,
+            Arn resource,
+            ConditionContext environment) {
         PolicyDecision decision = PolicyDecision.PASS;
         for (PolicyDocument policy : policies) {
             if (decision != PolicyDecision.DENY) {

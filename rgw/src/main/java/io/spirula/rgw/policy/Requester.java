@@ -52,13 +52,15 @@ public record Requester(Identity identity, List<PolicyDocument> policies, List<P
             return decision == PolicyDecision.ALLOW || decision == PolicyDecision.PASS && allows(acl, action);
         }
         if (identity.account() != null && identity.owns(acl.owner())) {
-            return decide(action, resource, environment, policy) == PolicyDecision.ALLOW; // ACLs are for other accounts.
+            return decide(action, resource, environment, policy)
+                    == PolicyDecision.ALLOW; // ACLs are for other accounts.
         }
         PolicyDecision own = decide(action, resource, environment);
         if (own == PolicyDecision.DENY || own == PolicyDecision.PASS && identity.account() != null) {
             return false; // Both accounts have to agree.
         }
-        PolicyDecision other = policy == null ? PolicyDecision.PASS : policy.evaluate(identity, action, resource, environment);
+        PolicyDecision other =
+                policy == null ? PolicyDecision.PASS : policy.evaluate(identity, action, resource, environment);
         return other == PolicyDecision.ALLOW || other == PolicyDecision.PASS && allows(acl, action);
     }
 
@@ -112,11 +114,13 @@ public record Requester(Identity identity, List<PolicyDocument> policies, List<P
         if (own == PolicyDecision.DENY || other == PolicyDecision.DENY) {
             return PolicyDecision.DENY;
         }
-        boolean allowed = own == PolicyDecision.ALLOW && reaches(resource) || other == PolicyDecision.ALLOW || identity.isRoot();
+        boolean allowed =
+                own == PolicyDecision.ALLOW && reaches(resource) || other == PolicyDecision.ALLOW || identity.isRoot();
         if (!sessionPolicies.isEmpty()) {
             PolicyDecision session = PolicyDocument.evaluate(sessionPolicies, identity, action, resource, environment);
             boolean named = resourcePolicy != null
-                    && resourcePolicy.evaluateForSession(identity, action, resource, environment) == PolicyDecision.ALLOW;
+                    && resourcePolicy.evaluateForSession(identity, action, resource, environment)
+                            == PolicyDecision.ALLOW;
             return session == PolicyDecision.ALLOW && allowed || session == PolicyDecision.PASS && named
                     ? PolicyDecision.ALLOW
                     : PolicyDecision.DENY;

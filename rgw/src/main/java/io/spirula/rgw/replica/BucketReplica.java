@@ -11,10 +11,10 @@ import io.spirula.rgw.gateway.ObjectVersion;
 import io.spirula.rgw.gateway.ReplicationHooks;
 import io.spirula.rgw.store.BlobStore;
 import io.spirula.rgw.store.Cell;
-import io.spirula.rgw.store.ScanPosition;
 import io.spirula.rgw.store.RowChange;
-import io.spirula.rgw.store.TableSection;
+import io.spirula.rgw.store.ScanPosition;
 import io.spirula.rgw.store.Table;
+import io.spirula.rgw.store.TableSection;
 import io.spirula.rgw.stream.Loop;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -88,12 +88,14 @@ public final class BucketReplica implements ReplicationHooks.Journal {
             change.put(ObjectRow.CELL, Bytes.concat(List.of(row, nonce)));
         }
         List<SyncLogMark> marks = new ArrayList<>();
-        audience.zones(bucket, item.key(), origin).forEach(zone -> marks.add(SyncLogMark.of(item, isEdit, zone, gateway)));
+        audience.zones(bucket, item.key(), origin)
+                .forEach(zone -> marks.add(SyncLogMark.of(item, isEdit, zone, gateway)));
         ObjectRow rest = item.version() != null ? null : ObjectRow.of(row);
         if (rest != null && rest.current().order().compareTo(item.order()) > 0) {
             // An older version becomes the current one. A full sync that has passed the current ones would miss it.
             VersionState uncovered = VersionState.of(item.key(), rest.current());
-            audience.zones(bucket, item.key(), "").forEach(zone -> marks.add(SyncLogMark.of(uncovered, true, zone, gateway)));
+            audience.zones(bucket, item.key(), "")
+                    .forEach(zone -> marks.add(SyncLogMark.of(uncovered, true, zone, gateway)));
         }
         marks.forEach(mark -> mark.addTo(change));
         return () -> marks.forEach(mark -> audience.marked(bucket, mark));
@@ -111,29 +113,32 @@ public final class BucketReplica implements ReplicationHooks.Journal {
      * @param maxBytes the most bytes of pieces
      */
     public CompletableFuture<@Nullable VersionTransfer> ship(Bytes key, String id, long first, int maxBytes) {
-        return StoredVersionState.read(table, key, id, List.of(ObjectRow.body(id))).thenCompose(stored -> {
-            VersionState item = stored.item();
-            if (item == null || item.version() == null) {
-                return completedFuture(item == null ? null : new VersionTransfer(item, Bytes.EMPTY, 0, List.of()));
-            }
-            List<CompletableFuture<Bytes>> reads = new ArrayList<>();
-            Iterator<VersionTransfer.Piece> pieces = VersionTransfer.Piece.from(VersionTransfer.blobs(item.version(), stored.body()), first);
-            for (long bytes = 0; pieces.hasNext(); ) {
-                VersionTransfer.Piece piece = pieces.next();
-                bytes += piece.length();
-                if (bytes > maxBytes) {
-                    // A list of parts may be long, and only the first and the last shipment need it.
-                    // Shipments with less room share their request with many others.
-                    boolean withParts = first == 0 && maxBytes >= BlobStore.PIECE_BYTES;
-                    return shipment(item, withParts ? stored.body() : Bytes.EMPTY, first, reads);
-                }
-                reads.add(gateway.store()
-                        .blobs(piece.blob().place())
-                        .read(piece.blob().id(), piece.index(), 0, piece.length())
-                        .thenApply(data -> Bytes.wrap(data.toArray())));
-            }
-            return shipment(item, stored.body(), first, reads);
-        });
+        return StoredVersionState.read(table, key, id, List.of(ObjectRow.body(id)))
+                .thenCompose(stored -> {
+                    VersionState item = stored.item();
+                    if (item == null || item.version() == null) {
+                        return completedFuture(
+                                item == null ? null : new VersionTransfer(item, Bytes.EMPTY, 0, List.of()));
+                    }
+                    List<CompletableFuture<Bytes>> reads = new ArrayList<>();
+                    Iterator<VersionTransfer.Piece> pieces =
+                            VersionTransfer.Piece.from(VersionTransfer.blobs(item.version(), stored.body()), first);
+                    for (long bytes = 0; pieces.hasNext(); ) {
+                        VersionTransfer.Piece piece = pieces.next();
+                        bytes += piece.length();
+                        if (bytes > maxBytes) {
+                            // A list of parts may be long, and only the first and the last shipment need it.
+                            // Shipments with less room share their request with many others.
+                            boolean withParts = first == 0 && maxBytes >= BlobStore.PIECE_BYTES;
+                            return shipment(item, withParts ? stored.body() : Bytes.EMPTY, first, reads);
+                        }
+                        reads.add(gateway.store()
+                                .blobs(piece.blob().place())
+                                .read(piece.blob().id(), piece.index(), 0, piece.length())
+                                .thenApply(data -> Bytes.wrap(data.toArray())));
+                    }
+                    return shipment(item, stored.body(), first, reads);
+                });
     }
 
     private static CompletableFuture<@Nullable VersionTransfer> shipment(

@@ -26,13 +26,16 @@ record StoredVersionState(Bytes key, String id, Map<Cell, Bytes> cells, Cell old
         return read(table, key, id, more, ObjectRow.older(id));
     }
 
-    private static CompletableFuture<StoredVersionState> read(Table table, Bytes key, String id, List<Cell> more, Cell older) {
+    private static CompletableFuture<StoredVersionState> read(
+            Table table, Bytes key, String id, List<Cell> more, Cell older) {
         List<Cell> wanted = new ArrayList<>(List.of(ObjectRow.CELL, VersionState.removalCell(id), older));
         wanted.addAll(more);
         return table.read(key, wanted).thenCompose(cells -> {
             ObjectRow row = ObjectRow.of(cells.get(ObjectRow.CELL));
             // Only the row knows the cell of an older version "null".
-            Cell right = row != null && id.equals(VersionState.NULL) && !row.olderNull().isEmpty()
+            Cell right = row != null
+                            && id.equals(VersionState.NULL)
+                            && !row.olderNull().isEmpty()
                     ? ObjectRow.older(row.olderNull())
                     : older;
             return right.equals(older)

@@ -7,14 +7,15 @@ import io.spirula.rgw.gateway.ObjectGateway;
 import io.spirula.rgw.gateway.ObjectVersion;
 import io.spirula.rgw.store.Cell;
 import io.spirula.rgw.store.RowChange;
-import io.spirula.rgw.store.TableSection;
 import io.spirula.rgw.store.Table;
+import io.spirula.rgw.store.TableSection;
 import java.time.Instant;
 import java.util.function.Consumer;
 
 /**
- * An entry of a bucket's sync log, called a mark: the state of a version has changed, and a zone has not confirmed the change yet. It does
- * not contain the state, which is read when it is sent. So the log cannot name an object that is gone.
+ * An entry of a bucket's sync log, called a mark: the state of a version has changed, and a zone has not confirmed the
+ * change yet. It does not contain the state, which is read when it is sent. So the log cannot name an object that is
+ * gone.
  *
  * @param zone the id of the zone that lacks the change
  * @param id the version's id

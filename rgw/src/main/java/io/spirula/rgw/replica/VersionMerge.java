@@ -13,9 +13,9 @@ import io.spirula.rgw.gateway.ObjectVersion;
 import io.spirula.rgw.gateway.Part;
 import io.spirula.rgw.store.Cell;
 import io.spirula.rgw.store.RowChange;
-import io.spirula.rgw.store.TableSection;
 import io.spirula.rgw.store.StoreException;
 import io.spirula.rgw.store.Table;
+import io.spirula.rgw.store.TableSection;
 import io.spirula.rgw.stream.Attempt;
 import io.spirula.rgw.stream.Loop;
 import java.time.Duration;
@@ -26,8 +26,8 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Joins one {@link VersionTransfer} with this zone's state of the version. Like every change of a key, it reads the row,
- * decides, and commits if the row is still the same.
+ * Joins one {@link VersionTransfer} with this zone's state of the version. Like every change of a key, it reads the
+ * row, decides, and commits if the row is still the same.
  *
  * <p>The data of a large version arrives in many shipments. Until the last one, its new blobs are listed as garbage,
  * together with the number of pieces that have arrived. So any gateway can continue the transfer, and the blobs of a
@@ -62,7 +62,8 @@ final class VersionMerge {
         List<Cell> cells = List.of(ObjectRow.body(offered.id()), transfer);
         return Loop.retry(number -> number == MAX_ATTEMPTS
                 ? failedFuture(new StoreException("the key changes too often"))
-                : StoredVersionState.read(table, offered.key(), offered.id(), cells).thenCompose(this::attempt));
+                : StoredVersionState.read(table, offered.key(), offered.id(), cells)
+                        .thenCompose(this::attempt));
     }
 
     private CompletableFuture<Attempt<Long>> attempt(StoredVersionState stored) {
@@ -84,7 +85,8 @@ final class VersionMerge {
         };
     }
 
-    private CompletableFuture<Attempt<Long>> edit(StoredVersionState stored, VersionState joined, ObjectVersion version) {
+    private CompletableFuture<Attempt<Long>> edit(
+            StoredVersionState stored, VersionState joined, ObjectVersion version) {
         ObjectRow row = requireNonNull(stored.row());
         RowChange change = stored.change();
         if (row.current().order().equals(version.order())) {
@@ -149,8 +151,10 @@ final class VersionMerge {
             if (writes.isEmpty()) {
                 return completedFuture(Attempt.done(received));
             }
-            GarbageEntry progress = new GarbageEntry(gateway.clock().now().plus(LONGEST_PAUSE), begun.blobs(), received);
-            return table.commit(new RowChange(offered.key()).replace(transfer, listed, GarbageEntry.CODEC.toBytes(progress)))
+            GarbageEntry progress =
+                    new GarbageEntry(gateway.clock().now().plus(LONGEST_PAUSE), begun.blobs(), received);
+            return table.commit(new RowChange(offered.key())
+                            .replace(transfer, listed, GarbageEntry.CODEC.toBytes(progress)))
                     .thenApply(held -> Attempt.doneIf(held, received));
         });
     }
@@ -170,7 +174,8 @@ final class VersionMerge {
     }
 
     /** Takes the stored version out of the key's versions, if there is one, and puts the new state in. */
-    private CompletableFuture<Attempt<Long>> replace(StoredVersionState stored, VersionState next, Bytes body, RowChange change) {
+    private CompletableFuture<Attempt<Long>> replace(
+            StoredVersionState stored, VersionState next, Bytes body, RowChange change) {
         return remove(stored, change).thenCompose(rest -> {
             ObjectVersion version = next.version();
             ObjectRow row = version == null ? rest : insert(rest, version, change);

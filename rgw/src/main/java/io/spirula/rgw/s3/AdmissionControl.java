@@ -8,16 +8,16 @@ import io.spirula.rgw.gateway.Bucket;
 import io.spirula.rgw.gateway.MultipartUploads;
 import io.spirula.rgw.gateway.User;
 import io.spirula.rgw.iam.Caller;
-import io.spirula.rgw.message.RequestBodyBudget;
 import io.spirula.rgw.message.Request;
+import io.spirula.rgw.message.RequestBodyBudget;
 import io.spirula.rgw.message.Response;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.message.S3Exception;
 import io.spirula.rgw.notification.NotificationRule;
 import io.spirula.rgw.operation.RequestTarget;
 import io.spirula.rgw.policy.PolicyDocument;
-import io.spirula.rgw.ratelimit.RequestMemoryBudget;
 import io.spirula.rgw.ratelimit.FairScheduler;
+import io.spirula.rgw.ratelimit.RequestMemoryBudget;
 import io.spirula.rgw.s3.bucket.DeleteObjects;
 import io.spirula.rgw.stream.ByteSource;
 import io.spirula.rgw.stream.Failures;
@@ -98,7 +98,8 @@ final class AdmissionControl {
         private Response count(Response response) {
             if (response.body() != ByteSource.EMPTY) {
                 try {
-                    grow(BYTES_PER_PART * Math.min(MultipartUploads.MAX_PARTS, response.length() / SMALLEST_PART_BYTES));
+                    grow(BYTES_PER_PART
+                            * Math.min(MultipartUploads.MAX_PARTS, response.length() / SMALLEST_PART_BYTES));
                 } catch (S3Exception refusal) {
                     response.body().close();
                     throw refusal;

@@ -18,24 +18,24 @@ import io.spirula.rgw.gateway.UserSettingNames;
 import io.spirula.rgw.iam.Caller;
 import io.spirula.rgw.iam.CallerResolver;
 import io.spirula.rgw.iam.action.AwsQueryProtocol;
-import io.spirula.rgw.message.RequestBodyBudget;
 import io.spirula.rgw.message.Headers;
-import io.spirula.rgw.message.VersionReplacedException;
 import io.spirula.rgw.message.Request;
+import io.spirula.rgw.message.RequestBodyBudget;
 import io.spirula.rgw.message.Response;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.message.S3Exception;
 import io.spirula.rgw.message.UriEncoding;
+import io.spirula.rgw.message.VersionReplacedException;
 import io.spirula.rgw.operation.Authorizer;
+import io.spirula.rgw.operation.EventCauses;
 import io.spirula.rgw.operation.GatewayApi;
 import io.spirula.rgw.operation.RequestContext;
-import io.spirula.rgw.operation.EventCauses;
-import io.spirula.rgw.operation.ResponseKeepAlive;
 import io.spirula.rgw.operation.RequestTarget;
+import io.spirula.rgw.operation.ResponseKeepAlive;
 import io.spirula.rgw.policy.Action;
 import io.spirula.rgw.policy.EvaluationBudget;
-import io.spirula.rgw.ratelimit.RateLimiter;
 import io.spirula.rgw.ratelimit.FairScheduler;
+import io.spirula.rgw.ratelimit.RateLimiter;
 import io.spirula.rgw.s3.configuration.RequestPayment;
 import io.spirula.rgw.s3.cors.Cors;
 import io.spirula.rgw.s3.logging.AccessLog;
@@ -101,7 +101,8 @@ public final class S3Service {
             RequestTargetParser addressing,
             S3ServiceOptions options,
             @Nullable LongSupplier cpuNanos) {
-        this.admission = new AdmissionControl(reactor, cpuNanos, Runtime.getRuntime().maxMemory());
+        this.admission =
+                new AdmissionControl(reactor, cpuNanos, Runtime.getRuntime().maxMemory());
         this.reactor = reactor;
         this.routes = new Routes(reactor, options.apis());
         this.options = options;
@@ -357,7 +358,8 @@ public final class S3Service {
         return gateway.buckets().find(target.tenant(), target.bucket());
     }
 
-    private CompletableFuture<RequestContext> call(AuthenticatedRequest sender, Caller caller, RequestTarget target, AdmissionControl.Ticket ticket) {
+    private CompletableFuture<RequestContext> call(
+            AuthenticatedRequest sender, Caller caller, RequestTarget target, AdmissionControl.Ticket ticket) {
         ticket.count(caller);
         FairScheduler.Lane lane = ticket.share().lane();
         RequestBodyBudget memory = sender.type() == AuthType.ANONYMOUS
@@ -407,7 +409,8 @@ public final class S3Service {
         if (request.method().equals("HEAD") || status == 304) {
             return new Response(status, known.headers(), ByteSource.EMPTY, 0);
         }
-        if (AwsQueryProtocol.includes(request) && addressing.bucketOfHost(request).isEmpty()) {
+        if (AwsQueryProtocol.includes(request)
+                && addressing.bucketOfHost(request).isEmpty()) {
             return AwsQueryProtocol.refuse(known, id);
         }
         if (admin.serves(request)

@@ -22,6 +22,6 @@ public record S3ServiceOptions(
         UserDefaults userDefaults,
         TrustedProxy proxy,
         Set<GatewayApi> apis) {
-    public static final S3ServiceOptions DEFAULT =
-            new S3ServiceOptions(false, Duration.ofSeconds(30), "admin", UserDefaults.NONE, TrustedProxy.NONE, GatewayApi.ALL);
+    public static final S3ServiceOptions DEFAULT = new S3ServiceOptions(
+            false, Duration.ofSeconds(30), "admin", UserDefaults.NONE, TrustedProxy.NONE, GatewayApi.ALL);
 }

@@ -16,7 +16,9 @@ import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A table with a read cache, which {@link #remember} turns on. Each change invalidates the caches of the other gateways before it is acknowledged, so none of them answers with an older value afterwards. Missing cells are not cached, so the creation of a cell needs no invalidation.
+ * A table with a read cache, which {@link #remember} turns on. Each change invalidates the caches of the other gateways
+ * before it is acknowledged, so none of them answers with an older value afterwards. Missing cells are not cached, so
+ * the creation of a cell needs no invalidation.
  */
 public final class CachedTable implements Table {
     private static final long MAX_BYTES = 32 << 20;
@@ -45,7 +47,8 @@ public final class CachedTable implements Table {
     private volatile GatewayNotifier.@Nullable Subscription subscription;
 
     /**
-     * @param isOnlyListed whether a cell of a row is found by scans only, which always read the store. Its changes need no invalidation.
+     * @param isOnlyListed whether a cell of a row is found by scans only, which always read the store. Its changes need
+     *     no invalidation.
      */
     public CachedTable(Table table, GatewayNotifier notices, Clock clock, BiPredicate<Bytes, Cell> isOnlyListed) {
         this.isOnlyListed = isOnlyListed;

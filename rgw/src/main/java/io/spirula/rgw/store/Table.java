@@ -99,7 +99,8 @@ public interface Table {
      * Returns entries like {@link #scan}, as if the section ended with the row {@code lastRow}. A scan of a section
      * with few entries would otherwise search all the rest of a large table.
      */
-    default CompletableFuture<Page> scanUpTo(TableSection section, Bytes fromRow, Bytes fromColumn, Bytes lastRow, int max) {
+    default CompletableFuture<Page> scanUpTo(
+            TableSection section, Bytes fromRow, Bytes fromColumn, Bytes lastRow, int max) {
         return scan(section, fromRow, fromColumn, max).thenApply(page -> page.upTo(lastRow));
     }
 

@@ -21,7 +21,8 @@ public record ThrottledTable(Table table, UserThrottle pace) implements Table {
     }
 
     @Override
-    public CompletableFuture<Page> scanUpTo(TableSection section, Bytes fromRow, Bytes fromColumn, Bytes lastRow, int max) {
+    public CompletableFuture<Page> scanUpTo(
+            TableSection section, Bytes fromRow, Bytes fromColumn, Bytes lastRow, int max) {
         return pace.call(pageBytes(max), () -> table.scanUpTo(section, fromRow, fromColumn, lastRow, max));
     }
 

@@ -7,7 +7,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /** A table that is read as it is, and whose changes a function carries out. */
-public record WriteForwardingTable(Table table, Function<RowChange, CompletableFuture<Boolean>> committer) implements Table {
+public record WriteForwardingTable(Table table, Function<RowChange, CompletableFuture<Boolean>> committer)
+        implements Table {
     @Override
     public CompletableFuture<Map<Cell, Bytes>> read(Bytes row, Collection<Cell> cells) {
         return table.read(row, cells);

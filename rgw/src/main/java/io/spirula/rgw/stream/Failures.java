@@ -35,7 +35,9 @@ public final class Failures {
         }
     }
 
-    /** Returns a handler for {@code exceptionallyCompose} that recovers from one type of exception with {@code next}. */
+    /**
+     * Returns a handler for {@code exceptionallyCompose} that recovers from one type of exception with {@code next}.
+     */
     public static <T> Function<Throwable, CompletableFuture<T>> on(
             Class<? extends Throwable> kind, Supplier<CompletableFuture<T>> next) {
         return error -> kind.isInstance(cause(error)) ? next.get() : CompletableFuture.failedFuture(error);

@@ -3,7 +3,9 @@ package io.spirula.rgw.stream;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
-/** Throttles one user's use of the store and the reactor, so that users share them fairly. Each user has one instance. */
+/**
+ * Throttles one user's use of the store and the reactor, so that users share them fairly. Each user has one instance.
+ */
 public interface UserThrottle {
     /** Delays nothing. */
     UserThrottle NONE = new UserThrottle() {};

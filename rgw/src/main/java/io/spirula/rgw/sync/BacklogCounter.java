@@ -1,11 +1,11 @@
 package io.spirula.rgw.sync;
 
 import io.spirula.rgw.gateway.Bucket;
-import io.spirula.rgw.replica.SyncLogMark;
 import io.spirula.rgw.replica.BucketReplica;
+import io.spirula.rgw.replica.SyncLogMark;
 import io.spirula.rgw.store.ScanPosition;
-import io.spirula.rgw.store.TableSection;
 import io.spirula.rgw.store.StoreException;
+import io.spirula.rgw.store.TableSection;
 import io.spirula.rgw.stream.Failures;
 import io.spirula.rgw.stream.Loop;
 import io.spirula.rgw.zone.SyncBacklog;
@@ -18,7 +18,10 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 
-/** One pass over the sync logs of all buckets that computes the backlog of each zone. Removes the marks that the sync policy no longer selects. */
+/**
+ * One pass over the sync logs of all buckets that computes the backlog of each zone. Removes the marks that the sync
+ * policy no longer selects.
+ */
 final class BacklogCounter {
     private static final int MAX_LISTED = 1000;
     private static final int MAX_BUCKETS = 20;
@@ -66,9 +69,11 @@ final class BacklogCounter {
         /** @param complete false if a log could not be read. Then no backlog is published. */
         void publish(long countedMs, boolean complete) {
             buckets.sort(Comparator.comparingLong(SyncBacklog.OfBucket::oldestMs));
-            long total = buckets.stream().mapToLong(SyncBacklog.OfBucket::changes).sum();
+            long total =
+                    buckets.stream().mapToLong(SyncBacklog.OfBucket::changes).sum();
             long sinceMs = buckets.isEmpty() ? countedMs : buckets.getFirst().oldestMs();
-            List<SyncBacklog.OfBucket> first = buckets.stream().limit(MAX_BUCKETS).toList();
+            List<SyncBacklog.OfBucket> first =
+                    buckets.stream().limit(MAX_BUCKETS).toList();
             SyncBacklog backlog = new SyncBacklog(countedMs, total, bytes, sinceMs, uncompared, first, listed);
             peer.counted(behind, complete ? backlog : null);
         }

@@ -4,8 +4,8 @@ import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Encoder;
 import io.spirula.rgw.checksum.ChecksumAlgorithm;
 import io.spirula.rgw.gateway.Bucket;
-import io.spirula.rgw.replica.VersionState;
 import io.spirula.rgw.replica.BucketReplica;
+import io.spirula.rgw.replica.VersionState;
 import io.spirula.rgw.store.ScanPosition;
 import io.spirula.rgw.store.TableSection;
 import io.spirula.rgw.stream.Loop;
@@ -74,16 +74,20 @@ record BucketComparison(BucketReplica replica, ZoneRpc.BucketName bucket, ZoneLi
 
     private ZoneRpc.Probe probe(ScanPosition from, List<VersionState> items) {
         return new ZoneRpc.Probe(
-                bucket, from, Bytes.EMPTY, items.stream().map(VersionState::shared).toList());
+                bucket,
+                from,
+                Bytes.EMPTY,
+                items.stream().map(VersionState::shared).toList());
     }
 
     /** Finds the states in a page of the other zone that this one lacks. */
     CompletableFuture<Step> lackingHere(ScanPosition from) {
         return link.call(ZoneRpc.ITEMS, probe(from, List.of())).thenCompose(page -> {
-            List<VersionState> items =
-                    wanted(page.items().stream().map(VersionState.CODEC::fromBytes).toList());
+            List<VersionState> items = wanted(
+                    page.items().stream().map(VersionState.CODEC::fromBytes).toList());
             return judge(replica, probe(from, items)).thenApply(verdict -> {
-                List<VersionState> lacking = verdict.lacking().stream().map(items::get).toList();
+                List<VersionState> lacking =
+                        verdict.lacking().stream().map(items::get).toList();
                 return new Step(versions(items), false, lacking, next(from, page.next()));
             });
         });
@@ -99,7 +103,8 @@ record BucketComparison(BucketReplica replica, ZoneRpc.BucketName bucket, ZoneLi
                     .boxed()
                     .toList();
             return Loop.each(unknown, PARALLEL, i -> {
-                        VersionState item = VersionState.CODEC.fromBytes(probe.items().get(i));
+                        VersionState item =
+                                VersionState.CODEC.fromBytes(probe.items().get(i));
                         return replica.find(item.key(), item.id())
                                 .thenApply(local -> item.isNewsTo(local) && lacking.add(i));
                     })

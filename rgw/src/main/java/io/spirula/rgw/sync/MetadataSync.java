@@ -8,11 +8,11 @@ import io.spirula.rgw.gateway.BucketRegistry;
 import io.spirula.rgw.gateway.ObjectGateway;
 import io.spirula.rgw.replica.BucketReplica;
 import io.spirula.rgw.store.Cell;
-import io.spirula.rgw.store.StorageClassPlacement;
-import io.spirula.rgw.store.ScanPosition;
 import io.spirula.rgw.store.RowChange;
-import io.spirula.rgw.store.TableSection;
+import io.spirula.rgw.store.ScanPosition;
+import io.spirula.rgw.store.StorageClassPlacement;
 import io.spirula.rgw.store.Table;
+import io.spirula.rgw.store.TableSection;
 import io.spirula.rgw.stream.Loop;
 import io.spirula.rgw.stream.Step;
 import io.spirula.rgw.zone.ZoneJson;
@@ -27,10 +27,10 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps users, buckets and settings the same in all zones. Only the master zone commits changes of them. Another
- * zone forwards each conditional change to it as it is, so every operation works in every zone: those of S3, IAM and
- * SNS, and those of administrators. It then copies the master's values of the cells, so its clients see their own
- * changes at once. All other changes arrive by comparing pages, whenever the master's count of changes has moved.
+ * Keeps users, buckets and settings the same in all zones. Only the master zone commits changes of them. Another zone
+ * forwards each conditional change to it as it is, so every operation works in every zone: those of S3, IAM and SNS,
+ * and those of administrators. It then copies the master's values of the cells, so its clients see their own changes at
+ * once. All other changes arrive by comparing pages, whenever the master's count of changes has moved.
  *
  * <p>A copy always expects the values that this zone had before it asked the master. So a late answer cannot replace a
  * newer one.
@@ -119,17 +119,21 @@ final class MetadataSync {
 
     private CompletableFuture<Boolean> forward(ZoneRpc.Change change, int attempts) {
         return uncached.read(change.row(), change.wanted())
-                .thenCompose(before -> zones.master().call(ZoneRpc.COMMIT, change).thenCompose(outcome -> {
-                    RowChange copy = new RowChange(change.row());
-                    for (ZoneRpc.Value value : outcome.values()) {
-                        copy.replace(value.cell(), before.get(value.cell()), value.value());
-                    }
-                    ZoneRpc.Change readAgain = new ZoneRpc.Change(change.row(), List.of(), List.of(), change.wanted());
-                    return install(copy)
-                            .thenCompose(held ->
-                                    held || attempts == 1 ? completedFuture(true) : forward(readAgain, attempts - 1))
-                            .thenApply(x -> outcome.held());
-                }));
+                .thenCompose(before -> zones.master()
+                        .call(ZoneRpc.COMMIT, change)
+                        .thenCompose(outcome -> {
+                            RowChange copy = new RowChange(change.row());
+                            for (ZoneRpc.Value value : outcome.values()) {
+                                copy.replace(value.cell(), before.get(value.cell()), value.value());
+                            }
+                            ZoneRpc.Change readAgain =
+                                    new ZoneRpc.Change(change.row(), List.of(), List.of(), change.wanted());
+                            return install(copy)
+                                    .thenCompose(held -> held || attempts == 1
+                                            ? completedFuture(true)
+                                            : forward(readAgain, attempts - 1))
+                                    .thenApply(x -> outcome.held());
+                        }));
     }
 
     private CompletableFuture<Boolean> install(RowChange change) {
@@ -157,8 +161,8 @@ final class MetadataSync {
     /** Returns a page, without its entries if the caller has the same. */
     CompletableFuture<ZoneRpc.Entries> page(ZoneRpc.Range range) {
         return page(range.from())
-                .thenApply(
-                        page -> digest(page).equals(range.digest()) ? new ZoneRpc.Entries(true, List.of(), null) : page);
+                .thenApply(page ->
+                        digest(page).equals(range.digest()) ? new ZoneRpc.Entries(true, List.of(), null) : page);
     }
 
     private CompletableFuture<ZoneRpc.Entries> page(ScanPosition from) {
@@ -242,7 +246,8 @@ final class MetadataSync {
                 .toList();
     }
 
-    private static Map<ScanPosition, Bytes> values(TableSection section, ZoneRpc.Entries page, @Nullable ScanPosition end) {
+    private static Map<ScanPosition, Bytes> values(
+            TableSection section, ZoneRpc.Entries page, @Nullable ScanPosition end) {
         Map<ScanPosition, Bytes> values = new LinkedHashMap<>();
         page.entries().stream()
                 .filter(e -> end == null || end.isAfter(e))

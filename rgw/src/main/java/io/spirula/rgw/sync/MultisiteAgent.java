@@ -14,11 +14,11 @@ import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.replica.SyncLogMark;
 import io.spirula.rgw.store.RowChange;
 import io.spirula.rgw.stream.Loop;
-import io.spirula.rgw.zone.SyncBacklog;
-import io.spirula.rgw.zone.ZoneJson;
-import io.spirula.rgw.zone.RealmMembership;
 import io.spirula.rgw.zone.Period;
+import io.spirula.rgw.zone.RealmMembership;
+import io.spirula.rgw.zone.SyncBacklog;
 import io.spirula.rgw.zone.SyncStatus;
+import io.spirula.rgw.zone.ZoneJson;
 import io.spirula.rgw.zone.ZoneStore;
 import java.time.Duration;
 import java.time.Instant;
@@ -32,8 +32,10 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs multisite replication in one gateway. Each gateway sends its own changes and answers other zones. One gateway of a zone, the worker, also runs metadata sync, full sync and retries. It shows that it is alive by rewriting the zone's status, and
- * another one takes over if that stays the same for ten seconds. Two workers at a time only do some work twice.
+ * Runs multisite replication in one gateway. Each gateway sends its own changes and answers other zones. One gateway of
+ * a zone, the worker, also runs metadata sync, full sync and retries. It shows that it is alive by rewriting the zone's
+ * status, and another one takes over if that stays the same for ten seconds. Two workers at a time only do some work
+ * twice.
  */
 public final class MultisiteAgent implements ReplicationHooks, AutoCloseable {
     private static final Duration TAKEOVER = Duration.ofSeconds(10);
@@ -42,7 +44,10 @@ public final class MultisiteAgent implements ReplicationHooks, AutoCloseable {
     /** The time for which the deletion of a bucket waits for the deletions of its objects to reach all zones. */
     private static final Duration DRAINING = Duration.ofSeconds(20);
 
-    /** The pause after counting the sync logs is this many times the duration of the count. This bounds the load of many buckets. */
+    /**
+     * The pause after counting the sync logs is this many times the duration of the count. This bounds the load of many
+     * buckets.
+     */
     private static final int REST = 20;
 
     private static final Duration LONGEST_REST = Duration.ofMinutes(1);
@@ -186,10 +191,13 @@ public final class MultisiteAgent implements ReplicationHooks, AutoCloseable {
     }
 
     private CompletableFuture<ZoneRpc.Contents> contents(Bucket bucket, String zone) {
-        return zones.link(zone).call(ZoneRpc.CONTENTS, ZoneRpc.BucketName.of(bucket)).exceptionally(error -> {
-            throw S3Error.SERVICE_UNAVAILABLE.exception("A bucket can only be deleted while all zones answer, and zone "
-                    + zones.nameOf(zone) + " does not.");
-        });
+        return zones.link(zone)
+                .call(ZoneRpc.CONTENTS, ZoneRpc.BucketName.of(bucket))
+                .exceptionally(error -> {
+                    throw S3Error.SERVICE_UNAVAILABLE.exception(
+                            "A bucket can only be deleted while all zones answer, and zone " + zones.nameOf(zone)
+                                    + " does not.");
+                });
     }
 
     @Override
@@ -246,7 +254,8 @@ public final class MultisiteAgent implements ReplicationHooks, AutoCloseable {
                 requireNonNull(peers.remove(zone)).close();
             }
         }
-        zones.peers().forEach(zone -> peers.computeIfAbsent(zone, x -> new PeerZone(zones, zone, limits, () -> isWorker)));
+        zones.peers()
+                .forEach(zone -> peers.computeIfAbsent(zone, x -> new PeerZone(zones, zone, limits, () -> isWorker)));
         if (!membership.isInRealm()) {
             isWorker = false;
             status = null;
@@ -285,8 +294,8 @@ public final class MultisiteAgent implements ReplicationHooks, AutoCloseable {
         long start = zones.nanoTime();
         return new BacklogCounter(zones, peers)
                 .run()
-                .thenApply(x -> Duration.ofNanos(
-                        Math.clamp(REST * (zones.nanoTime() - start), SyncTasks.PAUSE.toNanos(), LONGEST_REST.toNanos())));
+                .thenApply(x -> Duration.ofNanos(Math.clamp(
+                        REST * (zones.nanoTime() - start), SyncTasks.PAUSE.toNanos(), LONGEST_REST.toNanos())));
     }
 
     private CompletableFuture<Duration> copyMetadata() {

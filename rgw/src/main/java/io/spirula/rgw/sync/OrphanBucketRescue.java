@@ -4,15 +4,15 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.rgw.gateway.Bucket;
-import io.spirula.rgw.replica.ReplicationTargets;
-import io.spirula.rgw.replica.VersionState;
-import io.spirula.rgw.replica.SyncLogMark;
 import io.spirula.rgw.replica.BucketReplica;
+import io.spirula.rgw.replica.ReplicationTargets;
+import io.spirula.rgw.replica.SyncLogMark;
+import io.spirula.rgw.replica.VersionState;
 import io.spirula.rgw.replica.VersionTransfer;
 import io.spirula.rgw.store.BlobStore;
 import io.spirula.rgw.store.ScanPosition;
-import io.spirula.rgw.store.TableSection;
 import io.spirula.rgw.store.StoreException;
+import io.spirula.rgw.store.TableSection;
 import io.spirula.rgw.stream.Failures;
 import io.spirula.rgw.stream.Loop;
 import java.util.HashSet;
@@ -25,10 +25,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Removes orphans: buckets of this zone that the master zone no longer has. Such a bucket may have objects here: a client has stored
- * one just after all zones had agreed that it was empty, or a lost master had created the bucket and its successor
- * never heard of it. Those objects were acknowledged, so they move to a new bucket with the same settings, and with the
- * same name if that is free.
+ * Removes orphans: buckets of this zone that the master zone no longer has. Such a bucket may have objects here: a
+ * client has stored one just after all zones had agreed that it was empty, or a lost master had created the bucket and
+ * its successor never heard of it. Those objects were acknowledged, so they move to a new bucket with the same
+ * settings, and with the same name if that is free.
  */
 record OrphanBucketRescue(RealmView zones) {
     private static final Logger LOG = LoggerFactory.getLogger(OrphanBucketRescue.class);
@@ -115,7 +115,8 @@ record OrphanBucketRescue(RealmView zones) {
                             if (shipment == null) {
                                 return completedFuture(Optional.empty());
                             }
-                            VersionTransfer removal = new VersionTransfer(shipment.item().removed(), Bytes.EMPTY, 0, List.of());
+                            VersionTransfer removal =
+                                    new VersionTransfer(shipment.item().removed(), Bytes.EMPTY, 0, List.of());
                             return to.merge(shipment, "")
                                     .thenCompose(needed -> needed != BucketReplica.COMPLETE
                                             ? completedFuture(Optional.of(needed))

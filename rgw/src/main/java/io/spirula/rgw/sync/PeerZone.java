@@ -4,8 +4,8 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.spirula.rgw.gateway.Bucket;
 import io.spirula.rgw.replica.SyncLogMark;
-import io.spirula.rgw.zone.SyncBacklog;
 import io.spirula.rgw.zone.Period;
+import io.spirula.rgw.zone.SyncBacklog;
 import io.spirula.rgw.zone.SyncStatus;
 import java.time.Duration;
 import java.util.List;

@@ -5,8 +5,8 @@ import static java.util.concurrent.CompletableFuture.failedFuture;
 import io.spirula.common.env.Futures;
 import io.spirula.common.env.Reactor;
 import io.spirula.rgw.stream.Loop;
-import io.spirula.rgw.zone.RealmMembership;
 import io.spirula.rgw.zone.Period;
+import io.spirula.rgw.zone.RealmMembership;
 import io.spirula.rgw.zone.ZoneStore;
 import java.time.Duration;
 import java.util.HashSet;
@@ -209,7 +209,8 @@ public final class PeriodAdmin {
     }
 
     /** Fetches the period if its realm has this name or id. An empty text stands for any realm. */
-    public CompletableFuture<Period> pull(List<String> endpoints, String realm, RealmMembership.Self key, boolean force) {
+    public CompletableFuture<Period> pull(
+            List<String> endpoints, String realm, RealmMembership.Self key, boolean force) {
         return linkTo(endpoints)
                 .call(ZoneRpc.HELLO, new ZoneRpc.Hello(Period.DEFAULT, null), key)
                 .thenCompose(greeting -> hasBuckets()

@@ -7,13 +7,13 @@ import io.spirula.common.env.Reactor;
 import io.spirula.rgw.gateway.Bucket;
 import io.spirula.rgw.gateway.BucketRegistry;
 import io.spirula.rgw.gateway.ObjectGateway;
+import io.spirula.rgw.replica.BucketReplica;
 import io.spirula.rgw.replica.ReplicationTargets;
 import io.spirula.rgw.replica.SyncLogMark;
-import io.spirula.rgw.replica.BucketReplica;
 import io.spirula.rgw.stream.BackgroundTasks;
 import io.spirula.rgw.stream.Loop;
-import io.spirula.rgw.zone.RealmMembership;
 import io.spirula.rgw.zone.Period;
+import io.spirula.rgw.zone.RealmMembership;
 import io.spirula.rgw.zone.SyncPolicy;
 import io.spirula.rgw.zone.ZoneStore;
 import java.time.Duration;
@@ -150,7 +150,10 @@ final class RealmView implements ReplicationTargets {
     }
 
     List<String> prefixes(Bucket bucket, String from, String to) {
-        return membership.period().pipes(ZoneRpc.BucketName.of(bucket).toString(), bucket.documents(), from, to).stream()
+        return membership
+                .period()
+                .pipes(ZoneRpc.BucketName.of(bucket).toString(), bucket.documents(), from, to)
+                .stream()
                 .map(SyncPolicy.Pipe::prefix)
                 .distinct()
                 .toList();

@@ -19,7 +19,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 
 /**
- * Reads the buckets' sync logs and passes their marks to an {@link SyncOutbox}. This retries changes that were made while the link was down, whose gateway has died, or whose transfer has failed. It takes a page from each bucket in turn, so no bucket waits for another one.
+ * Reads the buckets' sync logs and passes their marks to an {@link SyncOutbox}. This retries changes that were made
+ * while the link was down, whose gateway has died, or whose transfer has failed. It takes a page from each bucket in
+ * turn, so no bucket waits for another one.
  */
 final class SyncLogReader {
     /** Younger marks are left to the gateway that has made them. */

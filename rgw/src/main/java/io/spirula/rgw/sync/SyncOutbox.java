@@ -4,9 +4,9 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.rgw.gateway.Bucket;
-import io.spirula.rgw.replica.VersionState;
-import io.spirula.rgw.replica.SyncLogMark;
 import io.spirula.rgw.replica.BucketReplica;
+import io.spirula.rgw.replica.SyncLogMark;
+import io.spirula.rgw.replica.VersionState;
 import io.spirula.rgw.store.BlobStore;
 import io.spirula.rgw.store.ScanPosition;
 import io.spirula.rgw.stream.Loop;
@@ -23,8 +23,9 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends changed object versions to one zone, and removes their marks (the entries of the sync log) when that zone has stored them. It only holds
- * copies of marks, so it may drop any of them: the {@link SyncLogReader} brings them back from the log.
+ * Sends changed object versions to one zone, and removes their marks (the entries of the sync log) when that zone has
+ * stored them. It only holds copies of marks, so it may drop any of them: the {@link SyncLogReader} brings them back
+ * from the log.
  *
  * <p>Small versions travel many in a request. Large ones travel a piece in a request, and only in some of the requests
  * in progress, so that they never hold up the small ones. If there is only one request at a time, both kinds take
@@ -236,8 +237,9 @@ final class SyncOutbox {
                         "send changes to another zone",
                         () -> Loop.each(batch, batch.size(), entry -> load(entry, loaded, parcels))
                                 .thenCompose(x -> zones.after(reserve(parcels)))
-                                .thenCompose(x ->
-                                        parcels.isEmpty() ? completedFuture(List.<ZoneRpc.Receipt>of()) : offer(parcels))
+                                .thenCompose(x -> parcels.isEmpty()
+                                        ? completedFuture(List.<ZoneRpc.Receipt>of())
+                                        : offer(parcels))
                                 .whenComplete((receipts, error) -> {
                                     boolean counts = era == outages;
                                     sending -= counts ? 1 : 0;
@@ -329,7 +331,8 @@ final class SyncOutbox {
                 .unmark(entry.marks)
                 .thenAccept(x -> {
                     if (removed != null) {
-                        removed.addAll(entry.marks.stream().map(SyncLogMark::nonce).toList());
+                        removed.addAll(
+                                entry.marks.stream().map(SyncLogMark::nonce).toList());
                     }
                     release(entry);
                 })

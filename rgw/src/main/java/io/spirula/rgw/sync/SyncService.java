@@ -13,17 +13,17 @@ import io.spirula.rgw.gateway.User;
 import io.spirula.rgw.gateway.UserSettingNames;
 import io.spirula.rgw.message.Request;
 import io.spirula.rgw.message.Response;
-import io.spirula.rgw.replica.VersionState;
 import io.spirula.rgw.replica.BucketReplica;
+import io.spirula.rgw.replica.VersionState;
 import io.spirula.rgw.replica.VersionTransfer;
-import io.spirula.rgw.store.TableSection;
 import io.spirula.rgw.store.StoreException;
-import io.spirula.rgw.stream.Failures;
+import io.spirula.rgw.store.TableSection;
 import io.spirula.rgw.stream.ByteAccumulator;
+import io.spirula.rgw.stream.Failures;
 import io.spirula.rgw.stream.Loop;
 import io.spirula.rgw.stream.RecentlyUsed;
-import io.spirula.rgw.zone.SyncBacklog;
 import io.spirula.rgw.zone.RealmMembership;
+import io.spirula.rgw.zone.SyncBacklog;
 import io.spirula.rgw.zone.ZoneStore;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -75,13 +75,17 @@ final class SyncService {
         serve(ZoneRpc.OFFER, (sender, parcels) -> asPeer(sender).thenCompose(x -> receive(sender, parcels)));
         serve(
                 ZoneRpc.COMPARE,
-                (sender, probe) -> replica(sender, probe).thenCompose(replica -> BucketComparison.judge(replica, probe)));
+                (sender, probe) ->
+                        replica(sender, probe).thenCompose(replica -> BucketComparison.judge(replica, probe)));
         serve(
                 ZoneRpc.ITEMS,
                 (sender, probe) -> replica(sender, probe)
                         .thenCompose(replica -> replica.items(probe.from()))
                         .thenApply(page -> new ZoneRpc.Items(
-                                page.entries().stream().map(VersionState::shared).toList(), page.next())));
+                                page.entries().stream()
+                                        .map(VersionState::shared)
+                                        .toList(),
+                                page.next())));
         serve(
                 ZoneRpc.CONTENTS,
                 (sender, name) -> asPeer(sender)
@@ -119,8 +123,8 @@ final class SyncService {
                                         "no system user there has this key; see 'radosgw-admin user info' there. A zone gets another key with 'zone modify --access-key --secret'"));
                     }
                     if (Math.abs(envelope.timeMs() - zones.nowMs()) > MAX_SKEW.toMillis()) {
-                        return completedFuture(
-                                sealed(ZoneLink.SKEWED, envelope, key.secretKey(), Bytes.of(Long.toString(zones.nowMs()))));
+                        return completedFuture(sealed(
+                                ZoneLink.SKEWED, envelope, key.secretKey(), Bytes.of(Long.toString(zones.nowMs()))));
                     }
                     if (!accepted.add(envelope.salt() + envelope.timeMs())) {
                         return completedFuture(text(403, "this call has arrived before"));

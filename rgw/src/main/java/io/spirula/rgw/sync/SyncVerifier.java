@@ -4,8 +4,8 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.rgw.gateway.Bucket;
-import io.spirula.rgw.replica.VersionState;
 import io.spirula.rgw.replica.SyncLogMark;
+import io.spirula.rgw.replica.VersionState;
 import io.spirula.rgw.store.ScanPosition;
 import io.spirula.rgw.store.TableSection;
 import io.spirula.rgw.stream.Loop;
@@ -99,8 +99,8 @@ public final class SyncVerifier {
     }
 
     /**
-     * Waits until this zone has all versions that another zone has in a bucket. Each page is compared until it lacks nothing, so
-     * later changes hold up only their own page. Returns false if the time is over.
+     * Waits until this zone has all versions that another zone has in a bucket. Each page is compared until it lacks
+     * nothing, so later changes hold up only their own page. Returns false if the time is over.
      */
     public CompletableFuture<Boolean> catchUp(Bucket bucket, String zone, Duration pause, Duration timeout) {
         List<String> prefixes =

@@ -6,8 +6,8 @@ import static java.util.concurrent.CompletableFuture.failedFuture;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Decoder;
 import io.spirula.common.encoding.Encoder;
-import io.spirula.rgw.zone.RealmMembership;
 import io.spirula.rgw.zone.Period;
+import io.spirula.rgw.zone.RealmMembership;
 import java.net.ConnectException;
 import java.time.Duration;
 import java.util.List;
@@ -135,8 +135,8 @@ final class ZoneLink {
     }
 
     /**
-     * Sends a ping if the link is down or silent. It does not wait for earlier calls, which may have been
-     * lost and end only with their long timeouts.
+     * Sends a ping if the link is down or silent. It does not wait for earlier calls, which may have been lost and end
+     * only with their long timeouts.
      */
     void probe() {
         Period.Member zone = peer.get();
@@ -173,7 +173,9 @@ final class ZoneLink {
     }
 
     /**
-     * Fails the calls from before an outage. They may only be slow, and then share the link with their repetitions. So no new outage is assumed until the retries have had their full timeout. Otherwise each flap of a slow link would add to its load, until no call could end.
+     * Fails the calls from before an outage. They may only be slow, and then share the link with their repetitions. So
+     * no new outage is assumed until the retries have had their full timeout. Otherwise each flap of a slow link would
+     * add to its load, until no call could end.
      */
     private void abandonBefore(long number) {
         for (Open lost : List.copyOf(open.headMap(number).values())) {

@@ -5,15 +5,15 @@ import io.spirula.common.encoding.Codec;
 import io.spirula.common.encoding.Decoder;
 import io.spirula.common.encoding.Encoder;
 import io.spirula.rgw.gateway.Bucket;
-import io.spirula.rgw.replica.VersionState;
 import io.spirula.rgw.replica.BucketReplica;
+import io.spirula.rgw.replica.VersionState;
 import io.spirula.rgw.replica.VersionTransfer;
 import io.spirula.rgw.store.Cell;
 import io.spirula.rgw.store.ScanPosition;
 import io.spirula.rgw.store.Table;
+import io.spirula.rgw.zone.Period;
 import io.spirula.rgw.zone.SyncBacklog;
 import io.spirula.rgw.zone.ZoneJson;
-import io.spirula.rgw.zone.Period;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -134,7 +134,8 @@ record ZoneRpc<Q, A>(String name, Codec<Q> question, Codec<A> answer) {
                 VersionTransfer empty = head.shipment;
                 parcels.add(new Parcel(
                         head.bucket,
-                        new VersionTransfer(empty.item(), in.bytes().compact(), empty.first(), in.list(Decoder::bytes))));
+                        new VersionTransfer(
+                                empty.item(), in.bytes().compact(), empty.first(), in.list(Decoder::bytes))));
             }
             return parcels;
         }

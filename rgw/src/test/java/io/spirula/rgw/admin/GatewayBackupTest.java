@@ -7,12 +7,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.spirula.rgw.gateway.Bucket;
 import io.spirula.rgw.gateway.ObjectGateway;
 import io.spirula.rgw.gateway.User;
+import io.spirula.rgw.iam.IamEntityRegistry;
 import io.spirula.rgw.iam.IamGroup;
 import io.spirula.rgw.iam.IdentityPolicies;
-import io.spirula.rgw.iam.IamEntityRegistry;
 import io.spirula.rgw.s3.S3Fixture;
-import io.spirula.rgw.zone.RealmMembership;
 import io.spirula.rgw.zone.Period;
+import io.spirula.rgw.zone.RealmMembership;
 import io.spirula.rgw.zone.ZoneStore;
 import java.time.Duration;
 import java.util.List;
@@ -114,7 +114,8 @@ class GatewayBackupTest {
         GatewayBackup backup = take();
         groups.remove(replaced).join();
         groups.remove(removed).join();
-        IamGroup renamed = groups.update("3", group -> group.withName("/", "new")).join();
+        IamGroup renamed =
+                groups.update("3", group -> group.withName("/", "new")).join();
         IamGroup successor = groups.create(group("4", "replaced")).join();
 
         backup.restore(s3.gateway).join();

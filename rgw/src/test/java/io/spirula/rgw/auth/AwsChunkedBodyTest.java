@@ -229,7 +229,8 @@ class AwsChunkedBodyTest {
                 ByteSource.of(Bytes.of("3\r\nabc\r\n0\r\n\r\n")),
                 "content-encoding: gzip, aws-chunked",
                 "x-amz-decoded-content-length: 3");
-        AuthenticatedRequest sender = Requests.get(Requests.at("2026-01-01T00:00:00Z").authenticate(request, null));
+        AuthenticatedRequest sender =
+                Requests.get(Requests.at("2026-01-01T00:00:00Z").authenticate(request, null));
         assertThat(sender.user()).isNull();
         assertThat(Requests.readAll(sender.request().body())).isEqualTo(Bytes.of("abc"));
         assertThat(sender.request().headers().get("content-encoding")).isEqualTo("gzip");

@@ -19,7 +19,9 @@ class PresignedUrlHeadersTest {
                         .headers()
                         .all("content-type"))
                 .containsExactly("text/html");
-        assertThat(PresignedUrlHeaders.preferred(request, List.of("host")).headers().all("content-type"))
+        assertThat(PresignedUrlHeaders.preferred(request, List.of("host"))
+                        .headers()
+                        .all("content-type"))
                 .containsExactly("image/png");
     }
 }

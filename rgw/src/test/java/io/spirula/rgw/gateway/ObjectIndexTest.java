@@ -7,8 +7,8 @@ import io.spirula.rgw.store.Cell;
 import io.spirula.rgw.store.MemoryStore;
 import io.spirula.rgw.store.RowChange;
 import io.spirula.rgw.store.RowQueues;
-import io.spirula.rgw.store.TableSection;
 import io.spirula.rgw.store.Table;
+import io.spirula.rgw.store.TableSection;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
@@ -121,7 +121,9 @@ class ObjectIndexTest {
     @ValueSource(ints = {0, 1, 2})
     void versionsThatAreDeletedAtTheSameTimeAreBothGone(int at) {
         interrupt(
-                at, () -> other.delete(KEY, first, BucketObjects.Rank.ANY, any -> {}).join());
+                at,
+                () -> other.delete(KEY, first, BucketObjects.Rank.ANY, any -> {})
+                        .join());
         index.delete(KEY, second, BucketObjects.Rank.ANY, any -> {}).join();
         assertThat(other.find(KEY, null, false).join()).isNull();
     }
@@ -130,7 +132,9 @@ class ObjectIndexTest {
     @ValueSource(ints = {0, 1, 2})
     void anOlderVersionIsDeletedWhileItBecomesTheCurrentOne(int at) {
         interrupt(
-                at, () -> other.delete(KEY, second, BucketObjects.Rank.ANY, any -> {}).join());
+                at,
+                () -> other.delete(KEY, second, BucketObjects.Rank.ANY, any -> {})
+                        .join());
         index.delete(KEY, first, BucketObjects.Rank.ANY, any -> {}).join();
         assertThat(other.find(KEY, null, false).join()).isNull();
     }
@@ -149,7 +153,9 @@ class ObjectIndexTest {
     @Test
     void anOlderVersionIsFoundWhileItBecomesTheCurrentOne() {
         interrupt(
-                1, () -> other.delete(KEY, second, BucketObjects.Rank.ANY, any -> {}).join());
+                1,
+                () -> other.delete(KEY, second, BucketObjects.Rank.ANY, any -> {})
+                        .join());
         assertThat(index.find(KEY, first, false).join().id()).isEqualTo(first);
     }
 

@@ -11,8 +11,8 @@ import io.spirula.rgw.crypt.DataKey;
 import io.spirula.rgw.crypt.StreamEncryptor;
 import io.spirula.rgw.message.S3Exception;
 import io.spirula.rgw.store.MemoryStore;
-import io.spirula.rgw.store.StorageClassPlacement;
 import io.spirula.rgw.store.SlowStore;
+import io.spirula.rgw.store.StorageClassPlacement;
 import io.spirula.rgw.stream.BackgroundTasks;
 import io.spirula.rgw.stream.ByteSource;
 import io.spirula.rgw.stream.Loop;
@@ -50,7 +50,9 @@ class StreamMemoryBudgetTest {
 
         assertThat(shares.getFirst().pieceBytes()).isEqualTo(PIECE);
         assertThat(shares.getLast().pieceBytes()).isEqualTo(PIECE / 64);
-        assertThat(shares.stream().mapToLong(StreamMemoryBudget.Share::pieceBytes).sum())
+        assertThat(shares.stream()
+                        .mapToLong(StreamMemoryBudget.Share::pieceBytes)
+                        .sum())
                 .isBetween(63L << 20, 64L << 20);
         assertThat(shares).hasSizeGreaterThan(400);
 
@@ -81,8 +83,8 @@ class StreamMemoryBudgetTest {
     void aBlobOfSmallPiecesIsReadInAnyRange() {
         MemoryStore driver = new MemoryStore();
         StreamMemoryBudget memory = new StreamMemoryBudget(4 << 20);
-        ObjectDataStore store =
-                new ObjectDataStore(driver, StorageClassPlacement.NONE, memory, WorkerPool.NONE, new BackgroundTasks(new FixedClock()));
+        ObjectDataStore store = new ObjectDataStore(
+                driver, StorageClassPlacement.NONE, memory, WorkerPool.NONE, new BackgroundTasks(new FixedClock()));
         Bytes data = random(300_000);
 
         StreamMemoryBudget.Share others = memory.upload(PIECE, 3 << 20); // leaves a quarter
@@ -115,7 +117,8 @@ class StreamMemoryBudgetTest {
                 sealer);
     }
 
-    private static CompletableFuture<BlobRef> write(ObjectDataStore store, Bytes data, @Nullable StreamEncryptor sealer) {
+    private static CompletableFuture<BlobRef> write(
+            ObjectDataStore store, Bytes data, @Nullable StreamEncryptor sealer) {
         return writer(store, data, sealer)
                 .write(data.size(), 0, written -> CompletableFuture.completedFuture(requireNonNull(written.blob())));
     }
@@ -137,7 +140,11 @@ class StreamMemoryBudgetTest {
     void encryptedPartsReleaseTheirMemory() {
         StreamMemoryBudget memory = new StreamMemoryBudget(1 << 20);
         ObjectDataStore store = new ObjectDataStore(
-                new MemoryStore(), StorageClassPlacement.NONE, memory, WorkerPool.NONE, new BackgroundTasks(new FixedClock()));
+                new MemoryStore(),
+                StorageClassPlacement.NONE,
+                memory,
+                WorkerPool.NONE,
+                new BackgroundTasks(new FixedClock()));
         DataKey key = new DataKey(random(DataKey.BYTES));
         Bytes data = random(100_000);
         BlobRef blob = write(store, data, new StreamEncryptor(key.cipher(""))).join();
@@ -244,6 +251,7 @@ class StreamMemoryBudgetTest {
                 })
                 .isInstanceOf(S3Exception.class);
 
-        assertThat(memory.of(new UserThrottle() {}).upload(PIECE, UNKNOWN).pieceBytes()).isEqualTo(PIECE / 4);
+        assertThat(memory.of(new UserThrottle() {}).upload(PIECE, UNKNOWN).pieceBytes())
+                .isEqualTo(PIECE / 4);
     }
 }

@@ -8,9 +8,9 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.rgw.gateway.Bucket;
+import io.spirula.rgw.gateway.BucketObjects;
 import io.spirula.rgw.gateway.EventCause;
 import io.spirula.rgw.gateway.ObjectDraft;
-import io.spirula.rgw.gateway.BucketObjects;
 import io.spirula.rgw.lifecycle.LifecycleWorker;
 import io.spirula.rgw.message.UriEncoding;
 import io.spirula.rgw.s3.S3Fixture;
@@ -323,7 +323,9 @@ class NotificationTest {
 
     private void putAll(String bucket, int count) {
         BucketObjects objects = s3.gateway.objects(
-                s3.gateway.buckets().find("", bucket).join(), new EventCause("", "", "", "ObjectCreated:Put", ""), null);
+                s3.gateway.buckets().find("", bucket).join(),
+                new EventCause("", "", "", "ObjectCreated:Put", ""),
+                null);
         ObjectDraft draft =
                 new ObjectDraft("alice", "STANDARD", 0, Bytes.EMPTY, Map.of("x-amz-meta-m", "x".repeat(8000)), Map::of);
         for (int i = 0; i < count; i++) {

@@ -19,7 +19,8 @@ class EvaluationBudgetTest {
     }
 
     private static PolicyDecision evaluate(PolicyDocument policy, EvaluationBudget request, int refererLength) {
-        ConditionContext facts = ConditionContext.lazy(request, all -> all.add("aws:Referer", "1".repeat(refererLength)));
+        ConditionContext facts =
+                ConditionContext.lazy(request, all -> all.add("aws:Referer", "1".repeat(refererLength)));
         return policy.evaluate(new Identity.Anonymous(), Action.GET_OBJECT, Arn.ofObject("", "b", "k"), facts);
     }
 
@@ -84,7 +85,8 @@ class EvaluationBudgetTest {
     @Test
     void aLongPolicyCanHaveOrdinaryWildcardsInAllActions() {
         for (String action : List.of("s3:Get*", "s3:*Object", "*", "s3:GetObject")) {
-            assertThat(evaluate(allowEach(action, 300), EvaluationBudget.ofRequest(), 0)).isEqualTo(PolicyDecision.ALLOW);
+            assertThat(evaluate(allowEach(action, 300), EvaluationBudget.ofRequest(), 0))
+                    .isEqualTo(PolicyDecision.ALLOW);
         }
     }
 }

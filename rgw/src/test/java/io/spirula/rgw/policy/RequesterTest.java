@@ -168,7 +168,8 @@ class RequesterTest {
     void aPolicyCannotKeepTheOwnerFromChangingItUnlessConfirmed() {
         PolicyDocument policy = bucketPolicy("Deny", "*");
         BucketAccessSettings bucket = bucket(ACCOUNT, CannedAcl.PRIVATE, policy);
-        BucketAccessSettings confirmed = new BucketAccessSettings(bucket.acl(), policy, true, bucket.block(), bucket.ownership());
+        BucketAccessSettings confirmed =
+                new BucketAccessSettings(bucket.acl(), policy, true, bucket.block(), bucket.ownership());
 
         assertThat(may(requester("root1", null), bucket, Action.DELETE_BUCKET_POLICY))
                 .isTrue();
@@ -213,8 +214,8 @@ class RequesterTest {
     @Test
     void enforcedOwnershipIgnoresAcls() {
         AccessControlList acl = CannedAcl.PUBLIC_READ.forOwner(OWNER, OWNER);
-        BucketAccessSettings bucket =
-                new BucketAccessSettings(acl, null, false, PublicAccessBlock.NONE, ObjectOwnership.BUCKET_OWNER_ENFORCED);
+        BucketAccessSettings bucket = new BucketAccessSettings(
+                acl, null, false, PublicAccessBlock.NONE, ObjectOwnership.BUCKET_OWNER_ENFORCED);
 
         assertThat(mayList(requester("bob", null), bucket)).isFalse();
         assertThat(mayList(requester("ann", null), bucket)).isTrue();

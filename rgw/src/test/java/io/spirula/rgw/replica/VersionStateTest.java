@@ -45,7 +45,8 @@ class VersionStateTest {
     }
 
     private static ObjectVersion join(ObjectVersion one, ObjectVersion other) {
-        return requireNonNull(VersionState.of(KEY, one).join(VersionState.of(KEY, other)).version());
+        return requireNonNull(
+                VersionState.of(KEY, one).join(VersionState.of(KEY, other)).version());
     }
 
     @Test
@@ -74,8 +75,9 @@ class VersionStateTest {
 
     @Test
     void editsOfDifferentThingsAreBothKept() {
-        ObjectVersion joined =
-                join(set(version("1"), ObjectAttributeNames.TAGS, "a=1", 1), set(version("1"), ObjectAttributeNames.LEGAL_HOLD, "ON", 2));
+        ObjectVersion joined = join(
+                set(version("1"), ObjectAttributeNames.TAGS, "a=1", 1),
+                set(version("1"), ObjectAttributeNames.LEGAL_HOLD, "ON", 2));
         assertThat(joined.attributes())
                 .containsEntry(ObjectAttributeNames.TAGS, "a=1")
                 .containsEntry(ObjectAttributeNames.LEGAL_HOLD, "ON");
@@ -91,9 +93,11 @@ class VersionStateTest {
     @Test
     void aLaterEditDoesNotShortenAComplianceRetention() {
         ObjectVersion longest = retain(version("1"), "COMPLIANCE", "2030", 1);
-        assertThat(join(longest, retain(version("1"), "COMPLIANCE", "2028", 9)).attribute(ObjectAttributeNames.RETAIN_UNTIL))
+        assertThat(join(longest, retain(version("1"), "COMPLIANCE", "2028", 9))
+                        .attribute(ObjectAttributeNames.RETAIN_UNTIL))
                 .startsWith("2030");
-        assertThat(join(longest, retain(version("1"), "GOVERNANCE", "2040", 9)).attribute(ObjectAttributeNames.RETENTION_MODE))
+        assertThat(join(longest, retain(version("1"), "GOVERNANCE", "2040", 9))
+                        .attribute(ObjectAttributeNames.RETENTION_MODE))
                 .isEqualTo("COMPLIANCE");
     }
 
@@ -113,8 +117,8 @@ class VersionStateTest {
     @Test
     void aLaterLockOfTheRemovingZoneDoesNotConcealAComplianceRetention() {
         VersionState retained = VersionState.of(KEY, retain(version("1"), "COMPLIANCE", "2040", 1));
-        ObjectVersion released =
-                set(set(version("1"), ObjectAttributeNames.LEGAL_HOLD, "ON", 2), ObjectAttributeNames.LEGAL_HOLD, "OFF", 3);
+        ObjectVersion released = set(
+                set(version("1"), ObjectAttributeNames.LEGAL_HOLD, "ON", 2), ObjectAttributeNames.LEGAL_HOLD, "OFF", 3);
         assertThat(VersionState.of(KEY, released).removed().join(retained)).isEqualTo(retained);
         assertThat(VersionState.of(KEY, retain(version("1"), "GOVERNANCE", "2030", 2))
                         .removed()
@@ -138,9 +142,13 @@ class VersionStateTest {
 
         assertThat(joined.attribute(ObjectAttributeNames.EVENT_HOLD)).isEqualTo("P30D");
         assertThat(joined.attribute(ObjectAttributeNames.RETAIN_UNTIL)).startsWith("2030");
-        assertThat(join(joined, set(held, ObjectAttributeNames.EVENT_HOLD, "OFF", 3)).attribute(ObjectAttributeNames.EVENT_HOLD))
+        assertThat(join(joined, set(held, ObjectAttributeNames.EVENT_HOLD, "OFF", 3))
+                        .attribute(ObjectAttributeNames.EVENT_HOLD))
                 .isEqualTo("OFF");
-        assertThat(VersionState.of(KEY, common).removed().join(VersionState.of(KEY, held)).version())
+        assertThat(VersionState.of(KEY, common)
+                        .removed()
+                        .join(VersionState.of(KEY, held))
+                        .version())
                 .isNotNull();
     }
 }

@@ -6,8 +6,8 @@ import io.spirula.common.types.Uuid;
 import io.spirula.rgw.gateway.User;
 import io.spirula.rgw.gateway.UserSettingNames;
 import io.spirula.rgw.s3.S3Fixture.Answer;
-import io.spirula.rgw.zone.SyncBacklog;
 import io.spirula.rgw.zone.RealmMembership;
+import io.spirula.rgw.zone.SyncBacklog;
 import io.spirula.rgw.zone.SyncStatus;
 import io.spirula.rgw.zone.ZoneStore;
 import java.util.List;
@@ -287,8 +287,8 @@ class AdminApiTest {
     @Test
     void theZoneShowsItsStatusAndNotItsSecret() {
         ZoneStore store = new ZoneStore(s3.gateway.root());
-        SyncBacklog backlog =
-                new SyncBacklog(9_000, 2, 50, 4_000, 0, List.of(new SyncBacklog.OfBucket("photos", 2, 4_000, "")), List.of());
+        SyncBacklog backlog = new SyncBacklog(
+                9_000, 2, 50, 4_000, 0, List.of(new SyncBacklog.OfBucket("photos", 2, 4_000, "")), List.of());
         store.put(ZoneStore.SELF, new RealmMembership.Self("west", "SYNCKEY", "SYNCSECRET"))
                 .join();
         store.put(

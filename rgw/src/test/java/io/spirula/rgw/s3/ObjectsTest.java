@@ -337,7 +337,10 @@ class ObjectsTest {
     void theNextWriteCompletesAnInterruptedDeletionOfABucket() {
         assertThat(s3.send("PUT", "/doomed").status()).isEqualTo(200);
         Bucket bucket = s3.gateway.buckets().find("", "doomed").join();
-        assertThat(s3.store.table("bucket." + bucket.id()).seal(TableSection.CURRENT).join())
+        assertThat(s3.store
+                        .table("bucket." + bucket.id())
+                        .seal(TableSection.CURRENT)
+                        .join())
                 .isTrue();
 
         assertThat(s3.sendAs("alice", "PUT", "/doomed/key", "data").code()).isEqualTo("NoSuchBucket");

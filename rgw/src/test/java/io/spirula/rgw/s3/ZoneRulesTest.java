@@ -6,12 +6,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.spirula.rgw.s3.S3Fixture.Answer;
 import io.spirula.rgw.store.ScanPosition;
-import io.spirula.rgw.store.TableSection;
 import io.spirula.rgw.store.Table;
+import io.spirula.rgw.store.TableSection;
 import io.spirula.rgw.sync.MultisiteAgent;
 import io.spirula.rgw.sync.SyncLimits;
-import io.spirula.rgw.zone.RealmMembership;
 import io.spirula.rgw.zone.Period;
+import io.spirula.rgw.zone.RealmMembership;
 import io.spirula.rgw.zone.ZoneStore;
 import java.util.List;
 import java.util.Map;
@@ -29,8 +29,13 @@ class ZoneRulesTest {
                 .with(Period.Group.named("2", "eu").with(new Period.Member("p", "paris", List.of("http://paris"))));
         ZoneStore store = new ZoneStore(s3.store.table("root"));
         store.put(ZoneStore.PERIOD, period).join();
-        store.put(ZoneStore.SELF, new RealmMembership.Self("e", "key", "secret")).join();
-        MultisiteAgent.open(s3.gateway, s3.reactor, (url, header, body, timeout) -> new CompletableFuture<>(), SyncLimits.DEFAULT)
+        store.put(ZoneStore.SELF, new RealmMembership.Self("e", "key", "secret"))
+                .join();
+        MultisiteAgent.open(
+                        s3.gateway,
+                        s3.reactor,
+                        (url, header, body, timeout) -> new CompletableFuture<>(),
+                        SyncLimits.DEFAULT)
                 .join();
     }
 
@@ -78,7 +83,10 @@ class ZoneRulesTest {
 
         Table index = s3.store.table(
                 requireNonNull(s3.gateway.buckets().find("", "near").join()).table());
-        assertThat(ScanPosition.start(TableSection.REMOVED).scan(index, 1).join().entries())
+        assertThat(ScanPosition.start(TableSection.REMOVED)
+                        .scan(index, 1)
+                        .join()
+                        .entries())
                 .isEmpty();
     }
 

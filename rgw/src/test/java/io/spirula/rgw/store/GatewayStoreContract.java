@@ -376,7 +376,8 @@ public abstract class GatewayStoreContract {
 
         get(store.createTable("bucket.10"));
         assertThat(get(other.read(Bytes.of("a"), List.of(CURRENT)))).isEmpty();
-        assertThat(get(other.scan(TableSection.CURRENT, Bytes.EMPTY, Bytes.EMPTY, 1)).entries())
+        assertThat(get(other.scan(TableSection.CURRENT, Bytes.EMPTY, Bytes.EMPTY, 1))
+                        .entries())
                 .isEmpty();
     }
 

@@ -27,7 +27,8 @@ class SectionScannerTest {
                 return call.get().thenApply(page -> (T) inOneArray((Table.Page) page));
             }
         };
-        SectionScanner scan = new SectionScanner(new ThrottledTable(table, slicing), TableSection.CURRENT, Bytes.EMPTY, 1);
+        SectionScanner scan =
+                new SectionScanner(new ThrottledTable(table, slicing), TableSection.CURRENT, Bytes.EMPTY, 1);
 
         long keptBytes = 0;
         for (var entry = scan.peek().join(); entry != null; entry = scan.peek().join()) {

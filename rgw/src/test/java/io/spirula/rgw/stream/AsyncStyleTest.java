@@ -98,19 +98,19 @@ class AsyncStyleTest {
                 .containsExactlyInAnyOrder(
                         "BackgroundTasks",
                         // These complete a future that a caller waits for.
-                        "KeepAlive",
+                        "ResponseKeepAlive",
                         "Loop",
                         "RowQueues",
                         "ShardWriter",
-                        "Turns",
+                        "FairScheduler",
                         // These release memory or a timer when a request's future has ended.
-                        "Admission",
-                        "Answers",
+                        "AdmissionControl",
+                        "DiskDeadlines",
                         "BlobReader",
                         "BlobWriter",
                         // These keep a failure for the status of the sync, and it is counted from there.
-                        "Outbox",
-                        "Tasks");
+                        "SyncOutbox",
+                        "SyncTasks");
     }
 
     @ParameterizedTest

@@ -6,8 +6,8 @@ import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Codec;
 import io.spirula.rgw.replica.VersionState;
 import io.spirula.rgw.replica.VersionTransfer;
-import io.spirula.rgw.zone.SyncBacklog;
 import io.spirula.rgw.zone.Period;
+import io.spirula.rgw.zone.SyncBacklog;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Random;
@@ -58,6 +58,7 @@ class DeflatedListTest {
         assertSeparate(
                 ZoneRpc.HELLO.question(),
                 (bucket, key) -> new ZoneRpc.Hello(
-                        Period.DEFAULT, SyncBacklog.UNKNOWN.withList(List.of(change("own", SECRET), change(bucket, key)))));
+                        Period.DEFAULT,
+                        SyncBacklog.UNKNOWN.withList(List.of(change("own", SECRET), change(bucket, key)))));
     }
 }

@@ -4,8 +4,8 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.common.encoding.Bytes;
-import io.spirula.rgw.replica.SyncLogMark;
 import io.spirula.rgw.replica.BucketReplica;
+import io.spirula.rgw.replica.SyncLogMark;
 import io.spirula.rgw.replica.VersionTransfer;
 import io.spirula.rgw.s3.S3Fixture;
 import io.spirula.rgw.store.BlobStore;
@@ -20,7 +20,8 @@ class SyncOutboxTest {
     void aWaitingChangeDoesNotKeepTheDocumentsOfItsBucket() {
         S3Fixture s3 = new S3Fixture();
         s3.send("PUT", "/bucket");
-        RealmView zones = new RealmView(s3.gateway, s3.reactor, (_, _, _, _) -> new CompletableFuture<>(), (_, _) -> {});
+        RealmView zones =
+                new RealmView(s3.gateway, s3.reactor, (_, _, _, _) -> new CompletableFuture<>(), (_, _) -> {});
         SyncOutbox outbox = new SyncOutbox(zones, zones.link("other"), SyncLimits.DEFAULT);
         WeakReference<String> rules = addChange(s3, outbox);
 
@@ -43,7 +44,8 @@ class SyncOutboxTest {
                 .get("etag");
         String part = "<Part><PartNumber>1</PartNumber><ETag>" + etag + "</ETag></Part>";
         s3.sendAs("alice", "POST", upload, "<CompleteMultipartUpload>" + part + "</CompleteMultipartUpload>");
-        RealmView zones = new RealmView(s3.gateway, s3.reactor, (_, _, _, _) -> new CompletableFuture<>(), (_, _) -> {});
+        RealmView zones =
+                new RealmView(s3.gateway, s3.reactor, (_, _, _, _) -> new CompletableFuture<>(), (_, _) -> {});
         BucketReplica replica = zones.replica(
                 requireNonNull(s3.gateway.buckets().find("", "bucket").join()));
 
@@ -60,7 +62,8 @@ class SyncOutboxTest {
         String rules = "x".repeat(100);
         outbox.add(
                 s3.gateway.buckets().find("", "bucket").join().withDocument("lifecycle", rules),
-                List.of(new SyncLogMark(Bytes.of("key"), "other", "null", "nonce", s3.now, SyncLogMark.Change.WRITTEN, "", 0)));
+                List.of(new SyncLogMark(
+                        Bytes.of("key"), "other", "null", "nonce", s3.now, SyncLogMark.Change.WRITTEN, "", 0)));
         return new WeakReference<>(rules);
     }
 }

@@ -21,7 +21,8 @@ class SyncServiceTest {
                 .users()
                 .update("alice", user -> user.withSetting(UserSettingNames.SYSTEM, "true"))
                 .join();
-        RealmView zones = new RealmView(s3.gateway, s3.reactor, (_, _, _, _) -> new CompletableFuture<>(), (_, _) -> {});
+        RealmView zones =
+                new RealmView(s3.gateway, s3.reactor, (_, _, _, _) -> new CompletableFuture<>(), (_, _) -> {});
         SyncService service = new SyncService(zones, new MetadataSync(zones));
         Bytes plain = new Encoder()
                 .string("")
@@ -30,7 +31,8 @@ class SyncServiceTest {
                 .string("")
                 .put(ZoneRpc.PING.question(), "")
                 .toBytes();
-        RpcEnvelope envelope = new RpcEnvelope("alice", zones.nowMs(), plain.size() + RpcEnvelope.TAG_BYTES, "0".repeat(32));
+        RpcEnvelope envelope =
+                new RpcEnvelope("alice", zones.nowMs(), plain.size() + RpcEnvelope.TAG_BYTES, "0".repeat(32));
         Headers headers = new Headers().set("authorization", envelope.header("secret-of-alice"));
 
         for (int status : new int[] {200, 403}) {

@@ -1,12 +1,12 @@
 package io.spirula.it.cluster;
 
-import io.spirula.common.msgr.registry.DaemonMessages;
 import io.spirula.common.auth.AuthSettings;
 import io.spirula.common.auth.Keyring;
 import io.spirula.common.config.Config;
 import io.spirula.common.maps.mon.MonInfo;
 import io.spirula.common.msgr.netty.NettyMessenger;
 import io.spirula.common.msgr.netty.NettyReactor;
+import io.spirula.common.msgr.registry.DaemonMessages;
 import io.spirula.common.types.EntityAddr;
 import io.spirula.common.types.EntityName;
 import io.spirula.mds.daemon.MdsDaemon;

@@ -3,8 +3,8 @@ package io.spirula.tools.rgwadmin;
 import io.spirula.common.format.Formatter;
 import io.spirula.common.format.Times;
 import io.spirula.common.types.Errno;
-import io.spirula.rgw.admin.MetadataAdmin;
 import io.spirula.rgw.admin.AdminParameters;
+import io.spirula.rgw.admin.MetadataAdmin;
 import io.spirula.rgw.admin.UsageDocument;
 import io.spirula.rgw.gateway.Bucket;
 import io.spirula.rgw.lifecycle.LifecycleConfiguration;
@@ -152,8 +152,8 @@ final class OtherCommands {
 
     /** Lists the names in a section of the metadata. */
     static void listNames(Session session, String section, String failure) {
-        session.show(out ->
-                session.await(failure, () -> new MetadataAdmin(session.gateway()).list(section, session.parameters(), out)));
+        session.show(out -> session.await(
+                failure, () -> new MetadataAdmin(session.gateway()).list(section, session.parameters(), out)));
     }
 
     private static void showMetadata(Session session) {
@@ -161,7 +161,7 @@ final class OtherCommands {
         if (key.isEmpty()) {
             throw new Failure(Errno.EOPNOTSUPP, "ERROR: can't get key: (95) Operation not supported");
         }
-        session.show(
-                out -> session.await("ERROR: can't get key: ", () -> new MetadataAdmin(session.gateway()).write(key, out)));
+        session.show(out ->
+                session.await("ERROR: can't get key: ", () -> new MetadataAdmin(session.gateway()).write(key, out)));
     }
 }

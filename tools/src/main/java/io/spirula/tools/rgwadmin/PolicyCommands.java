@@ -8,14 +8,14 @@ import static io.spirula.tools.rgwadmin.Drafts.zone;
 
 import io.spirula.common.format.Formatter;
 import io.spirula.common.types.Errno;
-import io.spirula.rgw.admin.BucketAdmin;
 import io.spirula.rgw.admin.AdminParameters;
+import io.spirula.rgw.admin.BucketAdmin;
 import io.spirula.rgw.admin.ZoneDocument;
 import io.spirula.rgw.gateway.Bucket;
-import io.spirula.rgw.zone.ZoneJson;
-import io.spirula.rgw.zone.RealmMembership;
 import io.spirula.rgw.zone.Period;
+import io.spirula.rgw.zone.RealmMembership;
 import io.spirula.rgw.zone.SyncPolicy;
+import io.spirula.rgw.zone.ZoneJson;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -273,9 +273,7 @@ final class PolicyCommands {
         if (session.has("bucket")) {
             changeBucket(session, bucket(session), SyncPolicy.DOCUMENT, text -> {
                 SyncPolicy policy = whole.apply(SyncPolicy.of(text));
-                return policy.groups().isEmpty()
-                        ? null
-                        : ZoneJson.write(policy).utf8();
+                return policy.groups().isEmpty() ? null : ZoneJson.write(policy).utf8();
             });
         } else {
             Period.Group group = Drafts.group(session);

@@ -217,7 +217,8 @@ public final class RadosgwAdmin {
         } else {
             RadosEnvironment environment = RadosEnvironment.on(reactor);
             try (Rados rados = RadosInternals.connect(config, environment);
-                    GatewayStore store = Session.await(RadosStore.open(rados, environment, RadosStoreSettings.DEFAULT))) {
+                    GatewayStore store =
+                            Session.await(RadosStore.open(rados, environment, RadosStoreSettings.DEFAULT))) {
                 command.accept(open(store, reactor, config));
             }
         }

@@ -7,12 +7,12 @@ import io.spirula.common.types.Errno;
 import io.spirula.rgw.admin.BucketAdmin;
 import io.spirula.rgw.admin.SyncStatusDocument;
 import io.spirula.rgw.gateway.Bucket;
-import io.spirula.rgw.replica.VersionState;
 import io.spirula.rgw.replica.SyncLogMark;
+import io.spirula.rgw.replica.VersionState;
 import io.spirula.rgw.sync.SyncVerifier;
-import io.spirula.rgw.zone.SyncBacklog;
-import io.spirula.rgw.zone.RealmMembership;
 import io.spirula.rgw.zone.Period;
+import io.spirula.rgw.zone.RealmMembership;
+import io.spirula.rgw.zone.SyncBacklog;
 import io.spirula.rgw.zone.SyncStatus;
 import io.spirula.rgw.zone.ZoneStore;
 import java.io.PrintStream;
@@ -291,7 +291,8 @@ record SyncCommands(Session session, RealmMembership membership, Period period, 
         return unlisted > 0
                 ? "not among the buckets that are furthest behind"
                 : summary(ownClock(
-                        new SyncBacklog(backlog.countedMs(), 0, 0, 0, backlog.uncompared(), List.of(), List.of()), peer));
+                        new SyncBacklog(backlog.countedMs(), 0, 0, 0, backlog.uncompared(), List.of(), List.of()),
+                        peer));
     }
 
     private static SyncBacklog.@Nullable OfBucket ofBucket(SyncBacklog backlog, String bucket) {
@@ -386,7 +387,8 @@ record SyncCommands(Session session, RealmMembership membership, Period period, 
                 out.println("zone " + zone.name() + " has never told this zone what it lacks");
                 continue;
             }
-            List<SyncBacklog.Change> missing = Session.await(session.site().audit().missing(backlog));
+            List<SyncBacklog.Change> missing =
+                    Session.await(session.site().audit().missing(backlog));
             long unlisted = backlog.changes() - backlog.listed().size();
             out.println("All that zone " + zone.name() + " acknowledged before " + time(backlog.countedMs())
                     + " has arrived"

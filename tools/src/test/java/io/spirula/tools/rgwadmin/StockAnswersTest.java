@@ -17,8 +17,8 @@ import io.spirula.rgw.stream.ByteSource;
 import io.spirula.rgw.sync.MultisiteAgent;
 import io.spirula.rgw.sync.SyncLimits;
 import io.spirula.rgw.sync.Transport;
-import io.spirula.rgw.zone.SyncBacklog;
 import io.spirula.rgw.zone.Period;
+import io.spirula.rgw.zone.SyncBacklog;
 import io.spirula.rgw.zone.SyncStatus;
 import io.spirula.rgw.zone.ZoneStore;
 import java.io.ByteArrayOutputStream;
@@ -69,7 +69,8 @@ class StockAnswersTest {
                     new MemoryStore(), clock, new Random(1), Duration.ZERO, EncryptionSettings.DEFAULT)
             .join();
 
-    private final MultisiteAgent site = MultisiteAgent.open(gateway, new NoTimers(clock), new NoZones(), SyncLimits.DEFAULT)
+    private final MultisiteAgent site = MultisiteAgent.open(
+                    gateway, new NoTimers(clock), new NoZones(), SyncLimits.DEFAULT)
             .join();
 
     /** A single zone starts no timer. */
@@ -396,7 +397,9 @@ class StockAnswersTest {
         run("period update --commit");
         assertThat(run("sync status")).doesNotContain("caught up");
         site.store()
-                .put(ZoneStore.BACKLOG + "w", new SyncBacklog(clock.now().toEpochMilli(), 0, 0, 0, 0, List.of(), List.of()))
+                .put(
+                        ZoneStore.BACKLOG + "w",
+                        new SyncBacklog(clock.now().toEpochMilli(), 0, 0, 0, 0, List.of(), List.of()))
                 .join();
         assertThat(run("sync status")).contains("from west: data is caught up with source");
     }

@@ -11,8 +11,8 @@ import io.spirula.rgw.gateway.ObjectGateway;
 import io.spirula.rgw.message.Headers;
 import io.spirula.rgw.message.Request;
 import io.spirula.rgw.store.MemoryStore;
-import io.spirula.rgw.stream.ByteSource;
 import io.spirula.rgw.stream.ByteAccumulator;
+import io.spirula.rgw.stream.ByteSource;
 import io.spirula.rgw.sync.MultisiteAgent;
 import io.spirula.rgw.sync.SyncLimits;
 import io.spirula.rgw.sync.Transport;
@@ -105,7 +105,8 @@ class TwoZonesTest {
     }
 
     private MultisiteAgent open(ObjectGateway zone) {
-        return MultisiteAgent.open(zone, time, (url, header, body, timeout) -> post(url, header, body), SyncLimits.DEFAULT)
+        return MultisiteAgent.open(
+                        zone, time, (url, header, body, timeout) -> post(url, header, body), SyncLimits.DEFAULT)
                 .join();
     }
 

@@ -48,7 +48,12 @@ final class GatewayWorkload {
     private static final List<String> FLEETING_KEYS = List.of("a", "b");
 
     private static final Set<String> POOLS = new TreeSet<>(List.of(
-            ".rgw.root", "default.rgw.log", "default.rgw.control", GatewayPools.META, GatewayPools.INDEX, GatewayPools.DATA));
+            ".rgw.root",
+            "default.rgw.log",
+            "default.rgw.control",
+            GatewayPools.META,
+            GatewayPools.INDEX,
+            GatewayPools.DATA));
 
     final Board board;
     final List<GatewaySession> sessions = new ArrayList<>();

@@ -5,14 +5,14 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.rgw.checksum.ChecksumAlgorithm;
 import io.spirula.rgw.crypt.DataKey;
-import io.spirula.rgw.gateway.ObjectAttributeNames;
 import io.spirula.rgw.gateway.Bucket;
-import io.spirula.rgw.gateway.ObjectListing;
-import io.spirula.rgw.gateway.ObjectDraft;
-import io.spirula.rgw.gateway.ObjectGateway;
-import io.spirula.rgw.gateway.ObjectVersion;
 import io.spirula.rgw.gateway.BucketObjects;
 import io.spirula.rgw.gateway.MultipartUploads;
+import io.spirula.rgw.gateway.ObjectAttributeNames;
+import io.spirula.rgw.gateway.ObjectDraft;
+import io.spirula.rgw.gateway.ObjectGateway;
+import io.spirula.rgw.gateway.ObjectListing;
+import io.spirula.rgw.gateway.ObjectVersion;
 import io.spirula.rgw.gateway.User;
 import io.spirula.rgw.gateway.Versioning;
 import io.spirula.rgw.message.S3Error;
@@ -151,7 +151,8 @@ final class RealmClients {
         }
         if (kind == 4 && bucket.name().equals(VERSIONED)) {
             perhapsHeld.add(version.id());
-            return objects.update(entry.key(), version.id(), old -> old.withAttribute(ObjectAttributeNames.LEGAL_HOLD, "ON"))
+            return objects.update(
+                            entry.key(), version.id(), old -> old.withAttribute(ObjectAttributeNames.LEGAL_HOLD, "ON"))
                     .thenRun(() -> held.add(version.id()));
         }
         if (kind == 5) {
@@ -160,7 +161,9 @@ final class RealmClients {
         return objects.update(
                 entry.key(),
                 version.id(),
-                old -> kind < 8 ? old.withAttribute(ObjectAttributeNames.TAGS, "tag=" + value) : old.withAcl(Bytes.of(value)));
+                old -> kind < 8
+                        ? old.withAttribute(ObjectAttributeNames.TAGS, "tag=" + value)
+                        : old.withAcl(Bytes.of(value)));
     }
 
     private CompletableFuture<?> delete(Bucket bucket, BucketObjects objects, ObjectListing.Entry entry) {
@@ -230,7 +233,8 @@ final class RealmClients {
             return sent.thenCompose(x -> uploads.complete(
                     key,
                     upload,
-                    stored -> new MultipartUploads.Assembly(List.copyOf(new TreeMap<>(stored).values()), etag, Map.of()),
+                    stored ->
+                            new MultipartUploads.Assembly(List.copyOf(new TreeMap<>(stored).values()), etag, Map.of()),
                     version -> {}));
         });
     }

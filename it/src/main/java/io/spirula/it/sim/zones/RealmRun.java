@@ -6,23 +6,23 @@ import io.spirula.common.encoding.Bytes;
 import io.spirula.it.sim.SimOsd;
 import io.spirula.it.sim.Simulation;
 import io.spirula.it.sim.SimulationFailure;
-import io.spirula.rgw.gateway.ObjectListing;
-import io.spirula.rgw.gateway.ObjectGateway;
-import io.spirula.rgw.gateway.ObjectVersion;
 import io.spirula.rgw.gateway.MultipartUploads;
-import io.spirula.rgw.message.VersionReplacedException;
+import io.spirula.rgw.gateway.ObjectGateway;
+import io.spirula.rgw.gateway.ObjectListing;
+import io.spirula.rgw.gateway.ObjectVersion;
 import io.spirula.rgw.message.S3Exception;
+import io.spirula.rgw.message.VersionReplacedException;
 import io.spirula.rgw.store.Cell;
-import io.spirula.rgw.store.ScanPosition;
 import io.spirula.rgw.store.RowChange;
-import io.spirula.rgw.store.TableSection;
+import io.spirula.rgw.store.ScanPosition;
 import io.spirula.rgw.store.StoreException;
 import io.spirula.rgw.store.Table;
+import io.spirula.rgw.store.TableSection;
 import io.spirula.rgw.stream.Failures;
 import io.spirula.rgw.stream.Loop;
 import io.spirula.rgw.sync.MultisiteAgent;
-import io.spirula.rgw.zone.RealmMembership;
 import io.spirula.rgw.zone.Period;
+import io.spirula.rgw.zone.RealmMembership;
 import io.spirula.rgw.zone.SyncStatus;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -236,8 +236,8 @@ final class RealmRun {
                     .scan(table, 1000)
                     .thenCompose(page -> Loop.each(
                             page.entries(),
-                            entry -> table.commit(
-                                    new RowChange(entry.row()).remove(new Cell(TableSection.PENDING, entry.column())))));
+                            entry -> table.commit(new RowChange(entry.row())
+                                    .remove(new Cell(TableSection.PENDING, entry.column())))));
         });
     }
 

@@ -12,12 +12,12 @@ import io.spirula.librados.ObjectCursor;
 import io.spirula.librados.RadosEnvironment;
 import io.spirula.rgw.crypt.EncryptionSettings;
 import io.spirula.rgw.gateway.Bucket;
-import io.spirula.rgw.gateway.ObjectGateway;
 import io.spirula.rgw.gateway.BucketObjects;
+import io.spirula.rgw.gateway.ObjectGateway;
 import io.spirula.rgw.store.GatewayStore;
 import io.spirula.rgw.store.MemoryStore;
-import io.spirula.rgw.store.rados.RadosStore;
 import io.spirula.rgw.store.rados.GatewayPools;
+import io.spirula.rgw.store.rados.RadosStore;
 import io.spirula.rgw.store.rados.RadosStoreSettings;
 import io.spirula.rgw.stream.Loop;
 import io.spirula.rgw.sync.MultisiteAgent;
@@ -37,7 +37,12 @@ import org.jspecify.annotations.Nullable;
 final class SimZone {
     private static final Duration GARBAGE_DELAY = Duration.ofSeconds(5);
     private static final List<String> POOLS = List.of(
-            ".rgw.root", "default.rgw.log", "default.rgw.control", GatewayPools.META, GatewayPools.INDEX, GatewayPools.DATA);
+            ".rgw.root",
+            "default.rgw.log",
+            "default.rgw.control",
+            GatewayPools.META,
+            GatewayPools.INDEX,
+            GatewayPools.DATA);
 
     final String name;
     final List<Gateway> gateways = new ArrayList<>();

@@ -3,12 +3,12 @@ package io.spirula.it.sim.zones;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.it.sim.SimulationFailure;
 import io.spirula.rgw.crypt.DataKey;
-import io.spirula.rgw.gateway.ObjectAttributeNames;
 import io.spirula.rgw.gateway.Bucket;
-import io.spirula.rgw.gateway.ObjectListing;
-import io.spirula.rgw.gateway.ObjectGateway;
-import io.spirula.rgw.gateway.ObjectVersion;
 import io.spirula.rgw.gateway.BucketObjects;
+import io.spirula.rgw.gateway.ObjectAttributeNames;
+import io.spirula.rgw.gateway.ObjectGateway;
+import io.spirula.rgw.gateway.ObjectListing;
+import io.spirula.rgw.gateway.ObjectVersion;
 import io.spirula.rgw.gateway.StorageUsage;
 import io.spirula.rgw.store.ScanPosition;
 import io.spirula.rgw.store.TableSection;
@@ -49,8 +49,8 @@ record ZoneContents(List<String> lines, Set<String> ids, Set<String> blobs) {
 
     private void read(SimRealm realm, BucketObjects objects, Bucket bucket, RealmClients clients) {
         StorageUsage usage = StorageUsage.NONE;
-        for (ObjectListing.Entry entry : realm.await(
-                        objects.listVersions(new ObjectListing.Range(Bytes.EMPTY, Bytes.EMPTY, Bytes.EMPTY, null, 100_000)))
+        for (ObjectListing.Entry entry : realm.await(objects.listVersions(
+                        new ObjectListing.Range(Bytes.EMPTY, Bytes.EMPTY, Bytes.EMPTY, null, 100_000)))
                 .entries()) {
             ObjectVersion version = entry.version();
             String name = bucket.name() + "/" + entry.key().utf8() + " " + version.id();

@@ -86,7 +86,8 @@ class RealmShapesTest {
 
         assertThat(counts(realm, PLAIN)).containsExactly(1L, 1L, 0L, 0L);
         assertThat(counts(realm, "remote")).containsExactly(0L, 0L, 2L, 2L);
-        assertThat(a.gateway().location(a.bucket("remote"))).isEqualTo(new ReplicationHooks.Location("far", "http://c-0"));
+        assertThat(a.gateway().location(a.bucket("remote")))
+                .isEqualTo(new ReplicationHooks.Location("far", "http://c-0"));
 
         realm.await(SimRealm.commitPeriod(c.site(), period -> period.withMasterGroup(period.group("far"))));
         realm.untilCaughtUp();

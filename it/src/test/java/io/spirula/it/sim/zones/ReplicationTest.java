@@ -11,10 +11,10 @@ import io.spirula.it.sim.Simulation;
 import io.spirula.rgw.crypt.EncryptionSettings;
 import io.spirula.rgw.gateway.BlobRef;
 import io.spirula.rgw.gateway.Bucket;
+import io.spirula.rgw.gateway.BucketObjects;
 import io.spirula.rgw.gateway.ObjectGateway;
 import io.spirula.rgw.gateway.ObjectRow;
 import io.spirula.rgw.gateway.ObjectVersion;
-import io.spirula.rgw.gateway.BucketObjects;
 import io.spirula.rgw.gateway.User;
 import io.spirula.rgw.gateway.UserSettingNames;
 import io.spirula.rgw.lifecycle.LifecycleConfiguration;
@@ -22,18 +22,18 @@ import io.spirula.rgw.lifecycle.LifecycleWorker;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.message.S3Exception;
 import io.spirula.rgw.store.Cell;
-import io.spirula.rgw.store.ScanPosition;
 import io.spirula.rgw.store.RowChange;
-import io.spirula.rgw.store.TableSection;
+import io.spirula.rgw.store.ScanPosition;
 import io.spirula.rgw.store.Table;
+import io.spirula.rgw.store.TableSection;
 import io.spirula.rgw.stream.Loop;
-import io.spirula.rgw.sync.SyncVerifier;
 import io.spirula.rgw.sync.MultisiteAgent;
 import io.spirula.rgw.sync.SyncLimits;
+import io.spirula.rgw.sync.SyncVerifier;
 import io.spirula.rgw.sync.Transport;
-import io.spirula.rgw.zone.SyncBacklog;
-import io.spirula.rgw.zone.RealmMembership;
 import io.spirula.rgw.zone.Period;
+import io.spirula.rgw.zone.RealmMembership;
+import io.spirula.rgw.zone.SyncBacklog;
 import io.spirula.rgw.zone.SyncPolicy;
 import io.spirula.rgw.zone.SyncStatus;
 import io.spirula.rgw.zone.ZoneStore;
@@ -292,7 +292,8 @@ class ReplicationTest {
         pass(60);
         assertThat(has(b, PLAIN, "whole")).isTrue();
         assertThat(peer(a).backlog().buckets().getFirst().problem()).startsWith("damaged: cannot read it here: blob ");
-        SyncBacklog told = requireNonNull(realm.await(b.site().store().find(ZoneStore.BACKLOG + "a", SyncBacklog.class)));
+        SyncBacklog told =
+                requireNonNull(realm.await(b.site().store().find(ZoneStore.BACKLOG + "a", SyncBacklog.class)));
         assertThat(realm.await(b.site().audit().missing(told)))
                 .extracting(SyncBacklog.Change::key)
                 .containsExactly("damaged");
@@ -329,7 +330,8 @@ class ReplicationTest {
                         table.commit(new RowChange(mark.row()).remove(new Cell(TableSection.PENDING, mark.column())))));
         realm.await(a.objects(VERSIONED).delete(Bytes.of("key"), newer.id(), "anna", version -> {}));
         pass(5);
-        assertThat(realm.await(ScanPosition.start(TableSection.PENDING).scan(table, 10)).entries())
+        assertThat(realm.await(ScanPosition.start(TableSection.PENDING).scan(table, 10))
+                        .entries())
                 .anyMatch(mark -> mark.column().utf8().contains(older.id()));
     }
 
@@ -370,7 +372,8 @@ class ReplicationTest {
         SimZone.Gateway host = b.gateways.getFirst();
         MultisiteAgent command = realm.await(ObjectGateway.open(
                         b.gateway().store(), host, host.random, Duration.ofHours(1), EncryptionSettings.DEFAULT)
-                .thenCompose(gateway -> MultisiteAgent.open(gateway, host.host, realm.transport(host), SyncLimits.DEFAULT)));
+                .thenCompose(
+                        gateway -> MultisiteAgent.open(gateway, host.host, realm.transport(host), SyncLimits.DEFAULT)));
         realm.await(SimRealm.commit(command, group -> group.withMaster("b")));
         Bucket bucket = requireNonNull(realm.await(RealmClients.create(b.gateway(), "after")));
         realm.await(SimRealm.commit(command, group -> group.without("a")));
@@ -465,7 +468,8 @@ class ReplicationTest {
             signed.add(authorization);
             return CompletableFuture.completedFuture(new Transport.Reply(412, Bytes.of("4000000000000")));
         };
-        MultisiteAgent site = realm.await(MultisiteAgent.open(b.gateway(), b.gateways.getFirst().host, stranger, SyncLimits.DEFAULT));
+        MultisiteAgent site =
+                realm.await(MultisiteAgent.open(b.gateway(), b.gateways.getFirst().host, stranger, SyncLimits.DEFAULT));
         assertThatThrownBy(() -> realm.await(
                         site.periods().pull("http://a-0", site.membership().self(), false)))
                 .hasMessageContaining("cannot call");

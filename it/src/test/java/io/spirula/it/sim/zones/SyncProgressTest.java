@@ -8,14 +8,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.it.sim.Simulation;
 import io.spirula.rgw.crypt.EncryptionSettings;
-import io.spirula.rgw.gateway.ObjectAttributeNames;
 import io.spirula.rgw.gateway.Bucket;
+import io.spirula.rgw.gateway.ObjectAttributeNames;
 import io.spirula.rgw.gateway.ObjectGateway;
 import io.spirula.rgw.gateway.User;
 import io.spirula.rgw.sync.MultisiteAgent;
 import io.spirula.rgw.sync.SyncLimits;
-import io.spirula.rgw.zone.RealmMembership;
 import io.spirula.rgw.zone.Period;
+import io.spirula.rgw.zone.RealmMembership;
 import io.spirula.rgw.zone.SyncPolicy;
 import io.spirula.rgw.zone.ZoneStore;
 import java.time.Duration;
@@ -64,7 +64,8 @@ class SyncProgressTest {
         // An administrator's command sends nothing itself, so only the log has its change.
         MultisiteAgent command = realm.await(ObjectGateway.open(
                         a.gateway().store(), host, host.random, Duration.ofHours(1), EncryptionSettings.DEFAULT)
-                .thenCompose(gateway -> MultisiteAgent.open(gateway, host.host, realm.transport(host), SyncLimits.DEFAULT)));
+                .thenCompose(
+                        gateway -> MultisiteAgent.open(gateway, host.host, realm.transport(host), SyncLimits.DEFAULT)));
         for (int i = 0; i < 12; i++) {
             put("refused", 1_100_000);
             pass(3);

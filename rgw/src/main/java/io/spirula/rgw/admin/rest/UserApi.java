@@ -2,8 +2,8 @@ package io.spirula.rgw.admin.rest;
 
 import io.spirula.common.format.Formatter;
 import io.spirula.rgw.admin.AdminError;
-import io.spirula.rgw.admin.MetadataAdmin;
 import io.spirula.rgw.admin.AdminParameters;
+import io.spirula.rgw.admin.MetadataAdmin;
 import io.spirula.rgw.admin.UserAdmin;
 import io.spirula.rgw.admin.UserDocument;
 import io.spirula.rgw.gateway.StorageUsage;

@@ -37,7 +37,8 @@ public final class AwsQueryProtocol implements S3Operation {
     private final BiFunction<RequestContext, QueryParameters, CompletableFuture<Response>> others;
 
     /** @param others runs the forms of SNS; fails with NotImplemented if it does not know the operation */
-    public AwsQueryProtocol(Set<GatewayApi> apis, BiFunction<RequestContext, QueryParameters, CompletableFuture<Response>> others) {
+    public AwsQueryProtocol(
+            Set<GatewayApi> apis, BiFunction<RequestContext, QueryParameters, CompletableFuture<Response>> others) {
         this.others = (call, form) -> {
             GatewayApi.NOTIFICATIONS.require(apis);
             return others.apply(call, form);
@@ -95,7 +96,8 @@ public final class AwsQueryProtocol implements S3Operation {
     }
 
     /** Returns the response to an operation. {@code result} writes its result, and is null if it has none. */
-    public static Response respond(RequestContext call, String action, String namespace, @Nullable Consumer<XmlWriter> result) {
+    public static Response respond(
+            RequestContext call, String action, String namespace, @Nullable Consumer<XmlWriter> result) {
         String id = call.gateway().uniqueName();
         XmlWriter xml = new XmlWriter().start(action + "Response", "xmlns=\"" + namespace + "\"");
         if (result != null) {

@@ -51,8 +51,7 @@ final class OidcProviderActions {
         String url = arn.resource().substring("oidc-provider/".length());
         return request.providers()
                 .findByKey(OidcProvider.key(request.owner(), url))
-                .thenApply(
-                        found -> request.authorized(found, OidcProvider::arn, action, arn.resource(), CAPABILITY));
+                .thenApply(found -> request.authorized(found, OidcProvider::arn, action, arn.resource(), CAPABILITY));
     }
 
     private static CompletableFuture<Response> update(
@@ -94,8 +93,8 @@ final class OidcProviderActions {
         request.authorize(Action.LIST_OIDC_PROVIDERS, Arn.ofIam(request.owner(), "oidc-provider/*"), CAPABILITY);
         return request.providers()
                 .list(request.owner())
-                .thenApply(providers ->
-                        providers.stream().map(OidcProvider::arn).toList())
+                .thenApply(
+                        providers -> providers.stream().map(OidcProvider::arn).toList())
                 .thenApply(arns -> request.answer(xml ->
                         xml.list("OpenIDConnectProviderList", "member", arns, arn -> xml.text("Arn", arn.toString()))));
     }

@@ -2,8 +2,8 @@ package io.spirula.rgw.iam.action;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.rgw.gateway.User;
-import io.spirula.rgw.iam.ManagedPolicy;
 import io.spirula.rgw.iam.IdentityPolicies;
+import io.spirula.rgw.iam.ManagedPolicy;
 import io.spirula.rgw.message.Response;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.message.S3Exception;
@@ -22,7 +22,8 @@ record PolicyActions(String kind, BiFunction<IamRequest, Action, CompletableFutu
     private static final int MAX_NAME = 128;
 
     /** A user, a group or a role, with its policies and the way to change them. */
-    private record Holder(IdentityPolicies policies, @Nullable String tenant, Update update) {}
+    private record Holder(
+            IdentityPolicies policies, @Nullable String tenant, Update update) {}
 
     private interface Update {
         CompletableFuture<?> apply(UnaryOperator<IdentityPolicies> edit);
@@ -60,7 +61,8 @@ record PolicyActions(String kind, BiFunction<IamRequest, Action, CompletableFutu
                 edit -> request.users()
                         .update(
                                 user.id(),
-                                before -> edit.apply(IdentityPolicies.of(before)).storedIn(before))));
+                                before ->
+                                        edit.apply(IdentityPolicies.of(before)).storedIn(before))));
     }
 
     private static CompletableFuture<Holder> group(IamRequest request, Action action) {

@@ -179,7 +179,8 @@ final class RoleActions {
                         role -> roles.size() <= IamRequest.PAGE
                                 && role.key().compareTo(after) > 0
                                 && role.path().startsWith(prefix)
-                                && roles.add(role.withPolicies(IdentityPolicies.NONE).withTags(new TreeMap<>())))
+                                && roles.add(
+                                        role.withPolicies(IdentityPolicies.NONE).withTags(new TreeMap<>())))
                 .thenApply(x -> request.answerPage("Roles", roles, Role::key, RoleActions::write));
     }
 

@@ -62,7 +62,9 @@ final class UserActions {
             return Arn.ofIam(
                     user.tenant(), "user/" + user.id().substring(user.id().indexOf('$') + 1));
         }
-        return Arn.ofIam(account, AccountRegistry.isRoot(user) ? "root" : "user" + AccountRegistry.path(user) + user.displayName());
+        return Arn.ofIam(
+                account,
+                AccountRegistry.isRoot(user) ? "root" : "user" + AccountRegistry.path(user) + user.displayName());
     }
 
     static void write(XmlWriter xml, User user) {
@@ -81,8 +83,9 @@ final class UserActions {
     private static CompletableFuture<List<User>> visible(IamRequest request) {
         return request.users()
                 .members(request.account().id(), IdentityPolicies.NONE::storedIn)
-                .thenApply(members ->
-                        members.stream().filter(user -> !AccountRegistry.isRoot(user)).toList());
+                .thenApply(members -> members.stream()
+                        .filter(user -> !AccountRegistry.isRoot(user))
+                        .toList());
     }
 
     private static CompletableFuture<Response> create(IamRequest request) {
@@ -157,7 +160,10 @@ final class UserActions {
                             entry(xml, "UsersQuota", AccountRegistry.Limit.USERS.of(account));
                             entry(xml, "GroupsQuota", AccountRegistry.Limit.GROUPS.of(account));
                             entry(xml, "RolesQuota", AccountRegistry.Limit.ROLES.of(account));
-                            entry(xml, "AccessKeysPerUserQuota", AccountRegistry.Limit.ACCESS_KEYS_PER_USER.of(account));
+                            entry(
+                                    xml,
+                                    "AccessKeysPerUserQuota",
+                                    AccountRegistry.Limit.ACCESS_KEYS_PER_USER.of(account));
                             xml.end("SummaryMap");
                         }));
     }

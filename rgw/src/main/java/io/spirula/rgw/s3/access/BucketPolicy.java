@@ -38,7 +38,9 @@ public final class BucketPolicy {
 
     public static CompletableFuture<Response> delete(RequestContext call) {
         return call.updateBucket(
-                204, bucket -> bucket.withDocument(Authorizer.POLICY, null).withDocument(Authorizer.POLICY_BINDS_OWNER, null));
+                204,
+                bucket ->
+                        bucket.withDocument(Authorizer.POLICY, null).withDocument(Authorizer.POLICY_BINDS_OWNER, null));
     }
 
     /** Tells whether the ACL or the policy opens the bucket to the public. */

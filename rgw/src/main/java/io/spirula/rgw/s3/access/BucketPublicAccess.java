@@ -33,7 +33,8 @@ public final class BucketPublicAccess {
                     isOn(document, "IgnorePublicAcls"),
                     isOn(document, "BlockPublicPolicy"),
                     isOn(document, "RestrictPublicBuckets"));
-            return call.updateBucket(200, bucket -> bucket.withDocument(Authorizer.PUBLIC_ACCESS_BLOCK, block.toString()));
+            return call.updateBucket(
+                    200, bucket -> bucket.withDocument(Authorizer.PUBLIC_ACCESS_BLOCK, block.toString()));
         });
     }
 

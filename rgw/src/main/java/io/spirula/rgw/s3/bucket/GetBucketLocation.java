@@ -2,8 +2,8 @@ package io.spirula.rgw.s3.bucket;
 
 import io.spirula.rgw.message.Response;
 import io.spirula.rgw.operation.RequestContext;
-import io.spirula.rgw.operation.XmlResponses;
 import io.spirula.rgw.operation.S3Operation;
+import io.spirula.rgw.operation.XmlResponses;
 import java.util.concurrent.CompletableFuture;
 
 /** Returns the bucket's region. It is empty for the region us-east-1, as from Amazon S3. */

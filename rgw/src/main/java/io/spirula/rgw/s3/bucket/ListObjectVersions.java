@@ -6,11 +6,11 @@ import io.spirula.rgw.gateway.ObjectVersion;
 import io.spirula.rgw.message.QueryParameters;
 import io.spirula.rgw.message.Response;
 import io.spirula.rgw.message.S3Exception;
-import io.spirula.rgw.operation.RequestContext;
-import io.spirula.rgw.operation.XmlResponses;
 import io.spirula.rgw.operation.NumberParser;
-import io.spirula.rgw.operation.S3Operation;
 import io.spirula.rgw.operation.OwnerDisplayNames;
+import io.spirula.rgw.operation.RequestContext;
+import io.spirula.rgw.operation.S3Operation;
+import io.spirula.rgw.operation.XmlResponses;
 import io.spirula.rgw.xml.XmlWriter;
 import java.util.concurrent.CompletableFuture;
 
@@ -36,27 +36,29 @@ public final class ListObjectVersions implements S3Operation {
                 max);
         return call.objects()
                 .listVersions(range)
-                .thenCompose(page -> OwnerDisplayNames.find(call.users(), page.owners()).thenApply(owners -> {
-                    XmlWriter xml = XmlWriter.s3("ListVersionsResult")
-                            .reserve(ListObjects.expectedBytes(page, true))
-                            .text("Name", call.bucket().name());
-                    text.text(xml, "Prefix", prefix);
-                    text.text(xml, "KeyMarker", keyMarker);
-                    xml.text("VersionIdMarker", versionMarker);
-                    if (page.truncated()) {
-                        text.text(xml, "NextKeyMarker", page.last().utf8());
-                        xml.optional("NextVersionIdMarker", page.lastVersion());
-                    }
-                    xml.text("MaxKeys", max);
-                    text.options(xml, delimiter);
-                    xml.text("IsTruncated", page.truncated());
-                    page.entries().forEach(entry -> write(xml, text, owners, entry));
-                    text.commonPrefixes(xml, page.prefixes());
-                    return XmlResponses.xml(xml.end("ListVersionsResult"));
-                }));
+                .thenCompose(page -> OwnerDisplayNames.find(call.users(), page.owners())
+                        .thenApply(owners -> {
+                            XmlWriter xml = XmlWriter.s3("ListVersionsResult")
+                                    .reserve(ListObjects.expectedBytes(page, true))
+                                    .text("Name", call.bucket().name());
+                            text.text(xml, "Prefix", prefix);
+                            text.text(xml, "KeyMarker", keyMarker);
+                            xml.text("VersionIdMarker", versionMarker);
+                            if (page.truncated()) {
+                                text.text(xml, "NextKeyMarker", page.last().utf8());
+                                xml.optional("NextVersionIdMarker", page.lastVersion());
+                            }
+                            xml.text("MaxKeys", max);
+                            text.options(xml, delimiter);
+                            xml.text("IsTruncated", page.truncated());
+                            page.entries().forEach(entry -> write(xml, text, owners, entry));
+                            text.commonPrefixes(xml, page.prefixes());
+                            return XmlResponses.xml(xml.end("ListVersionsResult"));
+                        }));
     }
 
-    private static void write(XmlWriter xml, ListingKeyEncoding text, OwnerDisplayNames owners, ObjectListing.Entry entry) {
+    private static void write(
+            XmlWriter xml, ListingKeyEncoding text, OwnerDisplayNames owners, ObjectListing.Entry entry) {
         ObjectVersion.Summary version = entry.summary();
         String element = version.deleteMarker() ? "DeleteMarker" : "Version";
         xml.start(element);

@@ -6,10 +6,10 @@ import io.spirula.rgw.gateway.ObjectVersion;
 import io.spirula.rgw.message.QueryParameters;
 import io.spirula.rgw.message.Response;
 import io.spirula.rgw.message.S3Exception;
-import io.spirula.rgw.operation.RequestContext;
-import io.spirula.rgw.operation.XmlResponses;
 import io.spirula.rgw.operation.NumberParser;
+import io.spirula.rgw.operation.RequestContext;
 import io.spirula.rgw.operation.S3Operation;
+import io.spirula.rgw.operation.XmlResponses;
 import io.spirula.rgw.s3.bucket.ListingPage.Selection;
 import io.spirula.rgw.xml.XmlWriter;
 import java.nio.charset.StandardCharsets;
@@ -56,7 +56,8 @@ public final class ListObjects implements S3Operation {
         String after = second
                 ? token == null || token.isEmpty() ? query.get("start-after", "") : decode(token)
                 : query.get("marker", "");
-        ObjectListing.Range range = new ObjectListing.Range(Bytes.of(prefix), Bytes.of(delimiter), Bytes.of(after), null, max);
+        ObjectListing.Range range =
+                new ObjectListing.Range(Bytes.of(prefix), Bytes.of(delimiter), Bytes.of(after), null, max);
         boolean withOwner = !second || "true".equalsIgnoreCase(query.get("fetch-owner"));
         Selection selection = new Selection(call.bucket().id(), range, text, withOwner);
         return cache.find(selection, call.objects(), call.users()).thenApply(page -> {

@@ -1,7 +1,7 @@
 package io.spirula.rgw.s3.bucket;
 
-import io.spirula.rgw.gateway.ObjectListing;
 import io.spirula.rgw.gateway.BucketObjects;
+import io.spirula.rgw.gateway.ObjectListing;
 import io.spirula.rgw.gateway.UserRegistry;
 import io.spirula.rgw.operation.OwnerDisplayNames;
 import io.spirula.rgw.s3.bucket.ListingPage.Selection;
@@ -103,7 +103,8 @@ final class ListingCache {
 
         private CompletableFuture<ListingPage> prepare(Selection selection, ObjectListing listing, int ahead) {
             boolean unchanged = see(listing.revisions());
-            CompletableFuture<OwnerDisplayNames> found = OwnerDisplayNames.find(users, selection.withOwner() ? listing.owners() : List.of());
+            CompletableFuture<OwnerDisplayNames> found =
+                    OwnerDisplayNames.find(users, selection.withOwner() ? listing.owners() : List.of());
             if (unchanged && listing.truncated() && ahead > 0) {
                 readAhead(selection.behind(listing.last()), ahead, listing.revisions());
                 // The OSD can read while this page is written. Its request leaves after two tasks of the reactor: the

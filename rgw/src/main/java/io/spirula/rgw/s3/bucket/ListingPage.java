@@ -16,7 +16,8 @@ import java.util.concurrent.CompletableFuture;
  * @param count the number of entries and common prefixes
  * @param last the last key or common prefix
  */
-record ListingPage(Bytes xml, int count, boolean truncated, Bytes last, OwnerDisplayNames owners, Set<TableRevision> revisions) {
+record ListingPage(
+        Bytes xml, int count, boolean truncated, Bytes last, OwnerDisplayNames owners, Set<TableRevision> revisions) {
     private static final Bytes BEFORE_KEY = Bytes.of("<Contents><Key>");
     private static final Bytes BEFORE_TIME = Bytes.of("</Key><LastModified>");
     private static final Bytes AFTER_TIME = Bytes.of("</LastModified>");

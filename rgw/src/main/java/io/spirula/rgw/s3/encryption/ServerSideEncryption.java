@@ -1,13 +1,13 @@
 package io.spirula.rgw.s3.encryption;
 
 import io.spirula.common.encoding.Bytes;
-import io.spirula.rgw.crypt.DataKey;
 import io.spirula.rgw.crypt.ConfiguredKmsKeys;
-import io.spirula.rgw.gateway.ObjectAttributeNames;
+import io.spirula.rgw.crypt.DataKey;
 import io.spirula.rgw.gateway.Bucket;
+import io.spirula.rgw.gateway.MultipartUpload;
+import io.spirula.rgw.gateway.ObjectAttributeNames;
 import io.spirula.rgw.gateway.ObjectGateway;
 import io.spirula.rgw.gateway.ObjectVersion;
-import io.spirula.rgw.gateway.MultipartUpload;
 import io.spirula.rgw.message.Headers;
 import io.spirula.rgw.message.Response;
 import io.spirula.rgw.message.S3Error;

@@ -26,8 +26,8 @@ public final class BucketLifecycle {
     /** Returns the rules and the minimum size for transitions. Terraform waits until it reads the one it has sent. */
     public static CompletableFuture<Response> get(RequestContext call) {
         return DOCUMENT.get(call)
-                .thenApply(response ->
-                        response.withOptional(TransitionMinimumSize.HEADER, call.bucket().document(TransitionMinimumSize.HEADER)));
+                .thenApply(response -> response.withOptional(
+                        TransitionMinimumSize.HEADER, call.bucket().document(TransitionMinimumSize.HEADER)));
     }
 
     /** Replaces the rules. Those without an ID get one. */
@@ -59,6 +59,7 @@ public final class BucketLifecycle {
             RequestContext call, int status, @Nullable String rules, @Nullable String minimum) {
         return call.updateBucket(
                 status,
-                bucket -> bucket.withDocument(DOCUMENT.name(), rules).withDocument(TransitionMinimumSize.HEADER, minimum));
+                bucket -> bucket.withDocument(DOCUMENT.name(), rules)
+                        .withDocument(TransitionMinimumSize.HEADER, minimum));
     }
 }

@@ -1,14 +1,14 @@
 package io.spirula.rgw.s3.lock;
 
-import io.spirula.rgw.gateway.ObjectAttributeNames;
 import io.spirula.rgw.gateway.Bucket;
+import io.spirula.rgw.gateway.ObjectAttributeNames;
 import io.spirula.rgw.gateway.ObjectVersion;
 import io.spirula.rgw.message.Enums;
 import io.spirula.rgw.message.Headers;
 import io.spirula.rgw.message.Response;
 import io.spirula.rgw.message.S3Error;
-import io.spirula.rgw.operation.RequestContext;
 import io.spirula.rgw.operation.EventHoldDuration;
+import io.spirula.rgw.operation.RequestContext;
 import io.spirula.rgw.policy.Action;
 import io.spirula.rgw.xml.XmlWriter;
 import java.time.Instant;
@@ -26,8 +26,9 @@ public final class ObjectLock {
     public static Map<String, String> attributes(RequestContext call) {
         Headers headers = call.headers();
         String mode = headers.get(Retention.MODE);
-        boolean hasEnd =
-                headers.has(Retention.UNTIL) || headers.has(Retention.EVENT_HOLD) || EventHoldDuration.of(headers) != null;
+        boolean hasEnd = headers.has(Retention.UNTIL)
+                || headers.has(Retention.EVENT_HOLD)
+                || EventHoldDuration.of(headers) != null;
         String hold = headers.get(HEADER + "legal-hold");
         if (mode != null || hasEnd || hold != null) {
             requireLocks(call);

@@ -97,7 +97,8 @@ record Retention(
         attributes.put(ObjectAttributeNames.RETAIN_UNTIL, XmlWriter.time(until));
         if (hold != null || released) {
             attributes.put(
-                    ObjectAttributeNames.EVENT_HOLD, hold == null ? OFF : hold.period().toString());
+                    ObjectAttributeNames.EVENT_HOLD,
+                    hold == null ? OFF : hold.period().toString());
         }
         return attributes;
     }
@@ -106,7 +107,10 @@ record Retention(
     static ObjectVersion set(ObjectVersion version, @Nullable Retention retention) {
         Map<String, String> values = retention == null ? Map.of() : retention.attributes();
         ObjectVersion result = version;
-        for (String name : List.of(ObjectAttributeNames.RETENTION_MODE, ObjectAttributeNames.RETAIN_UNTIL, ObjectAttributeNames.EVENT_HOLD)) {
+        for (String name : List.of(
+                ObjectAttributeNames.RETENTION_MODE,
+                ObjectAttributeNames.RETAIN_UNTIL,
+                ObjectAttributeNames.EVENT_HOLD)) {
             result = result.withAttribute(name, values.get(name));
         }
         return result;

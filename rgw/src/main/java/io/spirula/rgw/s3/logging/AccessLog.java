@@ -8,8 +8,8 @@ import io.spirula.rgw.message.Response;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.message.S3Exception;
 import io.spirula.rgw.message.UriEncoding;
-import io.spirula.rgw.operation.RequestContext;
 import io.spirula.rgw.operation.EventCauses;
+import io.spirula.rgw.operation.RequestContext;
 import io.spirula.rgw.policy.Action;
 import io.spirula.rgw.stream.Failures;
 import io.spirula.rgw.xml.ErrorDocument;
@@ -64,7 +64,10 @@ public record AccessLog(LogObjectWriter objects) {
      * response. Other records are written after the response was made, and may be lost.
      */
     public CompletableFuture<Response> record(
-            RequestContext call, @Nullable Action action, String subresource, Supplier<CompletableFuture<Response>> request) {
+            RequestContext call,
+            @Nullable Action action,
+            String subresource,
+            Supplier<CompletableFuture<Response>> request) {
         Bucket source = call.found();
         LoggingConfiguration log = source == null ? null : LoggingConfiguration.of(source);
         if (source == null || log == null) {
@@ -87,7 +90,10 @@ public record AccessLog(LogObjectWriter objects) {
      * @param headers returns the headers that tell the ETag and the version of the result
      */
     public <T> CompletableFuture<T> recordChange(
-            RequestContext call, String operation, Supplier<CompletableFuture<T>> request, Function<T, Headers> headers) {
+            RequestContext call,
+            String operation,
+            Supplier<CompletableFuture<T>> request,
+            Function<T, Headers> headers) {
         Bucket source = call.bucket();
         LoggingConfiguration log = LoggingConfiguration.of(source);
         String key = call.key().utf8();

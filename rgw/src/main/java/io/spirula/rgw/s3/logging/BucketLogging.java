@@ -12,7 +12,9 @@ import java.time.Instant;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** Reads and replaces the configuration of a bucket's log, and flushes its pending records to a log object on request. */
+/**
+ * Reads and replaces the configuration of a bucket's log, and flushes its pending records to a log object on request.
+ */
 public final class BucketLogging {
     private static final String ROOT = LoggingConfiguration.ROOT;
     private static final int MAX_PREFIX_BYTES = 512;

@@ -256,7 +256,9 @@ public final class LogObjectWriter {
         return gateway.buckets().each(source -> rollAndPause(source, reactor));
     }
 
-    /** Flushes a bucket's due records, and pauses in proportion to the time it took, so that requests keep most of it. */
+    /**
+     * Flushes a bucket's due records, and pauses in proportion to the time it took, so that requests keep most of it.
+     */
     private CompletableFuture<Void> rollAndPause(Bucket source, Reactor reactor) {
         if (source.document(LoggingConfiguration.DOCUMENT) == null) {
             return CompletableFuture.allOf();

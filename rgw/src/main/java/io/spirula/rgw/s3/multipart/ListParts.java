@@ -1,16 +1,16 @@
 package io.spirula.rgw.s3.multipart;
 
-import io.spirula.rgw.gateway.Part;
 import io.spirula.rgw.gateway.MultipartUpload;
 import io.spirula.rgw.gateway.MultipartUploads;
+import io.spirula.rgw.gateway.Part;
 import io.spirula.rgw.message.QueryParameters;
 import io.spirula.rgw.message.Response;
 import io.spirula.rgw.message.S3Error;
-import io.spirula.rgw.operation.RequestContext;
-import io.spirula.rgw.operation.XmlResponses;
 import io.spirula.rgw.operation.NumberParser;
-import io.spirula.rgw.operation.S3Operation;
 import io.spirula.rgw.operation.OwnerDisplayNames;
+import io.spirula.rgw.operation.RequestContext;
+import io.spirula.rgw.operation.S3Operation;
+import io.spirula.rgw.operation.XmlResponses;
 import io.spirula.rgw.policy.AccessControlList;
 import io.spirula.rgw.policy.Action;
 import io.spirula.rgw.xml.XmlWriter;
@@ -25,7 +25,8 @@ public final class ListParts implements S3Operation {
     public CompletableFuture<Response> run(RequestContext call) {
         QueryParameters query = call.query();
         int max = NumberParser.upTo(query.get("max-parts"), "max-parts", MAX);
-        int after = NumberParser.between(query.get("part-number-marker", "0"), "part-number-marker", 0, Integer.MAX_VALUE);
+        int after =
+                NumberParser.between(query.get("part-number-marker", "0"), "part-number-marker", 0, Integer.MAX_VALUE);
         String id = query.get("uploadId", "");
         MultipartUploads uploads = call.objects().uploads();
         CompletableFuture<MultipartUpload> found = uploads.find(call.key(), id).exceptionallyCompose(error -> {

@@ -2,13 +2,13 @@ package io.spirula.rgw.s3.multipart;
 
 import io.spirula.rgw.checksum.ChecksumAlgorithm;
 import io.spirula.rgw.checksum.ChecksummedBody;
-import io.spirula.rgw.gateway.Part;
 import io.spirula.rgw.gateway.MultipartUploads;
+import io.spirula.rgw.gateway.Part;
 import io.spirula.rgw.message.Response;
-import io.spirula.rgw.operation.RequestContext;
-import io.spirula.rgw.operation.XmlResponses;
 import io.spirula.rgw.operation.NumberParser;
+import io.spirula.rgw.operation.RequestContext;
 import io.spirula.rgw.operation.S3Operation;
+import io.spirula.rgw.operation.XmlResponses;
 import io.spirula.rgw.s3.encryption.ServerSideEncryption;
 import io.spirula.rgw.s3.object.ChecksumHeaders;
 import java.util.concurrent.CompletableFuture;

@@ -61,8 +61,9 @@ public final class BucketNotification {
                                             S3Error.INVALID_ARGUMENT.throwIfNull(topic, "The topic does not exist."))
                                     .thenAccept(topic -> {
                                         TopicAccess.requirePublish(call, topic);
-                                        owners.add(UriEncoding.encode(topic.arn().toString()) + "="
-                                                + UriEncoding.encode(topic.owner()));
+                                        owners.add(
+                                                UriEncoding.encode(topic.arn().toString()) + "="
+                                                        + UriEncoding.encode(topic.owner()));
                                     }))
                     .thenCompose(x -> call.updateBucket(
                             200,

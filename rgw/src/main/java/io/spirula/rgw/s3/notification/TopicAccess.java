@@ -2,8 +2,8 @@ package io.spirula.rgw.s3.notification;
 
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.notification.Topic;
-import io.spirula.rgw.operation.RequestContext;
 import io.spirula.rgw.operation.ConditionContextBuilder;
+import io.spirula.rgw.operation.RequestContext;
 import io.spirula.rgw.policy.Action;
 import io.spirula.rgw.policy.Arn;
 import io.spirula.rgw.policy.PolicyDecision;

@@ -50,7 +50,9 @@ public final class TopicOperations {
         S3Error.ACCESS_DENIED.throwIf(call.user() == null);
         String name = form.get("Action", "");
         S3Error.INVALID_ACTION.throwIf(name.isEmpty());
-        return S3Error.NOT_IMPLEMENTED.throwIfNull(HANDLERS.get(name)).run(call, form, new TopicRegistry(call.gateway()));
+        return S3Error.NOT_IMPLEMENTED
+                .throwIfNull(HANDLERS.get(name))
+                .run(call, form, new TopicRegistry(call.gateway()));
     }
 
     /** Creates a topic, or changes the attributes of the sender's topic with this name. */

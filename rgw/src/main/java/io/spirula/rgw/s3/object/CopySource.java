@@ -4,8 +4,8 @@ import io.spirula.common.encoding.Bytes;
 import io.spirula.rgw.checksum.ChecksumAlgorithm;
 import io.spirula.rgw.checksum.ChecksummedBody;
 import io.spirula.rgw.gateway.Bucket;
-import io.spirula.rgw.gateway.ObjectVersion;
 import io.spirula.rgw.gateway.BucketObjects;
+import io.spirula.rgw.gateway.ObjectVersion;
 import io.spirula.rgw.gateway.Versioning;
 import io.spirula.rgw.message.Headers;
 import io.spirula.rgw.message.Response;
@@ -22,7 +22,11 @@ import org.jspecify.annotations.Nullable;
 
 /** The version that a copy reads: the header x-amz-copy-source. */
 public record CopySource(
-        BucketObjects objects, Bucket bucket, Bytes key, @Nullable String versionId, ObjectVersion version) {
+        BucketObjects objects,
+        Bucket bucket,
+        Bytes key,
+        @Nullable String versionId,
+        ObjectVersion version) {
     private static final String HEADER = "x-amz-copy-source";
 
     /**

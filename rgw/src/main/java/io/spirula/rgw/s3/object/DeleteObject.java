@@ -1,7 +1,7 @@
 package io.spirula.rgw.s3.object;
 
-import io.spirula.rgw.gateway.ObjectVersion;
 import io.spirula.rgw.gateway.BucketObjects.Deleted;
+import io.spirula.rgw.gateway.ObjectVersion;
 import io.spirula.rgw.message.Headers;
 import io.spirula.rgw.message.Response;
 import io.spirula.rgw.message.S3Error;

@@ -1,7 +1,7 @@
 package io.spirula.rgw.s3.object;
 
-import io.spirula.rgw.gateway.ObjectVersion;
 import io.spirula.rgw.gateway.MultipartUpload;
+import io.spirula.rgw.gateway.ObjectVersion;
 import io.spirula.rgw.lifecycle.LifecycleConfiguration;
 import io.spirula.rgw.lifecycle.LifecycleConfiguration.Expiry;
 import io.spirula.rgw.message.Headers;

@@ -7,8 +7,8 @@ import io.spirula.rgw.message.Headers;
 import io.spirula.rgw.message.Response;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.message.S3Exception;
-import io.spirula.rgw.operation.RequestContext;
 import io.spirula.rgw.operation.NumberParser;
+import io.spirula.rgw.operation.RequestContext;
 import io.spirula.rgw.operation.S3Operation;
 import io.spirula.rgw.s3.encryption.ServerSideEncryption;
 import io.spirula.rgw.stream.ByteSource;
@@ -36,8 +36,8 @@ public final class GetObject implements S3Operation {
             S3Error.INVALID_REQUEST.throwIf(call.headers().has("range"), "A request cannot name a range and a part.");
             return call.objects()
                     .parts(call.key(), version)
-                    .thenCompose(
-                            parts -> part(call, version, parts, NumberParser.between(partNumber, "partNumber", 1, 10_000)));
+                    .thenCompose(parts ->
+                            part(call, version, parts, NumberParser.between(partNumber, "partNumber", 1, 10_000)));
         }
         String header = call.headers().get("range");
         ByteRange range =
@@ -81,7 +81,8 @@ public final class GetObject implements S3Operation {
         return time != null && time.getEpochSecond() == version.modified().getEpochSecond();
     }
 
-    private static CompletableFuture<Response> part(RequestContext call, ObjectVersion version, List<Part> parts, int number) {
+    private static CompletableFuture<Response> part(
+            RequestContext call, ObjectVersion version, List<Part> parts, int number) {
         if (parts.isEmpty()) {
             S3Error.INVALID_PART.throwIf(number != 1);
             return respond(call, version, version.size() == 0 ? null : new ByteRange(0, version.size()))
@@ -109,7 +110,8 @@ public final class GetObject implements S3Operation {
         return response;
     }
 
-    private static CompletableFuture<Response> respond(RequestContext call, ObjectVersion version, @Nullable ByteRange range) {
+    private static CompletableFuture<Response> respond(
+            RequestContext call, ObjectVersion version, @Nullable ByteRange range) {
         long from = range == null ? 0 : range.from();
         long length = range == null ? version.size() : range.length();
         boolean head = call.request().method().equals("HEAD");

@@ -5,10 +5,10 @@ import io.spirula.rgw.gateway.Part;
 import io.spirula.rgw.message.Headers;
 import io.spirula.rgw.message.Response;
 import io.spirula.rgw.message.S3Exception;
-import io.spirula.rgw.operation.RequestContext;
-import io.spirula.rgw.operation.XmlResponses;
 import io.spirula.rgw.operation.NumberParser;
+import io.spirula.rgw.operation.RequestContext;
 import io.spirula.rgw.operation.S3Operation;
+import io.spirula.rgw.operation.XmlResponses;
 import io.spirula.rgw.s3.encryption.ServerSideEncryption;
 import io.spirula.rgw.xml.XmlWriter;
 import java.util.Arrays;
@@ -40,7 +40,8 @@ public final class GetObjectAttributes implements S3Operation {
                     if (wanted.contains("ETag")) {
                         xml.text("ETag", version.etag());
                     }
-                    if (wanted.contains("Checksum") && !ChecksumHeaders.of(version).isEmpty()) {
+                    if (wanted.contains("Checksum")
+                            && !ChecksumHeaders.of(version).isEmpty()) {
                         xml.start("Checksum");
                         ChecksumHeaders.write(xml, version);
                         xml.end("Checksum");

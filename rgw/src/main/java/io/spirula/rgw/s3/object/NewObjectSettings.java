@@ -19,8 +19,8 @@ public record NewObjectSettings(AccessControlList acl, ServerSideEncryption encr
     /** Reads the headers of a request. Fails if the bucket refuses the ACL, or if the key is not available. */
     public static CompletableFuture<NewObjectSettings> of(RequestContext call) {
         return RequestedAcl.ofUpload(call)
-                .thenCompose(acl ->
-                        ServerSideEncryption.ofUpload(call).thenApply(encryption -> new NewObjectSettings(acl, encryption)));
+                .thenCompose(acl -> ServerSideEncryption.ofUpload(call)
+                        .thenApply(encryption -> new NewObjectSettings(acl, encryption)));
     }
 
     /** Returns a new map with the object's locks, tags and encryption. */

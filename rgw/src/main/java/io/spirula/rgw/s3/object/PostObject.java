@@ -7,10 +7,10 @@ import io.spirula.rgw.message.Headers;
 import io.spirula.rgw.message.Request;
 import io.spirula.rgw.message.Response;
 import io.spirula.rgw.message.UriEncoding;
-import io.spirula.rgw.operation.RequestContext;
 import io.spirula.rgw.operation.EventCauses;
-import io.spirula.rgw.operation.XmlResponses;
+import io.spirula.rgw.operation.RequestContext;
 import io.spirula.rgw.operation.S3Operation;
+import io.spirula.rgw.operation.XmlResponses;
 import io.spirula.rgw.s3.tagging.TagSet;
 import io.spirula.rgw.xml.RequestXmlSchema;
 import io.spirula.rgw.xml.XmlElement;
@@ -43,7 +43,8 @@ public final class PostObject implements S3Operation {
                     headers.add("x-amz-tagging", text == null ? "" : text);
                 }
                 case "key" -> headers.add(name, value);
-                case "success_action_redirect", "redirect" -> headers.add(name, UriEncoding.toAscii(Headers.encode(value)));
+                case "success_action_redirect", "redirect" ->
+                    headers.add(name, UriEncoding.toAscii(Headers.encode(value)));
                 default -> headers.add(name, Headers.encode(value));
             }
         });

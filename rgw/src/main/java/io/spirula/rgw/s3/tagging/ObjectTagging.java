@@ -4,10 +4,10 @@ import io.spirula.rgw.gateway.ObjectAttributeNames;
 import io.spirula.rgw.gateway.ObjectVersion;
 import io.spirula.rgw.message.Headers;
 import io.spirula.rgw.message.Response;
-import io.spirula.rgw.operation.RequestContext;
-import io.spirula.rgw.operation.XmlResponses;
 import io.spirula.rgw.operation.ObjectSettingOperation;
+import io.spirula.rgw.operation.RequestContext;
 import io.spirula.rgw.operation.S3Operation;
+import io.spirula.rgw.operation.XmlResponses;
 import io.spirula.rgw.xml.XmlElement;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -15,7 +15,8 @@ import org.jspecify.annotations.Nullable;
 /** Reads, replaces and removes the tags of objects. */
 public final class ObjectTagging {
     /** Replaces the tags. */
-    public static final S3Operation PUT = new ObjectSettingOperation("Tagging", ObjectTagging::toHeaders, ObjectTagging::put);
+    public static final S3Operation PUT =
+            new ObjectSettingOperation("Tagging", ObjectTagging::toHeaders, ObjectTagging::put);
 
     private static final String HEADER = "x-amz-tagging";
 

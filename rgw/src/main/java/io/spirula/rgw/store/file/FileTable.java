@@ -6,9 +6,9 @@ import io.spirula.common.encoding.Encoder;
 import io.spirula.rgw.store.Cell;
 import io.spirula.rgw.store.NameValidator;
 import io.spirula.rgw.store.RowChange;
-import io.spirula.rgw.store.TableSection;
 import io.spirula.rgw.store.StoreException;
 import io.spirula.rgw.store.Table;
+import io.spirula.rgw.store.TableSection;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -109,7 +109,8 @@ record FileTable(String name, TableKeys keys, FileStore store) implements Table 
     }
 
     @Override
-    public CompletableFuture<Page> scanUpTo(TableSection section, Bytes fromRow, Bytes fromColumn, Bytes lastRow, int max) {
+    public CompletableFuture<Page> scanUpTo(
+            TableSection section, Bytes fromRow, Bytes fromColumn, Bytes lastRow, int max) {
         Bytes nextRow = Bytes.concat(List.of(lastRow, Bytes.zeros(1)));
         return scanKeys(
                 keys.entry(fromRow, new Cell(section, fromColumn)), keys.entry(nextRow, new Cell(section)), max);

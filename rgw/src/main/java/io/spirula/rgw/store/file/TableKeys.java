@@ -2,8 +2,8 @@ package io.spirula.rgw.store.file;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.rgw.store.Cell;
-import io.spirula.rgw.store.TableSection;
 import io.spirula.rgw.store.Table;
+import io.spirula.rgw.store.TableSection;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 

@@ -22,7 +22,10 @@ final class OmapChange {
 
     final Map<Bytes, Bytes> values = new HashMap<>();
     final Set<Bytes> removed = new HashSet<>();
-    /** The change of the shard's {@link ShardTally#weight}, too high if the caller does not say which values it replaces. */
+    /**
+     * The change of the shard's {@link ShardTally#weight}, too high if the caller does not say which values it
+     * replaces.
+     */
     final long weight;
 
     /** The size of all values together. */

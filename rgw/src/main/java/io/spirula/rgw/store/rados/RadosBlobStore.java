@@ -62,8 +62,8 @@ record RadosBlobStore(RadosStoreContext context, Supplier<CompletableFuture<Asyn
     @Override
     public CompletableFuture<Void> remove(String id, long pieces) {
         NameValidator.check(id);
-        Function<Long, CompletableFuture<?>> remove = index ->
-                operate(object(id, index), new WriteOperation().remove()).exceptionallyCompose(RadosBlobStore::doneIfGone);
+        Function<Long, CompletableFuture<?>> remove = index -> operate(object(id, index), new WriteOperation().remove())
+                .exceptionallyCompose(RadosBlobStore::doneIfGone);
         return context.call(() -> Loop.inBatches(LongStream.range(0, pieces).iterator(), PARALLEL_REMOVALS, remove));
     }
 

@@ -23,8 +23,9 @@ import org.slf4j.LoggerFactory;
 /**
  * Sends notices between gateways with RADOS watch/notify on one object, which all gateways watch.
  *
- * <p>The cluster waits for the replies of all watches, and ends one that has been silent for {@link #LIFE}. A gateway trusts its cache only for a shorter time after its watch was last confirmed. So when a notice has been sent,
- * every gateway has received it or knows that it may have missed some.
+ * <p>The cluster waits for the replies of all watches, and ends one that has been silent for {@link #LIFE}. A gateway
+ * trusts its cache only for a shorter time after its watch was last confirmed. So when a notice has been sent, every
+ * gateway has received it or knows that it may have missed some.
  */
 final class RadosNotifier implements GatewayNotifier {
     private static final Logger LOG = LoggerFactory.getLogger(RadosNotifier.class);

@@ -11,9 +11,9 @@ import io.spirula.librados.Rados;
 import io.spirula.librados.RadosEnvironment;
 import io.spirula.librados.RadosInternals;
 import io.spirula.rgw.store.BlobStore;
+import io.spirula.rgw.store.GatewayNotifier;
 import io.spirula.rgw.store.GatewayStore;
 import io.spirula.rgw.store.NameValidator;
-import io.spirula.rgw.store.GatewayNotifier;
 import io.spirula.rgw.store.StorageClassPlacement;
 import io.spirula.rgw.store.StoreException;
 import io.spirula.rgw.store.Table;
@@ -29,8 +29,8 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * The storage driver on a cluster, Spirula's or upstream Ceph's. It runs on the reactor of the given client, and starts no
- * thread. Several gateways can use the same cluster.
+ * The storage driver on a cluster, Spirula's or upstream Ceph's. It runs on the reactor of the given client, and starts
+ * no thread. Several gateways can use the same cluster.
  */
 public final class RadosStore implements GatewayStore {
     private static final int KNOWN_TABLES = 10_000;
@@ -52,7 +52,9 @@ public final class RadosStore implements GatewayStore {
         this.context = context;
         this.pools = pools;
         this.notices = new RadosNotifier(
-                pool(GatewayPools.CONTROL), context.reactor(), context.resharder().background());
+                pool(GatewayPools.CONTROL),
+                context.reactor(),
+                context.resharder().background());
     }
 
     /**
@@ -65,7 +67,8 @@ public final class RadosStore implements GatewayStore {
             Rados rados, RadosEnvironment environment, RadosStoreSettings settings) {
         AsyncRados async = rados.async();
         Resharder resharder = new Resharder(environment.reactor(), environment.random(), settings);
-        RadosStoreContext context = new RadosStoreContext(environment.reactor(), environment.random(), settings, resharder);
+        RadosStoreContext context =
+                new RadosStoreContext(environment.reactor(), environment.random(), settings, resharder);
         Map<String, AsyncIoCtx> pools = new HashMap<>();
         List<String> names = List.of(GatewayPools.META, GatewayPools.INDEX, GatewayPools.DATA, GatewayPools.CONTROL);
         Function<String, CompletableFuture<?>> open = name -> async.ioCtx(name)
@@ -119,7 +122,8 @@ public final class RadosStore implements GatewayStore {
     @Override
     public void requireSpace(String table, String place) {
         OsdMap map = osdMap.get();
-        for (String name : List.of(GatewayPools.ofTable(table), StorageClassPlacement.poolOfPlace(place, GatewayPools.DATA))) {
+        for (String name :
+                List.of(GatewayPools.ofTable(table), StorageClassPlacement.poolOfPlace(place, GatewayPools.DATA))) {
             PgPool pool = map.pool(map.poolId(name));
             if (pool != null && pool.has(PoolFlag.FULL)) {
                 throw new StoreException.Full("the pool '" + name + "' is full");

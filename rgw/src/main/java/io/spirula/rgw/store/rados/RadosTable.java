@@ -3,9 +3,9 @@ package io.spirula.rgw.store.rados;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.rgw.store.Cell;
 import io.spirula.rgw.store.RowChange;
-import io.spirula.rgw.store.TableSection;
 import io.spirula.rgw.store.StoreException;
 import io.spirula.rgw.store.Table;
+import io.spirula.rgw.store.TableSection;
 import io.spirula.rgw.stream.Attempt;
 import io.spirula.rgw.stream.Loop;
 import java.util.Collection;
@@ -65,7 +65,8 @@ record RadosTable(RadosStoreContext context, Supplier<ShardMap> map) implements 
     }
 
     @Override
-    public CompletableFuture<Page> scanUpTo(TableSection section, Bytes fromRow, Bytes fromColumn, Bytes lastRow, int max) {
+    public CompletableFuture<Page> scanUpTo(
+            TableSection section, Bytes fromRow, Bytes fromColumn, Bytes lastRow, int max) {
         return collect(section, fromRow, fromColumn, lastRow, max);
     }
 

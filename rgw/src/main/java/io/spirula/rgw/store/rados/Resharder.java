@@ -82,7 +82,8 @@ final class Resharder {
                         before -> pause().thenCompose(v -> progress(shards, shard, state))
                                 .thenApply(now -> now.equals(before) ? Optional.empty() : Optional.of(now)))
                 .thenCompose(v -> shards.objects().state(shard.object))
-                .thenCompose(found -> found.equals(state) ? takeOver(shards, shard, state) : ConditionalSteps.done(false));
+                .thenCompose(
+                        found -> found.equals(state) ? takeOver(shards, shard, state) : ConditionalSteps.done(false));
     }
 
     private CompletableFuture<Boolean> pause() {
@@ -167,25 +168,29 @@ final class Resharder {
     }
 
     private CompletableFuture<Boolean> splitUnlessSmall(ShardMap shards, Shard shard, Bytes row) {
-        return new ShardTallyReader(shards.objects(), random).shard(shard.object).thenCompose(sum -> {
-            ShardState state = sum.state();
-            return state.phase() == Phase.OPEN
-                            && state.covers(row)
-                            && sum.tally().weight() >= settings.shardBytes() / 4
-                    ? new ShardSplit(random, shards, shard).splitAt(state, row)
-                    : ConditionalSteps.done(false);
-        });
+        return new ShardTallyReader(shards.objects(), random)
+                .shard(shard.object)
+                .thenCompose(sum -> {
+                    ShardState state = sum.state();
+                    return state.phase() == Phase.OPEN
+                                    && state.covers(row)
+                                    && sum.tally().weight() >= settings.shardBytes() / 4
+                            ? new ShardSplit(random, shards, shard).splitAt(state, row)
+                            : ConditionalSteps.done(false);
+                });
     }
 
     private CompletableFuture<Boolean> splitIfLarge(ShardMap shards, Shard shard, long limit) {
-        return new ShardTallyReader(shards.objects(), random).shard(shard.object).thenCompose(sum -> {
-            long size = sum.tally().weight();
-            if (size < limit || sum.state().phase() != Phase.OPEN) {
-                shard.allowance = Math.max(limit / 64, (limit - size) / 4);
-                return ConditionalSteps.done(false);
-            }
-            return new ShardSplit(random, shards, shard).split(sum.state(), size, limit);
-        });
+        return new ShardTallyReader(shards.objects(), random)
+                .shard(shard.object)
+                .thenCompose(sum -> {
+                    long size = sum.tally().weight();
+                    if (size < limit || sum.state().phase() != Phase.OPEN) {
+                        shard.allowance = Math.max(limit / 64, (limit - size) / 4);
+                        return ConditionalSteps.done(false);
+                    }
+                    return new ShardSplit(random, shards, shard).split(sum.state(), size, limit);
+                });
     }
 
     /** Merges a shard with its neighbours as long as two of them together weigh less than {@code limit}. */
@@ -235,8 +240,9 @@ final class Resharder {
         background.start(
                 task,
                 () -> work.get()
-                        .exceptionallyCompose(
-                                error -> isHarmless(error) ? ConditionalSteps.done(false) : CompletableFuture.failedFuture(error)),
+                        .exceptionallyCompose(error -> isHarmless(error)
+                                ? ConditionalSteps.done(false)
+                                : CompletableFuture.failedFuture(error)),
                 afterwards);
     }
 

@@ -9,7 +9,8 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Reads the source shard of a split or a merge page by page: either its entries, including those of sections that this release does not know, or the log of their changes.
+ * Reads the source shard of a split or a merge page by page: either its entries, including those of sections that this
+ * release does not know, or the log of their changes.
  */
 final class ShardEntryReader {
     private static final int FIRST_PAGE = 64;
@@ -30,7 +31,8 @@ final class ShardEntryReader {
     private Bytes after;
     private int max = FIRST_PAGE;
 
-    private ShardEntryReader(ShardObjects objects, Bytes object, ShardState state, Bytes log, Bytes after, Bytes fromRow) {
+    private ShardEntryReader(
+            ShardObjects objects, Bytes object, ShardState state, Bytes log, Bytes after, Bytes fromRow) {
         this.objects = objects;
         this.object = object;
         this.state = state;

@@ -139,8 +139,8 @@ final class ShardMap {
     }
 
     /**
-     * Adds shards to the list. Does nothing if the first shard's state has changed, because the table may have been dropped and created again;
-     * then a gateway that finds the shards later adds them.
+     * Adds shards to the list. Does nothing if the first shard's state has changed, because the table may have been
+     * dropped and created again; then a gateway that finds the shards later adds them.
      */
     private CompletableFuture<Void> register(Map<Bytes, Bytes> found) {
         ShardState state = first().state;

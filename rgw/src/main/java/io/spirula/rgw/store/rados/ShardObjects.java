@@ -1,8 +1,8 @@
 package io.spirula.rgw.store.rados;
 
 import io.spirula.common.encoding.Bytes;
-import io.spirula.rgw.store.TableRevision;
 import io.spirula.rgw.store.StoreException;
+import io.spirula.rgw.store.TableRevision;
 import io.spirula.rgw.stream.Loop;
 import io.spirula.rgw.stream.Step;
 import java.util.Collection;

@@ -10,7 +10,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /**
- * A read or write of one row. Routes it to the row's shard, and retries until a deadline while resharding has moved the row or blocks writes.
+ * A read or write of one row. Routes it to the row's shard, and retries until a deadline while resharding has moved the
+ * row or blocks writes.
  */
 final class ShardRoutedCall<T> {
     private static final int QUICK_ATTEMPTS = 3;
@@ -27,7 +28,11 @@ final class ShardRoutedCall<T> {
     private int refusals;
 
     /** @param attempt makes the call on the shard that holds the row, as far as this gateway knows */
-    ShardRoutedCall(ShardMap shards, Bytes row, RadosStoreContext context, Function<Shard, CompletableFuture<Attempt<T>>> attempt) {
+    ShardRoutedCall(
+            ShardMap shards,
+            Bytes row,
+            RadosStoreContext context,
+            Function<Shard, CompletableFuture<Attempt<T>>> attempt) {
         this.shards = shards;
         this.row = row;
         reactor = context.reactor();

@@ -24,7 +24,8 @@ record ShardTallyReader(ShardObjects objects, RandomGenerator random) {
                     page.pairs().forEach(pair -> found.put(pair.getKey(), pair.getValue()));
                 })
                 .thenCompose(state -> {
-                    ShardTally sum = found.values().stream().map(ShardTally::decode).reduce(ShardTally.ZERO, ShardTally::plus);
+                    ShardTally sum =
+                            found.values().stream().map(ShardTally::decode).reduce(ShardTally.ZERO, ShardTally::plus);
                     Sum result = new Sum(state, sum);
                     return found.size() < MANY_TALLIES || state.phase() != ShardState.Phase.OPEN
                             ? CompletableFuture.completedFuture(result)
@@ -33,9 +34,13 @@ record ShardTallyReader(ShardObjects objects, RandomGenerator random) {
     }
 
     /** Replaces tallies by their sum, unless one of them has changed. Gateways that use one of them take a new one. */
-    private CompletableFuture<Boolean> merge(Bytes object, ShardState state, Map<Bytes, Bytes> tallies, ShardTally sum) {
+    private CompletableFuture<Boolean> merge(
+            Bytes object, ShardState state, Map<Bytes, Bytes> tallies, ShardTally sum) {
         return objects.write(
                 object,
-                ShardWrite.of(state).expect(tallies).remove(tallies.keySet()).put(ShardTally.newKey(random), sum.encode()));
+                ShardWrite.of(state)
+                        .expect(tallies)
+                        .remove(tallies.keySet())
+                        .put(ShardTally.newKey(random), sum.encode()));
     }
 }

@@ -1,9 +1,9 @@
 package io.spirula.rgw.store.rados;
 
 import io.spirula.common.encoding.Bytes;
+import io.spirula.rgw.store.Table;
 import io.spirula.rgw.store.TableRevision;
 import io.spirula.rgw.store.TableSection;
-import io.spirula.rgw.store.Table;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.Map;

@@ -1,8 +1,8 @@
 package io.spirula.rgw.store.rados;
 
 import io.spirula.common.encoding.Bytes;
-import io.spirula.rgw.store.TableSection;
 import io.spirula.rgw.store.StoreException;
+import io.spirula.rgw.store.TableSection;
 import io.spirula.rgw.store.rados.ShardState.Link;
 import io.spirula.rgw.store.rados.ShardState.Phase;
 import io.spirula.rgw.stream.Loop;
@@ -54,8 +54,9 @@ final class TableSeal {
                                     ? Optional.ofNullable(state.next()).map(shards::follow)
                                     : Optional.of(shard);
                         }))
-                .thenCompose(v ->
-                        marked.isEmpty() ? ConditionalSteps.done(true) : isEmpty(section).thenCompose(this::decide));
+                .thenCompose(v -> marked.isEmpty()
+                        ? ConditionalSteps.done(true)
+                        : isEmpty(section).thenCompose(this::decide));
     }
 
     /** Sets a shard to SEALING. Returns that state, or the previous one if the caller must try this shard again. */
@@ -97,7 +98,8 @@ final class TableSeal {
             }
             // The first shard has decided. If the others cannot follow now, end() completes them later.
             List<Marked> others = marked.subList(1, marked.size());
-            return resharder.background()
+            return resharder
+                    .background()
                     .run(
                             "end the sealing of table " + shards.table,
                             () -> Loop.each(others, shard -> change(shard, phase)))

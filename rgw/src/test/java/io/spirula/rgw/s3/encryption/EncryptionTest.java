@@ -7,8 +7,8 @@ import io.spirula.rgw.checksum.ChecksumAlgorithm;
 import io.spirula.rgw.gateway.Bucket;
 import io.spirula.rgw.s3.S3Fixture;
 import io.spirula.rgw.s3.S3Fixture.Answer;
-import io.spirula.rgw.store.TableSection;
 import io.spirula.rgw.store.Table;
+import io.spirula.rgw.store.TableSection;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
@@ -130,8 +130,9 @@ class EncryptionTest {
         Bucket bucket = s3.gateway.buckets().find("", "bucket").join();
         assertThat(bucket).isNotNull();
         Table objects = s3.store.table("bucket." + bucket.id());
-        List<Table.Entry> data =
-                objects.scan(TableSection.BODY, Bytes.EMPTY, Bytes.EMPTY, 2).join().entries();
+        List<Table.Entry> data = objects.scan(TableSection.BODY, Bytes.EMPTY, Bytes.EMPTY, 2)
+                .join()
+                .entries();
         assertThat(data).hasSize(1);
         assertThat(data.getFirst().value().utf8()).doesNotContain("hello");
     }

@@ -7,8 +7,8 @@ import io.spirula.common.msgr.netty.NettyReactor;
 import io.spirula.rgw.store.BlobStore;
 import io.spirula.rgw.store.Cell;
 import io.spirula.rgw.store.RowChange;
-import io.spirula.rgw.store.TableSection;
 import io.spirula.rgw.store.Table;
+import io.spirula.rgw.store.TableSection;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -104,8 +104,8 @@ class FileStoreKillTest {
 
     private static void check(FileStore store, List<Integer> acknowledged) throws Exception {
         Table table = store.table("table");
-        Table.Page page =
-                table.scan(TableSection.CURRENT, Bytes.EMPTY, Bytes.EMPTY, 10_000).get(30, TimeUnit.SECONDS);
+        Table.Page page = table.scan(TableSection.CURRENT, Bytes.EMPTY, Bytes.EMPTY, 10_000)
+                .get(30, TimeUnit.SECONDS);
         List<Integer> stored = page.entries().stream()
                 .map(entry -> Integer.valueOf(entry.row().utf8()))
                 .toList();

@@ -6,9 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.rgw.store.RowChange;
 import io.spirula.rgw.store.SectionScanner;
-import io.spirula.rgw.store.TableSection;
 import io.spirula.rgw.store.StoreException;
 import io.spirula.rgw.store.Table;
+import io.spirula.rgw.store.TableSection;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -262,7 +262,8 @@ class RadosTableTest extends TableSimulation {
     @Test
     void changesThatWaitForABusyShardEndAtTheirDeadline() {
         Duration timeout = Duration.ofSeconds(1);
-        Gateway gateway = alphabet(new RadosStoreSettings(timeout, 1L << 40, SETTINGS.takeover(), SETTINGS.loadPeriod()));
+        Gateway gateway =
+                alphabet(new RadosStoreSettings(timeout, 1L << 40, SETTINGS.takeover(), SETTINGS.loadPeriod()));
         List<CompletableFuture<Boolean>> changes = new ArrayList<>();
         for (int i = 0; i < 2000; i++) {
             changes.add(gateway.table.commit(new RowChange(Bytes.of("row")).add("objects", 1)));
