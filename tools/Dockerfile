@@ -1,6 +1,6 @@
 # Spirula's image, for those who build from a registry; it/container/image makes the same without one.
 #   mvn -Paot -DskipTests package && docker build -t spirula tools
-# docs/containers.md shows how to run it.
+# docs/operate/containers.md shows how to run it.
 FROM eclipse-temurin:25
 # ip: what tests pull the cable with.
 RUN apt-get update && apt-get install -y --no-install-recommends iproute2 && rm -rf /var/lib/apt/lists/*

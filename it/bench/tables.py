@@ -1,4 +1,4 @@
-"""Prints the results of the benchmarks as the Markdown tables that `all` puts into docs/benchmarks.md."""
+"""Prints the results of the benchmarks as the Markdown tables that `all` puts into docs/reference/benchmarks.md."""
 
 import statistics
 

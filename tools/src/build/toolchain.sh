@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# Finds JDK 25 and Maven, or installs them into .toolchain without root. docs/DEVELOPMENT.md lists the variables.
+# Finds JDK 25 and Maven, or installs them into .toolchain without root. docs/internals/development.md lists the variables.
 
 # shellcheck source=tools/src/build/steps.sh
 . "${root:?}/tools/src/build/steps.sh"

@@ -94,10 +94,10 @@ for jar in $jars; do
   esac
   path=$path:$home/lib/$jar used=${used:+$used:}$jar
 done
-if [ "$cache" = ceph-mds ] && [ -d "$home/lib/fs-hooks" ]; then # jars with hooks, see docs/mds.md
+if [ "$cache" = ceph-mds ] && [ -d "$home/lib/fs-hooks" ]; then # jars with hooks, see docs/internals/mds.md
   path="$path:$home/lib/fs-hooks/*"
 fi
-if [ "$cache" = ceph-osd ] && [ -d "$home/lib/rados-classes" ]; then # jars with object classes, see docs/object-classes.md
+if [ "$cache" = ceph-osd ] && [ -d "$home/lib/rados-classes" ]; then # jars with object classes, see docs/use/object-classes.md
   path="$path:$home/lib/rados-classes/*" # the JVM expands this
 fi
 # The JVM does not always notice that a jar is another one than its start-up cache was made of, and then runs the old classes.

@@ -15,7 +15,7 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs the commands of docs/management-api.md. Only the address differs. */
+/** Runs the commands of docs/operate/management-api.md. Only the address differs. */
 @SystemTier
 class ManagementGuideTest {
     private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
@@ -28,7 +28,7 @@ class ManagementGuideTest {
     void theCommandsOfTheGuideWork() throws Exception {
         Requirement.program("curl");
         Requirement.program("jq");
-        String page = Files.readString(ROOT.resolve("docs/management-api.md"));
+        String page = Files.readString(ROOT.resolve("docs/operate/management-api.md"));
         String commands = Pattern.compile("^```sh\\n(.*?)^```", Pattern.DOTALL | Pattern.MULTILINE)
                 .matcher(page)
                 .results()

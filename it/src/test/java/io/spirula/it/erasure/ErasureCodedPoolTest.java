@@ -108,9 +108,9 @@ class ErasureCodedPoolTest {
         }
     }
 
-    /** Returns the commands of docs/erasure-coding.md, for a cluster whose OSDs are on one host. */
+    /** Returns the commands of docs/operate/erasure-coding.md, for a cluster whose OSDs are on one host. */
     private static List<String> commandsOfTheGuide() throws IOException {
-        String page = Files.readString(Path.of("../docs/erasure-coding.md"));
+        String page = Files.readString(Path.of("../docs/operate/erasure-coding.md"));
         int start = page.indexOf("```sh\n") + 6;
         String commands = page.substring(start, page.indexOf("```", start));
         return commands.replace("crush-failure-domain=host", "crush-failure-domain=osd")

@@ -12,7 +12,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Follows docs/backup.md in a cluster that changes after its backup, and then loses all but the OSDs. */
+/** Follows docs/operate/backup.md in a cluster that changes after its backup, and then loses all but the OSDs. */
 @SystemTier
 class BackupGuideTest {
     private static final String SITE = "export CEPH_CONF=/tmp/c/ceph.conf\n";

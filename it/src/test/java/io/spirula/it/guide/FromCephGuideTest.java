@@ -15,7 +15,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Executes the commands of docs/from-ceph.md: moves data from a stock cluster to Spirula's, and back. */
+/** Executes the commands of docs/operate/from-ceph.md: moves data from a stock cluster to Spirula's, and back. */
 @SystemTier
 class FromCephGuideTest {
     @TempDir
@@ -42,7 +42,7 @@ class FromCephGuideTest {
 
     @Test
     void dataMovesToSpirulaAndBack() throws Exception {
-        List<String> blocks = GuidesTest.blocks("docs/from-ceph.md", "sh");
+        List<String> blocks = GuidesTest.blocks("docs/operate/from-ceph.md", "sh");
         assertThat(blocks).hasSize(7);
         try (StockCluster old = StockCluster.start();
                 VstartCluster spirula = VstartCluster.start("--osds", "3")) {

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Compiles and runs every Java example of README.md and docs/librados.md, and runs the commands of docs/vstart.md in a
+ * Compiles and runs every Java example of README.md and docs/use/librados.md, and runs the commands of docs/use/vstart.md in a
  * shell.
  */
 class GuidesTest {
@@ -82,7 +82,7 @@ class GuidesTest {
     @TestFactory
     Stream<DynamicTest> theExamples() throws IOException {
         List<DynamicTest> all = new ArrayList<>();
-        for (String page : List.of("README.md", "docs/librados.md")) {
+        for (String page : List.of("README.md", "docs/use/librados.md")) {
             List<String> blocks = blocks(page, "java");
             assertThat(blocks).as(page).isNotEmpty();
             for (int i = 0; i < blocks.size(); i++) {
@@ -138,7 +138,7 @@ class GuidesTest {
     @Test
     @SystemTier
     void theCommandsOfTheVstartGuide() throws Exception {
-        String commands = blocks("docs/vstart.md", "sh").stream()
+        String commands = blocks("docs/use/vstart.md", "sh").stream()
                 .filter(b -> b.contains("vstart start"))
                 .findFirst()
                 .orElseThrow();

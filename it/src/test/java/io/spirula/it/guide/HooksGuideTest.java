@@ -26,9 +26,9 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Compiles the hook and the reader of docs/hooks.md, and uses them with the commands of the page. */
+/** Compiles the hook and the reader of docs/use/hooks.md, and uses them with the commands of the page. */
 class HooksGuideTest {
-    private static final String PAGE = "docs/hooks.md";
+    private static final String PAGE = "docs/use/hooks.md";
 
     @TempDir
     Path folder;

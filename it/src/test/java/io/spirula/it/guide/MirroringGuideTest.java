@@ -23,7 +23,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Follows docs/rbd-mirroring.md with stock rbd-mirror. The script it/mirror-images has more cases, and stock sites. */
+/** Follows docs/operate/rbd-mirroring.md with stock rbd-mirror. The script it/mirror-images has more cases, and stock sites. */
 @SystemTier
 class MirroringGuideTest {
     /** Shortens the daemons' waits, and defines the test's own steps. */

@@ -39,7 +39,7 @@ import software.amazon.awssdk.services.s3.model.ServerSideEncryption;
 import software.amazon.awssdk.services.s3.model.Tag;
 
 /**
- * Executes the commands of docs/multisite.md on two clusters, one of which is killed while a client writes to it. Only
+ * Executes the commands of docs/operate/multisite.md on two clusters, one of which is killed while a client writes to it. Only
  * the folders and the ports differ.
  */
 @SystemTier
@@ -73,7 +73,7 @@ class MultisiteGuideTest {
 
     /** Runs the blocks of commands below a heading. */
     private String follow(String heading) throws Exception {
-        String page = Files.readString(ROOT.resolve("docs/multisite.md"));
+        String page = Files.readString(ROOT.resolve("docs/operate/multisite.md"));
         String section = page.substring(page.indexOf("# " + heading + "\n"));
         Matcher blocks = Pattern.compile("^```sh\\n(.*?)^```", Pattern.DOTALL | Pattern.MULTILINE)
                 .matcher(section.substring(0, section.indexOf("\n## ")));

@@ -13,9 +13,9 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Compiles the object class of docs/object-classes.md, and calls it as the page does. */
+/** Compiles the object class of docs/use/object-classes.md, and calls it as the page does. */
 class ObjectClassGuideTest {
-    private static final String PAGE = "docs/object-classes.md";
+    private static final String PAGE = "docs/use/object-classes.md";
 
     @Test
     void theClassIsFoundAndCalled(@TempDir Path folder) throws Exception {

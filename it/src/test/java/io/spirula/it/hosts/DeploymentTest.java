@@ -9,7 +9,7 @@ import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
 /**
- * Builds a cluster from the Debian package by the commands of docs/operations.md, and upgrades it while it is used. The
+ * Builds a cluster from the Debian package by the commands of docs/operate/operations.md, and upgrades it while it is used. The
  * third host loses its power while it installs the package, and returns. With more than three hosts
  * ({@code -Dspirula.it.hosts=5}), the same happens to the fourth, which is lost for good.
  */

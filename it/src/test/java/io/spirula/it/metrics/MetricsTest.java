@@ -34,12 +34,12 @@ import software.amazon.awssdk.services.s3.S3Client;
 
 /**
  * Runs the queries of Ceph's dashboards and alert rules, as Debian packages them, in Debian's Prometheus, which
- * collects the metrics of a cluster with the configuration in {@code docs/metrics.md}.
+ * collects the metrics of a cluster with the configuration in {@code docs/operate/metrics.md}.
  */
 @SystemTier
 class MetricsTest {
     private static final Path DASHBOARDS = Path.of("/etc/grafana/dashboards/ceph-dashboard");
-    private static final Path GUIDE = Path.of("../docs/metrics.md");
+    private static final Path GUIDE = Path.of("../docs/operate/metrics.md");
     private static final Path WITHOUT_DATA = Path.of("src/test/resources/metrics/without-data.txt");
     private static final Pattern METRIC = Pattern.compile("\\bceph_(?!daemon\\b|version\\b)\\w+");
     private static final Pattern LINT = Pattern.compile(

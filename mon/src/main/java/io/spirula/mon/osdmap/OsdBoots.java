@@ -103,7 +103,7 @@ final class OsdBoots {
         return known
                 ? null
                 : "it is " + superblock.osdFsid() + ", and the map has it as " + row.uuid()
-                        + ": if its store was made anew, run 'ceph osd destroy " + osd + "' as docs/repair.md shows";
+                        + ": if its store was made anew, run 'ceph osd destroy " + osd + "' as docs/operate/repair.md shows";
     }
 
     private void markUp(Session session, int osd, OsdBoot m, Osd row) {

@@ -194,7 +194,7 @@ final class Boot {
             String why = "the store is as of epoch " + core.meta.found() + ", but osd." + core.whoami
                     + " was alive in epoch " + alive
                     + ": it was restored from an old backup and lacks the writes acknowledged since; replace it with"
-                    + " 'ceph osd destroy' and --mkfs, see docs/repair.md";
+                    + " 'ceph osd destroy' and --mkfs, see docs/operate/repair.md";
             core.failed.accept(OsdException.ofOldStore(why));
             return;
         }

@@ -262,7 +262,7 @@ public final class OsdMain {
         System.out.println("fsck " + (result.problems() == 0 ? "success" : "found " + result.problems() + " problems")
                 + ": " + result.objects() + " objects, " + result.blocks() + " blocks of " + result.bytes()
                 + " bytes"
-                + (result.problems() == 0 ? "" : "; start the OSD and run 'ceph osd repair ID', see docs/repair.md"));
+                + (result.problems() == 0 ? "" : "; start the OSD and run 'ceph osd repair ID', see docs/operate/repair.md"));
         return result.problems() == 0 ? 0 : 1;
     }
 
@@ -438,7 +438,7 @@ public final class OsdMain {
             case NO_SPACE -> "there is no room left for the store in " + disk + ": make some and start again";
             case DAMAGED ->
                 "the store in " + disk
-                        + " is damaged: replace it with 'ceph osd destroy' and --mkfs, see docs/repair.md";
+                        + " is damaged: replace it with 'ceph osd destroy' and --mkfs, see docs/operate/repair.md";
             case NO_DESCRIPTORS -> "the process has run out of file descriptors: raise its limit of open files";
             case IO -> "the disk of the store in " + disk + " fails";
             case NO_SUCH_OBJECT, WRONG_VERSION, LOCKED, NOT_A_STORE -> null;

@@ -8,7 +8,7 @@ import java.util.List;
 /** Finds what is missing or dangerous on a host, in facts that a script collects there. */
 final class Doctor {
     private static final long MIB_KIB = 1024;
-    /** A daemon with the smallest heap that docs/operations.md recommends. */
+    /** A daemon with the smallest heap that docs/operate/operations.md recommends. */
     private static final long DAEMON_KIB = 1024 * MIB_KIB;
 
     private static final int FULL = 95;

@@ -19,7 +19,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "spirula",
         description = {
-            "Builds and maintains a cluster on several hosts, as docs/operations.md explains.",
+            "Builds and maintains a cluster on several hosts, as docs/operate/operations.md explains.",
             "Runs as root on a host with a monitor, and reaches the other hosts by ssh as root.",
             "Each command can be repeated, and completes the work of an interrupted one."
         })

@@ -65,7 +65,7 @@ record Upgrade(Site site, Duration patience, boolean interruptsClients) {
             if (!release.formats().isEmpty() && !release.formats().contains(format)) {
                 throw new DeployException("version " + release.version() + " can't open the store of osd." + osd
                         + " on " + name + ", which has format " + format + ", so nothing was changed: see"
-                        + " 'Going back' in docs/operations.md");
+                        + " 'Going back' in docs/operate/operations.md");
             }
         });
         return installed;

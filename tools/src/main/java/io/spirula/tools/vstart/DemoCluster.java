@@ -102,7 +102,7 @@ final class DemoCluster implements AutoCloseable {
         }
     }
 
-    /** Changes the address in the monitor's store and in ceph.conf, as docs/monitors-lost.md describes it. */
+    /** Changes the address in the monitor's store and in ceph.conf, as docs/operate/monitors-lost.md describes it. */
     private void moveMonitor(int port) throws IOException {
         out.println("Port " + folder.monitorPort() + " is taken: moving the monitor to port " + port);
         String map = folder.root().resolve("run/monmap").toString();

@@ -8,9 +8,9 @@ import java.nio.file.Path;
 import java.util.Comparator;
 import org.junit.jupiter.api.Test;
 
-/** Generates docs/options.md from the settings, and checks that the file is current. */
+/** Generates docs/reference/options.md from the settings, and checks that the file is current. */
 class OptionReferenceTest {
-    private static final Path PAGE = Path.of("../../docs/options.md");
+    private static final Path PAGE = Path.of("../../docs/reference/options.md");
     private static final String MARK = "<!-- OptionReferenceTest generates the rest of this page. -->\n";
 
     @Test
@@ -28,7 +28,7 @@ class OptionReferenceTest {
             Files.writeString(PAGE, page);
         }
         assertThat(Files.readString(PAGE).contentEquals(page))
-                .as("docs/options.md is stale: run ./mvnw -pl common/core -am test -Dtest=OptionReferenceTest"
+                .as("docs/reference/options.md is stale: run ./mvnw -pl common/core -am test -Dtest=OptionReferenceTest"
                         + " -Dsurefire.failIfNoSpecifiedTests=false -Doptions.write=true")
                 .isTrue();
     }

@@ -56,7 +56,7 @@ import org.slf4j.LoggerFactory;
 /**
  * An object store with its data in extents of a device, and all else in a key-value database. Every block of 4 KiB and
  * every record has a CRC32C, which every read verifies. Memory and the time of a start do not depend on the amount of
- * data. docs/store.md explains the design.
+ * data. docs/internals/store.md explains the design.
  *
  * <p>The reactor turns each transaction into a batch for the database and writes for the device. The {@link Committer}
  * makes large writes durable in free blocks, and then the batch and the small writes in the journal. Later the database
