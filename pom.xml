@@ -37,7 +37,9 @@
     <module>rgw</module>
     <module>testing</module>
     <module>tools</module>
-    <module>it</module>
+    <module>testing/containers</module>
+    <module>it/simulator</module>
+    <module>it/system</module>
   </modules>
 
   <properties>

@@ -36,7 +36,8 @@
       <dependency><groupId>io.spirula</groupId><artifactId>spirula-mds</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.spirula</groupId><artifactId>spirula-rgw</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.spirula</groupId><artifactId>spirula-testing</artifactId><version>${project.version}</version></dependency>
-      <dependency><groupId>io.spirula</groupId><artifactId>spirula-it</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.spirula</groupId><artifactId>spirula-testing-containers</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.spirula</groupId><artifactId>spirula-simulator</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.spirula</groupId><artifactId>spirula-tools</artifactId><version>${project.version}</version></dependency>
     </dependencies>
   </dependencyManagement>

@@ -12,7 +12,6 @@
 
   <properties>
     <module.name>io.spirula.testing</module.name>
-    <javadoc.packages>io.spirula.it.cluster:io.spirula.it.gateway</javadoc.packages>
   </properties>
 
   <dependencies>

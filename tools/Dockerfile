@@ -1,4 +1,4 @@
-# Spirula's image, for those who build from a registry; it/container/image makes the same without one.
+# Spirula's image, for those who build from a registry; it/system/container/image makes the same without one.
 #   mvn -Paot -DskipTests package && docker build -t spirula tools
 # docs/operate/containers.md shows how to run it.
 FROM eclipse-temurin:25

@@ -33,8 +33,8 @@ final class Hosts {
     /** Returns the names and addresses at which a manager may serve: loopback, and those of the monitors' hosts. */
     List<String> ofManagers() {
         List<String> all = new ArrayList<>(List.of("localhost", "127.0.0.1", "::1"));
-        services.monmap().map().monitors().forEach((name, monitor) -> {
-            all.add(services.monmap().metadata(name).getOrDefault("hostname", "localhost"));
+        cluster.monMap().monitors().forEach((name, monitor) -> {
+            all.add(cluster.metadata().ofMonitor(name).getOrDefault("hostname", "localhost"));
             monitor.addrs().list().forEach(addr -> all.add(addr.host()));
         });
         return all;

@@ -5,9 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.spirula.common.types.Errno;
-import io.spirula.it.cluster.SpirulaCluster;
 import io.spirula.librados.Rados;
 import io.spirula.librados.RadosException;
+import io.spirula.testing.SpirulaCluster;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

@@ -1,0 +1,58 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+  <parent>
+    <groupId>io.spirula</groupId>
+    <artifactId>spirula</artifactId>
+    <version>0.1.0-SNAPSHOT</version>
+    <relativePath>../../pom.xml</relativePath>
+  </parent>
+  <artifactId>spirula-simulator</artifactId>
+  <name>Spirula simulator</name>
+  <description>The deterministic simulator, which runs a whole cluster in one thread on virtual time.</description>
+
+  <properties>
+    <module.name>io.spirula.simulator</module.name>
+    <!-- The simulations need the optimizing compiler. It inlines as little as in the daemons, see launch.sh. -->
+    <test.jvm.extra>-XX:FreqInlineSize=80 -XX:InlineSmallCode=800 -XX:MaxInlineLevel=6</test.jvm.extra>
+  </properties>
+
+  <dependencies>
+    <dependency><groupId>io.spirula</groupId><artifactId>spirula-testing</artifactId></dependency>
+    <dependency><groupId>io.spirula</groupId><artifactId>spirula-librados</artifactId></dependency>
+    <dependency><groupId>io.spirula</groupId><artifactId>spirula-mon</artifactId></dependency>
+    <dependency><groupId>io.spirula</groupId><artifactId>spirula-mgr</artifactId></dependency>
+    <dependency><groupId>io.spirula</groupId><artifactId>spirula-osd</artifactId></dependency>
+    <dependency><groupId>io.spirula</groupId><artifactId>spirula-mds</artifactId></dependency>
+    <dependency><groupId>io.spirula</groupId><artifactId>spirula-rgw</artifactId></dependency>
+    <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId></dependency>
+  </dependencies>
+
+  <build>
+    <plugins>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-surefire-plugin</artifactId>
+        <!-- Separate JVMs and not threads, because some tests measure the heap or collect the log. -->
+        <configuration><forkCount>2</forkCount></configuration>
+      </plugin>
+      <plugin>
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>exec-maven-plugin</artifactId>
+        <executions>
+          <execution>
+            <!-- Writes the class path for the scripts simulate and plant. -->
+            <id>classpath</id>
+            <configuration>
+              <skip>false</skip>
+              <executable>echo</executable>
+              <classpathScope>test</classpathScope>
+              <arguments><classpath/></arguments>
+              <outputFile>${project.build.directory}/test.classpath</outputFile>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+    </plugins>
+  </build>
+</project>

@@ -1,0 +1,17 @@
+package io.spirula.simulator;
+
+import io.spirula.common.command.Json;
+
+/** Builds the commands that simulated operators give. */
+public final class Commands {
+    private Commands() {}
+
+    /** @param arguments names and values in turn; the values are those of {@link Json#put} */
+    public static String json(String prefix, Object... arguments) {
+        Json command = Json.object().put("prefix", prefix);
+        for (int i = 0; i < arguments.length; i += 2) {
+            command.put((String) arguments[i], arguments[i + 1]);
+        }
+        return Json.render(command, "json").utf8();
+    }
+}

@@ -1,0 +1,431 @@
+package io.spirula.simulator;
+
+import io.spirula.common.maps.mon.MonMap;
+import io.spirula.common.types.Errno;
+import io.spirula.librados.CommandResult;
+import io.spirula.librados.Rados;
+import io.spirula.mon.quorum.MonState;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.random.RandomGenerator;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One run of the simulator with monitors alone. Clients set keys and read acknowledged ones through any reachable
+ * monitor. Meanwhile one monitor loses its disk, monitors crash (also between any two durable writes), links between
+ * hosts fail in one or both directions, messages are slow, clocks are wrong, and an administrator changes the election
+ * strategy. {@link MonitorInvariants} has the invariants; when all faults are over, every monitor must have everything
+ * that was acknowledged. Before that, some links are cut permanently while leaders are elected by connectivity: if a
+ * monitor can lead a majority, one must do so within bounded time, and remain the leader.
+ */
+public final class MonitorWorkload {
+    /** The settings of a run. */
+    public record Settings(int monitors, int clients, int faults) {
+        public static final Settings DEFAULT = new Settings(3, 3, 12);
+    }
+
+    /** The summary of a run. */
+    public record Summary(long traceHash, long events, int writes, String line) {}
+
+    private static final Duration SETTLE = Duration.ofSeconds(40);
+    private static final long MOST_SKEW_MILLIS = 30_000;
+    private static final List<String> STRATEGIES = List.of("classic", "disallow", "connectivity");
+    /** Half-lives in seconds: from scores that hardly change to scores that change within a minute. */
+    private static final List<Integer> HALF_LIVES = List.of(43_200, 600, 60);
+    /**
+     * The time after the last change of a link within which there must be a leader, and the time for which that leader
+     * must remain.
+     */
+    private static final Duration TO_LEAD = Duration.ofSeconds(60);
+
+    private static final Duration LED = Duration.ofSeconds(90);
+    /** Two timeouts of elections, and some extra time. */
+    private static final Duration TO_TAKE_OVER = Duration.ofSeconds(15);
+
+    private final Simulation simulation;
+    private final Settings settings;
+    private final RandomGenerator random;
+    private final SimCluster cluster;
+    private final SimNetwork network;
+    private final List<SimMonitor> monitors;
+    private final List<Client> clients = new ArrayList<>();
+    private final CompletableFuture<Rados> administrator;
+    private boolean administering;
+    private final MonitorInvariants invariants;
+    private boolean stopping;
+    private int crashes;
+    private int writes;
+    private int reads;
+
+    private MonitorWorkload(long seed, Settings settings) {
+        simulation = new Simulation(seed);
+        this.settings = settings;
+        random = simulation.newRandom();
+        TreeMap<String, String> options = new TreeMap<>();
+        options.put("mon_con_tracker_score_halflife", oneOf(HALF_LIVES).toString());
+        cluster = new SimCluster(simulation, settings.monitors, 0, 0, options);
+        network = cluster.network();
+        monitors = cluster.monitors();
+        invariants = new MonitorInvariants(monitors);
+        for (int i = 0; i < settings.clients; i++) {
+            clients.add(new Client(i));
+        }
+        administrator = cluster.connect(new SimHost(simulation, "client.administrator"));
+    }
+
+    private <T> T oneOf(List<T> choices) {
+        return choices.get(random.nextInt(choices.size()));
+    }
+
+    /** Runs a seed. Throws {@link SimulationFailure}, or the exception of a daemon. */
+    public static Summary run(long seed, Settings settings) {
+        MonitorWorkload workload = new MonitorWorkload(seed, settings);
+        try {
+            workload.run();
+        } catch (SimulationFailure e) {
+            throw e;
+        } catch (RuntimeException e) {
+            throw new SimulationFailure("a task threw " + e + "; " + workload.state(), e);
+        }
+        return workload.summary();
+    }
+
+    private Summary summary() {
+        String counts = writes + " writes and " + reads + " reads answered, " + invariants.leaders() + " leaders, "
+                + crashes + " crashes";
+        return new Summary(simulation.traceHash(), simulation.executedEvents(), writes, simulation.summary(counts));
+    }
+
+    private void run() {
+        await("all monitors are in the quorum", this::isWhole);
+        elect(oneOf(STRATEGIES));
+        await("the election strategy is set", () -> !administering);
+        clients.forEach(Client::think);
+        if (random.nextBoolean()) {
+            rebuild();
+        }
+        for (int i = 0; i < settings.faults; i++) {
+            fault();
+            advance(Duration.ofMillis(random.nextInt(3) == 0 ? random.nextInt(300) : random.nextInt(15_000)));
+        }
+        if (random.nextBoolean()) {
+            leadThroughCuts();
+        }
+        mend();
+        stopping = true;
+        await(
+                "all requests are answered and all monitors are in the quorum",
+                () -> isWhole() && !administering && clients.stream().noneMatch(c -> c.busy));
+        await("all monitors have the same versions", invariants::allHaveTheSame);
+        for (Client client : clients) {
+            client.acknowledged.forEach(key -> invariants.mustHave("config-key", key));
+        }
+    }
+
+    private void await(String what, BooleanSupplier condition) {
+        await(what, condition, SETTLE);
+    }
+
+    private void await(String what, BooleanSupplier condition, Duration most) {
+        long deadline = simulation.nowNanos() + most.toNanos();
+        while (!condition.getAsBoolean()) {
+            if (simulation.nowNanos() > deadline || !simulation.step()) {
+                throw new SimulationFailure("not reached within " + most + ": " + what + ": " + state());
+            }
+            invariants.check();
+        }
+    }
+
+    private void advance(Duration span) {
+        long end = simulation.nowNanos() + span.toNanos();
+        cluster.later(span, () -> {});
+        while (simulation.nowNanos() < end && simulation.step()) {
+            invariants.check();
+        }
+    }
+
+    private boolean isWhole() {
+        boolean leader = false;
+        for (SimMonitor monitor : monitors) {
+            var status = monitor.status();
+            if (!monitor.host().isUp() || status.quorum().size() != monitors.size()) {
+                return false;
+            }
+            leader |= status.state() == MonState.LEADER
+                    && monitor.daemon().paxos().isWriteable();
+        }
+        return leader;
+    }
+
+    private String state() {
+        StringBuilder out = new StringBuilder();
+        for (SimMonitor m : monitors) {
+            long last = m.daemon().paxos().lastCommitted();
+            out.append(m.name() + (m.host().isUp() ? " " + m.status() + " last " + last : " down") + "; ");
+        }
+        var waiting = clients.stream().filter(c -> c.busy).map(c -> c.host + ": " + c.now);
+        return out + "waiting: " + waiting.toList();
+    }
+
+    // ---- elections
+
+    /** Changes the election strategy. Without disallowed leaders, "disallow" equals "classic". */
+    private void elect(String strategy) {
+        administer(Commands.json("mon set election_strategy", "strategy", strategy), () -> {
+            if (!strategy.equals("classic")) {
+                String prefix = "mon " + (random.nextBoolean() ? "add" : "rm") + " disallowed_leader";
+                administer(Commands.json(prefix, "name", oneOf(monitors).name()), () -> {});
+            }
+        });
+    }
+
+    private void administer(String command, Runnable then) {
+        administering = true;
+        simulation.expect(command, administrator.thenCompose(r -> r.async().monCommand(command)), outcome -> {
+            if (outcome.code() != 0 && outcome.code() != -Errno.EINVAL) {
+                throw new SimulationFailure(command + " was answered " + outcome);
+            }
+            administering = false;
+            then.run();
+        });
+    }
+
+    /**
+     * Cuts some links permanently, in one or both directions. If a monitor has links to a majority, there must soon be
+     * a leader, and after it only a leader with more links.
+     */
+    private void leadThroughCuts() {
+        mend();
+        await("all monitors are in the quorum before links are cut", () -> isWhole() && !administering);
+        elect("connectivity");
+        await("the strategy is connectivity", () -> isWhole() && !administering);
+        cutOneLinkIn(3);
+        if (monitors.stream().noneMatch(this::couldLead)) {
+            return;
+        }
+        advance(TO_LEAD);
+        // A monitor with more links may be taking over at this moment.
+        await("there is a leader although links were cut, " + links(), () -> leader() != null, TO_TAKE_OVER);
+        SimMonitor leader = Objects.requireNonNull(leader());
+        int answered = writes + reads;
+        beLed(leader);
+        if (writes + reads == answered) {
+            throw new SimulationFailure(
+                    "there is a leader, but no request is answered for " + LED + ": " + links() + state());
+        }
+    }
+
+    /**
+     * Checks that the leader remains. Old states of a link count less and less, so a monitor with most links whose
+     * links were bad may become the leader late. But as long as the links stay as they are, no monitor may replace a
+     * leader with as many links.
+     */
+    private void beLed(SimMonitor first) {
+        SimMonitor leader = first;
+        int epoch = leader.status().electionEpoch();
+        for (int i = 0; i < LED.toSeconds(); i++) {
+            advance(Duration.ofSeconds(1));
+            SimMonitor now = leader();
+            if (now != null && now.status().electionEpoch() != epoch) {
+                if (linked(now) <= linked(leader)) {
+                    throw new SimulationFailure("leaders come and go although the links do not change, the epoch was "
+                            + epoch + ", with " + leader.name() + " leading: " + links() + state());
+                }
+                leader = now;
+                epoch = now.status().electionEpoch();
+            }
+        }
+        await("there is a leader again", () -> leader() != null, TO_TAKE_OVER);
+    }
+
+    private boolean isLinked(SimMonitor a, SimMonitor b) {
+        return !network.isCut(a.host(), b.host()) && !network.isCut(b.host(), a.host());
+    }
+
+    private boolean couldLead(SimMonitor candidate) {
+        MonMap map = candidate.daemon().monmap().map();
+        return linked(candidate) > monitors.size() / 2
+                && !map.disallowedLeaders().contains(candidate.name());
+    }
+
+    /** Returns how many monitors have a link to a monitor in both directions, including itself. */
+    private long linked(SimMonitor one) {
+        return monitors.stream()
+                .filter(other -> other == one || isLinked(one, other))
+                .count();
+    }
+
+    /** Describes the links. */
+    private String links() {
+        return monitors.stream()
+                .map(a -> monitors.stream()
+                        .filter(b -> b != a && isLinked(a, b))
+                        .map(SimMonitor::name)
+                        .collect(Collectors.joining("", a.name() + "-", "")))
+                .collect(Collectors.joining(" ", "links ", "; "));
+    }
+
+    /** Returns the leader in the newest epoch that has one. */
+    private @Nullable SimMonitor leader() {
+        return monitors.stream()
+                .filter(m -> m.status().state() == MonState.LEADER)
+                .max(Comparator.comparingInt(m -> m.status().electionEpoch()))
+                .orElse(null);
+    }
+
+    // ---- faults
+
+    private void fault() {
+        SimMonitor victim = oneOf(monitors);
+        switch (random.nextInt(10)) {
+            case 0, 1 -> crash(victim);
+            case 2 -> victim.afterWrites(random.nextInt(1, 12), () -> crash(victim));
+            case 3 -> {
+                crash(victim);
+                crash(oneOf(monitors));
+            }
+            case 4 ->
+                monitors.stream()
+                        .filter(other -> other != victim)
+                        .forEach(other -> network.isolate(victim.host(), List.of(other.host())));
+            case 5 -> network.cut(victim.host(), oneOf(monitors).host());
+            case 6 -> cutOneLinkIn(4);
+            case 7 ->
+                network.setDelays(
+                        Duration.ofNanos(50_000),
+                        Duration.ofMillis(random.nextInt(3) == 0 ? random.nextInt(1, 2_000) : 1));
+            case 8 -> {
+                if (!administering) {
+                    elect(oneOf(STRATEGIES));
+                }
+            }
+            default ->
+                victim.host().setClockSkew(Duration.ofMillis(random.nextLong(-MOST_SKEW_MILLIS, MOST_SKEW_MILLIS)));
+        }
+        if (random.nextInt(3) == 0) {
+            network.heal();
+        }
+    }
+
+    private void cutOneLinkIn(int links) {
+        for (SimMonitor a : monitors) {
+            for (SimMonitor b : monitors) {
+                if (random.nextInt(links) == 0) {
+                    network.cut(a.host(), b.host());
+                }
+            }
+        }
+    }
+
+    /**
+     * Replaces one monitor's disk while the others are well; it copies its store from them, with crashes in the middle
+     * of it. The loss of a disk together with other monitors' crashes would be more than a quorum survives.
+     */
+    private void rebuild() {
+        advance(Duration.ofMillis(random.nextInt(30_000)));
+        SimMonitor victim = oneOf(monitors);
+        crashes++;
+        victim.crash();
+        victim.replaceDisk();
+        invariants.forget(victim);
+        for (int i = random.nextInt(4); i > 0; i--) {
+            victim.afterWrites(random.nextInt(1, 10), () -> {
+                crashes++;
+                victim.crash();
+            });
+            victim.restart();
+            advance(Duration.ofMillis(random.nextInt(5_000)));
+            victim.afterWrite(() -> {});
+        }
+        victim.restart();
+        await("the monitor with the new disk is in the quorum", this::isWhole);
+    }
+
+    private void crash(SimMonitor monitor) {
+        monitor.afterWrite(() -> {});
+        if (!monitor.host().isUp()) {
+            return;
+        }
+        crashes++;
+        monitor.crash();
+        cluster.later(Duration.ofMillis(random.nextInt(1, 20_000)), monitor::restart);
+    }
+
+    private void mend() {
+        network.heal();
+        network.setDelays(Duration.ofNanos(50_000), Duration.ofMillis(1));
+        for (SimMonitor monitor : monitors) {
+            monitor.afterWrite(() -> {});
+            monitor.restart();
+        }
+    }
+
+    // ---- clients
+
+    /** Carries out one operation after the other. */
+    private final class Client {
+        private final int id;
+        private final SimHost host;
+        private final CompletableFuture<Rados> rados;
+        private final List<String> acknowledged = new ArrayList<>();
+        private boolean busy;
+        private String now = "";
+
+        Client(int id) {
+            this.id = id;
+            host = new SimHost(simulation, "client." + id);
+            rados = cluster.connect(host);
+        }
+
+        void think() {
+            if (!stopping) {
+                host.schedule(Duration.ofMillis(random.nextInt(1, 400)), this::act);
+            }
+        }
+
+        private void act() {
+            if (stopping || busy) {
+                return;
+            }
+            // The key may be another client's: all clients must see every acknowledged write.
+            List<String> known = clients.get(random.nextInt(clients.size())).acknowledged;
+            if (known.isEmpty() || random.nextInt(3) == 0) {
+                String key = "c" + id + "/" + acknowledged.size();
+                run(Commands.json("config-key set", "key", key, "val", key), o -> {
+                    if (o.code() != 0) {
+                        throw new SimulationFailure("setting " + key + " was answered " + o);
+                    }
+                    acknowledged.add(key);
+                    writes++;
+                });
+            } else {
+                String key = known.get(random.nextInt(3) == 0 ? random.nextInt(known.size()) : known.size() - 1);
+                run(Commands.json("config-key get", "key", key), o -> {
+                    if (o.code() != 0 || !o.output().utf8().equals(key)) {
+                        throw new SimulationFailure("stale: reading " + key
+                                + ", which was acknowledged before, was answered " + o + "; " + state());
+                    }
+                    reads++;
+                });
+            }
+        }
+
+        private void run(String json, Consumer<CommandResult> judge) {
+            busy = true;
+            now = json;
+            simulation.expect(json, rados.thenCompose(r -> r.async().monCommand(json)), outcome -> {
+                busy = false;
+                judge.accept(outcome);
+                think();
+            });
+        }
+    }
+}

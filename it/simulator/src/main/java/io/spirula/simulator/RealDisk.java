@@ -1,0 +1,261 @@
+package io.spirula.simulator;
+
+import io.spirula.common.encoding.Bytes;
+import io.spirula.common.env.Clock;
+import io.spirula.common.env.Reactor;
+import io.spirula.common.types.ObjectId;
+import io.spirula.osd.store.CollectionId;
+import io.spirula.osd.store.Compression;
+import io.spirula.osd.store.ObjectStore;
+import io.spirula.osd.store.StoreException;
+import io.spirula.osd.store.Transaction;
+import io.spirula.osd.store.disk.BlockFile;
+import io.spirula.osd.store.extent.ExtentStore;
+import io.spirula.osd.store.extent.StoreCheck;
+import io.spirula.osd.store.extent.StoreOptions;
+import io.spirula.osd.store.memory.MemoryStore;
+import io.spirula.osd.store.simulated.SimulatedDevices;
+import io.spirula.osd.store.simulated.SimulatedDisk;
+import io.spirula.osd.store.simulated.SimulatedWorkers;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.Executor;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The simulated devices of an OSD that runs the real store. A {@link MemoryStore} is the store's model, and the
+ * checkers and nemeses look at that. The model's disk gets a transaction when the real store acknowledges it, or turns
+ * out to have it after a crash. After each crash, the real store has to equal the model's disk, and to pass its own
+ * check.
+ */
+final class RealDisk {
+    private static final long CAPACITY_BYTES = 1L << 30;
+    private static final int BLOCK = BlockFile.BLOCK;
+
+    private final SimHost host;
+    private final SimDisk timing;
+    private final MemoryStore.Disk contents;
+    private final RandomGenerator random;
+    private final StoreOptions options;
+    private final Compression compression;
+
+    /** The names of the objects whose sectors have rotted. Clones have the name of their head. */
+    private final Set<Bytes> rotten = new HashSet<>();
+
+    /** The answers of {@link #isRotten} since the last transaction became durable. */
+    private final Map<List<Object>, Boolean> knownRotten = new HashMap<>();
+
+    private SimulatedDevices devices;
+    private @Nullable Life life;
+    TransactionMarks transactions;
+
+    /** Creates devices with the contents of a model. */
+    RealDisk(SimHost host, SimDisk timing, MemoryStore.Disk contents, RandomGenerator random) {
+        this.host = host;
+        this.timing = timing;
+        this.contents = contents;
+        this.random = random;
+        options = new StoreOptions(
+                oneOf(16 << 10, 4 << 20), 0, oneOf(128 << 10, 512 << 10, 4 << 20), oneOf(4, 1000), Long.MAX_VALUE);
+        compression = random.nextInt(4) > 0
+                ? Compression.NONE
+                : new Compression(Compression.Mode.FORCE, Compression.Algorithm.LZ4, 0.875);
+        rebuild();
+    }
+
+    private int oneOf(int... choices) {
+        return choices[random.nextInt(choices.length)];
+    }
+
+    /** Replaces the devices by new ones with the contents of the model's disk. No store may be open. */
+    void rebuild() {
+        devices = new SimulatedDevices(random, CAPACITY_BYTES, false, options, timing::isCold);
+        transactions = new TransactionMarks(this::failure);
+        rotten.clear();
+        OfflineStore.fill(devices, options, contents.image().collections(), this::failure);
+    }
+
+    /** Ends the run, even if the OSD catches the result. */
+    SimulationFailure failure(String what) {
+        SimulationFailure failure = new SimulationFailure("the real store of " + host + ": " + what);
+        host.simulation().fail(failure);
+        return failure;
+    }
+
+    /**
+     * Opens the store.
+     *
+     * @param model a store on the model's disk that commits nothing by itself
+     * @param beforeWrite runs before the store's threads go on while a transaction waits for them. May crash the OSD
+     * @param onFailure is told when the store has met the errors of {@link #fail}
+     */
+    ObjectStore open(MemoryStore model, Runnable beforeWrite, ObjectStore.FailureHandler onFailure) {
+        life = new Life(model, beforeWrite, onFailure);
+        return new ComparedStore(host, this, life.store, model);
+    }
+
+    /** The store between a start and a crash. Nothing that it starts afterwards reaches the host's next process. */
+    private final class Life {
+        final SimulatedWorkers workers;
+        final ExtentStore store;
+        boolean hasFailed;
+        boolean hasEnded;
+
+        Life(MemoryStore model, Runnable beforeWrite, ObjectStore.FailureHandler onFailure) {
+            Executor onDisk = task -> timing.end(() -> {
+                if (!transactions.areAllAcknowledged()) {
+                    beforeWrite.run();
+                }
+                if (!hasEnded) {
+                    task.run();
+                }
+            });
+            workers = new SimulatedWorkers(new Tasks(onDisk), timing::delay);
+            store = ExtentStore.open(devices, workers, options, new Tasks(Runnable::run), why -> {
+                if (hasEnded) {
+                    return;
+                }
+                if (!devices.disk().hasFailed()) {
+                    throw failure("it has failed: " + why.getMessage());
+                }
+                hasFailed = true;
+                model.fail();
+                onFailure.accept(why);
+            });
+            store.compress(_ -> compression);
+        }
+
+        /** The host's reactor, which passes each task to an executor when it is due. */
+        private final class Tasks implements Reactor {
+            private final Executor runner;
+
+            Tasks(Executor runner) {
+                this.runner = runner;
+            }
+
+            @Override
+            public void execute(Runnable task) {
+                schedule(Duration.ZERO, task);
+            }
+
+            @Override
+            public Timer schedule(Duration delay, Runnable task) {
+                return hasEnded ? () -> {} : host.schedule(delay, () -> runner.execute(task));
+            }
+
+            @Override
+            public Clock clock() {
+                return host;
+            }
+
+            @Override
+            public boolean isCurrent() {
+                return true;
+            }
+        }
+    }
+
+    private Life life() {
+        return Objects.requireNonNull(life);
+    }
+
+    boolean hasStoreFailed() {
+        return life().hasFailed;
+    }
+
+    /** Notes that the store has acknowledged a transaction. */
+    void acknowledged(Transaction transaction) {
+        transactions.durable(transaction);
+        knownRotten.clear();
+    }
+
+    /** Returns whether an injected fault is the reason why a read fails. */
+    boolean explains(StoreException why) {
+        return why.kind() == StoreException.Kind.DAMAGED
+                ? !rotten.isEmpty()
+                : devices.disk().hasFailed();
+    }
+
+    /** Kills the store or cuts the power, gives the model's disk the transactions that survive, and compares both. */
+    void crash() {
+        life().hasEnded = true;
+        if (random.nextInt(3) == 0) {
+            devices.kill(life().workers);
+        } else {
+            devices.powerFailure(life().workers);
+        }
+        knownRotten.clear();
+        OfflineStore found = OfflineStore.view(devices, options, this::failure);
+        transactions.survivors(found.store).forEach(contents::apply);
+        found.compare(contents.image().collections(), !rotten.isEmpty());
+        StoreCheck.run(devices, line -> {
+            if (rotten.isEmpty() || !line.matches(".*(checksum of the block|lost to damage).*")) {
+                throw failure("the check of the store finds: " + line);
+            }
+        });
+    }
+
+    /** Makes all writes and syncs fail until the next crash. */
+    void fail(StoreException.Kind why) {
+        boolean isFull = why == StoreException.Kind.NO_SPACE;
+        devices.disk().failAfter(0, isFull ? SimulatedDisk.Fault.ENOSPC : SimulatedDisk.Fault.EIO);
+    }
+
+    ObjectStore.Usage usage() {
+        return life().store.usage();
+    }
+
+    void resize(long bytes) {
+        devices.resize(Math.min(bytes, CAPACITY_BYTES));
+    }
+
+    /**
+     * Changes a bit in a sector of an object's data. Returns false, without any effect, if it finds no sector that
+     * reads depend on: the data may be in the object's record, compressed, or still in the journal.
+     */
+    boolean rot(CollectionId collection, ObjectId object, Bytes data) {
+        Optional<Bytes> before = read(collection, object);
+        if (data.isEmpty() || before.isEmpty()) {
+            return false;
+        }
+        int offset = random.nextInt(data.size()) / BLOCK * BLOCK;
+        byte[] block = new byte[BLOCK];
+        data.slice(offset, Math.min(BLOCK, data.size() - offset)).copyTo(block, 0);
+        for (long start : devices.data().find(Bytes.wrap(block))) {
+            long position = start + random.nextInt(BLOCK);
+            devices.data().rot(position);
+            Optional<Bytes> after = read(collection, object);
+            if (after.isEmpty()) {
+                rotten.add(object.name());
+                knownRotten.clear();
+                return true;
+            }
+            if (!after.equals(before)) {
+                throw failure("a read of " + object + " returns wrong bytes from a rotten sector");
+            }
+            devices.data().rot(position); // restores the bit
+        }
+        return false;
+    }
+
+    /** Returns whether the durable data of an object is damaged by {@link #rot}. */
+    boolean isRotten(CollectionId collection, ObjectId object) {
+        return rotten.contains(object.name())
+                && knownRotten.computeIfAbsent(
+                        List.of(collection, object),
+                        _ -> read(collection, object).isEmpty());
+    }
+
+    /** Returns an object's durable data, and no bytes if it does not exist. The result is empty if it is damaged. */
+    private Optional<Bytes> read(CollectionId collection, ObjectId object) {
+        OfflineStore durable = OfflineStore.view(devices, options, this::failure);
+        return durable.store.exists(collection, object) ? durable.data(collection, object) : Optional.of(Bytes.EMPTY);
+    }
+}

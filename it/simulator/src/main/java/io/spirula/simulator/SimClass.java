@@ -1,0 +1,47 @@
+package io.spirula.simulator;
+
+import static io.spirula.osd.cls.ClassMethod.Flag.READ;
+import static io.spirula.osd.cls.ClassMethod.Flag.WRITE;
+
+import io.spirula.common.encoding.Bytes;
+import io.spirula.osd.cls.ClassContext;
+import io.spirula.osd.cls.ClassMethod;
+import io.spirula.osd.cls.ObjectClass;
+import io.spirula.osd.cls.ObjectClasses;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.ServiceLoader;
+import java.util.Set;
+
+/**
+ * The object class {@code sim}, which only simulated OSDs have. Its method writes before it reads, unlike those of the
+ * shipped classes. So it shows if a method that waits for the disk and runs again keeps the effects of its first run.
+ */
+final class SimClass implements ObjectClass {
+    /** Returns this class and the installed ones. */
+    static ObjectClasses withInstalled() {
+        List<ObjectClass> all = new ArrayList<>(List.of(new SimClass()));
+        ServiceLoader.load(ObjectClass.class).forEach(all::add);
+        return ObjectClasses.of(all);
+    }
+
+    @Override
+    public String name() {
+        return "sim";
+    }
+
+    @Override
+    public List<ClassMethod> methods() {
+        return List.of(new ClassMethod("quote", Set.of(READ, WRITE), SimClass::quote));
+    }
+
+    /** Appends the name of an attribute to the data, and then its value if it has one. */
+    private static ClassMethod.Result quote(ClassContext object, Bytes name) {
+        object.write(object.size(), name);
+        Bytes value = object.attribute(name);
+        if (value != null) {
+            object.write(object.size(), value);
+        }
+        return ClassMethod.Result.OK;
+    }
+}

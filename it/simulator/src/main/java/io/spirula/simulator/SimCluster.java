@@ -1,0 +1,234 @@
+package io.spirula.simulator;
+
+import io.spirula.common.maps.OsdMap;
+import io.spirula.common.pg.PgState;
+import io.spirula.common.pg.PgStats;
+import io.spirula.common.types.EntityAddr;
+import io.spirula.librados.Rados;
+import io.spirula.librados.RadosBuilder;
+import io.spirula.mgr.stats.PgMap;
+import io.spirula.mon.quorum.MonState;
+import io.spirula.osd.pg.PlacementGroup;
+import io.spirula.testing.ClusterBlueprint;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+
+/**
+ * A simulated cluster: the code of the real monitors, OSDs and clients on simulated hosts, disks and a simulated
+ * network. Nothing happens until the {@link Simulation} is stepped.
+ */
+public final class SimCluster {
+    private static final Duration FOR_EVER = Duration.ofDays(10);
+
+    private final Simulation simulation;
+    private final SimNetwork network;
+    private final ClusterBlueprint blueprint;
+    private final List<SimMonitor> monitors = new ArrayList<>();
+    /** The host of the tasks that start daemons again. It never crashes. */
+    private final SimHost operator;
+
+    private final List<SimOsd> osds = new ArrayList<>();
+
+    public SimCluster(Simulation simulation, int osdCount, SortedMap<String, String> options) {
+        this(simulation, 1, osdCount, osdCount, options);
+    }
+
+    public SimCluster(
+            Simulation simulation, int monitorCount, int osdCount, int places, SortedMap<String, String> options) {
+        this(simulation, monitorCount, osdCount, places, options, false);
+    }
+
+    /**
+     * @param places the number of hosts that the OSDs share in the CRUSH map
+     * @param hasRealStores whether the OSDs run the real object store on simulated devices
+     */
+    public SimCluster(
+            Simulation simulation,
+            int monitorCount,
+            int osdCount,
+            int places,
+            SortedMap<String, String> options,
+            boolean hasRealStores) {
+        this.simulation = simulation;
+        network = new SimNetwork(simulation);
+        operator = new SimHost(simulation, "operator");
+        List<EntityAddr> addrs = IntStream.rangeClosed(1, monitorCount)
+                .mapToObj(i -> EntityAddr.msgr2("10.0.0." + i, 3300, 0))
+                .toList();
+        blueprint = ClusterBlueprint.of(osdCount, "cephx", addrs, options, simulation.newRandom(), operator.now());
+        for (int rank = 0; rank < monitorCount; rank++) {
+            monitors.add(new SimMonitor(rank, blueprint, network, blueprint::monMap));
+        }
+        for (int id = 0; id < osdCount; id++) {
+            osds.add(new SimOsd(id, "host" + id % places, blueprint, network, operator, hasRealStores));
+        }
+    }
+
+    public Simulation simulation() {
+        return simulation;
+    }
+
+    public List<SimOsd> osds() {
+        return osds;
+    }
+
+    public List<SimMonitor> monitors() {
+        return monitors;
+    }
+
+    public ClusterBlueprint blueprint() {
+        return blueprint;
+    }
+
+    public SimNetwork network() {
+        return network;
+    }
+
+    /** Returns the host of the tasks that start daemons again. It never crashes. */
+    public SimHost operator() {
+        return operator;
+    }
+
+    /** Returns the leading monitor, or the first monitor if there is no leader. */
+    public SimMonitor leader() {
+        for (SimMonitor monitor : monitors) {
+            if (monitor.host().isUp() && monitor.status().state() == MonState.LEADER) {
+                return monitor;
+            }
+        }
+        return monitors.getFirst();
+    }
+
+    /** Returns the leading monitor's OSD map. */
+    public OsdMap osdMap() {
+        return leader().daemon().osdmap().map();
+    }
+
+    /** Cuts an OSD off from all other OSDs, and from the monitors if {@code alsoFromMonitor} is set. */
+    public void isolate(SimOsd osd, boolean alsoFromMonitor) {
+        List<SimHost> others = new ArrayList<>();
+        osds.stream().filter(o -> o != osd).forEach(o -> others.add(o.host()));
+        if (alsoFromMonitor) {
+            monitors.forEach(m -> others.add(m.host()));
+        }
+        network.isolate(osd.host(), others);
+    }
+
+    /**
+     * Returns a builder for a client process on a host. Only the client's asynchronous calls work. A blocking call
+     * would stop the simulation, and throws IllegalStateException.
+     */
+    public RadosBuilder client(SimHost host) {
+        return blueprint.client().environment(network.environment(host)).option("host", host.name());
+    }
+
+    /** Returns a builder for a client whose calls have no deadline within a run: without an answer, the run fails. */
+    public RadosBuilder patientClient(SimHost host) {
+        return client(host)
+                .connectTimeout(FOR_EVER)
+                .operationTimeout(FOR_EVER)
+                .option("rados_mon_op_timeout", FOR_EVER.toSeconds() + "s");
+    }
+
+    /** Connects a {@linkplain #patientClient patient client}. */
+    public CompletableFuture<Rados> connect(SimHost host) {
+        return patientClient(host).connectAsync();
+    }
+
+    /** Cuts the power: all daemons crash at once. Each disk keeps some of the writes that were not durable yet. */
+    public void crash() {
+        monitors.forEach(SimMonitor::crash);
+        osds.forEach(SimOsd::crash);
+    }
+
+    /** Restores the power: starts the monitors, and all OSDs except {@code late}. */
+    public void restart(Set<SimOsd> late) {
+        monitors.forEach(SimMonitor::restart);
+        osds.stream().filter(osd -> !late.contains(osd)).forEach(SimOsd::restart);
+    }
+
+    /** Runs a task after a delay, whichever hosts crash meanwhile. */
+    public void later(Duration delay, Runnable task) {
+        simulation.after(delay.toNanos(), operator, task);
+    }
+
+    public PgMap pgMap() {
+        return leader().manager().reports().pgMap();
+    }
+
+    /**
+     * Returns whether all monitors are in the quorum, all OSDs are up, and all placement groups are active and clean,
+     * according to their primaries and to the manager.
+     */
+    public boolean isClean() {
+        for (SimMonitor monitor : monitors) {
+            if (!monitor.host().isUp() || monitor.status().quorum().size() != monitors.size()) {
+                return false;
+            }
+        }
+        OsdMap map = osdMap();
+        for (SimOsd osd : osds) {
+            if (!osd.isActive() || osd.daemon().map().epoch() != map.epoch()) {
+                return false;
+            }
+        }
+        int groups = map.pools().values().stream().mapToInt(p -> p.pgNum()).sum();
+        Map<?, PgStats> reported = pgMap().pgs();
+        return reported.size() == groups
+                && reported.values().stream().allMatch(SimCluster::isClean)
+                && primaries() == groups;
+    }
+
+    /** Returns whether the cluster is clean, and no pool is changing its pg_num or pgp_num. */
+    public boolean isSettled() {
+        return isClean()
+                && osdMap().pools().values().stream()
+                        .allMatch(p -> p.pgNum() == p.pgNumTarget() && p.pgpNum() == p.pgpNumTarget());
+    }
+
+    /** Returns the number of placement groups whose primary reports them as clean. */
+    private long primaries() {
+        return osds.stream()
+                .flatMap(osd -> osd.groups().stream())
+                .filter(pg -> pg.isPrimary() && isClean(pg.stats()))
+                .count();
+    }
+
+    public static boolean isClean(PgStats stats) {
+        long wanted = PgState.ACTIVE | PgState.CLEAN;
+        return (stats.state() & wanted) == wanted;
+    }
+
+    /** Returns a description of the daemons and the placement groups, for failure messages. */
+    public String state() {
+        StringBuilder out = new StringBuilder();
+        monitors.forEach(m -> out.append("mon." + m.name() + " " + (m.host().isUp() ? m.status() : "down") + ", "));
+        for (SimOsd osd : osds) {
+            out.append("osd." + osd.id() + (osd.isActive() ? " active" : " not active"));
+            if (osd.isUp()) {
+                out.append(" in " + osd.daemon().map().epoch());
+            }
+            for (PlacementGroup pg : osd.groups()) {
+                if (pg.isPrimary() && !isClean(pg.stats())) {
+                    out.append(" [" + pg + " " + pg.state().cephName());
+                    out.append(" up " + pg.map().up() + " acting " + pg.map().acting() + "]");
+                }
+            }
+            for (PlacementGroup pg : osd.groups()) {
+                pg.ops().visit(op -> {
+                    String event = op.timeline().events().getLast().name();
+                    out.append(" {" + pg + ": " + op + " " + event + "}");
+                });
+            }
+            out.append(", ");
+        }
+        pgMap().states().forEach((state, count) -> out.append(count + " " + state + ", "));
+        return out + "after " + Duration.ofNanos(simulation.nowNanos());
+    }
+}

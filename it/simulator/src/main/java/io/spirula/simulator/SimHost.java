@@ -1,0 +1,178 @@
+package io.spirula.simulator;
+
+import io.spirula.common.env.Clock;
+import io.spirula.common.env.Reactor;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * A host with one process. A crash loses the process's memory, timers, tasks and connections; the next process starts
+ * with everything that the disk had made durable.
+ */
+public final class SimHost implements Reactor, Clock {
+    private final Simulation simulation;
+    private final String name;
+    private final List<Runnable> onCrash = new ArrayList<>();
+    private long incarnation;
+    private boolean up = true;
+    private Duration clockSkew = Duration.ZERO;
+    private long stalledUntilNanos;
+    /** The time for which the clock has stood still so far. */
+    private long lostNanos;
+    /** The time by this clock at which it went on last. */
+    private long thawedAtNanos;
+    /** The time since when the clock stands still; -1 if it does not. */
+    private long frozenAtNanos = -1;
+
+    public SimHost(Simulation simulation, String name) {
+        this.simulation = simulation;
+        this.name = name;
+    }
+
+    public String name() {
+        return name;
+    }
+
+    public Simulation simulation() {
+        return simulation;
+    }
+
+    public boolean isUp() {
+        return up;
+    }
+
+    public long incarnation() {
+        return incarnation;
+    }
+
+    /** Adds a callback for a crash of the current process. Callbacks run once, in order. */
+    void onCrash(Runnable effect) {
+        onCrash.add(effect);
+    }
+
+    /** Crashes the process at this moment. */
+    public void crash() {
+        thaw(Math.min(simulation.nowNanos(), stalledUntilNanos));
+        up = false;
+        incarnation++;
+        stalledUntilNanos = 0;
+        List<Runnable> effects = List.copyOf(onCrash);
+        onCrash.clear();
+        effects.forEach(Runnable::run);
+    }
+
+    /** Allows a new process. */
+    public void restart() {
+        up = true;
+    }
+
+    public void setClockSkew(Duration skew) {
+        clockSkew = skew;
+    }
+
+    /**
+     * Stops the process for a while, as SIGSTOP does: its events wait, and no connection breaks. A shorter stall within
+     * a longer one has no effect.
+     */
+    public void stall(Duration span) {
+        stalledUntilNanos = Math.max(stalledUntilNanos, simulation.nowNanos() + span.toNanos());
+    }
+
+    /**
+     * Stops the process for a while together with its clock, as the suspension of a virtual machine does. Its timers
+     * have as much time left afterwards as before.
+     */
+    public void suspend(Duration span) {
+        if (!isStalled()) {
+            nanoTime(); // ends the time before
+            frozenAtNanos = simulation.nowNanos();
+            stall(span);
+        }
+    }
+
+    private void thaw(long atNanos) {
+        if (frozenAtNanos >= 0) {
+            lostNanos += atNanos - frozenAtNanos;
+            thawedAtNanos = atNanos - lostNanos;
+            frozenAtNanos = -1;
+        }
+    }
+
+    /** Returns whether the clock has stood still within the last {@code span}. */
+    public boolean hasLostTime(Duration span) {
+        return lostNanos > 0 && nanoTime() - thawedAtNanos < span.toNanos();
+    }
+
+    /** Returns whether the process is stopped. */
+    public boolean isStalled() {
+        return stalledUntilNanos > simulation.nowNanos();
+    }
+
+    long stalledUntilNanos() {
+        return stalledUntilNanos;
+    }
+
+    @Override
+    public void execute(Runnable task) {
+        if (up) {
+            simulation.after(0, this, task);
+        }
+    }
+
+    @Override
+    public Timer schedule(Duration delay, Runnable task) {
+        boolean[] cancelled = new boolean[1];
+        if (up) {
+            runAt(nanoTime() + delay.toNanos(), () -> {
+                if (!cancelled[0]) {
+                    task.run();
+                }
+            });
+        }
+        return () -> cancelled[0] = true;
+    }
+
+    /** Runs a task at a time by this host's clock, which may stand still until then. */
+    private void runAt(long nanos, Runnable task) {
+        simulation.after(nanos - nanoTime(), this, () -> {
+            if (nanoTime() < nanos) {
+                runAt(nanos, task);
+            } else {
+                task.run();
+            }
+        });
+    }
+
+    @Override
+    public Clock clock() {
+        return this;
+    }
+
+    /** Returns true: the thread that steps the simulation runs everything in it. */
+    @Override
+    public boolean isCurrent() {
+        return true;
+    }
+
+    @Override
+    public Instant now() {
+        return Instant.ofEpochSecond(Simulation.START_EPOCH_SECOND)
+                .plusNanos(nanoTime())
+                .plus(clockSkew);
+    }
+
+    @Override
+    public long nanoTime() {
+        if (!isStalled()) {
+            thaw(stalledUntilNanos);
+        }
+        return (frozenAtNanos >= 0 ? frozenAtNanos : simulation.nowNanos()) - lostNanos;
+    }
+
+    @Override
+    public String toString() {
+        return name;
+    }
+}

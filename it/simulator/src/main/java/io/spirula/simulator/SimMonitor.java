@@ -1,0 +1,170 @@
+package io.spirula.simulator;
+
+import io.spirula.common.config.Config;
+import io.spirula.common.maps.mon.MonMap;
+import io.spirula.common.mgrlink.ManagerLink;
+import io.spirula.common.mgrlink.MonitorLink;
+import io.spirula.common.types.EntityName;
+import io.spirula.common.types.EntityType;
+import io.spirula.mgr.daemon.MgrDaemon;
+import io.spirula.mgr.daemon.ModuleClients;
+import io.spirula.mon.daemon.MonDaemon;
+import io.spirula.mon.quorum.QuorumStatus;
+import io.spirula.mon.store.KeyValueStore;
+import io.spirula.mon.store.MemoryKeyValueStore;
+import io.spirula.mon.store.StoreTransaction;
+import io.spirula.testing.ClusterBlueprint;
+import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Function;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A simulated monitor with its manager, whose tasks are events of the same host. After each crash, a new daemon starts
+ * with the data that the disk had made durable.
+ */
+public final class SimMonitor {
+    private record Write(StoreTransaction transaction, Runnable durable) {}
+
+    private final int rank;
+    private final ClusterBlueprint blueprint;
+    private final SimNetwork network;
+    private final Function<Instant, MonMap> firstMap;
+    private final SimHost host;
+    private final RandomGenerator random;
+    private final SimDisk disk;
+    private final MemoryKeyValueStore store = new MemoryKeyValueStore();
+    private final ArrayDeque<Write> uncommitted = new ArrayDeque<>();
+    private MonDaemon daemon;
+    private @Nullable MgrDaemon manager;
+    private @Nullable Config managerConfig;
+    private Runnable afterWrite = () -> {};
+
+    /** @param firstMap returns the monitor map with which the monitor's store is created */
+    SimMonitor(int rank, ClusterBlueprint blueprint, SimNetwork network, Function<Instant, MonMap> firstMap) {
+        this.rank = rank;
+        this.firstMap = firstMap;
+        this.blueprint = blueprint;
+        this.network = network;
+        Simulation simulation = network.simulation();
+        host = new SimHost(simulation, "mon." + name());
+        random = simulation.newRandom();
+        disk = new SimDisk(host, simulation.newRandom());
+        MonDaemon.makeStore(store, firstMap.apply(host.now()), blueprint.keyring());
+        daemon = run();
+    }
+
+    public String name() {
+        return ClusterBlueprint.monitorName(rank);
+    }
+
+    public KeyValueStore store() {
+        return store;
+    }
+
+    /**
+     * Sets a task to run whenever a write has become durable, before the monitor is notified. The task may crash the
+     * monitor between two durable writes.
+     */
+    public void afterWrite(Runnable task) {
+        afterWrite = task;
+    }
+
+    /** Sets a task like that of {@link #afterWrite} that runs only once, after a number of writes. */
+    public void afterWrites(int count, Runnable task) {
+        int[] left = {count};
+        afterWrite = () -> {
+            if (--left[0] == 0) {
+                task.run();
+            }
+        };
+    }
+
+    private MonDaemon run() {
+        var env = new MonDaemon.Env(
+                host,
+                random,
+                store,
+                this::commit,
+                network.messengers(host),
+                blueprint.config(new EntityName(EntityType.MON, name())),
+                Map.of("hostname", host.name()),
+                this::createManager);
+        MonDaemon started = new MonDaemon(name(), env);
+        host.execute(started::start);
+        return started;
+    }
+
+    private MgrDaemon createManager(MonitorLink link, ManagerLink.Context context) {
+        // The modules' clients have threads, which would make a run depend on more than its seed.
+        manager = new MgrDaemon(
+                new MgrDaemon.Env(host, random, network.messengers(host), ModuleClients.NONE), link, context);
+        managerConfig = context.config();
+        return manager;
+    }
+
+    private void commit(StoreTransaction transaction, Runnable durable) {
+        uncommitted.add(new Write(transaction, durable));
+        disk.write(() -> {
+            Write oldest = uncommitted.remove();
+            store.apply(oldest.transaction);
+            afterWrite.run();
+            if (host.isUp()) {
+                oldest.durable.run();
+            }
+        });
+    }
+
+    public SimHost host() {
+        return host;
+    }
+
+    public MonDaemon daemon() {
+        return daemon;
+    }
+
+    public MgrDaemon manager() {
+        return Objects.requireNonNull(manager);
+    }
+
+    Config managerConfig() {
+        return Objects.requireNonNull(managerConfig);
+    }
+
+    QuorumStatus status() {
+        return daemon.quorum();
+    }
+
+    public void crash() {
+        if (!host.isUp()) {
+            return;
+        }
+        host.crash();
+        for (int kept = disk.crash(uncommitted.size()); kept > 0; kept--) {
+            store.apply(uncommitted.remove().transaction);
+        }
+        uncommitted.clear();
+    }
+
+    /** Replaces the disk of a crashed monitor. The new store contains only the first monitor map and the keyring. */
+    void replaceDisk() {
+        StoreTransaction nothing = new StoreTransaction();
+        store.scanAll("", "", (prefix, key, value) -> {
+            nothing.erase(prefix, key);
+            return true;
+        });
+        store.apply(nothing);
+        MonDaemon.makeStore(store, firstMap.apply(host.now()), blueprint.keyring());
+    }
+
+    public void restart() {
+        if (host.isUp()) {
+            return;
+        }
+        host.restart();
+        daemon = run();
+    }
+}

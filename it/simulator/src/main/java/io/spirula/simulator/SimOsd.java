@@ -1,0 +1,343 @@
+package io.spirula.simulator;
+
+import io.spirula.common.config.Config;
+import io.spirula.common.encoding.Bytes;
+import io.spirula.common.maps.mon.MonInfo;
+import io.spirula.common.monclient.MonClientSettings;
+import io.spirula.common.msgr.MessengerOptions;
+import io.spirula.common.types.ObjectId;
+import io.spirula.common.types.ShardPgId;
+import io.spirula.common.types.Uuid;
+import io.spirula.osd.OsdException;
+import io.spirula.osd.daemon.OsdDaemon;
+import io.spirula.osd.daemon.OsdSettings;
+import io.spirula.osd.hook.ObjectHooks;
+import io.spirula.osd.location.LocationHook;
+import io.spirula.osd.pg.PlacementGroup;
+import io.spirula.osd.pglog.PgMeta;
+import io.spirula.osd.store.CollectionId;
+import io.spirula.osd.store.ObjectChange;
+import io.spirula.osd.store.ObjectStore;
+import io.spirula.osd.store.StoreException;
+import io.spirula.osd.store.Transaction;
+import io.spirula.osd.store.memory.MemoryStore;
+import io.spirula.testing.ClusterBlueprint;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A simulated OSD. After each crash, a new daemon starts with the data that the disk had made durable. Tests can damage
+ * or replace the disk. If the daemon runs the real store on a {@link RealDisk}, {@link #store} and {@link #contents}
+ * are its model.
+ */
+public final class SimOsd {
+    /** Makes recovery send most objects in several pieces, which the store gathers in a temporary object. */
+    private static final Map<String, String> SMALL_PUSHES =
+            Map.of("osd_recovery_max_chunk", "32768", "osd_recovery_max_omap_entries_per_chunk", "1");
+
+    public static final long DISK_BYTES = 1L << 40;
+
+    private static final long REPLACED_AFTER_NANOS = 1_000_000_000;
+    private static final long LEAVE_NANOS = 8_000_000_000L;
+
+    private final int id;
+    private final String place;
+    private final ClusterBlueprint blueprint;
+    private final SimNetwork network;
+    private final SimHost host;
+    private final SimHost operator;
+    private final RandomGenerator random;
+    private final SimDisk disk;
+    private final MemoryStore.Disk contents = new MemoryStore.Disk(DISK_BYTES);
+    private final MemoryStore.Disk beforeLoss = new MemoryStore.Disk();
+    private final Uuid fsid;
+    private final @Nullable RealDisk real;
+    private MemoryStore store;
+    private OsdDaemon daemon;
+    private Runnable beforeWrite = () -> {};
+
+    /**
+     * @param place the name of the OSD's host in the CRUSH map, which several OSDs may share
+     * @param operator the host of the tasks that replace a disk if the OSD refuses it
+     */
+    SimOsd(
+            int id,
+            String place,
+            ClusterBlueprint blueprint,
+            SimNetwork network,
+            SimHost operator,
+            boolean hasRealStore) {
+        this.id = id;
+        this.place = place;
+        this.operator = operator;
+        this.blueprint = blueprint;
+        this.network = network;
+        Simulation simulation = network.simulation();
+        host = new SimHost(simulation, "osd." + id);
+        random = simulation.newRandom();
+        disk = new SimDisk(host, simulation.newRandom());
+        fsid = Uuid.random(random);
+        contents.operationAge(disk::oldestOperationAge);
+        makeStore();
+        real = hasRealStore ? new RealDisk(host, disk, contents, simulation.newRandom()) : null;
+        store = open();
+        daemon = run();
+    }
+
+    private MemoryStore open() {
+        return real == null
+                ? new MemoryStore(contents, this::write, disk::read, disk::isCold)
+                : new MemoryStore(contents, _ -> {});
+    }
+
+    private void write(Runnable commit) {
+        disk.write(() -> {
+            beforeWrite.run();
+            if (host.isUp()) {
+                commit.run();
+            }
+        });
+    }
+
+    private void makeStore() {
+        MemoryStore fresh = new MemoryStore(contents, Runnable::run);
+        OsdDaemon.makeStore(fresh, blueprint.fsid(), id, fsid, () -> {});
+        fresh.close();
+    }
+
+    /**
+     * Sets tasks to run right before a write becomes durable, and right after, when the OSD has not been notified yet.
+     * Either task may crash the OSD.
+     */
+    public void aroundWrites(Runnable before, Runnable after) {
+        beforeWrite = before;
+        contents.afterWrite(after);
+    }
+
+    /** Returns the content of the disk, which survives the process. A change of it needs {@link #contentsChanged}. */
+    public MemoryStore.Disk contents() {
+        return contents;
+    }
+
+    /** Makes the real store, if there is one, follow a change of {@link #contents}. The OSD must be down. */
+    public void contentsChanged() {
+        if (real != null) {
+            real.rebuild();
+        }
+    }
+
+    /**
+     * Damages a part of an object, and returns false if {@link MemoryStore#damage} does. With the real store, a block
+     * rots on the device if it has a place there, and a change of the size restarts the OSD.
+     */
+    public boolean damage(CollectionId collection, ObjectId object, MemoryStore.Part part) {
+        if (real == null || part == MemoryStore.Part.RECORD || part == MemoryStore.Part.PAIR) {
+            return store.damage(collection, object, part);
+        }
+        if (part == MemoryStore.Part.BLOCK) {
+            Bytes data = store.data(collection, object);
+            return data != null && real.rot(collection, object, data) || store.damage(collection, object, part);
+        }
+        crash();
+        boolean done = new MemoryStore(contents, Runnable::run).damage(collection, object, part);
+        contentsChanged();
+        restart();
+        return done;
+    }
+
+    /** Returns whether a part of an object is damaged. */
+    public boolean isDamaged(CollectionId collection, ObjectId object) {
+        return store.isDamaged(collection, object) || real != null && real.isRotten(collection, object);
+    }
+
+    public ObjectStore.Usage usage() {
+        return real == null ? store.usage() : real.usage();
+    }
+
+    /** Changes the size of the disk. It starts with {@link #DISK_BYTES}. */
+    public void resizeDisk(long bytes) {
+        contents.resize(bytes);
+        if (real != null) {
+            real.resize(bytes);
+        }
+    }
+
+    /** Returns what the disk had before it was last replaced or lost records. */
+    public MemoryStore.Disk beforeLoss() {
+        return beforeLoss;
+    }
+
+    /** Replaces the disk of an OSD that is down. The new store is empty and has the OSD's number and UUID. */
+    public void replaceDisk() {
+        beforeLoss.restore(contents.image());
+        contents.wipe();
+        makeStore();
+        contentsChanged();
+    }
+
+    /**
+     * Removes objects and log entries of some groups from the disk of an OSD that is down, and reports the loss, as the
+     * rebuild of a damaged database does.
+     */
+    public void loseRecords(RandomGenerator choices) {
+        beforeLoss.restore(contents.image());
+        MemoryStore offline = new MemoryStore(contents, Runnable::run);
+        Transaction loss = new Transaction();
+        for (CollectionId collection : offline.collections()) {
+            ShardPgId pg = collection.pg();
+            if (pg != null && choices.nextBoolean()) {
+                ObjectId meta = PgMeta.objectOf(pg);
+                for (ObjectId object : offline.list(collection, ObjectId.MIN, ObjectId.MAX, Integer.MAX_VALUE)) {
+                    if (!object.equals(meta) && choices.nextInt(3) == 0) {
+                        loss.add(collection, new ObjectChange.Remove(object));
+                    }
+                }
+                Bytes firstLost = Bytes.of(choices.nextBoolean() ? "0" : "9"); // the keys of entries are digits
+                loss.add(collection, new ObjectChange.OmapRemoveRange(meta, firstLost, Bytes.of(":")));
+                loss.add(
+                        collection,
+                        new ObjectChange.OmapSet(meta, new TreeMap<>(Map.of(ObjectStore.INCOMPLETE, Bytes.EMPTY))));
+            }
+        }
+        offline.submit(loss, () -> {});
+        offline.close();
+        contentsChanged();
+    }
+
+    public SimDisk disk() {
+        return disk;
+    }
+
+    /**
+     * Makes the disk refuse all writes. The OSD then leaves the cluster. Its process is killed if that takes too long.
+     */
+    public void failDisk(StoreException why) {
+        if (!host.isUp()) {
+            return;
+        }
+        if (real == null) {
+            store.fail();
+            leave(why);
+        } else {
+            real.fail(why.kind());
+        }
+    }
+
+    private void leave(StoreException why) {
+        long life = host.incarnation();
+        Runnable end = () -> {
+            if (host.incarnation() == life) {
+                crash();
+            }
+        };
+        host.execute(() -> daemon.fail(why, end));
+        host.simulation().after(LEAVE_NANOS, operator, end);
+    }
+
+    private OsdDaemon run() {
+        Config config = blueprint
+                .config(ClusterBlueprint.osdName(id))
+                .with(Map.of("public_addr", "10." + id / 256 + ".1." + id % 256, "osd_crush_initial_weight", "1"))
+                .with(real == null ? Map.of() : SMALL_PUSHES);
+        OsdDaemon started = new OsdDaemon(new OsdDaemon.Env(
+                OsdSettings.of(config, place, Map.of("hostname", host.name())),
+                host,
+                random,
+                real == null ? store : real.open(store, () -> beforeWrite.run(), this::leave),
+                network.messengers(host),
+                MessengerOptions.osd(),
+                MonInfo.unnamed(blueprint.monitors()),
+                MonClientSettings.of(config),
+                blueprint.authSettings(ClusterBlueprint.osdName(id)),
+                blueprint.keyringOf(ClusterBlueprint.osdName(id)),
+                SimClass.withInstalled(),
+                ObjectHooks.installed(),
+                LocationHook.NONE,
+                this::failed));
+        host.execute(started::start);
+        return started;
+    }
+
+    private void failed(OsdException why) {
+        if (why.storeIsOld()) {
+            host.simulation().after(REPLACED_AFTER_NANOS, operator, () -> {
+                crash();
+                replaceDisk(); // as the OSD's error message demands
+                restart();
+            });
+            return;
+        }
+        host.simulation().fail(new SimulationFailure(host + " gives up: " + why.getMessage(), why));
+    }
+
+    public int id() {
+        return id;
+    }
+
+    /** Returns the name of the OSD's host in the CRUSH map when the OSD starts. Commands may move the OSD later. */
+    public String place() {
+        return place;
+    }
+
+    public boolean isActive() {
+        return host.isUp() && daemon.isActive();
+    }
+
+    public MemoryStore store() {
+        return store;
+    }
+
+    /** Returns the objects of a collection, without the one that has its group's metadata. */
+    public List<ObjectId> objects(CollectionId collection) {
+        return store.list(collection, ObjectId.MIN, ObjectId.MAX, Integer.MAX_VALUE).stream()
+                .filter(object -> !object.name().isEmpty())
+                .toList();
+    }
+
+    public OsdDaemon daemon() {
+        return daemon;
+    }
+
+    /** Returns the placement groups of the daemon; none while it is down. */
+    public Collection<PlacementGroup> groups() {
+        return isUp() ? daemon.groups().all() : List.of();
+    }
+
+    /** Returns a placement group, or null if the daemon is down or does not have it. */
+    public @Nullable PlacementGroup group(@Nullable ShardPgId pg) {
+        return isUp() ? daemon.groups().byId().get(pg) : null;
+    }
+
+    public boolean isUp() {
+        return host.isUp();
+    }
+
+    public SimHost host() {
+        return host;
+    }
+
+    public void crash() {
+        if (!host.isUp()) {
+            return;
+        }
+        host.crash();
+        int kept = disk.crash(store.uncommitted());
+        store.crash(real == null ? kept : 0);
+        if (real != null) {
+            real.crash();
+        }
+    }
+
+    public void restart() {
+        if (host.isUp()) {
+            return;
+        }
+        host.restart();
+        store = open();
+        daemon = run();
+    }
+}

@@ -1,0 +1,128 @@
+package io.spirula.simulator;
+
+import io.spirula.common.encoding.Bytes;
+import io.spirula.common.types.ObjectId;
+import io.spirula.common.types.PgId;
+import io.spirula.common.types.ShardPgId;
+import io.spirula.osd.store.CollectionId;
+import io.spirula.osd.store.ObjectChange;
+import io.spirula.osd.store.ObjectStore;
+import io.spirula.osd.store.Transaction;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Function;
+
+/**
+ * Tells which transactions of a real store have survived a crash, and checks the order in which they become durable.
+ * Each transaction stores its number in one of a few collections that the OSD does not see. Transactions with the same
+ * such collection become durable in order, so its number tells about all of them. Others may overtake each other.
+ */
+final class TransactionMarks {
+    private static final long POOL = 9999;
+    private static final int BITS = 2;
+    private static final int LANES = 1 << BITS;
+    private static final Bytes NUMBER = Bytes.of("number");
+
+    /** A transaction that is not acknowledged, with the index of the collection that gets its number. */
+    private record Marked(Transaction transaction, Set<CollectionId> collections, int lane, long number) {
+        boolean holdsBack(Marked later) {
+            return !transaction.isEmpty()
+                    && (collections.contains(CollectionId.META)
+                            || !Collections.disjoint(collections, later.collections));
+        }
+    }
+
+    private final Function<String, SimulationFailure> failure;
+    private final List<Marked> unacknowledged = new ArrayList<>();
+    private final long[] acknowledged = new long[LANES];
+    private long submitted;
+
+    TransactionMarks(Function<String, SimulationFailure> failure) {
+        this.failure = failure;
+    }
+
+    private static CollectionId collection(int lane) {
+        return CollectionId.of(ShardPgId.replica(new PgId(POOL, lane)));
+    }
+
+    private static ObjectId object(int lane) {
+        return ObjectId.head(POOL, Bytes.EMPTY, Bytes.EMPTY, Bytes.of("mark"), lane);
+    }
+
+    /** Returns the collections of a store without those of the marks. */
+    static List<CollectionId> collectionsOf(ObjectStore store) {
+        return store.collections().stream()
+                .filter(id -> id.pg() == null || id.pg().pg().pool() != POOL)
+                .toList();
+    }
+
+    /** Returns the transaction that prepares a new store. */
+    static Transaction creation() {
+        Transaction transaction = new Transaction();
+        for (int lane = 0; lane < LANES; lane++) {
+            transaction.add(new Transaction.CreateCollection(collection(lane), BITS));
+        }
+        return transaction;
+    }
+
+    /** Returns a copy of a transaction with its mark. A transaction without changes needs none. */
+    Transaction submitted(Transaction transaction) {
+        Set<CollectionId> collections = transaction.collections();
+        int lane = collections.stream()
+                        .mapToInt(id -> id.pg() == null ? 0 : id.pg().pg().seed())
+                        .sum()
+                % LANES;
+        unacknowledged.add(new Marked(transaction, collections, lane, ++submitted));
+        Transaction copy = new Transaction().addAll(transaction.ops()).use(transaction.staged());
+        Set<CollectionId> changed = copy.collections();
+        collections.stream().filter(id -> !changed.contains(id)).forEach(copy::follow);
+        return transaction.isEmpty()
+                ? copy
+                : copy.add(
+                        collection(lane),
+                        new ObjectChange.SetAttributes(object(lane), NUMBER, Bytes.of(Long.toString(submitted))));
+    }
+
+    boolean areAllAcknowledged() {
+        return unacknowledged.isEmpty();
+    }
+
+    /** Notes that a transaction is durable. Fails if an earlier one that it has to follow is not. */
+    void durable(Transaction transaction) {
+        int index = 0;
+        while (unacknowledged.get(index).transaction != transaction) {
+            index++;
+        }
+        Marked one = unacknowledged.remove(index);
+        if (unacknowledged.subList(0, index).stream().anyMatch(earlier -> earlier.holdsBack(one))) {
+            throw failure.apply("a transaction of " + one.collections + " is durable before an earlier one");
+        }
+        if (!transaction.isEmpty()) {
+            acknowledged[one.lane] = one.number;
+        }
+    }
+
+    /**
+     * Returns the transactions that a store has after a crash although it had not acknowledged them, in their order.
+     * Fails if it lacks an acknowledged one.
+     */
+    List<Transaction> survivors(ObjectStore store) {
+        long[] stored = new long[LANES];
+        for (int lane = 0; lane < LANES; lane++) {
+            Bytes mark = store.attribute(collection(lane), object(lane), NUMBER);
+            stored[lane] = mark == null ? 0 : Long.parseLong(mark.utf8());
+            if (stored[lane] < acknowledged[lane]) {
+                throw failure.apply("transaction " + acknowledged[lane] + " is lost, which was acknowledged");
+            }
+        }
+        List<Transaction> survivors = unacknowledged.stream()
+                .filter(one -> !one.transaction.isEmpty() && one.number <= stored[one.lane])
+                .map(Marked::transaction)
+                .toList();
+        survivors.forEach(this::durable);
+        unacknowledged.clear();
+        return survivors;
+    }
+}

@@ -1,0 +1,196 @@
+package io.spirula.simulator.check;
+
+import io.spirula.common.encoding.Bytes;
+import io.spirula.common.encoding.Decoder;
+import io.spirula.common.maps.PgLineage;
+import io.spirula.common.maps.pool.PgPool;
+import io.spirula.common.message.op.OsdOpReply;
+import io.spirula.common.pg.PgLogEntry;
+import io.spirula.common.pg.PgShard;
+import io.spirula.common.types.EVersion;
+import io.spirula.common.types.PgId;
+import io.spirula.common.types.ShardPgId;
+import io.spirula.osd.pg.PlacementGroup;
+import io.spirula.osd.pglog.PartialWrites;
+import io.spirula.osd.pglog.PgLog;
+import io.spirula.osd.pglog.PgMeta;
+import io.spirula.osd.store.CollectionId;
+import io.spirula.osd.store.memory.MemoryStore;
+import io.spirula.simulator.SimCluster;
+import io.spirula.simulator.SimOsd;
+import io.spirula.simulator.SimulationFailure;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Checks that an acknowledged write is durable on min_size of the acting OSDs at that moment or skips them, that every
+ * later primary of its object has it in its log before it serves, and that none gives it up.
+ */
+final class AcknowledgedWrites {
+    /** The acknowledged writes of a pool since its groups last merged, which clears their logs. */
+    private static final class OfPool {
+        private int groups;
+        /** The hashes of the written objects, by version. */
+        private final TreeMap<EVersion, Set<Integer>> hashes = new TreeMap<>();
+
+        boolean has(PgLogEntry entry) {
+            return hashes.getOrDefault(entry.version(), Set.of())
+                    .contains(entry.object().hash());
+        }
+    }
+
+    private final SimCluster cluster;
+    private final Map<Long, OfPool> pools = new HashMap<>();
+
+    AcknowledgedWrites(SimCluster cluster) {
+        this.cluster = cluster;
+    }
+
+    /** Called when a primary is about to send a reply. */
+    void answered(PlacementGroup pg, OsdOpReply reply) {
+        EVersion version = reply.replayVersion();
+        List<PgLogEntry> newer =
+                pg.members().log().after(new EVersion(version.epoch(), Math.max(0, version.version() - 1)));
+        if (reply.result() < 0
+                || version.equals(EVersion.ZERO)
+                || newer.isEmpty()
+                || !newer.getFirst().version().equals(version)) {
+            return; // nothing was written, or the log has been trimmed since
+        }
+        PgLogEntry written = newer.getFirst();
+        boolean isNew = pools.computeIfAbsent(reply.pg().pool(), id -> new OfPool())
+                .hashes
+                .computeIfAbsent(version, v -> new HashSet<>())
+                .add(written.object().hash());
+        if (!isNew) {
+            return;
+        }
+        int copies = 0;
+        for (PgShard member : pg.map().shards(pg.map().acting())) {
+            SimOsd osd = cluster.osds().get(member.osd());
+            if (PartialWrites.skips(written, member.shard())
+                    || isDurable(osd, pg.id().at(member.shard()), pg.map().pgNum(), written)) {
+                copies++;
+            }
+        }
+        if (copies < pg.map().minSize()) {
+            throw new SimulationFailure(pg + " acknowledges " + version + ", which is durable on " + copies + " of "
+                    + pg.map().acting());
+        }
+        hasReachedNewer(pg, version);
+    }
+
+    /**
+     * Checks the case that other OSDs serve the group by now, which the acknowledging primary does not know: they must
+     * have the write.
+     */
+    private void hasReachedNewer(PlacementGroup pg, EVersion version) {
+        for (SimOsd osd : cluster.osds()) {
+            PlacementGroup newer = osd.isUp()
+                    ? osd.group(osd.daemon().map().primaryShard(pg.id().pg()))
+                    : null;
+            if (newer != null
+                    && newer.interval() > pg.interval()
+                    && newer.isPrimary()
+                    && newer.isActive()
+                    && newer.map().pgNum() == pg.map().pgNum()
+                    && lacks(newer.members().log(), version)) {
+                throw new SimulationFailure(pg + " acknowledges " + version + ", which osd." + osd.id()
+                        + " does not have, the primary since " + newer.interval());
+            }
+        }
+    }
+
+    private static boolean lacks(PgLog log, EVersion version) {
+        return version.compareTo(log.tail()) > 0
+                && log.entries().stream().noneMatch(entry -> entry.version().equals(version));
+    }
+
+    /** @param groups the pool's number of groups, as the primary knows it */
+    private boolean isDurable(SimOsd osd, ShardPgId pg, int groups, PgLogEntry entry) {
+        // A member's reply may arrive after its disk was lost.
+        return isInLog(osd.contents(), pg, entry.version())
+                || isInLog(osd.beforeLoss(), pg, entry.version())
+                || isInPart(osd, pg, groups, entry);
+    }
+
+    /**
+     * Returns whether an OSD's stored log has a version, or had it before the log was trimmed. The reply to a repeated
+     * request may be that late.
+     */
+    private static boolean isInLog(MemoryStore.Disk disk, ShardPgId pg, EVersion version) {
+        CollectionId collection = CollectionId.of(pg);
+        Bytes tail = disk.omapValue(collection, PgMeta.objectOf(pg), PgLog.TAIL_KEY);
+        return disk.omapValue(collection, PgMeta.objectOf(pg), PgLog.key(version)) != null
+                || tail != null && version.compareTo(EVersion.CODEC.fromBytes(tail)) <= 0
+                || isInList(disk.omapValue(collection, PgMeta.objectOf(pg), PgLog.ENTRY_LIST_KEY), version);
+    }
+
+    private static boolean isInList(@Nullable Bytes entries, EVersion version) {
+        return entries != null
+                && new Decoder(entries)
+                        .list(in -> in.get(PgLogEntry.CODEC)).stream()
+                                .anyMatch(entry -> entry.version().equals(version));
+    }
+
+    /**
+     * Returns whether the entry is in a part of the group, if that OSD has split the group and its primary has not yet.
+     */
+    private boolean isInPart(SimOsd osd, ShardPgId pg, int known, PgLogEntry entry) {
+        PgId whole = pg.pg();
+        PgPool pool = cluster.osdMap().pool(whole.pool());
+        for (int groups = known + 1; pool != null && groups <= pool.pgNum(); groups++) {
+            PgId part = new PgId(whole.pool(), PgLineage.parent(entry.object().hash(), groups));
+            if (isInLog(osd.contents(), new ShardPgId(part, pg.shard()), entry.version())) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Called when a primary's log has grown after {@code since}: it must not give up an acknowledged write. */
+    void grown(PlacementGroup pg, EVersion since) {
+        OfPool written = pools.get(pg.id().pg().pool());
+        for (PgLogEntry lost : pg.members().log().after(since)) {
+            if (written != null && lost.isLost()) {
+                pg.members().log().after(lost.revertingTo()).stream()
+                        .filter(entry -> isOlder(entry, lost) && written.has(entry))
+                        .findFirst()
+                        .ifPresent(entry -> {
+                            throw new SimulationFailure(pg + " gives up " + entry.version() + " of " + lost.object()
+                                    + ", which was acknowledged, and goes back to " + lost.revertingTo());
+                        });
+            }
+        }
+    }
+
+    private static boolean isOlder(PgLogEntry entry, PgLogEntry lost) {
+        return !entry.isError()
+                && entry.object().equals(lost.object())
+                && entry.version().compareTo(lost.version()) < 0;
+    }
+
+    /** Called when a primary begins to serve, with the pool in its map. */
+    void activated(PlacementGroup pg, PgPool pool) {
+        PgId id = pg.id().pg();
+        OfPool written = pools.computeIfAbsent(id.pool(), p -> new OfPool());
+        if (pool.pgNum() < written.groups) {
+            written.hashes.clear();
+        }
+        written.groups = pool.pgNum();
+        PgLog log = pg.members().log();
+        Set<EVersion> known = new HashSet<>();
+        log.entries().forEach(entry -> known.add(entry.version()));
+        written.hashes.tailMap(log.tail(), false).forEach((version, hashes) -> {
+            if (!known.contains(version) && hashes.stream().anyMatch(hash -> pool.pgOf(hash) == id.seed())) {
+                throw new SimulationFailure(pg + " serves with a log from " + log.tail() + " to " + log.head()
+                        + " that does not have " + version + ", which was acknowledged");
+            }
+        });
+    }
+}

@@ -1,0 +1,63 @@
+package io.spirula.simulator.check;
+
+import io.spirula.common.encoding.Bytes;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A request to a bucket of an S3 gateway. The state is that of the whole bucket: its omap has the ETag of each object
+ * by the object's key. The result of a write is the status of the response.
+ */
+public sealed interface BucketOp extends Operation {
+    /** The result of a read from a bucket that does not exist. */
+    Result NO_BUCKET = new Result(0, ObjectState.ABSENT);
+
+    /** The state of an existing bucket without objects. */
+    ObjectState EMPTY = ObjectState.ABSENT.withOmap(all -> {});
+
+    /** Creates the bucket, or does nothing if it exists. */
+    record CreateBucket() implements BucketOp {}
+
+    /** Deletes the bucket if it is empty, or does nothing if it does not exist. */
+    record DeleteBucket() implements BucketOp {}
+
+    /** @param exclusively whether the object must not exist, as with If-None-Match: * */
+    record Put(Bytes key, Bytes etag, boolean exclusively) implements BucketOp {}
+
+    record Delete(Bytes key) implements BucketOp {}
+
+    /** Reads one object. The result has no other one. */
+    record Get(Bytes key) implements BucketOp {}
+
+    @Override
+    default Effect on(ObjectState before) {
+        return switch (this) {
+            case CreateBucket c -> new Effect(before.exists() ? before : EMPTY, Result.of(200));
+            case DeleteBucket d ->
+                before.omap().isEmpty()
+                        ? new Effect(ObjectState.ABSENT, Result.of(204))
+                        : new Effect(before, Result.of(409));
+            case Put p
+            when before.exists() ->
+                p.exclusively && before.omap().containsKey(p.key)
+                        ? new Effect(before, Result.of(412))
+                        : new Effect(before.withOmap(all -> all.put(p.key, p.etag)), Result.of(200));
+            case Delete d when before.exists() -> new Effect(before.withOmap(all -> all.remove(d.key)), Result.of(204));
+            case Get g
+            when before.exists() ->
+                new Effect(before, found(g.key, before.omap().get(g.key)));
+            case Get g -> new Effect(before, NO_BUCKET);
+            case Put p -> new Effect(before, Result.of(404));
+            case Delete d -> new Effect(before, Result.of(404));
+        };
+    }
+
+    /** Returns the result of a read that finds an object with this ETag, or none if it is null. */
+    static Result found(Bytes key, @Nullable Bytes etag) {
+        return new Result(0, etag == null ? EMPTY : EMPTY.withOmap(all -> all.put(key, etag)));
+    }
+
+    @Override
+    default boolean writes() {
+        return !(this instanceof Get);
+    }
+}

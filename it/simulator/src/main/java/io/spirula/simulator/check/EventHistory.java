@@ -1,0 +1,48 @@
+package io.spirula.simulator.check;
+
+import io.spirula.common.encoding.Bytes;
+import io.spirula.common.event.ObjectEvent;
+import io.spirula.common.types.EVersion;
+import io.spirula.librados.EventPage;
+import io.spirula.simulator.SimulationFailure;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/**
+ * Compares the events of a pool with the acknowledged writes to some objects, each of which has one client that writes
+ * to it. The events of all objects must be in the order of their versions.
+ */
+public final class EventHistory {
+    private final TreeMap<Bytes, TreeSet<Long>> written = new TreeMap<>();
+    private final TreeMap<Bytes, TreeSet<Long>> read = new TreeMap<>();
+    private final TreeMap<Bytes, EVersion> newest = new TreeMap<>();
+
+    /** Notes that a write was acknowledged, with the object's version. */
+    public void written(Bytes object, long version) {
+        written.computeIfAbsent(object, o -> new TreeSet<>()).add(version);
+    }
+
+    /** Checks the next events. Throws SimulationFailure. */
+    public void read(EventPage page) {
+        if (page.isGap()) {
+            throw new SimulationFailure("events are reported as dropped");
+        }
+        for (ObjectEvent event : page.events()) {
+            EVersion before = newest.put(event.object(), event.version());
+            if (before != null && before.compareTo(event.version()) >= 0) {
+                throw new SimulationFailure(event + " was read after the event with version " + before);
+            }
+            read.computeIfAbsent(event.object(), o -> new TreeSet<>()).add(event.userVersion());
+        }
+    }
+
+    /** Checks that the writes have exactly one event each. Throws SimulationFailure. */
+    public void isComplete() {
+        written.forEach((object, versions) -> {
+            if (!versions.equals(read.get(object))) {
+                throw new SimulationFailure("the writes to " + object + " had the versions " + versions
+                        + ", and its events have " + read.get(object));
+            }
+        });
+    }
+}

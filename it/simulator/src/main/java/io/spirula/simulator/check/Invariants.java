@@ -1,0 +1,191 @@
+package io.spirula.simulator.check;
+
+import io.spirula.common.maps.pool.PgPool;
+import io.spirula.common.message.Message;
+import io.spirula.common.message.mon.LogEntry;
+import io.spirula.common.message.mon.LogMessage;
+import io.spirula.common.message.op.OsdOp;
+import io.spirula.common.message.op.OsdOpReply;
+import io.spirula.common.types.EVersion;
+import io.spirula.common.types.ShardPgId;
+import io.spirula.osd.peering.PeeringState;
+import io.spirula.osd.pg.PlacementGroup;
+import io.spirula.simulator.MonitorInvariants;
+import io.spirula.simulator.SimCluster;
+import io.spirula.simulator.SimHost;
+import io.spirula.simulator.SimMonitor;
+import io.spirula.simulator.SimOsd;
+import io.spirula.simulator.SimulationFailure;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Checks the invariants of a cluster after every event, and those of each reply when it is sent. Checks only the host
+ * on which the event happened.
+ */
+public final class Invariants {
+    /** The state of a placement group on an OSD at the last check. */
+    private record Progress(int interval, boolean serving, boolean following, EVersion lastUpdate) {
+        static Progress of(PlacementGroup pg) {
+            return new Progress(
+                    pg.interval(),
+                    pg.isActive() && pg.isPrimary(),
+                    pg.state() instanceof PeeringState.ReplicaActive,
+                    pg.members().info().lastUpdate());
+        }
+    }
+
+    /** The results of the last checks of an OSD, since its process started. */
+    private static final class Life {
+        private final SimOsd osd;
+        private long incarnation = -1;
+        private int epoch;
+        private final Map<ShardPgId, Progress> groups = new TreeMap<>();
+
+        Life(SimOsd osd) {
+            this.osd = osd;
+        }
+    }
+
+    /** An upper bound of the duration of a primary's lease. */
+    private static final Duration LEASE = Duration.ofSeconds(20);
+
+    private final SimCluster cluster;
+    private final AcknowledgedWrites acknowledged;
+    private final Primaries primaries = new Primaries();
+    private final GroupLogs logs;
+    private final MonitorInvariants monitors;
+    private final Placement placement = new Placement();
+    private final Map<SimHost, Life> lives = new HashMap<>();
+
+    private boolean isUndamaged;
+
+    /** Checks a cluster's invariants from now on. */
+    public static Invariants watch(SimCluster cluster) {
+        Invariants invariants = new Invariants(cluster);
+        cluster.simulation().afterEvent(invariants::check);
+        cluster.network().observe(invariants::sent);
+        return invariants;
+    }
+
+    private Invariants(SimCluster cluster) {
+        this.cluster = cluster;
+        acknowledged = new AcknowledgedWrites(cluster);
+        logs = new GroupLogs(cluster);
+        monitors = new MonitorInvariants(cluster.monitors());
+        for (SimOsd osd : cluster.osds()) {
+            lives.put(osd.host(), new Life(osd));
+        }
+    }
+
+    /** Fails from now on if an OSD takes a shard for damaged. Its repair would hide what has made it wrong. */
+    public void expectNoDamage() {
+        isUndamaged = true;
+    }
+
+    private boolean sent(SimHost from, Message message) {
+        Life life = lives.get(from);
+        if (life != null && message instanceof LogMessage log) {
+            log.entries().forEach(this::logged);
+        }
+        if (life != null && message instanceof OsdOpReply reply) {
+            SimOsd osd = life.osd;
+            PlacementGroup pg =
+                    osd.daemon().groups().byId().get(osd.daemon().map().primaryShard(reply.pg()));
+            if (pg != null && pg.isPrimary()) {
+                boolean ofWrite = (reply.flags() & OsdOp.FLAG_WRITE) != 0;
+                if (!ofWrite && isDeceived(pg, from)) {
+                    return false;
+                }
+                boolean wrote = !reply.replayVersion().equals(EVersion.ZERO);
+                cluster.simulation().guard(() -> {
+                    primaries.answers(pg, osd.id(), ofWrite, wrote);
+                    acknowledged.answered(pg, reply);
+                });
+            }
+        }
+        return true;
+    }
+
+    /**
+     * Fails if a scrub reports a mismatch of a group's statistics. Statistics are stored together with the writes that
+     * they count, so they match even after a disk has lost data.
+     */
+    private void logged(LogEntry entry) {
+        if (entry.text().contains(" : stat mismatch")
+                || isUndamaged && entry.text().contains(" copy of ")) {
+            cluster.simulation().fail(new SimulationFailure(entry.name() + " says: " + entry.text()));
+        }
+    }
+
+    private void check(SimHost host) {
+        Life life = lives.get(host);
+        if (life == null) {
+            for (SimMonitor monitor : cluster.monitors()) {
+                if (monitor.host() == host) {
+                    monitors.check();
+                    placement.check(monitor.daemon().osdmap().map());
+                }
+            }
+        } else if (life.osd.isUp()) {
+            check(life);
+        }
+    }
+
+    private void check(Life life) {
+        SimOsd osd = life.osd;
+        if (life.incarnation != osd.host().incarnation()) {
+            life.incarnation = osd.host().incarnation();
+            life.groups.clear();
+            life.epoch = 0;
+        }
+        int epoch = osd.daemon().map().epoch();
+        if (epoch < life.epoch) {
+            throw new SimulationFailure("osd." + osd.id() + " goes back from map " + life.epoch + " to " + epoch);
+        }
+        life.epoch = epoch;
+        for (PlacementGroup pg : osd.groups()) {
+            Progress now = Progress.of(pg);
+            Progress before = life.groups.get(pg.id());
+            if (now.equals(before)) {
+                continue;
+            }
+            life.groups.put(pg.id(), now);
+            if (now.serving) {
+                serves(pg, osd, before);
+                logs.trimmed(pg);
+            } else if (now.following) {
+                boolean goesOn = before != null && before.following && before.interval == now.interval;
+                logs.replicaHas(pg, goesOn && before != null ? before.lastUpdate : EVersion.ZERO);
+            }
+        }
+    }
+
+    /**
+     * Returns whether an old primary may consider itself the current one, because its clock stood still while its lease
+     * expired. Leases rely on clocks that do not stop.
+     */
+    private boolean isDeceived(PlacementGroup pg, SimHost host) {
+        return host.hasLostTime(LEASE) && primaries.isOld(pg);
+    }
+
+    private void serves(PlacementGroup pg, SimOsd osd, @Nullable Progress before) {
+        primaries.serves(pg, osd.id());
+        if (isDeceived(pg, osd.host())) {
+            return;
+        }
+        if (before == null || !before.serving || before.interval != pg.interval()) {
+            PgPool pool = osd.daemon().map().pool(pg.id().pg().pool());
+            if (pool != null) {
+                acknowledged.activated(pg, pool);
+            }
+        } else if (pg.members().info().lastUpdate().compareTo(before.lastUpdate) < 0) {
+            throw new SimulationFailure(pg + " goes back from " + before.lastUpdate + " while it serves");
+        } else {
+            acknowledged.grown(pg, before.lastUpdate);
+        }
+    }
+}

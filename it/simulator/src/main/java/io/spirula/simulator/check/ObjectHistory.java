@@ -1,0 +1,225 @@
+package io.spirula.simulator.check;
+
+import io.spirula.simulator.SimulationFailure;
+import java.util.ArrayDeque;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * All possible histories of one object, given its clients' operations and the replies. An operation in progress may
+ * have taken effect or not. Those of several clients take effect in any order, and those of one client in its own order
+ * of writes. (A read may see a later write of the same client: as in Ceph, a repeated read is carried out again, and
+ * that reply counts.) A reply removes the histories in which it would be wrong. If none is left, the reply was wrong.
+ *
+ * <p>This is the linearizability test of Wing and Gong, made step by step: each answered operation took effect at one
+ * moment between its begin and its reply, and an abandoned one before it was abandoned, or never.
+ */
+public final class ObjectHistory {
+    /**
+     * One possible history.
+     *
+     * @param done the writes that have taken effect and were not answered yet, with the reply that each must get
+     * @param seen the possible results of each read in progress
+     */
+    private record Past(
+            ObjectState state,
+            SortedMap<Integer, Operation.Result> done,
+            SortedMap<Integer, Set<Operation.Result>> seen) {
+        boolean allows(int id, Operation.Result result) {
+            return result.equals(done.get(id))
+                    || seen.getOrDefault(id, Set.of()).contains(result);
+        }
+    }
+
+    private record Started(String client, Operation op) {}
+
+    private static final int LAST_EVENTS = 30;
+    /**
+     * The greatest number of histories that can be examined in reasonable time. The workload must limit the operations
+     * in progress accordingly.
+     */
+    private static final int MOST_PASTS = 200_000;
+
+    private static final int MANY_PASTS = 1000;
+
+    private final String object;
+    private final boolean inClientsOrder;
+    private final SortedMap<Integer, Started> underWay = new TreeMap<>();
+    private final ArrayDeque<String> log = new ArrayDeque<>();
+    private Set<Past> pasts = Set.of(new Past(ObjectState.ABSENT, new TreeMap<>(), new TreeMap<>()));
+
+    /**
+     * @param inClientsOrder whether a client's operations take effect in the order in which it began them. They do
+     *     unless a disk is full: as in Ceph, an OSD then drops a write, which the client repeats when there is space,
+     *     and later operations of the client may overtake it
+     */
+    public ObjectHistory(String object, boolean inClientsOrder) {
+        this.object = object;
+        this.inClientsOrder = inClientsOrder;
+    }
+
+    /**
+     * Begins an operation. Numbers must grow.
+     *
+     * @param client one process; operations of a crashed one may take effect after those of its successor
+     */
+    public void begin(int id, String client, Operation op) {
+        underWay.put(id, new Started(client, op));
+        note(id + " of " + client + " begins: " + op);
+        if (!op.writes()) {
+            look();
+        }
+    }
+
+    /** Adds the object's present states to the possible results of the reads in progress. */
+    private void look() {
+        Set<Past> looked = new LinkedHashSet<>();
+        pasts.forEach(past -> looked.add(looked(past)));
+        pasts = merged(looked);
+    }
+
+    /** Returns the number of operations in progress. */
+    public int underWay() {
+        return underWay.size();
+    }
+
+    /** Ends an operation with its reply. Throws SimulationFailure if no possible history allows it. */
+    public void end(int id, Operation.Result result) {
+        note(id + " ends: " + result);
+        Set<Past> left = new LinkedHashSet<>();
+        for (Past past : expanded()) {
+            if (past.allows(id, result)) {
+                left.add(without(id, past));
+            }
+        }
+        if (left.isEmpty()) {
+            List<String> states = pasts.stream()
+                    .map(p -> p.state + (p.done.isEmpty() ? "" : " with done " + p.done))
+                    .toList();
+            throw new SimulationFailure("object " + object + ": " + underWay.get(id) + " was answered " + result
+                    + ", which nothing explains. Possible before:\n  " + String.join("\n  ", states)
+                    + "\nLately:\n  " + String.join("\n  ", log));
+        }
+        underWay.remove(id);
+        pasts = merged(left);
+    }
+
+    /**
+     * Notes that a client does not wait for an operation any more. The operation may still take effect, also after the
+     * client's later ones.
+     */
+    public void giveUp(int id) {
+        note(id + " is given up");
+        underWay.computeIfPresent(id, (i, started) -> new Started(started.client + " without " + i, started.op));
+        look(); // the client's later reads do not wait for it any more
+    }
+
+    /**
+     * Abandons an operation that was given up, or whose client is gone, once no OSD will carry it out any more: it has
+     * taken effect by now, or never will.
+     */
+    public void abandon(int id) {
+        note(id + " is abandoned");
+        Set<Past> left = new LinkedHashSet<>();
+        expanded().forEach(past -> left.add(without(id, past)));
+        underWay.remove(id);
+        pasts = merged(left);
+    }
+
+    public void note(String event) {
+        if (log.size() == LAST_EVENTS) {
+            log.remove();
+        }
+        log.add(event);
+    }
+
+    /**
+     * Merges histories that differ only in what reads in progress have seen. Otherwise a read that waits for long,
+     * while others write, has more and more of them. With several reads in progress, merged histories allow
+     * combinations of results that no single history has, so they are merged only if there are many.
+     */
+    private Set<Past> merged(Set<Past> all) {
+        long reads = underWay.values().stream().filter(one -> !one.op.writes()).count();
+        if (reads == 0 || reads > 1 && all.size() < MANY_PASTS) {
+            return all;
+        }
+        Map<Past, SortedMap<Integer, Set<Operation.Result>>> merged = new LinkedHashMap<>();
+        for (Past past : all) {
+            SortedMap<Integer, Set<Operation.Result>> seen =
+                    merged.computeIfAbsent(new Past(past.state, past.done, new TreeMap<>()), p -> new TreeMap<>());
+            past.seen.forEach((id, results) ->
+                    seen.computeIfAbsent(id, i -> new HashSet<>()).addAll(results));
+        }
+        Set<Past> pasts = new LinkedHashSet<>();
+        merged.forEach((past, seen) -> pasts.add(new Past(past.state, past.done, seen)));
+        return pasts;
+    }
+
+    private static Past without(int id, Past past) {
+        SortedMap<Integer, Operation.Result> done = new TreeMap<>(past.done);
+        done.remove(id);
+        SortedMap<Integer, Set<Operation.Result>> seen = new TreeMap<>(past.seen);
+        seen.remove(id);
+        return new Past(past.state, done, seen);
+    }
+
+    /** Returns the history after all reads in progress have looked at the object. */
+    private Past looked(Past past) {
+        SortedMap<Integer, Set<Operation.Result>> seen = new TreeMap<>(past.seen);
+        for (Map.Entry<Integer, Started> e : underWay.entrySet()) {
+            if (!e.getValue().op.writes() && isNext(e.getKey(), e.getValue().client, past)) {
+                Set<Operation.Result> all = new HashSet<>(seen.getOrDefault(e.getKey(), Set.of()));
+                all.add(e.getValue().op.on(past.state).result());
+                seen.put(e.getKey(), all);
+            }
+        }
+        return new Past(past.state, past.done, seen);
+    }
+
+    /** Returns all histories that can follow by any operations in progress taking effect. */
+    private Set<Past> expanded() {
+        Set<Past> all = new LinkedHashSet<>(pasts);
+        ArrayDeque<Past> todo = new ArrayDeque<>(pasts);
+        while (!todo.isEmpty()) {
+            Past past = todo.remove();
+            for (Map.Entry<Integer, Started> e : underWay.entrySet()) {
+                if (e.getValue().op.writes() && isNext(e.getKey(), e.getValue().client, past)) {
+                    Operation.Effect effect = e.getValue().op.on(past.state);
+                    SortedMap<Integer, Operation.Result> done = new TreeMap<>(past.done);
+                    done.put(e.getKey(), effect.result());
+                    Past next = looked(new Past(effect.next(), done, past.seen));
+                    if (all.add(next)) {
+                        todo.add(next);
+                    }
+                }
+            }
+            if (all.size() > MOST_PASTS) {
+                throw new IllegalStateException("too many possible histories of " + object);
+            }
+        }
+        return all;
+    }
+
+    /** Returns whether an operation may take effect next: it has not yet, and all earlier writes of its client have. */
+    private boolean isNext(int id, String client, Past past) {
+        if (past.done.containsKey(id)) {
+            return false;
+        }
+        for (Map.Entry<Integer, Started> e : underWay.headMap(id).entrySet()) {
+            Started earlier = e.getValue();
+            if (inClientsOrder
+                    && earlier.client.equals(client)
+                    && earlier.op.writes()
+                    && !past.done.containsKey(e.getKey())) {
+                return false;
+            }
+        }
+        return true;
+    }
+}

@@ -1,0 +1,239 @@
+package io.spirula.simulator.check;
+
+import io.spirula.common.encoding.Bytes;
+import io.spirula.common.message.op.ObjectOp;
+import io.spirula.common.message.op.ObjectOpArgs;
+import io.spirula.common.message.op.OsdOp;
+import io.spirula.common.pg.ListWatchersResponse;
+import io.spirula.common.pg.NotifyReplies;
+import io.spirula.librados.Notification;
+import io.spirula.librados.RadosException;
+import io.spirula.librados.Watch;
+import io.spirula.simulator.Simulation;
+import io.spirula.simulator.SimulationFailure;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The watches on one object, and their invariants: a completed notification has reached every client that watched from
+ * before until after it, or names it as missing; no client gets the same notification twice over one registration; no
+ * client loses a watch if the OSD got its pings in time; and the object's list contains the current watchers, without
+ * those that have ended their watch.
+ */
+public final class WatchHistory {
+    private static final int LAST_EVENTS = 60;
+    /** The timeout of a watch whose client does not give one. */
+    private static final int USUAL_SECONDS = 30;
+
+    /** The watch of one process. */
+    public final class OneWatch {
+        private final String process;
+        private final long client;
+        private final int seconds;
+        private final long begunNanos;
+        /** The time until which the watch is known to have missed nothing. */
+        private long confirmedNanos;
+        /** The number of the last registration. */
+        private int generation;
+
+        private final Map<Long, Integer> heard = new LinkedHashMap<>();
+        private final Set<Bytes> texts = new LinkedHashSet<>();
+        private @Nullable Watch watch;
+        private boolean over;
+
+        private OneWatch(String process, long client, int seconds) {
+            this.process = process;
+            this.client = client;
+            this.seconds = seconds == 0 ? USUAL_SECONDS : seconds;
+            begunNanos = simulation.nowNanos();
+            confirmedNanos = begunNanos;
+        }
+
+        /** Notes that the watch is registered. */
+        public void established(Watch registered) {
+            watch = registered;
+            note(this + " is established");
+        }
+
+        /** Returns the watch, which must be established. */
+        public Watch watch() {
+            return Objects.requireNonNull(watch, "established");
+        }
+
+        public boolean isEstablished() {
+            return watch != null && !over;
+        }
+
+        /** Notes how long the client has heard nothing of the watch. Called after each event of its process. */
+        public void look() {
+            if (isEstablished()) {
+                try {
+                    confirmedNanos = simulation.nowNanos()
+                            - watch().check().plusMillis(1).toNanos();
+                } catch (RadosException e) {
+                    note(this + " is about to be lost");
+                }
+            }
+        }
+
+        /** Notes an operation that the client sends, which may register the watch again. */
+        public void sent(OsdOp message) {
+            for (ObjectOp op : message.ops()) {
+                if (isEstablished()
+                        && op.args() instanceof ObjectOpArgs.Watch args
+                        && args.op() == ObjectOpArgs.Watch.RECONNECT
+                        && args.cookie() == watch().cookie()) {
+                    generation = args.generation();
+                }
+            }
+        }
+
+        /** Notes that the registration was refused. That is allowed only if it took longer than its timeout. */
+        public void refused(Throwable error) {
+            over = true;
+            note(this + " is refused: " + error);
+            if (simulation.nowNanos() - begunNanos < seconds * 1_000_000_000L) {
+                fail(this + " is refused: " + error);
+            }
+        }
+
+        public void heard(Notification notification) {
+            note(this + " hears " + notification.id() + " " + notification.payload());
+            if (over) {
+                fail(this + " hears of a notification after its end");
+            }
+            // While the watch is being registered, the OSD may get further registrations.
+            int registration = watch == null ? -1 : generation;
+            Integer before = heard.put(notification.id(), registration);
+            if (before != null && watch != null && before == registration) {
+                fail(this + " hears the same notification twice: " + notification.id());
+            }
+            texts.add(notification.payload());
+        }
+
+        public void lost(int errno) {
+            over = true;
+            String age = Duration.ofNanos(silentNanos()).toMillis() + " ms";
+            note(this + " is lost with " + errno + " after " + age);
+            if (silentNanos() < seconds * 1_000_000_000L) {
+                fail(this + " is lost with " + errno + ", and its OSD heard of it " + age + " ago");
+            }
+        }
+
+        private long silentNanos() {
+            return simulation.nowNanos() - confirmedNanos;
+        }
+
+        /** Notes that the client ends the watch, or has crashed. */
+        public void ends() {
+            over = true;
+            note(this + " ends");
+        }
+
+        /** Returns whether the OSD cannot have ended the watch yet. */
+        private boolean isFresh() {
+            return isEstablished() && silentNanos() < seconds * 1_000_000_000L;
+        }
+
+        private boolean is(NotifyReplies.Watcher watcher) {
+            return watcher.client() == client && watcher.cookie() == watch().cookie();
+        }
+
+        private boolean isIn(List<ListWatchersResponse.Watcher> list) {
+            return list.stream().anyMatch(w -> w.client().number() == client && w.cookie() == watch().cookie());
+        }
+
+        @Override
+        public String toString() {
+            return "the watch of " + process + " on " + object
+                    + (watch == null ? "" : " with cookie " + watch.cookie());
+        }
+    }
+
+    private final Simulation simulation;
+    private final String object;
+    private final List<OneWatch> watches = new ArrayList<>();
+    private final ArrayDeque<String> log = new ArrayDeque<>();
+
+    public WatchHistory(Simulation simulation, String object) {
+        this.simulation = simulation;
+        this.object = object;
+    }
+
+    /**
+     * @param client the process's number in the cluster
+     * @param seconds the requested timeout; 0 for the OSD's default
+     */
+    public OneWatch begin(String process, long client, int seconds) {
+        OneWatch watch = new OneWatch(process, client, seconds);
+        watches.add(watch);
+        return watch;
+    }
+
+    /** Returns the current watches. */
+    public List<OneWatch> established() {
+        return watches.stream().filter(OneWatch::isEstablished).toList();
+    }
+
+    /** Checks a completed notification. {@code before} contains the watches at its begin. */
+    public void completed(String process, Bytes asked, List<OneWatch> before, NotifyReplies replies) {
+        note(process + "'s notification " + asked + " is complete: " + replies);
+        for (NotifyReplies.Reply reply : replies.replies()) {
+            if (!reply.payload().equals(asked)) {
+                fail("a watcher answered " + reply.payload() + " to " + asked);
+            }
+        }
+        for (OneWatch watch : before) {
+            boolean answered = replies.replies().stream().anyMatch(r -> watch.is(r.watcher()));
+            if (answered && !watch.texts.contains(asked)) {
+                fail(watch + " answered " + asked + " and never heard it");
+            }
+            if (watch.isFresh() && !answered && replies.missed().stream().noneMatch(watch::is)) {
+                fail("the notification " + asked + " of " + process + " ended without " + watch);
+            }
+        }
+    }
+
+    /** Checks the object's list of watchers. {@code before} contains the watches at the time of the request. */
+    public void listed(List<OneWatch> before, List<ListWatchersResponse.Watcher> list) {
+        note("listed: " + list);
+        for (OneWatch watch : before) {
+            if (watch.isFresh() && !watch.isIn(list)) {
+                fail(watch + " is not in " + list);
+            }
+        }
+    }
+
+    /** Checks the object's list after an OSD has confirmed the end of a watch. */
+    public void listedAfterEnd(OneWatch ended, List<ListWatchersResponse.Watcher> list) {
+        if (ended.isIn(list)) {
+            fail(ended + " has been ended and is in " + list);
+        }
+    }
+
+    /** Returns whether a list contains exactly the current watches. */
+    public boolean isExactly(List<ListWatchersResponse.Watcher> list) {
+        List<OneWatch> now = established();
+        return list.size() == now.size() && now.stream().allMatch(w -> w.isIn(list));
+    }
+
+    public void note(String event) {
+        if (log.size() == LAST_EVENTS) {
+            log.remove();
+        }
+        log.add(String.format(Locale.ROOT, "%.3f ", simulation.nowNanos() / 1e9) + event);
+    }
+
+    private void fail(String what) {
+        throw new SimulationFailure(what + "\nLately with " + object + ":\n  " + String.join("\n  ", log));
+    }
+}

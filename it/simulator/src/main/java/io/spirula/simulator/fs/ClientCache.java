@@ -1,0 +1,397 @@
+package io.spirula.simulator.fs;
+
+import static io.spirula.common.message.cephfs.CapBits.*;
+import static io.spirula.common.message.cephfs.CapBits.PIN;
+import static java.util.Objects.requireNonNull;
+
+import io.spirula.common.encoding.Bytes;
+import io.spirula.common.message.Message;
+import io.spirula.common.message.cephfs.Caller;
+import io.spirula.common.message.cephfs.CapBits;
+import io.spirula.common.message.cephfs.ClientCapRelease;
+import io.spirula.common.message.cephfs.ClientCaps;
+import io.spirula.common.message.cephfs.ClientLease;
+import io.spirula.common.message.cephfs.ClientReconnect;
+import io.spirula.common.message.cephfs.ClientReply;
+import io.spirula.common.message.cephfs.ClientRequest;
+import io.spirula.common.message.cephfs.FileLayout;
+import io.spirula.common.message.cephfs.FilePath;
+import io.spirula.common.message.cephfs.FileSize;
+import io.spirula.common.message.cephfs.FileTimes;
+import io.spirula.common.message.cephfs.InlineData;
+import io.spirula.common.message.cephfs.InodeStat;
+import io.spirula.common.message.cephfs.Listing;
+import io.spirula.common.message.cephfs.MdsOp;
+import io.spirula.common.message.cephfs.Ownership;
+import io.spirula.simulator.SimulationFailure;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
+import java.util.function.IntPredicate;
+import org.jspecify.annotations.Nullable;
+
+/** The inodes and names that a model client caches, and its side of capabilities and leases. It follows Client.cc. */
+final class ClientCache {
+    /** A cached inode. */
+    static final class Node {
+        final long ino;
+        long directory = FilePath.ROOT_INO;
+
+        /** The rank of the authoritative capability, or -1. */
+        int rank = -1;
+
+        int migrateSeq;
+
+        /** The number of the last truncation that came together with bits for the data. */
+        private int truncateSeq;
+
+        /** The capabilities of ranks that have served the inode before. They have no bits. */
+        private final Map<Integer, Remnant> remnants = new TreeMap<>();
+
+        long capId;
+        int caps;
+        int wanted;
+        int seq;
+        int replySeq;
+        int dirty;
+        long maxSize;
+        long wantedMaxSize;
+        Ownership owner = new Ownership(0, 0, 0);
+        FileSize size = FileSize.EMPTY;
+        InlineData inline = InlineData.OMITTED;
+        Bytes name = Bytes.EMPTY;
+
+        /** The tasks to run when the dirty attributes are durable. */
+        final List<Runnable> whenFlushed = new ArrayList<>();
+
+        Node(long ino) {
+            this.ino = ino;
+        }
+
+        boolean has(int bits) {
+            return (caps & bits) == bits;
+        }
+
+        private ClientCaps.State state(int flushed) {
+            return new ClientCaps.State(ino, 0, capId, seq, replySeq, caps, wanted, flushed);
+        }
+    }
+
+    private record Remnant(long id, int seq) {}
+
+    private record Key(long directory, Bytes name) {}
+
+    /** @param covered whether the directory's capability Fs has been held since the name was learnt */
+    private record Name(long ino, int rank, long leaseEndNanos, boolean covered) {
+        Name withoutLease() {
+            return new Name(ino, rank, 0, covered);
+        }
+    }
+
+    private record Flush(ClientCaps message, List<Runnable> then) {}
+
+    final Map<Long, Node> nodes = new TreeMap<>();
+
+    /** Whether a migration may end the capabilities of open files, because they exceed a limit. */
+    boolean mayLoseOpenFiles;
+
+    /** Whether the client has the habits of Linux's fs/ceph. */
+    boolean isKernel;
+
+    private final Map<Key, Name> names = new LinkedHashMap<>();
+    private final NavigableMap<Long, Flush> flushes = new TreeMap<>();
+    private final BiConsumer<Integer, Message> send;
+    private final BooleanSupplier isLost;
+    private long lastFlush;
+
+    /** The number of capabilities that have moved to another rank. */
+    long imports;
+
+    /** @param send sends a message to a rank */
+    ClientCache(BiConsumer<Integer, Message> send, BooleanSupplier isLost) {
+        this.isLost = isLost;
+        this.send = send;
+    }
+
+    /** Returns the inode of a name if the client may rely on it, or null. */
+    @Nullable
+    Node find(long directory, Bytes name, long nowNanos, IntPredicate isValid) {
+        Name known = names.get(new Key(directory, name));
+        Node node = known != null && (known.covered || nowNanos < known.leaseEndNanos) && isValid.test(known.rank)
+                ? nodes.get(known.ino)
+                : null;
+        return node != null && isValid.test(node.rank) ? node : null;
+    }
+
+    void forget(long directory, Bytes name) {
+        names.remove(new Key(directory, name));
+    }
+
+    void take(int rank, ClientReply reply, long sentNanos) {
+        InodeStat target = reply.target();
+        if (target != null && target.snap() != InodeStat.HEAD) {
+            return;
+        }
+        Node node = target == null ? null : take(rank, target);
+        if (node != null && reply.code() == MdsOp.READDIR.code()) {
+            Listing.CODEC.fromBytes(reply.extra()).entries().forEach(entry -> take(rank, entry.inode()));
+        }
+        ClientReply.Dentry dentry = reply.dentry();
+        if (dentry != null && dentry.directory().snap() == InodeStat.HEAD) {
+            Node directory = take(rank, dentry.directory());
+            var key = new Key(directory.ino, dentry.name());
+            names.remove(key);
+            if (node != null) {
+                node.directory = directory.ino;
+                node.name = dentry.name();
+                long leaseEnd = sentNanos + dentry.lease().durationMs() * 1_000_000L;
+                names.put(
+                        key, new Name(node.ino, rank, leaseEnd, directory.rank == rank && directory.has(FILE_SHARED)));
+            }
+        }
+    }
+
+    private Node take(int rank, InodeStat stat) {
+        Node node = nodes.computeIfAbsent(stat.ino(), Node::new);
+        InodeStat.Grant cap = stat.cap();
+        int before = node.rank;
+        if (cap.caps() != 0 && add(node, rank, new Remnant(cap.id(), cap.seq()), cap.migrateSeq(), cap.caps())) {
+            expect(before == rank || flushesOf(node).isEmpty(), "a flush is never acknowledged", node);
+            node.wanted |= cap.wanted();
+            take(node, cap.seq(), cap.caps(), stat.owner(), stat.size());
+        }
+        return node;
+    }
+
+    /** Adds or replaces a rank's capability. Returns whether it is the authoritative one. */
+    private boolean add(Node node, int rank, Remnant cap, int migrateSeq, int bits) {
+        Remnant old = node.rank == rank ? new Remnant(node.capId, node.seq) : node.remnants.remove(rank);
+        expect(old == null || old.id == cap.id || old.seq < cap.seq, "a capability changes its id", node);
+        if (node.rank >= 0 && node.rank != rank) {
+            boolean isNewer = migrateSeq > node.migrateSeq;
+            expect((isNewer ? node.caps : bits) <= PIN, "two ranks have issued bits", node);
+            if (!isNewer) {
+                node.remnants.put(rank, cap);
+                return false;
+            }
+            node.remnants.put(node.rank, new Remnant(node.capId, node.seq));
+        }
+        node.rank = rank;
+        node.migrateSeq = migrateSeq;
+        node.capId = cap.id;
+        node.replySeq = cap.seq;
+        return true;
+    }
+
+    private void expect(boolean condition, String otherwise, Node node) {
+        if (!condition && !isLost.getAsBoolean()) {
+            throw new SimulationFailure(otherwise + " on " + node.name + " (0x" + Long.toHexString(node.ino)
+                    + ") of rank " + node.rank + ", which is wanted with " + CapBits.text(node.wanted) + " and has "
+                    + flushesOf(node).size() + " flushes");
+        }
+    }
+
+    private List<Flush> flushesOf(Node node) {
+        return flushes.values().stream()
+                .filter(f -> f.message.cap().ino() == node.ino)
+                .toList();
+    }
+
+    private void take(Node node, int seq, int caps, Ownership owner, FileSize size) {
+        boolean flushing = flushes.values().stream()
+                .anyMatch(f ->
+                        f.message.cap().ino() == node.ino && f.message.cap().dirty() != FILE_WRITE);
+        if (!node.has(AUTH_EXCL) && !flushing) {
+            node.owner = owner;
+        }
+        if ((caps & ANY_FILE) != 0 && size.truncateSeq() > node.truncateSeq) {
+            expect((node.caps & (FILE_READ | FILE_LAZY)) == 0, "a reader learns of a truncation", node);
+            node.truncateSeq = size.truncateSeq();
+        }
+        boolean isCut = size.truncateSeq() > node.size.truncateSeq();
+        node.size = isCut || size.bytes() > node.size.bytes() ? size : node.size;
+        node.seq = seq;
+        node.caps = caps;
+        if (node.owner.type() == Ownership.DIRECTORY && !node.has(FILE_SHARED)) {
+            names.replaceAll((key, known) ->
+                    key.directory == node.ino ? new Name(known.ino, known.rank, known.leaseEndNanos, false) : known);
+        }
+    }
+
+    void handle(int rank, ClientCaps message) {
+        ClientCaps.State cap = message.cap();
+        ClientCaps.Attributes told = message.inode();
+        Node node = nodes.get(cap.ino());
+        if (message.op() == ClientCaps.FLUSH_ACK) {
+            if (node != null && node.rank == rank) {
+                acknowledged(node, message);
+            }
+        } else if (node == null) {
+            if (message.op() == ClientCaps.IMPORT) {
+                send.accept(
+                        rank,
+                        new ClientCapRelease(List.of(new ClientCapRelease.Item(cap.ino(), cap.id(), cap.seq())), 0));
+            }
+        } else if (message.op() == ClientCaps.EXPORT) {
+            exported(rank, node, cap.id(), message.move());
+        } else if (message.op() == ClientCaps.IMPORT) {
+            ClientCaps.Move move = message.move();
+            boolean isCurrent = add(node, rank, new Remnant(cap.id(), cap.seq()), move.migrateSeq(), cap.caps());
+            node.remnants.computeIfPresent(move.rank(), (r, old) -> old.id == move.id() ? null : old);
+            expect(isCurrent, "an import is not authoritative", node);
+            take(node, cap.seq(), cap.caps(), told.owner(), told.size());
+            flushesOf(node).forEach(this::repeat);
+            imports++;
+        } else if (node.rank == rank) {
+            boolean revoked = (node.caps & ~cap.caps()) != 0;
+            node.maxSize = message.maxSize();
+            take(node, cap.seq(), cap.caps(), told.owner(), told.size());
+            if (revoked) {
+                update(node);
+            }
+        }
+    }
+
+    private void acknowledged(Node node, ClientCaps message) {
+        Flush flush = flushes.get(message.tid());
+        if (flush != null) {
+            long oldest = flushesOf(node).getFirst().message.tid();
+            expect(oldest == message.tid(), "an acknowledgement overtakes another", node);
+            flushes.remove(message.tid());
+            flush.then.forEach(Runnable::run);
+        }
+    }
+
+    private void exported(int rank, Node node, long id, ClientCaps.Move move) {
+        expect((move.id() == 0) == (move.rank() < 0), "clients disagree on whether a capability ends", node);
+        node.remnants.computeIfPresent(rank, (r, old) -> old.id == id ? null : old);
+        if (node.rank == rank && node.capId == id) {
+            expect(mayLoseOpenFiles || move.id() != 0 || isUnused(node), "a capability ends that is in use", node);
+            expect(node.caps <= PIN || move.id() == 0, "bits move to another rank", node);
+            if (move.id() != 0) {
+                node.remnants.putIfAbsent(move.rank(), new Remnant(move.id(), 0));
+            }
+            node.rank = -1;
+            take(node, 0, 0, node.owner, node.size);
+        }
+    }
+
+    private boolean isUnused(Node node) {
+        return node.dirty == 0
+                && (node.wanted & ANY_FILE) == 0
+                && flushesOf(node).isEmpty();
+    }
+
+    /** Drops the capabilities of a session that has ended. Returns whether none of them was in use. */
+    boolean closed(int rank) {
+        boolean unused = true;
+        for (Node node : nodes.values()) {
+            node.remnants.remove(rank);
+            if (node.rank == rank) {
+                unused &= isUnused(node);
+                node.rank = -1;
+                take(node, 0, 0, node.owner, node.size);
+            }
+        }
+        return unused;
+    }
+
+    void handle(int rank, ClientLease message) {
+        names.computeIfPresent(new Key(message.directory(), message.name()), (key, known) -> known.withoutLease());
+        send.accept(rank, new ClientLease(ClientLease.RELEASE, message.directory(), message.seq(), 0, message.name()));
+    }
+
+    /** The kernel gives Fs on a directory up with a request that changes it, unless it has Fx. */
+    List<ClientRequest.Release> releaseFor(int rank, ClientRequest request) {
+        Node node = nodes.get(request.path().ino());
+        boolean changesNames = request.op() == MdsOp.CREATE || request.op() == MdsOp.RENAME;
+        if (!isKernel
+                || !changesNames
+                || node == null
+                || node.rank != rank
+                || (node.caps & (FILE_SHARED | FILE_EXCL)) != FILE_SHARED) {
+            return List.of();
+        }
+        take(node, node.seq, node.caps & ~FILE_SHARED, node.owner, node.size);
+        return List.of(new ClientRequest.Release(
+                node.ino, node.capId, node.caps, node.wanted, node.seq, node.replySeq, 0, Bytes.EMPTY));
+    }
+
+    /** Tells the server the bits that the client holds and wants, and flushes what is dirty. */
+    void update(Node node) {
+        FileTimes times = FileTimes.at(Instant.EPOCH);
+        FileSize size = isKernel ? new FileSize(node.size.bytes(), 0, 0) : node.size;
+        var attributes = new ClientCaps.Attributes(
+                node.owner, 1, 0, Bytes.EMPTY, size, times, FileLayout.NONE, node.inline, 0, -1, -1);
+        long oldest = flushes.isEmpty() ? lastFlush + 1 : flushes.firstKey();
+        long tid = node.dirty == 0 ? 0 : ++lastFlush;
+        ClientCaps.State state = node.state(node.dirty);
+        var message = new ClientCaps(
+                tid, ClientCaps.UPDATE, state, 0, attributes, node.wantedMaxSize, 0, oldest, Caller.ROOT, 0);
+        if (node.dirty != 0) {
+            flushes.put(lastFlush, new Flush(message, List.copyOf(node.whenFlushed)));
+        }
+        node.dirty = 0;
+        node.whenFlushed.clear();
+        send.accept(node.rank, message);
+    }
+
+    /** Drops the inodes that are neither open nor dirty, nor the root or the directory of an open file. */
+    void trim() {
+        Set<Long> kept = new TreeSet<>(List.of(FilePath.ROOT_INO));
+        nodes.values().stream()
+                .filter(node -> !isUnused(node))
+                .forEach(node -> kept.addAll(List.of(node.ino, node.directory)));
+        Map<Integer, List<ClientCapRelease.Item>> released = new TreeMap<>();
+        for (Node node : List.copyOf(nodes.values())) {
+            if (!kept.contains(node.ino)) {
+                nodes.remove(node.ino);
+                released.computeIfAbsent(node.rank, rank -> new ArrayList<>())
+                        .add(new ClientCapRelease.Item(node.ino, node.capId, node.replySeq));
+            }
+        }
+        names.entrySet()
+                .removeIf(
+                        name -> !nodes.containsKey(name.getValue().ino) || !nodes.containsKey(name.getKey().directory));
+        released.forEach((rank, items) -> send.accept(rank, new ClientCapRelease(items, 0)));
+    }
+
+    private void repeat(Flush flush) {
+        ClientCaps old = flush.message;
+        Node node = requireNonNull(nodes.get(old.cap().ino()));
+        ClientCaps.State state = node.state(old.cap().dirty());
+        send.accept(
+                node.rank,
+                new ClientCaps(old.tid(), old.op(), state, 0, old.inode(), 0, 0, flushes.firstKey(), Caller.ROOT, 0));
+    }
+
+    /** Sends the unconfirmed flushes and all capabilities to a daemon that takes a rank over. */
+    void reconnect(int rank) {
+        List<ClientReconnect.Held> held = new ArrayList<>();
+        for (Node node : nodes.values()) {
+            Remnant remnant = node.remnants.computeIfPresent(rank, (r, old) -> new Remnant(old.id, 0));
+            if (node.rank == rank) {
+                node.seq = 0;
+                node.replySeq = 0;
+                node.migrateSeq = 0;
+                flushesOf(node).forEach(this::repeat);
+            }
+            if (node.rank == rank || remnant != null) {
+                var path = new FilePath(node.directory, node.name);
+                long id = remnant == null ? node.capId : remnant.id;
+                int bits = remnant == null ? node.caps : PIN;
+                held.add(new ClientReconnect.Held(node.ino, path, id, node.wanted, bits, 1, List.of(), List.of(), 0));
+            }
+        }
+        names.replaceAll((key, known) -> known.rank == rank ? known.withoutLease() : known);
+        send.accept(rank, new ClientReconnect(held, false));
+    }
+}

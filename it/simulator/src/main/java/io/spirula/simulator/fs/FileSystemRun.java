@@ -1,0 +1,238 @@
+package io.spirula.simulator.fs;
+
+import static io.spirula.common.message.cephfs.CapBits.*;
+
+import io.spirula.common.message.cephfs.FilePath;
+import io.spirula.simulator.SeedRuns;
+import io.spirula.simulator.SimCluster;
+import io.spirula.simulator.SimHost;
+import io.spirula.simulator.SimOsd;
+import io.spirula.simulator.Simulation;
+import io.spirula.simulator.SimulationFailure;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
+import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One simulated run: users work while metadata servers, clients and OSDs crash, stall and lose their links. After each
+ * event of a client, no two clients may hold conflicting capabilities. At the end all operations must complete, and a
+ * new client must read from a new daemon everything that was written. Two runs of three have several ranks, between
+ * which subtrees move; their faults mostly strike during a migration.
+ */
+public final class FileSystemRun {
+    private static final Duration PATIENCE = Duration.ofMinutes(15);
+    private static final int USERS = 3;
+    private static final int FAULTS = 8;
+
+    /**
+     * The totals of a run.
+     *
+     * @param imports the number of capabilities that have moved to another rank
+     */
+    public record Summary(long events, long operations, long imports, long trace) {}
+
+    private final Simulation simulation;
+    private final RandomGenerator random;
+    private final SimCluster cluster;
+    private final List<SimMds> servers = new ArrayList<>();
+    private final List<User> users = new ArrayList<>();
+    private final List<Register> owners = new ArrayList<>();
+    private @Nullable PinnedTree tree;
+    private Register size = new Register("size", List.of(FilePath.ROOT_INO));
+
+    private FileSystemRun(long seed) {
+        simulation = new Simulation(seed);
+        random = simulation.newRandom();
+        cluster = new SimCluster(simulation, 2, new TreeMap<>(Map.of("osd pool default pg num", "2")));
+    }
+
+    /** Runs a seed. Throws SimulationFailure. */
+    public static Summary of(long seed) {
+        var run = new FileSystemRun(seed);
+        run.createFileSystem();
+        return run.run(() -> {});
+    }
+
+    /** Runs a seed with a {@link QuiesceOperator}. Returns the number of releases. Throws SimulationFailure. */
+    public static int withQuiesce(long seed) {
+        var run = new FileSystemRun(seed);
+        run.createFileSystem();
+        var operator = new QuiesceOperator(run.cluster, run.servers, run.users, run.tree != null);
+        run.simulation.afterEvent(operator::observe);
+        run.run(operator::stop);
+        return operator.releases();
+    }
+
+    /** Runs {@code [--seed N] [--runs K] [--jobs J] [--keep-going] [--quiesce]}, and returns the exit code. */
+    public static int run(List<String> words) {
+        SeedRuns seeds = SeedRuns.parse(words, "--quiesce");
+        SeedRuns.Result result = seeds.options().remove("--quiesce") != null
+                ? seeds.run(
+                        FileSystemRun::withQuiesce, seed -> "replay: it/simulator/simulate fs --quiesce --seed " + seed)
+                : seeds.run(FileSystemRun::of, seed -> "replay: it/simulator/simulate fs --seed " + seed);
+        System.out.println(result.explored() + " runs, failed: " + result.failed());
+        return result.exitCode();
+    }
+
+    private Summary run(Runnable afterFaults) {
+        simulation.afterEvent(this::checkCapabilities);
+        for (int i = 0; i < FAULTS; i++) {
+            while (users.stream().filter(user -> !user.client.isLost()).count() < USERS) {
+                newUser().next();
+            }
+            simulation.runFor(Duration.ofMillis(random.nextInt(4000)));
+            if (tree != null && random.nextInt(4) > 0) {
+                tree.rearrange(anyClient());
+                simulation.runUntil(() -> servers.stream().anyMatch(SimMds::isMigrating), Duration.ofSeconds(15));
+                simulation.runFor(Duration.ofNanos(random.nextInt(1 << random.nextInt(20, 28))));
+            }
+            strike();
+            if (random.nextInt(3) > 0) {
+                long before = operations();
+                simulation.runUntil(() -> operations() > before + 30, Duration.ofSeconds(100));
+            }
+        }
+        afterFaults.run();
+        await("the operations end", () -> users.stream().filter(User::stop).count() == users.size());
+        await("a daemon is active", () -> servers.stream().anyMatch(SimMds::isActive));
+        servers.forEach(SimMds::restart);
+        boolean[] done = {false};
+        User reader = newUser();
+        reader.client.host.execute(() -> reader.readAll(0, () -> done[0] = true));
+        await("a new client reads everything", () -> done[0] || reader.client.isLost());
+        if (tree != null && !reader.client.isLost()) {
+            simulation.runFor(Duration.ofSeconds(60)); // Clients that have crashed are evicted meanwhile.
+            tree.checkStatistics(reader.client);
+        }
+        long imports =
+                users.stream().mapToLong(user -> user.client.cache.imports).sum();
+        return new Summary(simulation.executedEvents(), operations(), imports, simulation.traceHash());
+    }
+
+    private long operations() {
+        return users.stream().mapToLong(User::operations).sum();
+    }
+
+    private void createFileSystem() {
+        Map<String, String> options = new TreeMap<>();
+        options.put("mds_bal_interval", random.nextBoolean() ? "0.01" : "0.5");
+        options.put("mds_early_reply", Boolean.toString(random.nextInt(4) > 0));
+        options.put("mds_log_segment_size", random.nextBoolean() ? "4096" : "65536");
+        options.put("mds_cache_memory_limit", random.nextBoolean() ? "1024" : "1G");
+        boolean hasRanks = random.nextInt(3) > 0;
+        var fs = new SimFileSystem(cluster, options, List.of(), hasRanks ? PinnedTree.MOST_RANKS + 1 : 2);
+        servers.addAll(fs.servers);
+        if (hasRanks) {
+            var first = new ModelClient(cluster, 0);
+            tree = new PinnedTree(simulation, fs, first);
+            size = tree.size;
+            await(
+                    "all ranks are active",
+                    () -> servers.stream().filter(SimMds::isActive).count() == PinnedTree.MOST_RANKS);
+            addUser(first).next();
+        }
+        fs.set("allow_standby_replay", Boolean.toString(random.nextBoolean()));
+        if (random.nextInt(4) > 0) {
+            await("a daemon is active", () -> servers.stream().anyMatch(SimMds::isActive));
+        }
+    }
+
+    private User newUser() {
+        var client = new ModelClient(cluster, users.size());
+        return addUser(random.nextBoolean() ? client.asKernel() : client);
+    }
+
+    private User addUser(ModelClient client) {
+        List<Long> directories = tree == null ? List.of(FilePath.ROOT_INO) : tree.directories;
+        users.add(new User(client, simulation.newRandom(), owners, size, directories));
+        return users.getLast();
+    }
+
+    private ModelClient anyClient() {
+        return users.get(users.size() - 1 - random.nextInt(USERS)).client;
+    }
+
+    private void strike() {
+        List<SimMds> choice = Stream.of(
+                        servers.stream().filter(SimMds::isMigrating).toList(),
+                        servers.stream().filter(SimMds::isActive).toList())
+                .filter(some -> !some.isEmpty() && random.nextInt(5) > 0)
+                .findFirst()
+                .orElse(servers);
+        SimMds server = choice.get(random.nextInt(choice.size()));
+        SimHost client = anyClient().host;
+        SimOsd osd = cluster.osds().get(random.nextInt(cluster.osds().size()));
+        Duration span = Duration.ofMillis(random.nextInt(random.nextBoolean() ? 2000 : 60_000));
+        switch (random.nextInt(12)) {
+            case 0, 1 -> server.restart();
+            case 3 -> {
+                server.host.crash();
+                cluster.later(span, server::restart);
+            }
+            case 4 -> server.host.stall(span);
+            case 5 -> client.crash();
+            case 6 -> cut(client, server.host, span);
+            case 2 -> cut(server.host, cluster.monitors().getFirst().host(), span);
+            case 7, 8 -> { // The daemon answers requests that it cannot make durable any more.
+                cluster.osds().forEach(each -> cut(server.host, each.host(), Duration.ofSeconds(2)));
+                cluster.later(Duration.ofSeconds(1), server::restart);
+                if (random.nextBoolean()) {
+                    cluster.later(Duration.ofSeconds(1), client::crash);
+                }
+            }
+            case 10 ->
+                servers.stream().filter(other -> other != server).forEach(other -> cut(server.host, other.host, span));
+            case 9 -> cluster.network().breakLinks(client, server.host);
+            default -> {
+                osd.crash();
+                cluster.later(span, osd::restart);
+            }
+        }
+    }
+
+    private void cut(SimHost one, SimHost other, Duration span) {
+        cluster.network().isolate(one, List.of(other));
+        cluster.later(span, () -> cluster.network().rejoin(one, List.of(other)));
+    }
+
+    private void await(String what, BooleanSupplier condition) {
+        if (!simulation.runUntil(condition, PATIENCE)) {
+            throw new SimulationFailure("waited in vain until " + what + "; " + cluster.state());
+        }
+    }
+
+    private void checkCapabilities(SimHost host) {
+        for (User one : users) {
+            if (one.client.host == host) {
+                users.stream().filter(other -> other != one).forEach(other -> compare(one.client, other.client));
+            }
+        }
+    }
+
+    private static void compare(ModelClient one, ModelClient other) {
+        one.cache.nodes.forEach((ino, mine) -> {
+            ClientCache.Node theirs = other.cache.nodes.get(ino);
+            if (theirs != null
+                    && (excludes(mine.caps, theirs.caps) || excludes(theirs.caps, mine.caps))
+                    && one.mayUseCache(mine.rank)
+                    && other.mayUseCache(theirs.rank)
+                    && !one.isLost()
+                    && !other.isLost()) {
+                throw new SimulationFailure(one + " holds " + text(mine.caps) + " and " + other + " holds "
+                        + text(theirs.caps) + " on " + mine.name);
+            }
+        });
+    }
+
+    private static boolean excludes(int mine, int theirs) {
+        return (mine & AUTH_EXCL) != 0 && (theirs & (AUTH_SHARED | AUTH_EXCL)) != 0
+                || (mine & (FILE_EXCL | FILE_BUFFER)) != 0 && (theirs & ANY_FILE) != 0
+                || (mine & FILE_WRITE) != 0 && (theirs & (FILE_SHARED | FILE_CACHE)) != 0;
+    }
+}

@@ -1,0 +1,212 @@
+package io.spirula.simulator.fs;
+
+import io.spirula.common.command.Json;
+import io.spirula.common.command.Outcome;
+import io.spirula.common.message.cephfs.CapBits;
+import io.spirula.common.message.cephfs.InodeStat;
+import io.spirula.common.message.cephfs.Listing;
+import io.spirula.common.message.cephfs.MdsOp;
+import io.spirula.common.message.cephfs.RequestArgs;
+import io.spirula.simulator.SimCluster;
+import io.spirula.simulator.SimHost;
+import io.spirula.simulator.SimulationFailure;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
+
+/**
+ * Quiesces directories again and again, as a backup program does, and checks each release that succeeds: since the set
+ * was reported as quiesced, no client has held a capability for changes below its members, and a reader has found the
+ * same tree at both ends. It also talks to daemons that have been replaced and do not know that yet. Some sets are left
+ * to expire, so the users finish only if the expiration frees them.
+ */
+final class QuiesceOperator {
+    private static final List<String> PINNED = List.of("a", "b", "a/inner", "spread", "spread/x");
+
+    /** The time after which a round counts as stuck, because a daemon or the reader has failed. */
+    private static final Duration PATIENCE = Duration.ofSeconds(60);
+
+    private record File(long ino, int uid, long bytes, int links) {}
+
+    private final SimCluster cluster;
+    private final List<SimMds> servers;
+    private final List<User> users;
+    private final RandomGenerator random;
+    private final List<String> paths;
+    private ModelClient reader;
+    private Round round;
+    private int rounds;
+    private int releases;
+    private boolean stopping;
+
+    /** @param users a view of all users */
+    QuiesceOperator(SimCluster cluster, List<SimMds> servers, List<User> users, boolean hasPinnedTree) {
+        this.cluster = cluster;
+        this.servers = servers;
+        this.users = users;
+        random = cluster.simulation().newRandom();
+        paths = hasPinnedTree ? PINNED : List.of("");
+        reader = new ModelClient(cluster, 100);
+        round = new Round();
+        cluster.later(Duration.ZERO, round::quiesce);
+    }
+
+    /** Returns the number of releases that have been checked. */
+    int releases() {
+        return releases;
+    }
+
+    void stop() {
+        stopping = true;
+    }
+
+    /** Notes what the user on a host may change. Called after each event. */
+    void observe(SimHost host) {
+        if (round.isQuiesced) {
+            users.stream().filter(user -> user.client.host == host).forEach(round::observe);
+        }
+    }
+
+    private final class Round {
+        final String id = "set" + ++rounds;
+        final List<String> members = Stream.generate(() -> paths.get(random.nextInt(paths.size())))
+                .limit(1 + random.nextInt(2))
+                .toList();
+        final int expirationSeconds = 1 + random.nextInt(60);
+        final Set<Long> writable = new TreeSet<>();
+        boolean isQuiesced;
+
+        void observe(User user) {
+            user.client.cache.nodes.forEach((ino, node) -> {
+                if (((node.caps | node.dirty) & CapBits.ANY_WRITE) != 0 && !user.client.isLost()) {
+                    writable.add(ino);
+                }
+            });
+        }
+
+        Json command() {
+            return Json.object().put("prefix", "quiesce db").put("set_id", id);
+        }
+
+        Json inclusion() {
+            return command()
+                    .put("roots", members)
+                    .put("timeout", Json.raw("20.0"))
+                    .put("expiration", Json.raw(expirationSeconds + ".0"))
+                    .put("await", true);
+        }
+
+        void quiesce() {
+            cluster.later(PATIENCE, this::end);
+            tell(inclusion(), outcome -> {
+                if (outcome.result() != 0 || random.nextInt(30) == 0) {
+                    end();
+                    return;
+                }
+                isQuiesced = true;
+                users.forEach(this::observe);
+                Duration length = Duration.ofMillis(random.nextInt(random.nextInt(4) == 0 ? 30_000 : 2000));
+                walk(first -> cluster.later(length, () -> release(first)));
+            });
+        }
+
+        /** Names the members again, as ceph-csi does, which must not revive a set that has had a gap. */
+        void release(Map<String, File> first) {
+            tell(
+                    inclusion(),
+                    ignored -> walk(last -> {
+                        isQuiesced = false;
+                        tell(command().put("release", true), outcome -> {
+                            if (outcome.result() == 0) {
+                                check(first, last);
+                            }
+                            end();
+                        });
+                    }));
+        }
+
+        void check(Map<String, File> first, Map<String, File> last) {
+            writable.retainAll(first.values().stream().map(File::ino).toList());
+            if (!first.equals(last) || !writable.isEmpty()) {
+                cluster.simulation()
+                        .fail(new SimulationFailure(id + " of " + members + " is released, but clients could change "
+                                + writable + ", and the tree went from " + first + " to " + last));
+            }
+            releases++;
+        }
+
+        void end() {
+            if (round == this && !stopping) {
+                reader = reader.isLost() ? new ModelClient(cluster, 100 + rounds % 100) : reader;
+                round = new Round();
+                cluster.later(Duration.ofMillis(random.nextInt(4000)), round::quiesce);
+            }
+        }
+
+        /** Continues in a task of the operator, unless the next round has begun. */
+        void proceed(Runnable next) {
+            cluster.later(Duration.ZERO, () -> {
+                if (round == this) {
+                    next.run();
+                }
+            });
+        }
+
+        void tell(Json command, Consumer<Outcome> then) {
+            List<SimMds> leaders =
+                    servers.stream().filter(server -> server.holds(0)).toList();
+            if (leaders.isEmpty()) {
+                cluster.later(Duration.ofSeconds(1), () -> proceed(() -> tell(command, then)));
+            } else {
+                SimMds leader = leaders.get(random.nextInt(leaders.size()));
+                var _ = leader.tell(command).thenAccept(outcome -> proceed(() -> then.accept(outcome)));
+            }
+        }
+
+        void walk(Consumer<Map<String, File>> then) {
+            walk(new ArrayDeque<>(members), new TreeMap<>(), then);
+        }
+
+        void walk(Deque<String> unread, Map<String, File> found, Consumer<Map<String, File>> then) {
+            String path = unread.poll();
+            if (path == null) {
+                then.accept(found);
+                return;
+            }
+            var all = new RequestArgs.Readdir(0, 0, 0, 0, 0);
+            reader.host.execute(() -> {
+                var _ = reader.call(MdsOp.READDIR, all, path, "", "")
+                        .thenAccept(reply -> proceed(() -> {
+                            if (reply.result() != 0) {
+                                found.put(path, new File(reply.result(), 0, 0, 0));
+                            } else {
+                                Listing.CODEC
+                                        .fromBytes(reply.extra())
+                                        .entries()
+                                        .forEach(e -> add(path, e, unread, found));
+                            }
+                            walk(unread, found, then);
+                        }));
+            });
+        }
+
+        void add(String directory, Listing.Entry entry, Deque<String> unread, Map<String, File> found) {
+            InodeStat inode = entry.inode();
+            String path = (directory.isEmpty() ? "" : directory + "/") + entry.name();
+            found.put(
+                    path,
+                    new File(inode.ino(), inode.owner().uid(), inode.size().bytes(), inode.links()));
+            if (inode.isDirectory()) {
+                unread.add(path);
+            }
+        }
+    }
+}

@@ -1,0 +1,60 @@
+package io.spirula.simulator.fs;
+
+import io.spirula.simulator.SimulationFailure;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.LongConsumer;
+
+/**
+ * A value in the file system that only grows, and the check that reads of it are linearizable: a read returns at least
+ * what was written or read before it began, and no more than has been written. A write may be lost only together with
+ * its client, and only if it was neither confirmed as durable nor read by another client.
+ */
+final class Register {
+    /** The directories in which the file has its name. The first one is the usual one. */
+    final List<Long> directories;
+
+    final String name;
+    private final Map<ModelClient, Long> written = new LinkedHashMap<>();
+    private long newest;
+    private long certain;
+
+    Register(String name, List<Long> directories) {
+        this.directories = directories;
+        this.name = name;
+    }
+
+    /** Returns the value for a write that begins. */
+    long next() {
+        return ++newest;
+    }
+
+    void written(ModelClient by, long value) {
+        written.merge(by, value, Math::max);
+    }
+
+    void durable(long value) {
+        certain = Math.max(certain, value);
+    }
+
+    /** Begins a read. The result takes the value that the read returns. */
+    LongConsumer read(ModelClient reader) {
+        long certainAtStart = certain;
+        Map<ModelClient, Long> writtenAtStart = new LinkedHashMap<>(written);
+        return value -> {
+            writtenAtStart.keySet().removeIf(ModelClient::isLost);
+            long least = writtenAtStart.values().stream().reduce(certainAtStart, Math::max);
+            if (reader.isLost()) {
+                return;
+            }
+            if (value < least || value > newest) {
+                throw new SimulationFailure(
+                        reader + " reads " + value + " from " + name + ", not " + least + " to " + newest);
+            }
+            if (written.getOrDefault(reader, 0L) != value) {
+                durable(value);
+            }
+        };
+    }
+}

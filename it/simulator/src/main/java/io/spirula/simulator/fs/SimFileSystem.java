@@ -1,0 +1,93 @@
+package io.spirula.simulator.fs;
+
+import io.spirula.common.auth.Keyring;
+import io.spirula.common.command.Json;
+import io.spirula.common.encoding.Bytes;
+import io.spirula.librados.AsyncIoCtx;
+import io.spirula.librados.CommandResult;
+import io.spirula.librados.ObjectCursor;
+import io.spirula.librados.Rados;
+import io.spirula.mds.hook.FsHook;
+import io.spirula.simulator.SimCluster;
+import io.spirula.simulator.Simulation;
+import io.spirula.simulator.SimulationFailure;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+
+/** A file system with its metadata servers in a simulated cluster. Its calls step the simulation. */
+final class SimFileSystem {
+    static final Duration PATIENCE = Duration.ofMinutes(15);
+
+    final List<SimMds> servers = new ArrayList<>();
+
+    final Rados rados;
+    private final Simulation simulation;
+
+    SimFileSystem(SimCluster cluster, Map<String, String> options, List<FsHook> hooks) {
+        this(cluster, options, hooks, 2);
+    }
+
+    SimFileSystem(SimCluster cluster, Map<String, String> options, List<FsHook> hooks, int daemons) {
+        simulation = cluster.simulation();
+        rados = simulation.await(cluster.connect(cluster.operator()), PATIENCE);
+        for (int i = 0; i < daemons; i++) {
+            servers.add(new SimMds(cluster, i, options, hooks));
+            register(servers.get(i).keyring());
+        }
+        for (String pool : List.of("metadata", "data")) {
+            simulation.await(rados.async().createPool(pool), PATIENCE);
+        }
+        command(creation(), "");
+        set("session_timeout", Long.toString(ModelClient.SESSION_TIMEOUT.toSeconds()));
+        servers.forEach(SimMds::restart);
+    }
+
+    /** Follows the steps of docs/internals/mds.md for a rank that cannot start. */
+    void createAnew(String removed) {
+        command(fsCommand("fs fail"), "");
+        command(fsCommand("fs rm").put("yes_i_really_mean_it", true), "");
+        remove(removed);
+        command(creation().put("force", true).put("allow_dangerous_metadata_overlay", true), "");
+    }
+
+    private static Json creation() {
+        return fsCommand("fs new").put("metadata", "metadata").put("data", "data");
+    }
+
+    private static Json fsCommand(String prefix) {
+        return Json.object().put("prefix", prefix).put("fs_name", "a");
+    }
+
+    /** Removes the objects of the metadata pool whose names match a regular expression. */
+    void remove(String pattern) {
+        AsyncIoCtx metadata =
+                simulation.await(rados.async().ioCtx("metadata"), PATIENCE).async();
+        for (ObjectCursor at = ObjectCursor.START; !at.isEnd(); ) {
+            AsyncIoCtx.Listing page = simulation.await(metadata.list(at, 1000), PATIENCE);
+            page.objects().stream()
+                    .filter(object -> object.name().utf8().matches(pattern))
+                    .forEach(object -> simulation.await(metadata.remove(object.name()), PATIENCE));
+            at = page.next();
+        }
+    }
+
+    /** Runs {@code ceph auth import}. */
+    void register(Keyring keyring) {
+        command(Json.object().put("prefix", "auth import"), keyring.print());
+    }
+
+    /** Runs {@code ceph fs set}. */
+    void set(String name, String value) {
+        command(fsCommand("fs set").put("var", name).put("val", value), "");
+    }
+
+    void command(Json command, String input) {
+        CommandResult result = simulation.await(
+                rados.async().monCommand(Json.render(command, "json").utf8(), Bytes.of(input)), PATIENCE);
+        if (result.code() != 0) {
+            throw new SimulationFailure("a command fails: " + result);
+        }
+    }
+}

@@ -1,0 +1,120 @@
+package io.spirula.simulator.nemesis;
+
+import io.spirula.osd.store.ObjectStore;
+import io.spirula.osd.store.StoreException;
+import io.spirula.simulator.SimHost;
+import io.spirula.simulator.SimOsd;
+import java.time.Duration;
+import java.util.List;
+import java.util.random.RandomGenerator;
+
+/** The faults of a host's disk, clock and scheduler. */
+final class HostFaults {
+    private static final double[] FILL_RATIOS = {0.87, 0.92, 0.96};
+    private static final long MOST_SKEW_MILLIS = 30_000;
+
+    private HostFaults() {}
+
+    /**
+     * Crashes an OSD and replaces its disk by an empty one; sometimes the OSD has been declared lost. Half of the
+     * strikes only remove some records, as the rebuild of a damaged database does. The other copies are complete when
+     * it happens.
+     */
+    static void loseDisk(Stage stage, RandomGenerator random) {
+        SimOsd osd = stage.anyOsd(random);
+        osd.crash();
+        if (random.nextBoolean()) {
+            stage.note("osd." + osd.id() + " loses records");
+            osd.loseRecords(random);
+            stage.damage(Stage.aWhile(random, 40), osd::restart);
+            return;
+        }
+        stage.note("osd." + osd.id() + " loses its disk");
+        osd.replaceDisk();
+        if (random.nextBoolean()) {
+            stage.later(
+                    Duration.ofSeconds(2),
+                    () -> stage.command("osd lost", "id", osd.id(), "yes_i_really_mean_it", true));
+        }
+        stage.damage(Stage.aWhile(random, 40), () -> {
+            stage.note("osd." + osd.id() + " starts on an empty disk");
+            osd.restart();
+        });
+    }
+
+    /** Fills an OSD's disk nearly, too much for backfill, or completely, and enlarges it again. */
+    static void fillDisk(Stage stage, RandomGenerator random) {
+        SimOsd osd = stage.anyOsd(random);
+        ObjectStore.Usage usage = osd.usage();
+        long used = usage.totalBytes() - usage.availableBytes();
+        double ratio = FILL_RATIOS[random.nextInt(FILL_RATIOS.length)];
+        stage.note("osd." + osd.id() + " is full to " + ratio);
+        osd.resizeDisk(Math.max(1, (long) (used / ratio)));
+        stage.trouble(Stage.aWhile(random, 40), () -> osd.resizeDisk(SimOsd.DISK_BYTES));
+    }
+
+    /**
+     * Slows an OSD's disk down, so that much data is not synced. Sometimes the disk then stops answering for a while.
+     */
+    static void slowDisk(Stage stage, RandomGenerator random) {
+        SimOsd osd = stage.anyOsd(random);
+        int times = random.nextInt(5, 200);
+        stage.note("osd." + osd.id() + "'s disk is " + times + " times slower");
+        osd.disk().slowness(times);
+        if (random.nextBoolean()) {
+            osd.disk().patience(Stage.aWhile(random, 20));
+        }
+        if (random.nextInt(4) == 0) {
+            Duration span = Stage.aWhile(random, 100);
+            stage.note("osd." + osd.id() + "'s disk does not answer for " + span);
+            osd.disk().hang();
+            stage.trouble(span, osd.disk()::answerAgain);
+            stage.letLast(span);
+        }
+        stage.trouble(Stage.aWhile(random, 40), () -> {
+            osd.disk().slowness(1);
+            osd.disk().patience(Duration.ZERO);
+        });
+    }
+
+    /**
+     * Makes an OSD's disk refuse writes, because it is full or broken. The OSD cannot store data any more and leaves
+     * the cluster. Later the disk accepts writes again, with its old content, and the OSD is started.
+     */
+    static void failDisk(Stage stage, RandomGenerator random) {
+        SimOsd osd = stage.anyOsd(random);
+        StoreException.Kind why = random.nextBoolean() ? StoreException.Kind.IO : StoreException.Kind.NO_SPACE;
+        stage.note("osd." + osd.id() + "'s disk takes no writes any more: " + why);
+        osd.failDisk(new StoreException(why, "a write failed"));
+        stage.trouble(Stage.aWhile(random, 40), () -> {
+            osd.crash(); // in case that it is still about to leave
+            osd.restart();
+        });
+    }
+
+    /**
+     * Stops an OSD's process and continues it: as SIGSTOP does, or together with its clock, as the suspension of a
+     * virtual machine does. In the second case no time has passed for the OSD, and all its timers are as they were.
+     */
+    static void stall(Stage stage, RandomGenerator random, boolean withClock) {
+        SimOsd osd = stage.anyOsd(random);
+        Duration span = Stage.aWhile(random, 60);
+        if (withClock) {
+            stage.note("osd." + osd.id() + " is suspended for " + span);
+            osd.host().suspend(span);
+        } else {
+            stage.note("osd." + osd.id() + " stands still for " + span);
+            osd.host().stall(span);
+        }
+    }
+
+    /** Sets a host's clock wrong by up to half a minute. */
+    static void skewClock(Stage stage, RandomGenerator random) {
+        List<SimHost> hosts = stage.daemonHosts();
+        SimHost host = hosts.get(random.nextInt(hosts.size()));
+        Duration skew = Duration.ofMillis(random.nextLong(-MOST_SKEW_MILLIS, MOST_SKEW_MILLIS));
+        stage.note(host + "'s clock is wrong by " + skew);
+        host.setClockSkew(skew);
+        stage.trouble(Stage.aWhile(random, 60), () -> host.setClockSkew(Duration.ZERO));
+    }
+}

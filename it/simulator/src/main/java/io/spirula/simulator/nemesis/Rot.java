@@ -1,0 +1,172 @@
+package io.spirula.simulator.nemesis;
+
+import io.spirula.common.encoding.Bytes;
+import io.spirula.common.types.ObjectId;
+import io.spirula.common.types.ShardPgId;
+import io.spirula.osd.store.CollectionId;
+import io.spirula.osd.store.memory.MemoryStore;
+import io.spirula.simulator.SimOsd;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Predicate;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Damages an object, or several, on one OSD's disk; another OSD may be down for a moment then. A read or a write
+ * detects the damage, or otherwise a repair that the operator requests at the end.
+ */
+record Rot(Damage damage) implements Nemesis.Fault {
+    private static final Duration BETWEEN_REPAIRS = Duration.ofSeconds(20);
+
+    private static final int MOST_PLACES = 4;
+
+    /** The attribute with an object's version. Ceph: OI_ATTR. */
+    static final Bytes INFO = Bytes.of("_");
+
+    /** An object on an OSD. */
+    record Place(CollectionId collection, ObjectId object) {
+        boolean isIn(CollectionId other) {
+            return other.pg() != null
+                    && collection.pg() != null
+                    && other.pg().pg().equals(collection.pg().pg());
+        }
+    }
+
+    /** Damages an object, and returns a description; null if that is not possible. */
+    interface Damage {
+        @Nullable
+        String strike(Stage stage, SimOsd osd, Place place, RandomGenerator random);
+    }
+
+    /** @param parts the parts of objects that it damages, each as likely as the others */
+    static Rot of(MemoryStore.Part... parts) {
+        return new Rot((stage, osd, place, random) -> {
+            MemoryStore.Part part = parts.length == 1 ? parts[0] : parts[random.nextInt(parts.length)];
+            return osd.damage(place.collection, place.object, part) ? "rots: " + part : null;
+        });
+    }
+
+    /** Puts another OSD's shard of an object in the place of an OSD's own. */
+    static @Nullable String misplace(Stage stage, SimOsd osd, Place place, RandomGenerator random) {
+        List<SimOsd> others = new ArrayList<>(stage.osds());
+        others.removeIf(other -> other == osd || shardOf(other, place) == null);
+        if (others.isEmpty()) {
+            return null;
+        }
+        SimOsd source = others.get(random.nextInt(others.size()));
+        CollectionId from = Objects.requireNonNull(shardOf(source, place));
+        osd.crash();
+        boolean done = osd.contents().misplace(place.collection, place.object, source.store(), from, INFO);
+        osd.contentsChanged();
+        osd.restart();
+        return done ? "is replaced by " + from + " of osd." + source.id() : null;
+    }
+
+    /** Returns an OSD's collection with a shard of the object, or null if there is none. */
+    private static @Nullable CollectionId shardOf(SimOsd osd, Place place) {
+        return osd.store().collections().stream()
+                .filter(place::isIn)
+                .findFirst()
+                .orElse(null);
+    }
+
+    @Override
+    public void strike(Stage stage, RandomGenerator random) {
+        strike(stage, stage.anyOsd(random), place -> true, random);
+    }
+
+    /** Damages some of the suitable objects on an OSD. */
+    void strike(Stage stage, SimOsd osd, Predicate<Place> suitable, RandomGenerator random) {
+        List<Place> places = places(osd);
+        places.removeIf(place -> !suitable.test(place) || isBeingWritten(stage, osd, place));
+        int times = random.nextInt(1, MOST_PLACES + 1);
+        boolean another = random.nextBoolean();
+        Duration away = Stage.aWhile(random, 10);
+        for (int i = 0; i < times && !places.isEmpty(); i++) {
+            rot(stage, osd, places.remove(random.nextInt(places.size())), random);
+        }
+        if (another && stage.hasDamagedCopies()) {
+            fallBehind(stage, stage.anyOsd(random), away);
+        }
+    }
+
+    /**
+     * Returns whether another copy has another version: a write in progress may exist nowhere else yet, so that no copy
+     * could repair it.
+     */
+    private static boolean isBeingWritten(Stage stage, SimOsd osd, Place place) {
+        Bytes version = osd.store().attribute(place.collection, place.object, INFO);
+        return stage.osds().stream()
+                .filter(other -> other != osd)
+                .anyMatch(other -> other.store().collections().stream()
+                        .filter(place::isIn)
+                        .anyMatch(
+                                there -> !Objects.equals(version, other.store().attribute(there, place.object, INFO))));
+    }
+
+    /** Keeps writes from an OSD for a while. The OSD must recover them, and not from the damaged copy. */
+    private static void fallBehind(Stage stage, SimOsd osd, Duration away) {
+        stage.note("osd." + osd.id() + " crashes");
+        osd.crash();
+        stage.hurry();
+        stage.trouble(away, osd::restart);
+        stage.later(away.dividedBy(2), stage::hurry);
+    }
+
+    private void rot(Stage stage, SimOsd osd, Place place, RandomGenerator random) {
+        String what = damage.strike(stage, osd, place, random);
+        if (what == null) {
+            return;
+        }
+        stage.note("osd." + osd.id() + "'s copy of " + place.object + " " + what);
+        boolean[] asked = new boolean[1];
+        stage.damage(Stage.aWhile(random, 30), () -> asked[0] = true);
+        stage.cure(() -> groupOf(osd, place.object) == null);
+        repair(stage, osd, place.object, asked);
+    }
+
+    private static void repair(Stage stage, SimOsd osd, ObjectId object, boolean[] asked) {
+        stage.later(BETWEEN_REPAIRS, () -> {
+            ShardPgId pg = groupOf(osd, object);
+            if (pg != null) {
+                if (asked[0]) {
+                    stage.command("pg repair", "pgid", pg.pg());
+                }
+                repair(stage, osd, object, asked);
+            }
+        });
+    }
+
+    /**
+     * Returns the group that contains the damaged copy now, after splits and merges, or null if it is not damaged any
+     * more.
+     */
+    private static @Nullable ShardPgId groupOf(SimOsd osd, ObjectId object) {
+        for (CollectionId collection : osd.store().collections()) {
+            if (collection.pg() != null && isAnyDamaged(osd, collection, object.withSnap(ObjectId.HEAD))) {
+                return collection.pg();
+            }
+        }
+        return null;
+    }
+
+    /** Returns whether a head or one of its clones is damaged. Clones and rollbacks pass the damage between them. */
+    private static boolean isAnyDamaged(SimOsd osd, CollectionId collection, ObjectId head) {
+        return osd.isDamaged(collection, head)
+                || osd.store().list(collection, head.withSnap(0), head, Integer.MAX_VALUE).stream()
+                        .anyMatch(clone -> osd.isDamaged(collection, clone));
+    }
+
+    private static List<Place> places(SimOsd osd) {
+        List<Place> places = new ArrayList<>();
+        for (CollectionId collection : osd.store().collections()) {
+            if (collection.pg() != null) {
+                osd.objects(collection).forEach(object -> places.add(new Place(collection, object)));
+            }
+        }
+        return places;
+    }
+}

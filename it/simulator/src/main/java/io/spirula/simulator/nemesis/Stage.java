@@ -1,0 +1,219 @@
+package io.spirula.simulator.nemesis;
+
+import io.spirula.common.types.PgId;
+import io.spirula.librados.Rados;
+import io.spirula.simulator.Commands;
+import io.spirula.simulator.SimCluster;
+import io.spirula.simulator.SimHost;
+import io.spirula.simulator.SimOsd;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The target of the faults: the cluster, its clients, and an operator who gives commands. Keeps the current faults,
+ * each with the task that ends it.
+ */
+public final class Stage {
+    /** A client process that may crash. */
+    public interface Client {
+        SimHost host();
+
+        /** Starts several operations at once, because something is about to happen to them. */
+        void hurry();
+
+        void crash();
+
+        void restart();
+    }
+
+    /** @param number tells two faults with the same task apart */
+    private record Trouble(int number, Runnable mending, boolean damages) {}
+
+    private final SimCluster cluster;
+    private final CompletableFuture<Rados> operator;
+    private final List<? extends Client> clients;
+    private final Consumer<String> log;
+    private final Set<Trouble> troubles = new LinkedHashSet<>();
+    private final ArrayDeque<String> commands = new ArrayDeque<>();
+    private final List<BooleanSupplier> cures = new ArrayList<>();
+    private int lastTrouble;
+    private boolean commanding;
+    private boolean damaged;
+    private long undisturbedUntil;
+
+    /** @param log gets a description of every action on the cluster */
+    public Stage(
+            SimCluster cluster,
+            CompletableFuture<Rados> operator,
+            List<? extends Client> clients,
+            Consumer<String> log) {
+        this.cluster = cluster;
+        this.operator = operator;
+        this.clients = clients;
+        this.log = log;
+    }
+
+    public SimCluster cluster() {
+        return cluster;
+    }
+
+    public List<? extends Client> clients() {
+        return clients;
+    }
+
+    public void note(String what) {
+        log.accept(what);
+    }
+
+    /** Makes all clients start their next operation now. */
+    public void hurry() {
+        clients().forEach(Client::hurry);
+    }
+
+    List<SimOsd> osds() {
+        return cluster.osds();
+    }
+
+    SimOsd anyOsd(RandomGenerator random) {
+        return cluster.osds().get(random.nextInt(cluster.osds().size()));
+    }
+
+    Client anyClient(RandomGenerator random) {
+        return clients.get(random.nextInt(clients.size()));
+    }
+
+    /** Returns any placement group, or null if there is none. */
+    @Nullable
+    PgId anyGroup(RandomGenerator random) {
+        var pools = List.copyOf(cluster.osdMap().pools().entrySet());
+        if (pools.isEmpty()) {
+            return null;
+        }
+        var pool = pools.get(random.nextInt(pools.size()));
+        return new PgId(pool.getKey(), random.nextInt(pool.getValue().pgNum()));
+    }
+
+    /** Returns a new list of the hosts of all OSDs and monitors. */
+    List<SimHost> daemonHosts() {
+        List<SimHost> hosts = new ArrayList<>();
+        osds().forEach(osd -> hosts.add(osd.host()));
+        cluster.monitors().forEach(monitor -> hosts.add(monitor.host()));
+        return hosts;
+    }
+
+    void crashFor(SimOsd osd, Duration span) {
+        osd.crash();
+        trouble(span, osd::restart);
+    }
+
+    /** Returns a random time up to a limit, rarely more than a quarter of it. */
+    static Duration aWhile(RandomGenerator random, int mostSeconds) {
+        long millis = mostSeconds * 1000L;
+        return Duration.ofMillis(random.nextLong(random.nextInt(4) == 0 ? millis : millis / 4));
+    }
+
+    /** Runs a task after a delay, even if the fault has ended by then. */
+    void later(Duration delay, Runnable task) {
+        cluster.later(delay, task);
+    }
+
+    /** Begins a fault that ends after a while, or together with all others. */
+    void trouble(Duration lasts, Runnable mending) {
+        trouble(lasts, new Trouble(++lastTrouble, mending, false));
+    }
+
+    /** Begins a fault that damages copies. They count as damaged until the cluster is clean after its end. */
+    void damage(Duration lasts, Runnable mending) {
+        damaged = true;
+        trouble(lasts, new Trouble(++lastTrouble, mending, true));
+    }
+
+    private void trouble(Duration lasts, Trouble trouble) {
+        troubles.add(trouble);
+        later(lasts, () -> mend(trouble));
+    }
+
+    private void mend(Trouble trouble) {
+        if (troubles.remove(trouble)) {
+            trouble.mending.run();
+        }
+    }
+
+    /** Delays the end of all faults, so that the consequences of this one become visible. Further faults may begin. */
+    void letLast(Duration span) {
+        undisturbedUntil = Math.max(undisturbedUntil, cluster.simulation().nowNanos() + span.toNanos());
+    }
+
+    /** Returns how long the end of all faults is delayed. */
+    public Duration lasting() {
+        return Duration.ofNanos(
+                Math.max(0, undisturbedUntil - cluster.simulation().nowNanos()));
+    }
+
+    /** Ends all faults now. */
+    public void mendAll() {
+        while (!troubles.isEmpty()) {
+            mend(troubles.iterator().next());
+        }
+    }
+
+    /** Marks a copy as damaged until {@code cured} holds. The cluster repairs it by itself. */
+    void cure(BooleanSupplier cured) {
+        cures.add(cured);
+    }
+
+    /** Returns whether the cluster has repaired all copies. */
+    public boolean isCured() {
+        cures.removeIf(BooleanSupplier::getAsBoolean);
+        return cures.isEmpty();
+    }
+
+    public boolean hasDamagedCopies() {
+        return damaged;
+    }
+
+    /** Notes that the cluster is clean: all copies are good, unless one is about to be damaged. */
+    public void allIsClean() {
+        damaged = !isCured() || troubles.stream().anyMatch(t -> t.damages);
+    }
+
+    /** Gives a command after all earlier ones have been answered. Refusals by the monitors are ignored. */
+    void command(String prefix, Object... arguments) {
+        commands.add(Commands.json(prefix, arguments));
+        next();
+    }
+
+    private void next() {
+        if (!commanding && !commands.isEmpty()) {
+            commanding = true;
+            String json = commands.remove();
+            note("command " + json);
+            cluster.simulation()
+                    .expect(json, operator.thenCompose(rados -> rados.async().monCommand(json)), outcome -> {
+                        commanding = false;
+                        if (outcome.code() != 0) {
+                            note("refused with " + outcome.code() + ": " + outcome.status());
+                        }
+                        next();
+                    });
+        }
+    }
+
+    /**
+     * Returns whether every command has been answered and no OSD's process is stopped. The cluster may not have noticed
+     * a stopped process yet.
+     */
+    public boolean isIdle() {
+        return !commanding
+                && cluster.osds().stream().noneMatch(osd -> osd.host().isStalled());
+    }
+}

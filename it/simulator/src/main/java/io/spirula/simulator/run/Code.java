@@ -1,0 +1,88 @@
+package io.spirula.simulator.run;
+
+import java.util.List;
+import java.util.random.RandomGenerator;
+
+/**
+ * The erasure code of a run's pool.
+ *
+ * @param codingShards the profile's m, which does not count the local coding shards of lrc
+ * @param overwrites whether most changes are small overwrites, which skip shards
+ */
+record Code(Plugin plugin, int dataShards, int codingShards, boolean overwrites) {
+    /** The values of {@code --plugin}, from 1 on. */
+    enum Plugin {
+        JERASURE,
+        ISA,
+        LRC,
+        SHEC,
+        CLAY;
+
+        int number() {
+            return List.of(values()).indexOf(this) + 1;
+        }
+    }
+
+    /** The codes of half of the runs. The others have jerasure with 2+2 or 4+2 shards. */
+    static final List<Code> OTHERS = List.of(
+            new Code(Plugin.JERASURE, 2, 1, false),
+            new Code(Plugin.JERASURE, 3, 2, false),
+            new Code(Plugin.ISA, 3, 2, false),
+            new Code(Plugin.LRC, 2, 2, false),
+            new Code(Plugin.SHEC, 3, 3, false),
+            new Code(Plugin.CLAY, 2, 2, false));
+
+    /** Draws a code, as far as the settings do not determine it. Its plugin is jerasure if only a size is given. */
+    static Code of(RandomGenerator random, Settings settings) {
+        int usualShards = random.nextInt(3) == 0 ? 4 : 2;
+        int overwriting = random.nextInt(4);
+        Code drawn = OTHERS.get(random.nextInt(OTHERS.size()));
+        boolean fits = drawn.shards() <= settings.get(Setting.OSDS, Integer.MAX_VALUE);
+        boolean isSized = settings.has(Setting.DATA_SHARDS) || settings.has(Setting.CODING_SHARDS);
+        int plugin = settings.get(Setting.PLUGIN, 0);
+        if (plugin != 0) {
+            drawn = OTHERS.stream()
+                    .filter(other -> other.plugin.number() == plugin)
+                    .findFirst()
+                    .orElseThrow(() -> new IllegalArgumentException("no plugin " + plugin));
+        } else if (random.nextBoolean() || !fits || isSized) {
+            drawn = new Code(Plugin.JERASURE, usualShards, 2, false);
+        }
+        int dataShards = settings.get(Setting.DATA_SHARDS, drawn.dataShards);
+        int codingShards = settings.get(Setting.CODING_SHARDS, drawn.codingShards);
+        return new Code(drawn.plugin, dataShards, codingShards, overwriting < dataShards - 1);
+    }
+
+    int shards() {
+        return dataShards + codingShards + (plugin == Plugin.LRC ? 2 : 0);
+    }
+
+    /** Returns the number of shards that may be lost, whichever they are. */
+    private int losses() {
+        return plugin == Plugin.SHEC ? Math.max(1, codingShards - 1) : codingShards;
+    }
+
+    /** Returns the number of shards that a write must reach, so that it survives the damage of any one of them. */
+    int safeSize() {
+        return shards() - losses() + 1;
+    }
+
+    /**
+     * Returns the profile.
+     *
+     * @param isForLargeObjects whether stripe units have 4 KiB. Otherwise they are as small as the code allows, so that
+     *     small objects have several
+     */
+    List<String> profile(boolean isForLargeObjects) {
+        String more = switch (plugin) {
+            case JERASURE -> "plugin=jerasure";
+            case ISA -> "plugin=isa technique=cauchy";
+            case LRC -> "plugin=lrc l=" + (dataShards + codingShards) / 2;
+            case SHEC -> "plugin=shec c=" + losses();
+            case CLAY -> "plugin=clay";
+        };
+        int subChunks = plugin == Plugin.CLAY ? Math.powExact(codingShards, Math.ceilDiv(shards(), codingShards)) : 1;
+        int unit = isForLargeObjects ? 4096 : 32 * subChunks;
+        return List.of(("k=" + dataShards + " m=" + codingShards + " stripe_unit=" + unit + " " + more).split(" "));
+    }
+}

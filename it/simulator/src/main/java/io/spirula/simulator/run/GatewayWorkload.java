@@ -1,0 +1,423 @@
+package io.spirula.simulator.run;
+
+import io.spirula.common.encoding.Bytes;
+import io.spirula.librados.AsyncIoCtx;
+import io.spirula.librados.ListedObject;
+import io.spirula.librados.ObjectCursor;
+import io.spirula.librados.Rados;
+import io.spirula.rgw.checksum.ChecksumAlgorithm;
+import io.spirula.rgw.gateway.StorageUsage;
+import io.spirula.rgw.store.BlobStore;
+import io.spirula.rgw.store.rados.GatewayPools;
+import io.spirula.rgw.store.rados.RadosStoreSettings;
+import io.spirula.rgw.stream.Loop;
+import io.spirula.rgw.xml.XmlElement;
+import io.spirula.simulator.Commands;
+import io.spirula.simulator.SimCluster;
+import io.spirula.simulator.SimulationFailure;
+import io.spirula.simulator.check.BucketOp;
+import io.spirula.simulator.check.ObjectHistory;
+import io.spirula.simulator.check.Operation;
+import io.spirula.simulator.run.Session.Board;
+import io.spirula.simulator.run.SimClient.ClientProcess;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Some S3 gateways on one cluster, whose clients use the same bucket. {@link ObjectHistory} checks each response. At
+ * the end, lists, counters and the objects in the pools must agree with the objects that can be read.
+ */
+final class GatewayWorkload {
+    private static final String MAIN = "/main";
+    /** The bucket that clients create and delete. */
+    static final String FLEETING = "/fleeting";
+
+    private static final List<String> FLEETING_KEYS = List.of("a", "b");
+
+    private static final Set<String> POOLS = new TreeSet<>(List.of(
+            ".rgw.root",
+            "default.rgw.log",
+            "default.rgw.control",
+            GatewayPools.META,
+            GatewayPools.INDEX,
+            GatewayPools.DATA));
+
+    final Board board;
+    final List<GatewaySession> sessions = new ArrayList<>();
+    final List<Target> targets = new ArrayList<>();
+    /** Deletions of the bucket {@link #FLEETING} without a result. */
+    private final List<Integer> interrupted = new ArrayList<>();
+
+    /** All objects that clients have sent, by ETag. */
+    private final Map<String, Content> contents = new HashMap<>();
+
+    /**
+     * An object that clients use.
+     *
+     * @param bucket the bucket's path
+     * @param history the history of this object, or of the whole bucket if clients also create and delete it
+     */
+    record Target(String bucket, String key, ObjectHistory history) {
+        String path() {
+            return bucket + "/" + key;
+        }
+
+        Bytes name() {
+            return Bytes.of(key);
+        }
+
+        boolean isFleeting() {
+            return bucket.equals(FLEETING);
+        }
+
+        /** Returns the common prefix that stands for the key in a list with the delimiter "/", or an empty text. */
+        String folder() {
+            return key.substring(0, key.indexOf('/') + 1);
+        }
+
+        @Override
+        public String toString() {
+            return path();
+        }
+    }
+
+    GatewayWorkload(int gateways, SimCluster cluster, SplittableRandom random, Board board) {
+        this.board = board;
+        for (int i = random.nextInt(2, 24); i > 0; i--) {
+            String key = (i % 3 == 0 ? "" : "folder" + i % 4 + "/") + "key" + i;
+            ObjectHistory history = new ObjectHistory(key, false);
+            history.begin(0, "", new BucketOp.CreateBucket());
+            history.end(0, Operation.Result.of(200));
+            targets.add(new Target(MAIN, key, history));
+        }
+        ObjectHistory fleeting = new ObjectHistory(FLEETING, false);
+        FLEETING_KEYS.forEach(key -> targets.add(new Target(FLEETING, key, fleeting)));
+        RadosStoreSettings settings = RadosStoreSettings.DEFAULT
+                .withShardBytes(4096L << random.nextInt(4))
+                .withTakeover(Duration.ofMillis(random.nextInt(500, 5_000)));
+        for (int i = 0; i < gateways; i++) {
+            sessions.add(new GatewaySession(i, cluster, random.split(), this, settings));
+        }
+    }
+
+    /**
+     * Notes that the result of an operation is unknown. If a gateway dies while it deletes a bucket, the next write to
+     * the bucket may complete the deletion, at any time.
+     */
+    void orphaned(int id, ObjectHistory history, BucketOp op, ClientProcess client) {
+        if (op instanceof BucketOp.DeleteBucket) {
+            interrupted.add(id);
+        } else {
+            board.orphaned(id, history, client);
+        }
+    }
+
+    /** Returns all objects of one bucket. */
+    List<Target> targets(String bucket) {
+        return targets.stream().filter(target -> target.bucket.equals(bucket)).toList();
+    }
+
+    /** Creates the pools and the bucket, and starts all gateways. */
+    CompletableFuture<Void> start(Rados operator) {
+        if (sessions.isEmpty()) {
+            return CompletableFuture.completedFuture(null);
+        }
+        GatewaySession first = sessions.getFirst();
+        return Loop.each(POOLS, pool -> create(operator, pool))
+                .thenCompose(x -> first.open())
+                .thenCompose(x -> first.gateway().users().replace(null, S3Client.USER))
+                .thenCompose(x -> first.client().send("PUT", MAIN))
+                .thenAccept(answer -> {
+                    answer.expect(200, "the bucket's creation");
+                    first.serve();
+                    sessions.stream().skip(1).forEach(GatewaySession::start);
+                });
+    }
+
+    private static CompletableFuture<?> create(Rados operator, String pool) {
+        int groups = pool.equals(GatewayPools.INDEX) || pool.equals(GatewayPools.DATA) ? 2 : 1; // few, for a short run
+        String enable = Commands.json("osd pool application enable", "pool", pool, "app", "rgw");
+        return operator.async()
+                .monCommand(Commands.json("osd pool create", "pool", pool, "pg_num", groups))
+                .thenCompose(x -> operator.async().monCommand(enable));
+    }
+
+    /**
+     * An object's data.
+     *
+     * @param inParts whether it is uploaded in these parts, with numbers from 2 on, or in one request
+     */
+    record Content(String etag, List<Bytes> parts, boolean inParts) {
+        /** Up to this size, an object that is not uploaded in parts is stored in the bucket's index. */
+        private static final int INLINE_BYTES = 16 << 10;
+
+        Bytes body() {
+            return Bytes.concat(parts);
+        }
+
+        /** Returns the number of objects that the data needs in the data pool. */
+        long pieces() {
+            return !inParts && body().size() <= INLINE_BYTES
+                    ? 0
+                    : parts.stream()
+                            .mapToLong(part -> Math.ceilDiv(part.size(), BlobStore.PIECE_BYTES))
+                            .sum();
+        }
+
+        /** Returns the document that completes the upload. */
+        Bytes partList() {
+            StringBuilder xml = new StringBuilder("<CompleteMultipartUpload>");
+            for (int i = 0; i < parts.size(); i++) {
+                xml.append("<Part><PartNumber>").append(i + 2).append("</PartNumber><ETag>");
+                xml.append(md5(parts.get(i)).hex()).append("</ETag></Part>");
+            }
+            return Bytes.of(xml.append("</CompleteMultipartUpload>").toString());
+        }
+    }
+
+    private static Bytes md5(Bytes data) {
+        return ChecksumAlgorithm.MD5.of(data);
+    }
+
+    /** Returns new data for an object that is uploaded in one request. */
+    Content newContent(RandomGenerator random) {
+        int kind = random.nextInt(400);
+        int size = kind == 0
+                ? BlobStore.PIECE_BYTES + 10
+                : kind < 10 ? 0 : kind < 280 ? 100 : random.nextInt(1, kind < 340 ? 16 << 10 : 48 << 10);
+        Bytes data = data(random, size);
+        return remember(new Content(md5(data).hex(), List.of(data), false));
+    }
+
+    /** Returns new data for an object that is uploaded in parts. Only the last part may be small. */
+    Content newParts(RandomGenerator random) {
+        List<Bytes> parts = new ArrayList<>();
+        if (random.nextInt(25) == 0) {
+            parts.add(data(random, 5 << 20));
+        }
+        parts.add(data(random, random.nextInt(1, 30_000)));
+        String etag = md5(Bytes.concat(parts.stream().map(GatewayWorkload::md5).toList()))
+                        .hex() + "-" + parts.size();
+        return remember(new Content(etag, parts, true));
+    }
+
+    private Content remember(Content content) {
+        contents.put(content.etag, content);
+        return content;
+    }
+
+    private static Bytes data(RandomGenerator random, int size) {
+        byte[] data = new byte[size];
+        random.nextBytes(data);
+        return Bytes.wrap(data);
+    }
+
+    /**
+     * Returns the result of a GET. Throws SimulationFailure if the body is not the one that was sent with this ETag.
+     */
+    Operation.Result found(Target target, S3Client.Answer answer) {
+        if (answer.status() == 404) {
+            return answer.code().equals("NoSuchKey") ? BucketOp.found(target.name(), null) : BucketOp.NO_BUCKET;
+        }
+        answer.expect(200, "GET of " + target);
+        Content content = contents.get(answer.etag());
+        if (content == null || !content.body().equals(answer.body())) {
+            throw new SimulationFailure(target + " has the ETag " + answer.etag() + " and other data: " + answer);
+        }
+        return BucketOp.found(target.name(), Bytes.of(answer.etag()));
+    }
+
+    /**
+     * A list of the bucket.
+     *
+     * @param etags the ETags of the listed objects by key
+     */
+    record Listing(Map<String, String> etags, Set<String> prefixes) {
+        private static final Listing NO_BUCKET = new Listing(Map.of(), Set.of("there is no bucket"));
+
+        /** Returns the list's result for an object, or null if the object is in a folder that is listed. */
+        Operation.@Nullable Result found(Target target) {
+            if (this == NO_BUCKET) {
+                return BucketOp.NO_BUCKET;
+            }
+            String etag = etags.get(target.key);
+            return prefixes.contains(target.folder())
+                    ? null
+                    : BucketOp.found(target.name(), etag == null ? null : Bytes.of(etag));
+        }
+    }
+
+    /** Lists a bucket page by page. Returns null if a gateway could not answer, or the bucket disappeared meanwhile. */
+    CompletableFuture<@Nullable Listing> list(S3Client client, String bucket, boolean withDelimiter, int pageSize) {
+        Listing listing = new Listing(new TreeMap<>(), new TreeSet<>());
+        String query = bucket + "?list-type=2&max-keys=" + pageSize + (withDelimiter ? "&delimiter=%2F" : "");
+        String[] token = {""};
+        @Nullable Listing[] result = {listing};
+        return Loop.whileTrue(() -> client.send("GET", query + token[0]).thenApply(answer -> {
+                    if (answer.isUndecided() || answer.code().equals("NoSuchBucket")) {
+                        result[0] = answer.status() == 404 && token[0].isEmpty() ? Listing.NO_BUCKET : null;
+                        return false;
+                    }
+                    answer.expect(200, "a list");
+                    XmlElement page = answer.xml("ListBucketResult");
+                    for (XmlElement entry : page.all("Contents")) {
+                        String etag = entry.required("ETag").replace("\"", "");
+                        if (listing.etags.put(entry.required("Key"), etag) != null) {
+                            throw new SimulationFailure("a list has " + entry.required("Key") + " twice");
+                        }
+                    }
+                    page.all("CommonPrefixes").forEach(prefix -> listing.prefixes.add(prefix.required("Prefix")));
+                    token[0] = "&continuation-token=" + page.value("NextContinuationToken");
+                    return page.required("IsTruncated").equals("true");
+                }))
+                .thenApply(x -> result[0]);
+    }
+
+    private static void expect(String what, Object expected, @Nullable Object found) {
+        if (!expected.equals(found)) {
+            throw new SimulationFailure(what + ": " + found + " instead of " + expected);
+        }
+    }
+
+    /** Compares everything that the gateways and the pools contain, and then removes it. All requests have ended. */
+    CompletableFuture<Void> check(Rados operator) {
+        if (sessions.isEmpty()) {
+            return CompletableFuture.completedFuture(null);
+        }
+        Map<Target, Content> objects = new LinkedHashMap<>();
+        GatewaySession last = sessions.getLast();
+        S3Client client = last.client();
+        return completeDeletions(client)
+                .thenCompose(x -> Loop.each(List.of(MAIN, FLEETING), bucket -> abortUploads(client, bucket)))
+                .thenCompose(x -> Loop.each(sessions, session -> readAll(session, objects)))
+                .thenCompose(x -> Loop.each(sessions, session -> compareLists(session.client(), objects)))
+                .thenCompose(x -> compareUsage(last, objects))
+                .thenCompose(x -> last.gateway().garbageCollector().collect(true))
+                .thenCompose(x -> comparePool(operator, GatewayPools.DATA, objects))
+                .thenCompose(x -> readAll(last, objects))
+                .thenCompose(x -> Loop.each(targets, target -> delete(client, target.path())))
+                .thenCompose(x -> compareUsage(last, Map.of()))
+                .thenCompose(x -> Loop.each(List.of(MAIN, FLEETING), bucket -> delete(client, bucket)))
+                .thenCompose(x -> last.gateway().garbageCollector().collect(true))
+                .thenCompose(x -> comparePool(operator, GatewayPools.DATA, Map.of()))
+                .thenCompose(x -> comparePool(operator, GatewayPools.INDEX, Map.of()));
+    }
+
+    private static CompletableFuture<Void> delete(S3Client client, String path) {
+        return client.send("DELETE", path).thenAccept(answer -> answer.expect(204, "the last DELETE of " + path));
+    }
+
+    /** Creates the bucket {@link #FLEETING}. Writes to it first, which completes interrupted deletions. */
+    private CompletableFuture<Void> completeDeletions(S3Client client) {
+        Target target = targets(FLEETING).getFirst();
+        Content content = newContent(new SplittableRandom(0));
+        BucketOp put = new BucketOp.Put(target.name(), Bytes.of(content.etag), false);
+        return write(target, put, () -> client.send("PUT", target.path(), content.body()))
+                .thenAccept(x -> interrupted.forEach(target.history::abandon))
+                .thenCompose(x -> write(target, new BucketOp.CreateBucket(), () -> client.send("PUT", FLEETING)));
+    }
+
+    private CompletableFuture<Void> write(
+            Target target, BucketOp op, Supplier<CompletableFuture<S3Client.Answer>> request) {
+        int id = board.nextOperation();
+        target.history.begin(id, "the last client", op);
+        return request.get().thenAccept(answer -> target.history.end(id, Operation.Result.of(answer.status())));
+    }
+
+    /** Aborts the uploads that clients have left. */
+    private static CompletableFuture<Void> abortUploads(S3Client client, String bucket) {
+        return client.send("GET", bucket + "?uploads")
+                .thenApply(answer -> answer.expect(200, "the list of uploads").xml("ListMultipartUploadsResult"))
+                .thenCompose(list -> Loop.each(list.all("Upload"), upload -> {
+                    String path = bucket + "/" + upload.required("Key") + "?uploadId=" + upload.required("UploadId");
+                    return client.send("DELETE", path).thenAccept(aborted -> aborted.expect(204, "the last abort"));
+                }));
+    }
+
+    private CompletableFuture<Void> readAll(GatewaySession session, Map<Target, Content> objects) {
+        objects.clear();
+        return Loop.each(targets, target -> {
+            int id = board.nextOperation();
+            target.history.begin(id, session.host().name(), new BucketOp.Get(target.name()));
+            return session.client().send("GET", target.path()).thenAccept(answer -> {
+                target.history.end(id, found(target, answer));
+                if (answer.status() == 200) {
+                    objects.put(target, Objects.requireNonNull(contents.get(answer.etag())));
+                }
+            });
+        });
+    }
+
+    private CompletableFuture<Void> compareLists(S3Client client, Map<Target, Content> objects) {
+        return Loop.each(List.of(MAIN, FLEETING), bucket -> {
+            Listing all = new Listing(new TreeMap<>(), new TreeSet<>());
+            Listing top = new Listing(new TreeMap<>(), new TreeSet<>());
+            objects.forEach((target, content) -> {
+                if (target.bucket.equals(bucket)) {
+                    all.etags.put(target.key, content.etag);
+                    if (target.folder().isEmpty()) {
+                        top.etags.put(target.key, content.etag);
+                    } else {
+                        top.prefixes.add(target.folder());
+                    }
+                }
+            });
+            return list(client, bucket, false, 3)
+                    .thenAccept(found -> expect("the whole list of " + bucket, all, found))
+                    .thenCompose(x -> list(client, bucket, true, 2))
+                    .thenAccept(found -> expect("the list of folders of " + bucket, top, found));
+        });
+    }
+
+    private static CompletableFuture<Void> compareUsage(GatewaySession session, Map<Target, Content> objects) {
+        return Loop.each(List.of(MAIN, FLEETING), bucket -> {
+            StorageUsage expected = objects.entrySet().stream()
+                    .filter(e -> e.getKey().bucket.equals(bucket))
+                    .map(e -> StorageUsage.ofObject(e.getValue().body().size()))
+                    .reduce(StorageUsage.NONE, StorageUsage::plus);
+            var buckets = session.gateway().buckets();
+            return buckets.find("", bucket.substring(1))
+                    .thenCompose(found -> buckets.usage(Objects.requireNonNull(found)))
+                    .thenAccept(usage -> expect("the usage of " + bucket, expected, usage));
+        });
+    }
+
+    /** Checks that a pool has as many objects as these need. That all of them are there is known from reading them. */
+    private static CompletableFuture<Void> comparePool(Rados operator, String pool, Map<Target, Content> objects) {
+        long expected = objects.values().stream().mapToLong(Content::pieces).sum();
+        return operator.async()
+                .ioCtx(pool)
+                .thenCompose(io -> names(io.async(), ObjectCursor.START, new ArrayList<>()))
+                .thenAccept(names -> {
+                    if (names.size() != expected) {
+                        throw new SimulationFailure("pool " + pool + " has " + names + " instead of " + expected
+                                + " objects for " + objects.keySet());
+                    }
+                });
+    }
+
+    private static CompletableFuture<List<String>> names(AsyncIoCtx io, ObjectCursor from, List<String> names) {
+        return io.list(from, 1000).thenCompose(page -> {
+            page.objects().stream().map(ListedObject::name).map(Bytes::utf8).forEach(names::add);
+            return page.next().isEnd() ? CompletableFuture.completedFuture(names) : names(io, page.next(), names);
+        });
+    }
+
+    @Override
+    public String toString() {
+        return sessions.toString();
+    }
+}

@@ -1,0 +1,191 @@
+package io.spirula.simulator.run;
+
+import io.spirula.osd.peering.ActingCosts;
+import io.spirula.simulator.nemesis.Nemeses;
+import io.spirula.simulator.nemesis.Nemesis;
+import io.spirula.simulator.nemesis.OldShard;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.SortedSet;
+import java.util.SplittableRandom;
+import java.util.random.RandomGenerator;
+
+/**
+ * The plan of a run, which follows from its seed: the size of the cluster and of the workload, and the strikes of the
+ * nemeses. All of it is drawn before the run. Each strike has its own random numbers, so that leaving out a strike does
+ * not change the others.
+ */
+final class Plan {
+    /**
+     * One strike of a nemesis.
+     *
+     * @param number the strike's number in the whole plan
+     * @param after the time since the strike before, or since the cluster became clean after it
+     * @param whenClean whether all faults have to end, and the cluster has to become clean, before the strike
+     * @param hurryMillis the time before the strike at which the clients start several operations at once
+     * @param seed the seed of the strike's random numbers
+     */
+    record Strike(int number, Duration after, boolean whenClean, Nemesis nemesis, int hurryMillis, long seed) {
+        Strike by(Nemesis other) {
+            return new Strike(number, after, whenClean, other, hurryMillis, seed);
+        }
+
+        boolean needsClean() {
+            return whenClean || nemesis.kind() == Nemesis.Kind.DAMAGES_COPIES;
+        }
+    }
+
+    /** The distribution of OSDs over hosts, and the strikes that need shared hosts. Uses a random source of its own. */
+    private record Hosts(int count, int moreOsds, SplittableRandom random, boolean strikes) {
+        private static final int LEAST = 3;
+
+        static Hosts of(SplittableRandom random, Settings settings) {
+            boolean all = settings.nemeses().equals(Nemeses.ALL);
+            boolean wanted = settings.nemeses().stream().anyMatch(Nemeses.OF_SHARED_HOSTS::contains);
+            int drawn = random.nextInt(4) == 0 && all || wanted ? LEAST : 0;
+            int count = settings.get(Setting.HOSTS, drawn);
+            int more = random.nextInt(1, 4);
+            return new Hosts(count, count == 0 ? 0 : more, random, count > 0 && all);
+        }
+
+        /** Returns the strike, or in half of the cases one of a nemesis that needs shared hosts. */
+        Strike strike(Strike strike) {
+            List<Nemesis> own = Nemeses.OF_SHARED_HOSTS;
+            Nemesis nemesis = own.get(random.nextInt(own.size()));
+            return random.nextBoolean() && strikes ? strike.by(nemesis) : strike;
+        }
+    }
+
+    private static final int MOST_KINDS = 6;
+    private static final List<Integer> LOGS = List.of(0, 0, 10, 2, 2);
+
+    final int osds;
+    final int monitors;
+    final int clients;
+    final int objects;
+    final int operations;
+    final int gateways;
+    final RandomChange changes;
+    final List<Strike> strikes = new ArrayList<>();
+    /**
+     * The number of hosts that the OSDs share in the CRUSH map, whose rule then separates copies by hosts; 0 if each
+     * OSD has its own host and copies are separated by OSDs.
+     */
+    final int hosts;
+    /** The number of additional objects, which no client uses; they make recovery and backfill take longer. */
+    final int filling;
+    /** The number of clients that give up operations after a few seconds, counted from the last client. */
+    final int hasty;
+    /** The number of clients that watch objects and notify each other. */
+    final int watchers;
+    /** The number of clients that take snapshots of objects. */
+    final int snapshots;
+    /** Whether the pool has events, which a client reads. */
+    final boolean events;
+    /** Whether the pool is erasure-coded. */
+    final boolean erasure;
+    /** Whether the OSDs run the real object store. Writes are large then, and stripe units have their usual size. */
+    final boolean realStores;
+
+    /** The code of an erasure-coded pool. */
+    final Code code;
+    /**
+     * The maximum length of the groups' logs; 0 for the default. A short log makes an OSD that was down need backfill.
+     * With a very short log, a moment is enough for that, and a client may repeat a request whose entry has been
+     * trimmed.
+     */
+    final int logEntries;
+    /** The most bytes in a piece of recovery; 0 for the default, with which each object of a run takes one piece. */
+    final int recoveryChunk;
+    /** The numbers of missing objects above which an OSD does not act: a few, or the defaults, which no run reaches. */
+    final ActingCosts actingCosts;
+    /** The greatest delay of messages while there are no faults. */
+    final Duration messageDelay;
+
+    Plan(long seed, Settings given) {
+        Settings settings = given.withoutOthers();
+        // All random values are drawn, whatever the settings say, so that a setting changes only its own value.
+        SplittableRandom random = new SplittableRandom(seed ^ 0x5eed);
+        Hosts places = Hosts.of(new SplittableRandom(seed ^ 0x4057), settings);
+        hosts = places.count;
+        erasure = settings.is(Setting.ERASURE, new SplittableRandom(seed ^ 0xe2a5).nextInt(3) == 0 && hosts == 0);
+        realStores = settings.is(Setting.STORE, false);
+        int piece = realStores ? 100_000 : 8;
+        boolean inPieces = new SplittableRandom(seed ^ 0xc4a2c).nextInt(3) == 0;
+        recoveryChunk = inPieces && !erasure && settings.get(Setting.GATEWAYS, 0) == 0 ? piece : 0;
+        int usual = settings.get(Setting.OSDS, 3 + Math.max(0, random.nextInt(-2, 3)) + places.moreOsds);
+        code = Code.of(new SplittableRandom(seed ^ 0xc0de), settings);
+        int spare = settings.has(Setting.OSDS) ? 0 : Math.max(0, code.shards() - 4);
+        osds = erasure ? Math.max(usual + spare, code.shards()) : usual;
+        monitors = settings.get(Setting.MONITORS, random.nextInt(3) == 0 ? 3 : 1);
+        clients = settings.get(Setting.CLIENTS, random.nextInt(2, 5));
+        // With few objects, many clients write to the same one. With many, some are unused for long after a fault.
+        objects = settings.get(Setting.OBJECTS, random.nextInt(2, random.nextBoolean() ? 6 : 24));
+        operations = settings.get(Setting.OPERATIONS, random.nextInt(20, 80));
+        int strikeCount = settings.get(Setting.STRIKES, random.nextInt(3, 12));
+        filling = random.nextBoolean() ? 0 : random.nextInt(60);
+        int drawnLog = LOGS.get(random.nextInt(LOGS.size()));
+        messageDelay = Duration.ofNanos(500_000L << random.nextInt(6));
+        // Each run uses few kinds of nemeses, so that the same kinds strike together more often than if it used all.
+        List<Nemesis> candidates = new ArrayList<>();
+        settings.nemeses().forEach(n -> candidates.addAll(Collections.nCopies(n.weight(), n)));
+        if (erasure && settings.nemeses().equals(Nemeses.ALL)) {
+            // With members down, a disk may go back only by writes that have settled, as it does by old-shards.
+            candidates.removeIf(n -> n.name().equals("old-disk"));
+            candidates.addAll(Nemeses.OF_ERASURE_CODES);
+        }
+        List<Nemesis> kinds = new ArrayList<>();
+        for (int i = random.nextInt(1, MOST_KINDS + 1); i > 0; i--) {
+            kinds.add(candidates.get(random.nextInt(candidates.size())));
+        }
+        SortedSet<Integer> only = settings.only();
+        for (int number = 1; number <= strikeCount; number++) {
+            Strike strike = places.strike(strike(number, kinds, random.split()));
+            if (only == null || only.contains(number)) {
+                strikes.add(strike);
+            }
+        }
+        hasty = Math.min(clients - 1, settings.get(Setting.HASTY, hasty(new SplittableRandom(seed ^ 0x4a57e))));
+        watchers = settings.get(Setting.WATCHERS, watchers(new SplittableRandom(seed ^ 0x3a7c4)));
+        snapshots = settings.get(Setting.SNAPSHOTS, Math.max(0, new SplittableRandom(seed ^ 0x5a9).nextInt(-1, 3)));
+        events = !erasure && settings.is(Setting.EVENTS, new SplittableRandom(seed ^ 0xe7e47).nextInt(4) == 0);
+        boolean calls = settings.is(Setting.CALLS, new SplittableRandom(seed ^ 0xca115).nextBoolean());
+        changes = new RandomChange(erasure, erasure && code.overwrites(), calls, realStores);
+        gateways = settings.get(Setting.GATEWAYS, 0);
+        logEntries = kinds.stream().anyMatch(n -> n.fault() instanceof OldShard) ? 0 : drawnLog;
+        actingCosts = actingCosts(new SplittableRandom(seed ^ 0xa57c));
+    }
+
+    private static ActingCosts actingCosts(RandomGenerator random) {
+        return random.nextBoolean() ? ActingCosts.DEFAULT : new ActingCosts(random.nextInt(6), random.nextInt(6));
+    }
+
+    private static int hasty(RandomGenerator random) {
+        return random.nextInt(3) == 0 ? random.nextInt(1, 4) : 0;
+    }
+
+    private static int watchers(RandomGenerator random) {
+        return random.nextBoolean() ? 0 : random.nextInt(2, 5);
+    }
+
+    /**
+     * Returns whether each client's operations take effect in order. They do not if a strike makes OSDs drop writes.
+     */
+    boolean keepsClientsOrder() {
+        return strikes.stream().noneMatch(s -> s.nemesis().kind() == Nemesis.Kind.DROPS_REQUESTS);
+    }
+
+    /** Returns whether a strike may damage copies. */
+    boolean damagesCopies() {
+        return strikes.stream().anyMatch(s -> s.nemesis().kind() == Nemesis.Kind.DAMAGES_COPIES);
+    }
+
+    private static Strike strike(int number, List<Nemesis> kinds, RandomGenerator random) {
+        Duration after = Duration.ofMillis(random.nextInt(3) == 0 ? random.nextInt(100) : random.nextInt(6_000));
+        boolean whenClean = random.nextInt(4) == 0;
+        Nemesis nemesis = kinds.get(random.nextInt(kinds.size()));
+        return new Strike(number, after, whenClean, nemesis, random.nextInt(8), random.nextLong());
+    }
+}

@@ -1,0 +1,116 @@
+package io.spirula.simulator.run;
+
+import io.spirula.common.encoding.Bytes;
+import io.spirula.librados.IoCtx;
+import io.spirula.simulator.SimCluster;
+import io.spirula.simulator.Simulation;
+import io.spirula.simulator.SimulationFailure;
+import io.spirula.simulator.check.ModelOp;
+import io.spirula.simulator.check.ObjectHistory;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.IntFunction;
+import java.util.stream.IntStream;
+
+/**
+ * The contents of one pool in a {@link LargeRun}: objects that clients keep changing, and many more that are written
+ * once, so that recovery has something to move.
+ */
+final class PoolLoad implements Session.Board {
+    /** The number of answered operations, and the time that the slowest of them took. */
+    record Waits(int operations, long longestNanos) {}
+
+    private static final int CLIENTS = 8;
+    private static final int CHANGED_OBJECTS = 200;
+    private static final Duration PATIENCE = Duration.ofMinutes(2);
+
+    final List<Session> sessions = new ArrayList<>();
+    private final Simulation simulation;
+    private final IoCtx io;
+    private final List<ObjectHistory> objects = new ArrayList<>();
+    /** The start times of the operations in progress. */
+    private final Map<Integer, Long> begun = new HashMap<>();
+
+    private Waits waits = new Waits(0, 0);
+    private int lastOperation;
+    private int filling;
+
+    PoolLoad(SimCluster cluster, IoCtx io, boolean coded) {
+        simulation = cluster.simulation();
+        this.io = io;
+        for (int i = 0; i < CHANGED_OBJECTS; i++) {
+            objects.add(new ObjectHistory("o" + i, true));
+        }
+        var pool = new Session.Pool(io.poolName(), new RandomChange(coded, false, false, false), objects, this);
+        for (int i = 0; i < CLIENTS; i++) {
+            int number = (int) io.poolId() * CLIENTS + i;
+            sessions.add(new Session(number, cluster, simulation.newRandom(), pool, Integer.MAX_VALUE, false));
+        }
+    }
+
+    /** Writes the objects that never change. */
+    void fill(int count) {
+        filling = count;
+        forAllFilling(i -> io.async().writeFull(name(i), contents(i)));
+    }
+
+    private static Bytes name(int filled) {
+        return Bytes.of("filling" + filled);
+    }
+
+    private static Bytes contents(int filled) {
+        return Bytes.of("the contents of " + filled);
+    }
+
+    private void forAllFilling(IntFunction<CompletableFuture<?>> operation) {
+        CompletableFuture<?>[] all =
+                IntStream.range(0, filling).mapToObj(operation).toArray(CompletableFuture[]::new);
+        simulation.await(CompletableFuture.allOf(all), PATIENCE);
+    }
+
+    /** Reads all objects. Throws SimulationFailure if one is wrong. */
+    void readAll() {
+        Session reader = sessions.getFirst();
+        for (int i = 0; i < objects.size(); i++) {
+            reader.perform(i, new ModelOp.Read());
+        }
+        if (!simulation.runUntil(reader::isIdle, PATIENCE)) {
+            throw new SimulationFailure("the last reads are not answered");
+        }
+        forAllFilling(i -> io.async().read(name(i), 0, 1024).thenAccept(data -> {
+            if (!data.equals(contents(i))) {
+                throw new SimulationFailure(name(i).utf8() + " contains " + data.hex());
+            }
+        }));
+    }
+
+    /** Returns the waits since the last call, including those that have not ended. */
+    Waits takeWaits() {
+        long oldest = begun.values().stream().min(Long::compare).orElse(simulation.nowNanos());
+        Waits taken = new Waits(waits.operations, Math.max(waits.longestNanos, simulation.nowNanos() - oldest));
+        waits = new Waits(0, 0);
+        return taken;
+    }
+
+    @Override
+    public int nextOperation() {
+        begun.put(++lastOperation, simulation.nowNanos());
+        return lastOperation;
+    }
+
+    @Override
+    public void answered(int operation) {
+        long took = simulation.nowNanos() - Objects.requireNonNull(begun.remove(operation));
+        waits = new Waits(waits.operations + 1, Math.max(waits.longestNanos, took));
+    }
+
+    @Override
+    public void orphaned(int operation, ObjectHistory object, SimClient.ClientProcess client) {
+        throw new SimulationFailure(client.host() + " has no deadline, and gives up operation " + operation);
+    }
+}

@@ -1,0 +1,136 @@
+package io.spirula.simulator.run;
+
+import io.spirula.common.encoding.Bytes;
+import io.spirula.rgw.checksum.Hmac;
+import io.spirula.rgw.gateway.User;
+import io.spirula.rgw.message.Headers;
+import io.spirula.rgw.message.Request;
+import io.spirula.rgw.message.Response;
+import io.spirula.rgw.s3.S3Service;
+import io.spirula.rgw.s3.object.HttpTime;
+import io.spirula.rgw.stream.ByteSource;
+import io.spirula.rgw.stream.Loop;
+import io.spirula.rgw.xml.XmlElement;
+import io.spirula.simulator.SimHost;
+import io.spirula.simulator.SimulationFailure;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.random.RandomGenerator;
+
+/** Sends signed requests to a gateway on the same host. Long bodies arrive in pieces, with pauses between them. */
+record S3Client(SimHost host, RandomGenerator random, S3Service service) {
+    /** The user whose requests these are. */
+    static final User USER = new User("anna", "Anna").withKey(new User.AccessKey("anna", "secret", "", true));
+
+    private static final int SHORT_BYTES = 4096;
+    private static final int PIECES = 3;
+    private static final int PAUSE_MILLIS = 60;
+
+    /**
+     * A response with its whole body.
+     *
+     * @param status the status; 0 if the body ended before its announced length
+     */
+    record Answer(int status, Headers headers, Bytes body) {
+        /** Returns the ETag in the response's headers, without quotes. */
+        String etag() {
+            return headers.get("etag", "").replace("\"", "");
+        }
+
+        XmlElement xml(String root) {
+            return XmlElement.parse(body, root);
+        }
+
+        /** Returns this response. Throws SimulationFailure if it has another status. */
+        Answer expect(int expected, String what) {
+            if (status != expected) {
+                throw new SimulationFailure(what + " was answered " + this + " instead of " + expected);
+            }
+            return this;
+        }
+
+        /** Returns the code of an error's document, or an empty text. */
+        String code() {
+            return status < 300 || body.isEmpty() ? "" : xml("Error").required("Code");
+        }
+
+        /** Returns whether the gateway could not tell the result, or refused the request because of other ones. */
+        boolean isUndecided() {
+            return status == 0
+                    || status == 503
+                    || List.of("QuotaExceeded", "OperationAborted", "NoSuchUpload")
+                            .contains(code());
+        }
+
+        @Override
+        public String toString() {
+            return status + " " + (status < 300 ? body.size() + " bytes" : body.utf8());
+        }
+    }
+
+    CompletableFuture<Answer> send(String method, String target) {
+        return send(method, target, Bytes.EMPTY);
+    }
+
+    /**
+     * Sends a request.
+     *
+     * @param target the path, and the query if there is one; all characters are sent as they are
+     * @param headers names and values in turn
+     */
+    CompletableFuture<Answer> send(String method, String target, Bytes body, String... headers) {
+        int question = target.indexOf('?');
+        String path = question < 0 ? target : target.substring(0, question);
+        String query = question < 0 ? "" : target.substring(question + 1);
+        Headers all = new Headers().set("host", "s3").set("date", HttpTime.format(host.now()));
+        for (int i = 0; i < headers.length; i += 2) {
+            all.set(headers[i], headers[i + 1]);
+        }
+        if (method.startsWith("P")) {
+            all.set("content-length", String.valueOf(body.size()));
+        }
+        String signed = query.matches("uploads|uploadId=.*|partNumber=.*") ? target : path;
+        all.set("authorization", "AWS anna:" + sign(method + "\n\n\n" + all.get("date") + "\n" + signed));
+        ByteSource source = body.size() <= SHORT_BYTES ? ByteSource.of(body) : new SlowBody(body);
+        return service.handle(new Request(method, path, query, all, source, "192.0.2.7", false))
+                .thenCompose(this::read);
+    }
+
+    private CompletableFuture<Answer> read(Response response) {
+        List<Bytes> pieces = new ArrayList<>();
+        return Loop.whileTrue(() -> response.body().next().thenApply(piece -> {
+                    pieces.add(piece);
+                    return !piece.isEmpty();
+                }))
+                .handle((x, error) ->
+                        new Answer(error == null ? response.status() : 0, response.headers(), Bytes.concat(pieces)));
+    }
+
+    private static String sign(String text) {
+        return Base64.getEncoder().encodeToString(Hmac.sha1("secret", text));
+    }
+
+    private final class SlowBody implements ByteSource {
+        private final int pieceBytes;
+        private Bytes rest;
+
+        SlowBody(Bytes body) {
+            pieceBytes = body.size() / PIECES + 1;
+            rest = body;
+        }
+
+        @Override
+        public CompletableFuture<Bytes> next() {
+            CompletableFuture<Bytes> arrival = new CompletableFuture<>();
+            host.schedule(Duration.ofMillis(random.nextInt(PAUSE_MILLIS)), () -> {
+                Bytes piece = rest.slice(0, Math.min(pieceBytes, rest.size()));
+                rest = rest.slice(piece.size(), rest.size() - piece.size());
+                arrival.complete(piece);
+            });
+            return arrival;
+        }
+    }
+}

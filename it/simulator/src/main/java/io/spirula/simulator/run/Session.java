@@ -1,0 +1,182 @@
+package io.spirula.simulator.run;
+
+import io.spirula.common.encoding.Bytes;
+import io.spirula.common.types.Errno;
+import io.spirula.librados.RadosBuilder;
+import io.spirula.librados.RadosException;
+import io.spirula.simulator.SimCluster;
+import io.spirula.simulator.SimulationFailure;
+import io.spirula.simulator.check.ModelOp;
+import io.spirula.simulator.check.ObjectHistory;
+import io.spirula.simulator.nemesis.Stage;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A client that carries out one operation after the other on random objects, sometimes without waiting for the one
+ * before: first a given number at short intervals, and then rarely, until it is stopped. Some clients mostly read, or
+ * do nothing else, so that they continue where a writer waits.
+ */
+final class Session extends SimClient implements Stage.Client {
+    /** A pool, with the histories of objects and the board that all its sessions share. */
+    record Pool(String name, RandomChange changes, List<ObjectHistory> objects, Board board) {}
+
+    /** Numbers the operations of all sessions, and notes how they end. */
+    interface Board {
+        int nextOperation();
+
+        void answered(int operation);
+
+        /** Notes that a client crashed or gave up before the reply came. Its operation may still take effect. */
+        void orphaned(int operation, ObjectHistory object, ClientProcess client);
+    }
+
+    private static final int MOST_IN_FLIGHT = 3;
+    /** The limit of operations in progress on one object, which limits its possible histories. */
+    private static final int MOST_ON_AN_OBJECT = 6;
+    /** The factor by which pauses are longer after the given number of operations. */
+    private static final int SELDOM = 5;
+
+    /** One of this many operations only reads. */
+    private static final int READS_OF = 20;
+
+    private static final List<Integer> READS = List.of(3, 3, 3, 12, READS_OF, READS_OF);
+
+    private static final List<Duration> PATIENCE =
+            List.of(Duration.ofSeconds(2), Duration.ofSeconds(6), Duration.ofSeconds(20));
+
+    private static final List<Bytes> NAMES = List.of(Bytes.of("a"), Bytes.of("b"));
+
+    private final int number;
+    private final Pool pool;
+    private final Map<Integer, Integer> inFlight = new LinkedHashMap<>();
+    /** The deadline of each operation and connection of a hasty client; otherwise null. */
+    private final @Nullable Duration patience;
+
+    private final int reads;
+    private int begun;
+    /** The number of remaining operations at short intervals. */
+    private int left;
+
+    /** @param hasty whether the client has short deadlines, and a low limit of operations in flight */
+    Session(int number, SimCluster cluster, RandomGenerator random, Pool pool, int operations, boolean hasty) {
+        super("client." + number, cluster, random);
+        this.number = number;
+        this.pool = pool;
+        left = operations;
+        reads = READS.get(random.nextInt(READS.size()));
+        patience = hasty ? PATIENCE.get(number % PATIENCE.size()) : null;
+    }
+
+    @Override
+    void start() {
+        connect();
+        keepActing(() -> (left > 0 ? 1 : SELDOM) * random.nextInt(random.nextInt(3) == 0 ? 1_500 : 100));
+    }
+
+    private void connect() {
+        cluster.simulation().whenDone(open(builder(), pool.name), (opened, error) -> {
+            if (error == null) {
+                io = opened;
+            } else {
+                expectTimeout("the connection of " + host, error);
+                connect();
+            }
+        });
+    }
+
+    private RadosBuilder builder() {
+        RadosBuilder builder = cluster.patientClient(host);
+        return patience == null
+                ? builder
+                : builder.connectTimeout(patience).operationTimeout(patience).option("objecter_inflight_ops", "2");
+    }
+
+    /**
+     * An operation may wait for its admission, and as long for its answer. The objecter looks at deadlines at ticks.
+     */
+    private void expectInTime(int id, long begunNanos) {
+        Duration taken = Duration.ofNanos(host.nanoTime() - begunNanos);
+        if (patience != null && taken.compareTo(patience.multipliedBy(2).plusSeconds(1)) > 0) {
+            throw new SimulationFailure(
+                    id + " of " + host + " ends after " + taken + ", with a deadline of " + patience);
+        }
+    }
+
+    private void expectTimeout(String what, Throwable error) {
+        if (patience == null || !RadosException.of(error).is(Errno.ETIMEDOUT)) {
+            throw new SimulationFailure(what + " fails: " + error, error);
+        }
+    }
+
+    @Override
+    boolean isIdle() {
+        return io != null && inFlight.isEmpty();
+    }
+
+    @Override
+    public void hurry() {
+        burst(MOST_IN_FLIGHT);
+    }
+
+    @Override
+    void act() {
+        int object = random.nextInt(pool.objects.size());
+        ModelOp op = choose();
+        int room = random.nextInt(3) == 0 ? MOST_IN_FLIGHT : 1;
+        // A client that only reads continues with another object while one object, or its OSD, keeps it waiting.
+        boolean may = reads == READS_OF ? !inFlight.containsValue(object) : inFlight.size() < room;
+        if (may && io != null && pool.objects.get(object).underWay() < MOST_ON_AN_OBJECT) {
+            left = Math.max(0, left - 1);
+            perform(object, op);
+        }
+    }
+
+    private ModelOp choose() {
+        Bytes unique = Bytes.of("<" + number + "." + ++begun + ">");
+        Bytes name = NAMES.get(random.nextInt(NAMES.size()));
+        if (random.nextInt(READS_OF) < reads) {
+            return new ModelOp.Read();
+        }
+        return pool.changes.next(random, name, unique);
+    }
+
+    void perform(int object, ModelOp op) {
+        int id = pool.board.nextOperation();
+        inFlight.put(id, object);
+        ObjectHistory history = pool.objects.get(object);
+        history.begin(id, host + "/" + host.incarnation(), op);
+        long begunNanos = host.nanoTime();
+        cluster.simulation().whenDone(op.start(connected().async(), Bytes.of("o" + object)), (result, error) -> {
+            expectInTime(id, begunNanos);
+            inFlight.remove(id);
+            if (error == null) {
+                history.end(id, result);
+                pool.board.answered(id);
+            } else {
+                expectTimeout(id + " of " + host, error);
+                history.giveUp(id);
+                pool.board.orphaned(id, history, process);
+            }
+        });
+    }
+
+    @Override
+    public void crash() {
+        if (host.isUp()) {
+            host.crash();
+            io = null;
+            inFlight.forEach((id, object) -> pool.board.orphaned(id, pool.objects.get(object), process));
+            inFlight.clear();
+        }
+    }
+
+    @Override
+    public String toString() {
+        return host + " with " + inFlight + " under way and " + left + " to come";
+    }
+}

@@ -1,0 +1,101 @@
+package io.spirula.simulator.run;
+
+import io.spirula.librados.IoCtx;
+import io.spirula.librados.RadosBuilder;
+import io.spirula.simulator.SimCluster;
+import io.spirula.simulator.SimHost;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.IntSupplier;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/** A client on a host of its own, which acts at random intervals until it is stopped. */
+abstract class SimClient {
+    /** @param number the number of a client process in the cluster */
+    record ClientProcess(SimHost host, long number) {}
+
+    final SimCluster cluster;
+    final SimHost host;
+    final RandomGenerator random;
+    ClientProcess process;
+    /** Null until the process has opened a pool. */
+    @Nullable
+    IoCtx io;
+
+    boolean stopped;
+
+    SimClient(String name, SimCluster cluster, RandomGenerator random) {
+        this.cluster = cluster;
+        this.random = random;
+        host = new SimHost(cluster.simulation(), name);
+        process = new ClientProcess(host, 0);
+    }
+
+    /** Starts the process. */
+    abstract void start();
+
+    /** Begins a random operation, if the client has room for one. */
+    abstract void act();
+
+    /** Returns whether the client is connected, and all its operations have ended. */
+    abstract boolean isIdle();
+
+    /** Starts no further operation. */
+    void stop() {
+        stopped = true;
+    }
+
+    public SimHost host() {
+        return host;
+    }
+
+    public void restart() {
+        if (!host.isUp()) {
+            host.restart();
+            start();
+        }
+    }
+
+    CompletableFuture<IoCtx> open(RadosBuilder builder, String pool) {
+        return builder.connectAsync().thenCompose(rados -> {
+            process = new ClientProcess(host, rados.instanceId());
+            return rados.async().ioCtx(pool);
+        });
+    }
+
+    /** Opens the pool of a {@link Run} without any deadlines. */
+    void connectPatiently() {
+        expect("the connection of " + host, open(cluster.patientClient(host), Run.POOL), opened -> io = opened);
+    }
+
+    IoCtx connected() {
+        return Objects.requireNonNull(io, "connected");
+    }
+
+    void keepActing(IntSupplier pauseMillis) {
+        host.schedule(Duration.ofMillis(pauseMillis.getAsInt()), () -> {
+            if (!stopped) {
+                act();
+                keepActing(pauseMillis);
+            }
+        });
+    }
+
+    /** Acts up to {@code most} times, and at least once, within the next 4 ms. */
+    void burst(int most) {
+        for (int i = random.nextInt(1, most + 1); i > 0; i--) {
+            host.schedule(Duration.ofNanos(random.nextInt(4_000_000)), () -> {
+                if (!stopped) {
+                    act();
+                }
+            });
+        }
+    }
+
+    <T> void expect(String what, CompletableFuture<T> future, Consumer<T> then) {
+        cluster.simulation().expect(what, future, then);
+    }
+}

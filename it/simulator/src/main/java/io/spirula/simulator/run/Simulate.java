@@ -1,0 +1,82 @@
+package io.spirula.simulator.run;
+
+import io.spirula.simulator.SeedRuns;
+import io.spirula.simulator.fs.FileSystemRun;
+import io.spirula.simulator.store.SimulateStore;
+import io.spirula.simulator.zones.SimulateZones;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * The simulator's program: {@code Simulate [--seed N] [--runs K] [--jobs J] [--keep-going] [--quiet] [--shrink]} and
+ * the options of {@link Settings} run K seeds from N on, J at a time. It ends with exit code 1 at the first failure (or
+ * continues), and prints the command that repeats it; with {@code --shrink}, that of the smallest failing run that was
+ * found. With {@code fs} as the first word, it simulates a {@linkplain FileSystemRun file system} instead, and with
+ * {@code large}, a {@linkplain LargeRun cluster of several racks}.
+ */
+public final class Simulate {
+    private Simulate() {}
+
+    public static void main(String[] args) {
+        List<String> words = List.of(args);
+        System.exit(
+                switch (words.isEmpty() ? "" : words.getFirst()) {
+                    case "fs" -> FileSystemRun.run(words.subList(1, words.size()));
+                    case "large" -> LargeRun.run(words.subList(1, words.size()));
+                    case "store" -> SimulateStore.run(words.subList(1, words.size()));
+                    default -> run(words);
+                });
+    }
+
+    /** Runs the program. Returns the exit code: 1 if a run failed. */
+    public static int run(List<String> words) {
+        if (words.contains("--zones")) {
+            return SimulateZones.run(words);
+        }
+        SeedRuns seeds = SeedRuns.parse(words, "--quiet", "--shrink");
+        boolean quiet = seeds.options().remove("--quiet") != null;
+        boolean shrink = seeds.options().remove("--shrink") != null;
+        Settings settings = Settings.DEFAULT;
+        for (Map.Entry<String, String> option : seeds.options().entrySet()) {
+            settings = settings.with(option.getKey(), option.getValue());
+        }
+        Settings all = settings;
+        AtomicLong events = new AtomicLong();
+        AtomicLong operations = new AtomicLong();
+        Map<String, Integer> strikes = new ConcurrentSkipListMap<>();
+        long began = System.nanoTime();
+        SeedRuns.Result result = seeds.run(
+                seed -> {
+                    Run.Summary summary = Run.of(seed, all);
+                    events.addAndGet(summary.events());
+                    operations.addAndGet(summary.operations());
+                    summary.strikes().forEach((name, times) -> strikes.merge(name, times, Integer::sum));
+                    return quiet ? "" : summary.line();
+                },
+                seed -> shrink ? shrink(seed, all) : "replay: " + replay(seed, all));
+        System.out.printf(
+                java.util.Locale.ROOT,
+                "%d runs in %.0f s, %d events, %d operations, strikes %s, failed: %s%n",
+                result.explored(),
+                (System.nanoTime() - began) / 1e9,
+                events.get(),
+                operations.get(),
+                strikes,
+                result.failed());
+        return result.exitCode();
+    }
+
+    private static String shrink(long seed, Settings settings) {
+        Shrink found = Shrink.of(seed, settings, line -> System.out.println("seed " + seed + " " + line));
+        return found == null
+                ? "it does not fail again: the run is not deterministic"
+                : "failure of the smallest failing run: " + found.failure + "\nreplay: " + replay(seed, found.smallest);
+    }
+
+    /** Returns the command that runs a seed again. */
+    public static String replay(long seed, Settings settings) {
+        return "it/simulator/simulate --seed " + seed + settings;
+    }
+}

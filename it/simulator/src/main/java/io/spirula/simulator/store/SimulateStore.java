@@ -1,0 +1,33 @@
+package io.spirula.simulator.store;
+
+import io.spirula.simulator.SeedRuns;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+
+/** The simulator's program for one object store: {@code store} and the options of {@link SeedRuns}. */
+public final class SimulateStore {
+    private SimulateStore() {}
+
+    /** Runs the program. Returns the exit code: 1 if a run failed. */
+    public static int run(List<String> words) {
+        SeedRuns seeds = SeedRuns.parse(words, "--quiet");
+        boolean quiet = seeds.options().remove("--quiet") != null;
+        if (!seeds.options().isEmpty()) {
+            throw new IllegalArgumentException(
+                    "a store has no options " + seeds.options().keySet());
+        }
+        Map<String, Integer> totals = new ConcurrentSkipListMap<>();
+        SeedRuns.Result result = seeds.run(
+                seed -> {
+                    SortedMap<String, Integer> counts = StoreRun.of(seed);
+                    counts.forEach((name, times) -> totals.merge(name, times, Integer::sum));
+                    return quiet ? "" : "seed " + seed + " " + counts;
+                },
+                seed -> "replay: it/simulator/simulate store --seed " + seed);
+        totals.remove("trace");
+        System.out.println(result.explored() + " runs of a store, " + totals + ", failed: " + result.failed());
+        return result.exitCode();
+    }
+}

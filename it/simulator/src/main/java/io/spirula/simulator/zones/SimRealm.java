@@ -1,0 +1,219 @@
+package io.spirula.simulator.zones;
+
+import static java.util.Objects.requireNonNull;
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.spirula.common.encoding.Bytes;
+import io.spirula.rgw.gateway.User;
+import io.spirula.rgw.gateway.UserSettingNames;
+import io.spirula.rgw.message.Headers;
+import io.spirula.rgw.message.Request;
+import io.spirula.rgw.message.S3Exception;
+import io.spirula.rgw.store.StoreException;
+import io.spirula.rgw.stream.ByteAccumulator;
+import io.spirula.rgw.stream.ByteSource;
+import io.spirula.rgw.stream.Failures;
+import io.spirula.rgw.sync.MultisiteAgent;
+import io.spirula.rgw.sync.Transport;
+import io.spirula.rgw.zone.Period;
+import io.spirula.rgw.zone.RealmMembership;
+import io.spirula.rgw.zone.SyncStatus;
+import io.spirula.rgw.zone.ZoneStore;
+import io.spirula.simulator.SimHost;
+import io.spirula.simulator.Simulation;
+import io.spirula.simulator.SimulationFailure;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+
+/** Zones, the links between them, and the steps of an operator who makes a realm of them. */
+final class SimRealm {
+    static final User SYSTEM = new User("sync", "Sync")
+            .withKey(new User.AccessKey("sync-key", "secret", "", true))
+            .withSetting(UserSettingNames.SYSTEM, "true");
+
+    private static final Duration PATIENCE = Duration.ofMinutes(20);
+
+    final Simulation simulation;
+    final List<SimZone> zones = new ArrayList<>();
+
+    /** A host that never crashes. */
+    final SimHost operator;
+
+    /** The links by the names of their ends. */
+    final SortedMap<String, SimLink> links = new TreeMap<>();
+
+    /** Starts zones with the names a, b and so on. They do not know each other yet. */
+    SimRealm(Simulation simulation, int zoneCount, int gatewayCount, boolean onClusters) {
+        this.simulation = simulation;
+        operator = new SimHost(simulation, "operator of the realm");
+        for (int i = 0; i < zoneCount; i++) {
+            zones.add(new SimZone(this, Character.toString('a' + i), gatewayCount, onClusters));
+        }
+        zones.forEach(SimZone::start);
+        zones.forEach(from -> zones.stream()
+                .filter(to -> to != from)
+                .forEach(to -> links.put(from.name + to.name, new SimLink(simulation, operator))));
+    }
+
+    SimLink link(SimZone from, SimZone to) {
+        return requireNonNull(links.get(from.name + to.name));
+    }
+
+    private Stream<SimZone.Gateway> gateways() {
+        return zones.stream().flatMap(zone -> zone.gateways.stream());
+    }
+
+    <T> T await(CompletableFuture<T> future) {
+        return simulation.await(future, PATIENCE);
+    }
+
+    /** Runs until a condition holds, which is looked at ten times a second. */
+    void until(String what, BooleanSupplier condition) {
+        long end = simulation.nowNanos() + PATIENCE.toNanos();
+        while (!condition.getAsBoolean()) {
+            if (simulation.nowNanos() > end) {
+                throw new SimulationFailure("it does not happen that " + what + ": "
+                        + gateways()
+                                .map(g -> g.host + " " + (g.site == null ? "down" : g.site.status()))
+                                .toList());
+            }
+            simulation.runFor(Duration.ofMillis(100));
+        }
+    }
+
+    /** Makes the first zone the master of a new realm, and lets the others join it. */
+    void found() {
+        SimZone master = zones.getFirst();
+        await(master.gateway().users().replace(null, SYSTEM));
+        Period first = Period.first("realm", "realm", "first");
+        await(master.site().store().put(ZoneStore.PERIOD, first));
+        for (SimZone zone : zones) {
+            RealmMembership.Self self = new RealmMembership.Self(zone.name, "sync-key", "secret");
+            if (zone != master) {
+                await(zone.site().periods().pull(master.gateways.getFirst().endpoint(), self, false));
+            }
+            await(zone.site().store().put(ZoneStore.SELF, self));
+            Period.Member member = new Period.Member(
+                    zone.name,
+                    zone.name,
+                    zone.gateways.stream().map(SimZone.Gateway::endpoint).toList());
+            await(commitPeriod(zone.site(), period -> {
+                Period.Group group = period.group(zone.group);
+                return period.with(
+                        (group.id().isEmpty() ? Period.Group.named(zone.group, zone.group) : group).with(member));
+            }));
+        }
+        Predicate<MultisiteAgent> knowsAll = site -> site.membership().peers().size() == zones.size() - 1;
+        until("all gateways know all zones", () -> gateways().allMatch(g -> knowsAll.test(requireNonNull(g.site))));
+    }
+
+    /** Changes the master zone group and commits the period. */
+    static CompletableFuture<Period> commit(MultisiteAgent site, UnaryOperator<Period.Group> edit) {
+        return commitPeriod(site, period -> period.with(edit.apply(period.masterGroup())));
+    }
+
+    static CompletableFuture<Period> commitPeriod(MultisiteAgent site, UnaryOperator<Period> edit) {
+        return site.store()
+                .membership()
+                .thenCompose(now -> site.store().put(ZoneStore.DRAFT, edit.apply(now.period())))
+                .thenCompose(x -> site.periods().commit(false));
+    }
+
+    /** Runs until the status of each zone says that it has sent everything, by a count that began after this call. */
+    void untilCaughtUp() {
+        Map<SimZone, Long> since = new HashMap<>();
+        zones.forEach(zone -> since.put(zone, zone.gateways.getFirst().now().toEpochMilli()));
+        until(
+                "all zones have caught up",
+                () -> zones.stream().allMatch(zone -> isCaughtUp(zone, since.getOrDefault(zone, 0L))));
+    }
+
+    private boolean isCaughtUp(SimZone zone, long sinceMs) {
+        SyncStatus status = zone.site().status();
+        long nowMs = zone.gateways.getFirst().now().toEpochMilli();
+        return status != null
+                && status.problems().isEmpty()
+                && status.metadataMs() > sinceMs
+                && status.metadataMs() <= nowMs
+                && status.peers().size() == zones.size() - 1
+                && status.peers().stream()
+                        .allMatch(peer -> peer.problem().isEmpty()
+                                && peer.periodProblem().isEmpty()
+                                && peer.backlog().countedMs() > sinceMs
+                                && peer.backlog().countedMs() <= nowMs
+                                && peer.backlog().changes() == 0
+                                && peer.backlog().uncompared() == 0);
+    }
+
+    /** Returns the transport of a gateway's current process. */
+    Transport transport(SimZone.Gateway from) {
+        long process = from.host.incarnation();
+        return (endpoint, authorization, body, timeout) -> {
+            SimZone.Gateway to = gateways()
+                    .filter(gateway -> gateway.endpoint().equals(endpoint))
+                    .findFirst()
+                    .orElseThrow();
+            CompletableFuture<Transport.Reply> reply = new CompletableFuture<>();
+            SimLink forth = link(from.zone(), to.zone());
+            if (body.size() > forth.maxBodyBytes) {
+                from.host.execute(() -> reply.complete(new Transport.Reply(413, Bytes.of("too large"))));
+                return reply;
+            }
+            from.host.schedule(timeout, () -> {
+                if (!reply.isDone()) {
+                    reply.completeExceptionally(new IOException("no answer in time"));
+                }
+            });
+            Consumer<Transport.Reply> respond =
+                    answer -> link(to.zone(), from.zone()).send(answer.body(), back -> {
+                        if (from.host.incarnation() == process) {
+                            from.host.execute(() -> reply.complete(new Transport.Reply(answer.status(), back)));
+                        }
+                    });
+            forth.send(body, arrived -> {
+                if (forth.isRefused()) {
+                    respond.accept(new Transport.Reply(503, Bytes.of("try again later")));
+                } else {
+                    inBackground(
+                            "a call of another zone",
+                            serve(to, authorization, arrived).thenAccept(respond));
+                }
+            });
+            return reply;
+        };
+    }
+
+    /** Lets work run that injected faults may fail. Any other failure ends the run. */
+    void inBackground(String what, CompletableFuture<?> work) {
+        simulation.whenDone(work, (x, error) -> {
+            Throwable cause = error == null ? null : Failures.cause(error);
+            if (cause != null && !(cause instanceof StoreException || cause instanceof S3Exception)) {
+                throw new SimulationFailure(what + " fails with " + cause, cause);
+            }
+        });
+    }
+
+    private static CompletableFuture<Transport.Reply> serve(SimZone.Gateway gateway, String authorization, Bytes body) {
+        MultisiteAgent site = gateway.site;
+        if (site == null) {
+            return completedFuture(new Transport.Reply(502, Bytes.of("the gateway is down")));
+        }
+        Headers headers = new Headers().set("authorization", authorization);
+        Request request = new Request("POST", Transport.PATH, "", headers, ByteSource.of(body), "192.0.2.7", false);
+        return site.handle(request)
+                .thenCompose(response -> ByteAccumulator.all(response.body(), size -> {})
+                        .thenApply(all -> new Transport.Reply(response.status(), all)));
+    }
+}

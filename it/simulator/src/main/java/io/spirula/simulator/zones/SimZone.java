@@ -1,0 +1,194 @@
+package io.spirula.simulator.zones;
+
+import static java.util.Objects.requireNonNull;
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.spirula.common.env.Clock;
+import io.spirula.librados.AsyncIoCtx;
+import io.spirula.librados.ObjectCursor;
+import io.spirula.librados.RadosEnvironment;
+import io.spirula.rgw.crypt.EncryptionSettings;
+import io.spirula.rgw.gateway.Bucket;
+import io.spirula.rgw.gateway.BucketObjects;
+import io.spirula.rgw.gateway.ObjectGateway;
+import io.spirula.rgw.store.GatewayStore;
+import io.spirula.rgw.store.MemoryStore;
+import io.spirula.rgw.store.rados.GatewayPools;
+import io.spirula.rgw.store.rados.RadosStore;
+import io.spirula.rgw.store.rados.RadosStoreSettings;
+import io.spirula.rgw.stream.Loop;
+import io.spirula.rgw.sync.MultisiteAgent;
+import io.spirula.rgw.sync.SyncLimits;
+import io.spirula.simulator.Commands;
+import io.spirula.simulator.SimCluster;
+import io.spirula.simulator.SimHost;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/** One zone: its store, its gateways and its wall clock. */
+final class SimZone {
+    private static final Duration GARBAGE_DELAY = Duration.ofSeconds(5);
+    private static final List<String> POOLS = List.of(
+            ".rgw.root",
+            "default.rgw.log",
+            "default.rgw.control",
+            GatewayPools.META,
+            GatewayPools.INDEX,
+            GatewayPools.DATA);
+
+    final String name;
+    final List<Gateway> gateways = new ArrayList<>();
+    final @Nullable SimCluster cluster;
+
+    /** The ids of the blobs in the store. */
+    final SortedSet<String> blobs = new TreeSet<>();
+
+    /** The name of the zone group that it joins. */
+    String group = "group";
+
+    boolean isFull;
+    boolean isIll;
+    Duration clockAhead = Duration.ZERO;
+
+    /** The most entries that a scan returns. */
+    int pageEntries = Integer.MAX_VALUE;
+
+    SyncLimits limits = SyncLimits.DEFAULT;
+
+    private final SimRealm realm;
+    private final MemoryStore memory = new MemoryStore();
+
+    /** A gateway's host, with the process that runs on it. */
+    final class Gateway implements Clock {
+        final SimHost host;
+        final RandomGenerator random;
+
+        /** It is null while no process serves. */
+        @Nullable
+        MultisiteAgent site;
+
+        Gateway(int number) {
+            host = new SimHost(realm.simulation, name + "-" + number);
+            random = realm.simulation.newRandom();
+        }
+
+        SimZone zone() {
+            return SimZone.this;
+        }
+
+        String endpoint() {
+            return "http://" + host.name();
+        }
+
+        /** Starts a process. It tries until its store answers. */
+        void start() {
+            host.restart();
+            CompletableFuture<MultisiteAgent> opening = openStore()
+                    .thenApply(store -> new ZoneStorage(store, SimZone.this, host, random))
+                    .thenCompose(
+                            store -> ObjectGateway.open(store, this, random, GARBAGE_DELAY, EncryptionSettings.DEFAULT))
+                    .thenCompose(gateway -> MultisiteAgent.open(gateway, host, realm.transport(this), limits));
+            realm.simulation.whenDone(opening, (opened, error) -> {
+                if (error != null) {
+                    host.schedule(Duration.ofSeconds(1), this::start);
+                } else {
+                    opened.gateway().remember();
+                    opened.start();
+                    site = opened;
+                }
+            });
+        }
+
+        private CompletableFuture<? extends GatewayStore> openStore() {
+            if (cluster == null) {
+                return completedFuture(memory);
+            }
+            // The shards are so small that they are split and merged all the time.
+            RadosStoreSettings settings =
+                    RadosStoreSettings.DEFAULT.withShardBytes(16 << 10).withTakeover(Duration.ofSeconds(2));
+            RadosEnvironment environment = cluster.network().environment(host);
+            return cluster.client(host)
+                    .environment(environment)
+                    .connectAsync()
+                    .thenCompose(rados -> RadosStore.open(rados, environment, settings));
+        }
+
+        void crash() {
+            site = null;
+            host.crash();
+        }
+
+        @Override
+        public Instant now() {
+            return host.now().plus(clockAhead);
+        }
+
+        @Override
+        public long nanoTime() {
+            return host.nanoTime();
+        }
+    }
+
+    SimZone(SimRealm realm, String name, int gatewayCount, boolean onCluster) {
+        this.realm = realm;
+        this.name = name;
+        cluster = onCluster ? new SimCluster(realm.simulation, 3, new TreeMap<>()) : null;
+        for (int i = 0; i < gatewayCount; i++) {
+            gateways.add(new Gateway(i));
+        }
+    }
+
+    /** Starts the cluster and the gateways, and waits for them. */
+    void start() {
+        if (cluster != null) {
+            List<String> creations = POOLS.stream()
+                    .map(pool -> Commands.json("osd pool create", "pool", pool, "pg_num", 1))
+                    .toList();
+            var operator = cluster.connect(cluster.operator());
+            realm.await(operator.thenCompose(rados -> Loop.each(creations, rados.async()::monCommand)));
+        }
+        gateways.forEach(Gateway::start);
+        realm.until("the gateways of zone " + name + " run", this::isServing);
+    }
+
+    /** Returns the number of shards that splits have added to the indexes of all buckets. Needs a cluster. */
+    int addedShards() {
+        SimCluster own = requireNonNull(cluster);
+        var opened =
+                own.connect(own.operator()).thenCompose(rados -> rados.async().ioCtx(GatewayPools.INDEX));
+        AsyncIoCtx index = realm.await(opened).async();
+        return (int) realm.await(index.list(ObjectCursor.START, 1000)).objects().stream()
+                .filter(object -> object.name().utf8().contains("/"))
+                .count();
+    }
+
+    boolean isServing() {
+        return gateways.stream().allMatch(gateway -> gateway.site != null);
+    }
+
+    /** Returns the first gateway, which must be running. */
+    MultisiteAgent site() {
+        return requireNonNull(gateways.getFirst().site, "the gateway runs");
+    }
+
+    ObjectGateway gateway() {
+        return site().gateway();
+    }
+
+    /** Returns a bucket that exists. */
+    Bucket bucket(String bucket) {
+        return requireNonNull(realm.await(gateway().buckets().find("", bucket)), bucket);
+    }
+
+    BucketObjects objects(String bucket) {
+        return gateway().objects(bucket(bucket));
+    }
+}

@@ -1,0 +1,94 @@
+package io.spirula.simulator.zones;
+
+import io.spirula.common.encoding.Bytes;
+import io.spirula.rgw.crypt.DataKey;
+import io.spirula.rgw.gateway.Bucket;
+import io.spirula.rgw.gateway.BucketObjects;
+import io.spirula.rgw.gateway.ObjectAttributeNames;
+import io.spirula.rgw.gateway.ObjectGateway;
+import io.spirula.rgw.gateway.ObjectListing;
+import io.spirula.rgw.gateway.ObjectVersion;
+import io.spirula.rgw.gateway.StorageUsage;
+import io.spirula.rgw.store.ScanPosition;
+import io.spirula.rgw.store.TableSection;
+import io.spirula.rgw.stream.ByteAccumulator;
+import io.spirula.simulator.SimulationFailure;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+
+/**
+ * All that a zone's clients can see. Reading it checks that each version has the data that its client sent, and that
+ * the buckets' counters are right.
+ *
+ * @param lines one line for each user, bucket and version, in order
+ * @param ids the ids of all versions
+ * @param blobs the ids of the blobs that versions use
+ */
+record ZoneContents(List<String> lines, Set<String> ids, Set<String> blobs) {
+    static ZoneContents read(SimRealm realm, SimZone zone, RealmClients clients) {
+        ZoneContents contents = new ZoneContents(new ArrayList<>(), new TreeSet<>(), new TreeSet<>());
+        ObjectGateway gateway = zone.gateway();
+        int pageEntries = zone.pageEntries;
+        zone.pageEntries = Integer.MAX_VALUE;
+        for (TableSection section : List.of(TableSection.USER, TableSection.USER_ALIAS, TableSection.OWNED_BUCKET)) {
+            realm.await(ScanPosition.start(section).scan(gateway.root(), 1000))
+                    .entries()
+                    .forEach(entry -> contents.lines.add(
+                            entry.column().utf8() + " " + entry.value().hex()));
+        }
+        for (Bucket bucket : realm.await(gateway.buckets().list("", "", 1000))) {
+            contents.lines.add(bucket.toString());
+            contents.read(realm, gateway.objects(bucket), bucket, clients);
+        }
+        zone.pageEntries = pageEntries;
+        return contents;
+    }
+
+    private void read(SimRealm realm, BucketObjects objects, Bucket bucket, RealmClients clients) {
+        StorageUsage usage = StorageUsage.NONE;
+        for (ObjectListing.Entry entry : realm.await(objects.listVersions(
+                        new ObjectListing.Range(Bytes.EMPTY, Bytes.EMPTY, Bytes.EMPTY, null, 100_000)))
+                .entries()) {
+            ObjectVersion version = entry.version();
+            String name = bucket.name() + "/" + entry.key().utf8() + " " + version.id();
+            lines.add(name + (entry.latest() ? " latest " : " ") + version.moved("", ObjectVersion.Content.NONE) + " "
+                    + version.acl().hex());
+            ids.add(version.id());
+            if (!version.equals(realm.await(objects.find(entry.key(), version.id())))) {
+                throw new SimulationFailure(name + " is listed, and cannot be found by its id");
+            }
+            if (version.deleteMarker()) {
+                continue;
+            }
+            usage = usage.plus(StorageUsage.ofObject(version.size()));
+            DataKey key = version.attribute(ObjectAttributeNames.ENCRYPTION) == null ? null : RealmClients.KEY;
+            Bytes data = realm.await(objects.read(entry.key(), version, key, 0, version.size())
+                    .thenCompose(source -> ByteAccumulator.all(source, size -> {})));
+            if (!data.equals(clients.contents.getOrDefault(version.etag(), Bytes.EMPTY))) {
+                throw new SimulationFailure(name + " has other data than its client sent");
+            }
+            Stream.ofNullable(version.content().blob()).forEach(blob -> blobs.add(blob.id()));
+            realm.await(objects.parts(entry.key(), version))
+                    .forEach(part -> blobs.add(part.blob().id()));
+        }
+        StorageUsage counted = realm.await(objects.usage());
+        if (counted.objects() != usage.objects() || counted.bytes() != usage.bytes()) {
+            throw new SimulationFailure("bucket " + bucket.name() + " counts " + counted + " instead of " + usage);
+        }
+    }
+
+    /** Returns the first line in which two zones differ, or an empty text. */
+    String difference(ZoneContents other) {
+        for (int i = 0; i < Math.max(lines.size(), other.lines.size()); i++) {
+            String own = i < lines.size() ? lines.get(i) : "nothing";
+            String theirs = i < other.lines.size() ? other.lines.get(i) : "nothing";
+            if (!own.equals(theirs)) {
+                return "\n" + own + "\n" + theirs;
+            }
+        }
+        return "";
+    }
+}

@@ -1,0 +1,296 @@
+package io.spirula.simulator;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.spirula.common.encoding.Bytes;
+import io.spirula.common.message.mon.LogMessage;
+import io.spirula.common.pg.ObjectStats.Counter;
+import io.spirula.common.types.ObjectId;
+import io.spirula.osd.store.ObjectChange;
+import io.spirula.osd.store.Transaction;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Tests shards of an erasure-coded object with wrong bytes, whose checksums are right. */
+class DamagedShardsTest extends ErasureScenario {
+    /** The object's data, which fills three stripes of two units. */
+    private static final Bytes DATA = Bytes.of("0123456789abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ!?"
+            + "zyxwvutsrqponmlkjihgfedcba9876543210ZYXWVUTSRQPONMLKJIHGFEDCBA?!"
+            + "the rest of the object has as many bytes as any other stripe has");
+
+    private static final Bytes NEWER =
+            Bytes.of(new StringBuilder(DATA.utf8()).reverse().toString());
+
+    /** Creates a pool with one placement group, and the object. */
+    private void create(int dataShards, int codingShards, boolean hasDigest) {
+        start(4, "k=" + dataShards + " m=" + codingShards + " stripe_unit=32", true);
+        await(io.writeFull(OBJECT, DATA));
+        if (!hasDigest) {
+            await(io.write(OBJECT, 40, DATA.slice(40, 9)));
+        }
+        simulation.runFor(Duration.ofSeconds(5)); // the members forget how to undo the writes
+    }
+
+    /** Returns the changes that store another shard's record and data in place of a shard. */
+    private Transaction copyOf(int source, int target) {
+        ObjectId object = object();
+        return new Transaction()
+                .addAll(
+                        collection(target),
+                        List.of(
+                                new ObjectChange.Remove(object),
+                                new ObjectChange.Write(object, 0, data(source)),
+                                new ObjectChange.SetAttributes(
+                                        object, store(source).attributes(collection(source), object))));
+    }
+
+    private void exchange(int one, int other) {
+        Transaction there = copyOf(one, other);
+        Transaction here = copyOf(other, one);
+        store(one).submit(here, () -> {});
+        store(other).submit(there, () -> {});
+        simulation.runFor(Duration.ofSeconds(1));
+    }
+
+    private void overwrite(int shard, int offset, String bytes) {
+        ObjectChange write = new ObjectChange.Write(object(), offset, Bytes.of(bytes));
+        store(shard).submit(new Transaction().add(collection(shard), write), () -> {});
+        simulation.runFor(Duration.ofSeconds(1));
+    }
+
+    private long errors() {
+        return Objects.requireNonNull(cluster.pgMap().pgs().get(pg)).stats().get(Counter.SCRUB_ERRORS);
+    }
+
+    private void scrub(String command) {
+        command("{\"prefix\":\"" + command + "\",\"pgid\":\"" + pg + "\"}");
+        simulation.runFor(Duration.ofSeconds(30));
+        await("it is clean again", cluster::isClean);
+    }
+
+    /** Replaces the object's data by {@link #NEWER}, and then puts one shard back into its earlier state. */
+    private void makeStale(int shard) {
+        storeInstead(shard, copyOf(shard, shard));
+    }
+
+    private void keepShortLogs() {
+        options.putAll(
+                Map.of("osd min pg log entries", "2", "osd max pg log entries", "2", "osd pg log trim min", "1"));
+    }
+
+    /** Replaces the object's data by {@link #NEWER}, and then changes one member's store. */
+    private void storeInstead(int shard, Transaction back) {
+        await(io.writeFull(OBJECT, NEWER));
+        for (int i = 0; i < 20; i++) {
+            await(io.writeFull(Bytes.of("other"), Bytes.of("trims a short log")));
+        }
+        simulation.runFor(Duration.ofSeconds(5));
+        store(shard).submit(back, () -> {});
+        simulation.runFor(Duration.ofSeconds(1));
+        SimOsd osd = osd(shard);
+        osd.crash(); // it forgets what it has cached
+        osd.restart();
+        simulation.runFor(Duration.ofSeconds(20));
+        await("it is clean again", cluster::isClean);
+    }
+
+    private void awaitRepair() {
+        await("the shards are replaced", () -> cluster.isClean() && isWhole());
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1})
+    void aReadLeavesOutAStaleShardAndHasItReplaced(int shard) {
+        create(2, 2, false);
+        makeStale(shard);
+        assertThat(await(io.read(OBJECT, 32L * shard, 10))).isEqualTo(NEWER.slice(32 * shard, 10));
+        awaitRepair();
+    }
+
+    @Test
+    void theOtherShardsShowThatThePrimarysIsStaleIfTheLogDoesNot() {
+        keepShortLogs();
+        create(2, 2, false);
+        makeStale(0);
+        assertThat(await(io.read(OBJECT, 0, 0))).isEqualTo(NEWER);
+        awaitRepair();
+    }
+
+    @Test
+    void aWriteFindsThatThePrimarysShardIsStaleIfTheLogDoesNotShowIt() {
+        keepShortLogs();
+        create(2, 2, false);
+        makeStale(0);
+        await(io.setXattr(OBJECT, "a", Bytes.of("b")));
+        awaitRepair();
+        assertThat(await(io.read(OBJECT, 0, 0))).isEqualTo(NEWER);
+    }
+
+    @Test
+    void anObjectThatThePrimaryHasLostCanBeWrittenAnew() {
+        keepShortLogs();
+        create(2, 2, false);
+        storeInstead(0, new Transaction().add(collection(0), new ObjectChange.Remove(object())));
+        await(io.writeFull(OBJECT, DATA.slice(0, 50)));
+        awaitRepair();
+        assertThat(await(io.read(OBJECT, 0, 0))).isEqualTo(DATA.slice(0, 50));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1, 2, 3})
+    void aWriteDoesNotHideAStaleShard(int shard) {
+        create(2, 2, false);
+        makeStale(shard);
+        await(io.setXattr(OBJECT, "a", Bytes.of("b")));
+        awaitRepair();
+        assertThat(await(io.read(OBJECT, 0, 0))).isEqualTo(NEWER);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1, 3})
+    void aRemovalDoesNotLeaveAStaleShardInASnapshot(int shard) {
+        create(2, 2, false);
+        makeStale(shard);
+        await(io.createSnapshot("s"));
+        await(io.remove(OBJECT));
+        awaitRepair();
+        assertThat(await(pool.atSnapshot(1).async().read(OBJECT, 0, 0))).isEqualTo(NEWER);
+    }
+
+    @Test
+    void recoveryDoesNotUseAStaleShard() {
+        create(2, 2, false);
+        makeStale(1);
+        SimOsd lost = osd(3);
+        lost.crash();
+        lost.replaceDisk();
+        lost.restart();
+        simulation.runFor(Duration.ofSeconds(20));
+        awaitRepair();
+        assertThat(await(io.read(OBJECT, 0, 0))).isEqualTo(NEWER);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 2})
+    void aScrubFindsAStaleShard(int shard) {
+        create(2, 2, false);
+        makeStale(shard);
+        scrub("pg repair");
+        assertThat(isWhole()).isTrue();
+        assertThat(await(io.read(OBJECT, 0, 0))).isEqualTo(NEWER);
+    }
+
+    @Test
+    void aScrubNamesTheSizeThatAShardShouldHave() {
+        create(2, 2, true);
+        int size = data(1).size();
+        List<String> lines = new ArrayList<>();
+        cluster.network().observe((from, message) -> {
+            if (message instanceof LogMessage log) {
+                log.entries().forEach(entry -> lines.add(entry.text()));
+            }
+            return true;
+        });
+        overwrite(1, size, "more");
+        scrub("pg scrub");
+        assertThat(lines).anyMatch(line -> line.contains("size " + (size + 4) + " != size " + size + " from auth"));
+    }
+
+    @Test
+    void aReadOfItsFirstBytesFindsAShardThatIsTooLong() {
+        create(2, 2, false);
+        overwrite(1, 96, "more");
+        assertThat(await(io.read(OBJECT, 32, 10))).isEqualTo(DATA.slice(32, 10));
+        awaitRepair();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, 1", "0, 3", "1, 2", "2, 3"})
+    void readsAreRightAlthoughTwoShardsWereExchanged(int one, int other) {
+        create(2, 2, false);
+        exchange(one, other);
+        assertThat(await(io.read(OBJECT, 0, 0))).isEqualTo(DATA);
+        assertThat(await(io.read(OBJECT, 70, 50))).isEqualTo(DATA.slice(70, 50));
+    }
+
+    @Test
+    void aReadThatFindsExchangedShardsHasThemReplaced() {
+        create(2, 2, false);
+        exchange(0, 1);
+        await(io.read(OBJECT, 0, 0));
+        awaitRepair();
+    }
+
+    @Test
+    void aWriteToExchangedShardsHasThemReplacedFirst() {
+        create(2, 2, false);
+        exchange(0, 3);
+        await(io.write(OBJECT, 3, Bytes.of("...")));
+        Bytes expected = Bytes.of(DATA.utf8().replace("012345", "012..."));
+        assertThat(await(io.read(OBJECT, 0, 0))).isEqualTo(expected);
+        awaitRepair();
+    }
+
+    @Test
+    void aShallowScrubFindsExchangedShards() {
+        create(2, 2, false);
+        exchange(1, 3);
+        scrub("pg scrub");
+        assertThat(errors()).isEqualTo(2);
+        scrub("pg repair");
+        assertThat(errors()).isZero();
+        assertThat(isWhole()).isTrue();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1, 2, 3})
+    void aRepairReplacesTheOneShardThatDoesNotMatchTheOthers(int shard) {
+        create(2, 2, false);
+        overwrite(shard, 40, "wrong");
+        scrub("pg deep-scrub");
+        assertThat(errors()).isEqualTo(1);
+        scrub("pg repair");
+        assertThat(errors()).isZero();
+        assertThat(isWhole()).isTrue();
+        assertThat(await(io.read(OBJECT, 0, 0))).isEqualTo(DATA);
+    }
+
+    @Test
+    void aRepairReplacesShardsWhoseBytesWereExchanged() {
+        create(2, 2, true);
+        String first = data(0).utf8();
+        overwrite(0, 0, data(1).utf8());
+        overwrite(1, 0, first);
+        scrub("pg repair");
+        assertThat(errors()).isZero();
+        assertThat(isWhole()).isTrue();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1, 2})
+    void withOneCodingShardTheDigestTellsWhichShardIsWrong(int shard) {
+        create(2, 1, true);
+        overwrite(shard, 40, "wrong");
+        scrub("pg repair");
+        assertThat(errors()).isZero();
+        assertThat(isWhole()).isTrue();
+        assertThat(await(io.read(OBJECT, 0, 0))).isEqualTo(DATA);
+    }
+
+    @Test
+    void nothingIsChangedIfItCannotBeToldWhichShardIsWrong() {
+        create(2, 1, false);
+        overwrite(1, 40, "wrong");
+        List<Bytes> before = List.of(data(0), data(1), data(2));
+        scrub("pg repair");
+        assertThat(errors()).isEqualTo(1);
+        assertThat(List.of(data(0), data(1), data(2))).isEqualTo(before);
+    }
+}

@@ -1,0 +1,117 @@
+package io.spirula.simulator;
+
+import io.spirula.common.encoding.Bytes;
+import io.spirula.common.message.mon.LogEntry;
+import io.spirula.common.message.mon.LogMessage;
+import io.spirula.common.types.ObjectId;
+import io.spirula.common.types.PgId;
+import io.spirula.common.types.ShardPgId;
+import io.spirula.librados.AsyncIoCtx;
+import io.spirula.librados.AsyncRados;
+import io.spirula.librados.IoCtx;
+import io.spirula.librados.Rados;
+import io.spirula.osd.store.CollectionId;
+import io.spirula.osd.store.memory.MemoryStore;
+import io.spirula.simulator.check.ReplicaComparison;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Random;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+
+/** A simulated cluster with an erasure-coded pool that has one placement group. */
+@SuppressWarnings("NullAway.Init") // start sets the fields
+abstract class ErasureScenario extends ClusterScenario {
+    static final Bytes OBJECT = Bytes.of("o");
+
+    final TreeMap<String, String> options = new TreeMap<>();
+    /** The reports of damaged shards in the cluster's log. */
+    final List<String> repairs = new ArrayList<>();
+
+    SimCluster cluster;
+    AsyncRados client;
+    IoCtx pool;
+    AsyncIoCtx io;
+    PgId pg;
+
+    ErasureScenario() {
+        super(5);
+    }
+
+    @Override
+    SimCluster cluster() {
+        return cluster;
+    }
+
+    /** @param profile the parameters of the code, separated by spaces */
+    void start(int osds, String profile, boolean overwrites) {
+        cluster = new SimCluster(simulation, osds, options);
+        cluster.network().observe((from, message) -> {
+            if (message instanceof LogMessage log) {
+                log.entries().stream()
+                        .map(LogEntry::text)
+                        .filter(text -> text.contains(" copy of "))
+                        .forEach(repairs::add);
+            }
+            return true;
+        });
+        CompletableFuture<Rados> connected =
+                cluster.client(new SimHost(simulation, "client")).connectAsync();
+        await("it is clean", cluster::isClean);
+        client = await(connected).async();
+        command("{\"prefix\":\"osd erasure-code-profile set\",\"name\":\"p\",\"force\":true,\"profile\":[\""
+                + profile.replace(" ", "\",\"") + "\",\"crush-failure-domain=osd\"]}");
+        command("{\"prefix\":\"osd pool create\",\"pool\":\"e\",\"pg_num\":1,\"pool_type\":\"erasure\","
+                + "\"erasure_code_profile\":\"p\"}");
+        if (overwrites) {
+            command("{\"prefix\":\"osd pool set\",\"pool\":\"e\",\"var\":\"allow_ec_overwrites\",\"val\":\"true\"}");
+        }
+        pool = await(client.ioCtx("e"));
+        io = pool.async();
+        pg = new PgId(pool.poolId(), 0);
+        await("the pool is clean", cluster::isClean);
+    }
+
+    void command(String json) {
+        await(client.monCommand(json)).orThrow();
+    }
+
+    SimOsd osd(int shard) {
+        return cluster.osds().get(cluster.osdMap().pgToUpActing(pg).acting().get(shard));
+    }
+
+    MemoryStore store(int shard) {
+        return osd(shard).store();
+    }
+
+    CollectionId collection(int shard) {
+        return CollectionId.of(new ShardPgId(pg, shard));
+    }
+
+    ObjectId object() {
+        return store(0).list(collection(0), ObjectId.MIN, ObjectId.MAX, 10).stream()
+                .filter(object -> object.name().equals(OBJECT))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    Bytes data(int shard) {
+        return Objects.requireNonNull(store(shard).data(collection(shard), object()));
+    }
+
+    boolean isWhole() {
+        try {
+            ReplicaComparison.compare(cluster);
+            return true;
+        } catch (SimulationFailure e) {
+            return false;
+        }
+    }
+
+    static Bytes randomBytes(Random random, int size) {
+        byte[] bytes = new byte[size];
+        random.nextBytes(bytes);
+        return Bytes.wrap(bytes);
+    }
+}

@@ -1,0 +1,44 @@
+package io.spirula.simulator;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.spirula.common.encoding.Bytes;
+import java.time.Duration;
+import java.util.List;
+import java.util.Random;
+import java.util.stream.IntStream;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** CRUSH may give an OSD another shard of a group than it has, when other OSDs are marked out. */
+class MovedShardsTest extends ErasureScenario {
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void aGroupRecoversFromTheFormerShardOfAMember(int moved) {
+        start(5, "k=2 m=2 stripe_unit=32", true);
+        List<Integer> before = cluster.osdMap().pgToUpActing(pg).acting();
+        int spare = IntStream.range(0, 5)
+                .filter(osd -> !before.contains(osd))
+                .findFirst()
+                .orElseThrow();
+        crash(before.get(0));
+        Bytes data = randomBytes(new Random(1), 200);
+        await(io.writeFull(OBJECT, data));
+        crash(before.get(3));
+
+        Integer[] after = {before.get(moved), before.get(1), before.get(2), spare};
+        after[moved] = before.get(0);
+        command("{\"prefix\":\"osd set-require-min-compat-client\",\"version\":\"luminous\"}");
+        command("{\"prefix\":\"osd pg-upmap\",\"pgid\":\"%s\",\"id\":[\"%d\",\"%d\",\"%d\",\"%d\"]}"
+                .formatted(pg, after[0], after[1], after[2], after[3]));
+
+        assertThat(await(io.read(OBJECT, 0, 0))).isEqualTo(data);
+        await(io.write(OBJECT, 40, data));
+    }
+
+    private void crash(int osd) {
+        cluster.osds().get(osd).crash();
+        await("it is down", () -> !cluster.osdMap().isUp(osd));
+        simulation.runFor(Duration.ofSeconds(10));
+    }
+}

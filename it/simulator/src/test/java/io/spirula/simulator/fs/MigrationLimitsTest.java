@@ -1,0 +1,87 @@
+package io.spirula.simulator.fs;
+
+import static io.spirula.simulator.fs.Tenants.target;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.spirula.common.message.cephfs.FilePath;
+import io.spirula.common.message.cephfs.MdsOp;
+import io.spirula.common.message.cephfs.RequestArgs;
+import io.spirula.mds.state.MemoryLimits;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Checks that migrations do not carry a key's memory past the limits of a rank. */
+class MigrationLimitsTest {
+    private static final MemoryLimits LIMITS = new MemoryLimits(24 << 20);
+
+    private final Tenants fs = new Tenants(LIMITS.heapBytes());
+    private final ModelClient tenant = fs.client("allow rwp path=/own");
+
+    @BeforeEach
+    void startTwoRanks() {
+        fs.fs.set("max_mds", "2");
+        target(fs.mkdir(fs.admin, "own"));
+        fs.pass(20);
+    }
+
+    @Test
+    void exportsDoNotPileUpTheOpenFilesOfAKeyAtAnotherRank() {
+        tenant.ignoresRecalls = true;
+        tenant.cache.mayLoseOpenFiles = true;
+        long own =
+                target(fs.call(tenant, MdsOp.GETATTR, Tenants.GETATTR, "own")).ino();
+        for (int round = 0; round < 10; round++) {
+            target(fs.mkdir(fs.admin, "own/d" + round));
+            for (int i = 0; i < 30; i++) {
+                FilePath file = FilePath.of(own, "d" + round + "/f" + i);
+                target(fs.call(tenant, MdsOp.CREATE, Tenants.WRITE, file));
+                target(fs.await(fs.start(
+                        tenant, MdsOp.SETXATTR, Tenants.SETXATTR, file, Tenants.path("user.k"), "v".repeat(60_000))));
+            }
+            target(fs.setxattr(fs.admin, "own/d" + round, "ceph.dir.pin", "1"));
+            fs.pass(5);
+        }
+
+        assertThat(fs.rank(1).subtrees()).hasSize(10);
+        assertThat(fs.rank(1).sessions()).allMatch(session -> session.account.usedBytes() < LIMITS.poolBytes() * 7 / 4);
+    }
+
+    @Test
+    void thePathsOfAllSubtreesHaveALimitedNumberOfLevels() {
+        String deep = "own";
+        for (int i = 0; i < 198; i++) {
+            deep += "/d";
+            target(fs.mkdir(tenant, deep));
+        }
+        for (int i = 0; i < 12; i++) {
+            target(fs.mkdir(tenant, deep + "/" + i));
+            target(fs.setxattr(tenant, deep + "/" + i, "ceph.dir.pin", "1"));
+        }
+        fs.pass(5);
+
+        assertThat(fs.rank(1).subtrees()).hasSize(7);
+        target(fs.mkdir(tenant, deep + "/11/served"));
+    }
+
+    @Test
+    void subtreesWithLongPathsOfTheirOwnReturnInSeveralSteps() {
+        for (int i = 0; i < 7; i++) {
+            String deep = "own/" + i;
+            for (int level = 0; level < 198; level++, deep += "/d") {
+                target(fs.mkdir(fs.admin, deep));
+            }
+            target(fs.mkdir(fs.admin, deep));
+            target(fs.setxattr(fs.admin, deep, "ceph.dir.pin", "1"));
+        }
+        fs.pass(5);
+        assertThat(fs.rank(1).subtrees()).hasSize(7);
+
+        var snapshot = fs.admin.call(MdsOp.MKSNAP, RequestArgs.NONE, "/s", "", "");
+        while (fs.rank(1).subtrees().size() == 7) {
+            fs.simulation.step();
+        }
+
+        assertThat(fs.rank(1).subtrees()).isNotEmpty();
+        target(fs.await(snapshot));
+    }
+}

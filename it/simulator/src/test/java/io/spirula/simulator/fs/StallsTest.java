@@ -1,0 +1,151 @@
+package io.spirula.simulator.fs;
+
+import static io.spirula.simulator.fs.Tenants.target;
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.spirula.common.command.Json;
+import io.spirula.common.message.cephfs.CapBits;
+import io.spirula.common.message.cephfs.ClientReply;
+import io.spirula.common.message.cephfs.FileLayout;
+import io.spirula.common.message.cephfs.FilePath;
+import io.spirula.common.message.cephfs.MdsOp;
+import io.spirula.common.message.cephfs.RequestArgs;
+import io.spirula.common.types.Errno;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** Checks that a client cannot hold up snapshots and migrations for ever. */
+class StallsTest {
+    private static final int REVOKE_SECONDS = 300;
+
+    private final Tenants fs = new Tenants(Long.MAX_VALUE);
+    private final ModelClient tenant = fs.client("allow rw");
+    private final long own = target(fs.mkdir(fs.admin, "own")).ino();
+
+    @ParameterizedTest
+    @EnumSource(names = {"RENAME", "LINK"})
+    void filesThatArriveDuringASnapshotDoNotProlongIt(MdsOp op) {
+        long first = create("own/first");
+        create("second");
+        tenant.ignoresRevocations = true;
+        CompletableFuture<ClientReply> snapshot = snapshot();
+        fs.pass(5);
+        var arrival = tenant.call(op, RequestArgs.NONE, "own/second", "second", "");
+        fs.pass(5);
+
+        ClientCache.Node file = requireNonNull(tenant.cache.nodes.get(first));
+        file.seq =
+                requireNonNull(fs.session("client.allowrw").caps().get(first)).seq();
+        file.caps = CapBits.PIN;
+        tenant.cache.update(file);
+        fs.pass(5);
+
+        assertThat(snapshot).isCompletedWithValueMatching(reply -> reply.result() == 0);
+        assertThat(arrival).isCompletedWithValueMatching(reply -> reply.result() == 0);
+    }
+
+    @Test
+    void aSnapshotGivesUpOnAClientThatIsExcusedByAFailedOsd() {
+        create("own/f");
+        tenant.ignoresRevocations = true;
+        addFailedOsd();
+
+        CompletableFuture<ClientReply> snapshot = snapshot();
+        fs.pass(3 * REVOKE_SECONDS + 10);
+
+        assertThat(snapshot).isCompletedWithValueMatching(reply -> reply.result() == -Errno.ETIMEDOUT);
+        assertThat(tenant.isLost()).isFalse();
+    }
+
+    @Test
+    void aSubtreeIsServedAgainWhileAFailedOsdExcusesTheClientThatHoldsItsReturnUp() {
+        addFailedOsd();
+        pin("own");
+        fs.pass(5);
+        create("own/f");
+        tenant.ignoresRevocations = true;
+
+        CompletableFuture<ClientReply> snapshot = snapshot();
+        fs.pass(5);
+        var other = fs.client("allow rw").call(MdsOp.MKDIR, new RequestArgs.Make(0, 0), "own/d", "", "");
+        fs.pass(3 * REVOKE_SECONDS + 10);
+
+        assertThat(other).isCompletedWithValueMatching(reply -> reply.result() == 0);
+        assertThat(snapshot).isCompletedWithValueMatching(reply -> reply.result() == -Errno.ETIMEDOUT);
+        tenant.host.crash();
+        target(fs.await(snapshot()));
+    }
+
+    @Test
+    void aFailedOsdDoesNotExcuseAClientThatHoldsAnImportUp() {
+        create("own/f");
+        addFailedOsd();
+        pin("own");
+        while (fs.rank(1).subtrees().isEmpty()) {
+            fs.simulation.step();
+        }
+        tenant.ignoresRevocations = true;
+
+        fs.pass(REVOKE_SECONDS + 20);
+
+        assertThat(fs.rank(1).isMigrating()).isFalse();
+        assertThat(tenant.isLost()).isTrue();
+    }
+
+    @Test
+    void aRepeatedOpeningDoesNotHoldUpTheReturnOfOtherSubtrees() {
+        target(fs.mkdir(fs.admin, "other"));
+        pin("other");
+        pin("own");
+        fs.pass(5);
+        create("own/f");
+        tenant.ignoresRevocations = true;
+        ModelClient accomplice = fs.client("allow rw");
+        target(fs.setxattr(accomplice, "own", "user.k", "v"));
+        fs.pass(10); // The safe reply arrives.
+        accomplice.lastTid--;
+        var open = new RequestArgs.Open(RequestArgs.Open.READ_WRITE, 0, FileLayout.NONE, CapBits.FILE_SHARED);
+        var repeated = fs.start(accomplice, MdsOp.OPEN, open, FilePath.of(own, "f"), FilePath.NONE, "");
+        fs.pass(1);
+
+        var renamed = fs.admin.call(MdsOp.RENAME, RequestArgs.NONE, "new", "other", "");
+        fs.pass(REVOKE_SECONDS / 3);
+
+        assertThat(repeated).isNotDone();
+        assertThat(renamed).isCompletedWithValueMatching(reply -> reply.result() == 0);
+    }
+
+    /** Opens a new file for the tenant, who gives the bits on its directory back. */
+    private long create(String path) {
+        long ino = target(fs.call(tenant, MdsOp.CREATE, Tenants.WRITE, path)).ino();
+        fs.pass(10);
+        ClientCache.Node directory =
+                requireNonNull(tenant.cache.nodes.get(requireNonNull(tenant.cache.nodes.get(ino)).directory));
+        directory.caps = CapBits.PIN;
+        tenant.cache.update(directory);
+        fs.pass(1);
+        return ino;
+    }
+
+    private CompletableFuture<ClientReply> snapshot() {
+        return fs.start(fs.admin, MdsOp.MKSNAP, RequestArgs.NONE, FilePath.of(own, "/s"), FilePath.NONE, "");
+    }
+
+    private void pin(String directory) {
+        fs.fs.set("max_mds", "2");
+        fs.pass(20);
+        target(fs.setxattr(fs.admin, directory, "ceph.dir.pin", "1"));
+    }
+
+    /** Adds an OSD that is in and down, and that has no data. */
+    private void addFailedOsd() {
+        fs.fs.command(Json.object().put("prefix", "osd set").put("key", "noout"), "");
+        fs.fs.command(Json.object().put("prefix", "osd create"), "");
+        fs.fs.command(Json.object().put("prefix", "osd in").put("ids", List.of("1")), "");
+        fs.pass(10);
+    }
+}

@@ -1,0 +1,34 @@
+package io.spirula.simulator.run;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import java.util.Random;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/**
+ * Simulates S3 gateways on clusters with every nemesis. All responses must be linearizable, and at the end lists,
+ * counters and pools must agree with the objects that can be read. {@code it/simulator/simulate --gateways 3} runs more
+ * seeds.
+ */
+class GatewaySimulationTest {
+    private static final Settings SETTINGS =
+            Settings.DEFAULT.with("--gateways", "2").with("--strikes", "3").with("--osds", "3");
+
+    static List<Long> seeds() {
+        return List.of(1L, 2L, new Random().nextLong(1_000_000, Integer.MAX_VALUE));
+    }
+
+    @ParameterizedTest
+    @MethodSource("seeds")
+    void gatewaysLoseNothingAndLeaveNothingBehind(long seed) {
+        assertThat(SimulatorTest.run(seed, SETTINGS).operations()).isPositive();
+    }
+
+    @Test
+    void runsAreReproducible() {
+        assertThat(SimulatorTest.run(4, SETTINGS)).isEqualTo(SimulatorTest.run(4, SETTINGS));
+    }
+}

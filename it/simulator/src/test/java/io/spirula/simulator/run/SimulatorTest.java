@@ -1,0 +1,244 @@
+package io.spirula.simulator.run;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.spirula.simulator.SimulationFailure;
+import io.spirula.simulator.nemesis.Nemeses;
+import io.spirula.simulator.nemesis.Nemesis;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/**
+ * Simulates whole clusters with every nemesis. No acknowledged write may be lost, and all copies must be equal at the
+ * end. Runs fixed seeds and a few new ones; {@code it/simulator/simulate} runs thousands.
+ */
+class SimulatorTest {
+    private static final int FIXED_SEEDS = 16;
+    private static final int NEW_SEEDS = 4;
+
+    /** The number of seeds within which a regression test must reach its case. About one in six does, or more. */
+    private static final int SEARCHED_SEEDS = 80;
+
+    static List<Long> seeds() {
+        List<Long> seeds = new ArrayList<>();
+        for (long seed = 1; seed <= FIXED_SEEDS; seed++) {
+            seeds.add(seed);
+        }
+        new Random().longs(NEW_SEEDS, 1_000_000, Integer.MAX_VALUE).forEach(seeds::add);
+        return seeds;
+    }
+
+    @ParameterizedTest
+    @MethodSource("seeds")
+    void acknowledgedWritesSurviveEveryNemesis(long seed) {
+        assertThat(run(seed, Settings.DEFAULT).operations()).isPositive();
+    }
+
+    static List<Nemesis> nemeses() {
+        return Nemeses.ALL;
+    }
+
+    /** Combines each nemesis with one that crashes OSDs. Two runs with the same seed must have the same events. */
+    @ParameterizedTest
+    @MethodSource("nemeses")
+    void runsWithEachNemesisAreReproducible(Nemesis nemesis) {
+        Settings settings = Settings.DEFAULT
+                .with("--nemeses", nemesis.name() + ",crash-osd")
+                .with("--strikes", "4")
+                .with("--osds", "4")
+                .with("--monitors", "3");
+        long seed = 1;
+        Run.Summary first = run(seed, settings);
+        while (!first.strikes().containsKey(nemesis.name())) {
+            first = run(++seed, settings);
+        }
+        assertThat(run(seed, settings)).isEqualTo(first);
+        assertThat(run(seed + 1, settings).traceHash()).isNotEqualTo(first.traceHash());
+    }
+
+    /** Uses small clusters, in which power failures once caused a loss of data. */
+    @Test
+    void powerFailuresLoseNothing() {
+        Settings settings = settings("--calls 0 --watchers 0 --nemeses crash-everything,crash-osd,crash-at-write");
+        assertThat(LongStream.of(1008, 1028, 1192, 1210)
+                        .mapToObj(seed -> run(seed, settings).strikes())
+                        .toList())
+                .anyMatch(strikes -> strikes.containsKey("crash-everything"));
+    }
+
+    /** Such a write was queued behind the client's next write. */
+    @Test
+    void aWriteThatWaitsForALockAndThenForRecoveryKeepsItsPlace() {
+        runUntilLogged(
+                "has got its lock, and waits for recovery",
+                1,
+                "--watchers 0 --snapshots 0 --strikes 14 --erasure 0 --osds 3 --objects 2 --nemeses rot-block");
+    }
+
+    /** The client never repeated such a write, because the OSD map never marked the OSD as full. */
+    @Test
+    void aWriteThatAFullStoreDroppedIsRepeated() {
+        runUntilLogged(
+                "drops a write for lack of space",
+                2,
+                "--watchers 0 --snapshots 0 --strikes 8 --monitors 1 --nemeses fill-disk,flags");
+    }
+
+    /** A backfill target took the primary's estimated number of objects, as after a split, for an exact one. */
+    @Test
+    void estimatedStatisticsAreCountedAfterABackfill() {
+        runUntilLogged(
+                "takes estimated statistics",
+                6,
+                "--watchers 0 --snapshots 0 --events 0 --strikes 12 --erasure 0 --osds 5 --nemeses pg-num,out-osd");
+    }
+
+    /** After a restart, an OSD processed maps from before the creation of some pools, and removed these pools' PGs. */
+    @Test
+    void pgsOfPoolsCreatedLateSurviveAPowerFailure() {
+        runUntilLogged(
+                "which is older than its pool",
+                1,
+                "--watchers 3 --snapshots 0 --strikes 8 --nemeses pools,crash-everything,mark-down");
+    }
+
+    /** A write waited for an OSD that did not belong to its PG. */
+    @Test
+    void writesWaitForMembersOnly() {
+        runUntilLogged(
+                "which delays no write",
+                8,
+                "--watchers 0 --snapshots 0 --events 0 --strikes 12 --erasure 0 --osds 5 --nemeses pg-num,out-osd");
+    }
+
+    /** Such a write was dropped. The client's next write was executed before the repetition. */
+    @Test
+    void aWriteThatArrivesDuringAPauseKeepsItsPlace() {
+        runUntilLogged(
+                "did not know of the pause",
+                3,
+                "--watchers 0 --snapshots 0 --events 0 --strikes 20 --erasure 0 --osds 3 --nemeses flags,slow-network");
+    }
+
+    /**
+     * A delayed ping was answered in an interval that the client did not know yet, as if the watch had been lost. In
+     * addition, a watcher that reconnected over the same connection was notified twice.
+     */
+    @Test
+    void watchesAreNotLostWithoutCause() {
+        runUntilLogged(
+                "reconnects over the connection",
+                1,
+                "--watchers 3 --snapshots 0 --strikes 8 --nemeses pools,crash-everything,mark-down");
+    }
+
+    /**
+     * A member got a shard by backfill, with a write that it then had to undo. It removed the shard, and the primary
+     * reported the PG as clean.
+     */
+    @Test
+    void aShardThatAMemberMissesAfterItsActivationIsRecovered() {
+        runUntilLogged(
+                "which shards it misses",
+                1,
+                "--watchers 0 --snapshots 0 --strikes 8 --erasure 1 --nemeses take-turns,crash-at-write,out-osd");
+    }
+
+    /** A rollback on such a record failed with EIO, or ended the OSD. */
+    @Test
+    void aWriteWaitsForTheRepairOfThePrimarysRecord() {
+        runUntilLogged(
+                "damaged on the primary",
+                3,
+                "--watchers 0 --events 0 --snapshots 2 --strikes 14 --erasure 1 --objects 2 --data-shards 2 --nemeses rot-record");
+    }
+
+    /**
+     * Repeats runs that once failed. They are ordinary runs by now, because each change of a daemon changes the events
+     * of a seed. ActingChoiceTest has the case of seed 131217, and ScrubTest that of seed 304641.
+     */
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+        11      | --calls 0 --watchers 0 --nemeses pools,crash-everything
+        28      | --calls 0 --watchers 0 --nemeses pools,crash-everything
+        2       | --calls 0 --watchers 3
+        14      | --calls 0 --watchers 3
+        70742   | --calls 0
+        793169  | --calls 0
+        131217  | --osds 3 --monitors 1 --clients 4 --objects 3 --operations 71 --only 1,2,3,4,6
+        303832  | --osds 5 --monitors 1 --clients 3 --objects 2 --operations 43 --only 1,2,3,4
+        304641  | --osds 3 --monitors 3 --clients 4 --objects 3 --operations 69 --only 1,2,3,4,5,6,7,8,9,10
+        401767  | --osds 3 --monitors 1 --clients 2 --objects 2 --operations 4 --only 1,2,3
+        738499  | --osds 5 --monitors 1 --clients 2 --objects 1 --operations 1 --only 1,2,10,11
+        2613266 | --calls 0 --data-shards 2
+        2614919 | --calls 0 --data-shards 2
+        2634033 | --data-shards 2
+        2801041 | ''
+        """)
+    void seedsThatOnceFailedPass(long seed, String options) {
+        run(seed, settings(options + (options.contains("--only") ? " --watchers 0 --hasty 0 --calls 0" : "")));
+    }
+
+    /**
+     * Runs seeds until a daemon logs a line, which shows that the run has reached a rare case. All these runs must
+     * pass. One fixed seed would stop reaching its case unnoticed.
+     *
+     * @param firstSeed a seed that reached the case when the test was written
+     */
+    private static void runUntilLogged(String line, long firstSeed, String options) {
+        boolean isReached = LongStream.range(firstSeed, firstSeed + SEARCHED_SEEDS)
+                .anyMatch(seed -> LoggedLines.during(() -> run(seed, settings(options))).stream()
+                        .anyMatch(logged -> logged.contains(line)));
+        assertThat(isReached).as("a run with '%s' logs '%s'", options, line).isTrue();
+    }
+
+    private static Settings settings(String options) {
+        Settings settings = Settings.DEFAULT;
+        String[] words = options.split(" ");
+        for (int i = 0; i + 1 < words.length; i += 2) {
+            settings = settings.with(words[i], words[i + 1]);
+        }
+        return settings;
+    }
+
+    static List<Code> codes() {
+        return Code.OTHERS;
+    }
+
+    @ParameterizedTest
+    @MethodSource("codes")
+    void otherCodesSurviveStaleAndTornShards(Code code) {
+        Settings settings = Settings.DEFAULT
+                .with("--erasure", 1)
+                .with("--plugin", code.plugin().number())
+                .with("--data-shards", code.dataShards())
+                .with("--coding-shards", code.codingShards())
+                .with("--strikes", 3)
+                .with("--nemeses", "stale-shard,torn-shard");
+        run(1 + Code.OTHERS.indexOf(code), settings);
+    }
+
+    static Run.Summary run(long seed, Settings settings) {
+        try {
+            return Run.of(seed, settings);
+        } catch (SimulationFailure e) {
+            throw new AssertionError(
+                    "seed " + seed + ": " + e.getMessage() + "\nreplay: " + Simulate.replay(seed, settings), e);
+        }
+    }
+
+    /** Repeats runs or runs many without the script: {@code -Dsimulate="--seed 1 --runs 1000"}. */
+    @Test
+    @EnabledIfSystemProperty(named = "simulate", matches = ".+")
+    void theRunsAskedFor() {
+        assertThat(Simulate.run(List.of(System.getProperty("simulate", "").split(" "))))
+                .isZero();
+    }
+}

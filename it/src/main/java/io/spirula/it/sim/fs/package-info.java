@@ -1,4 +1,0 @@
-/**
- * The simulation of a file system: real metadata servers, model clients, faults, and the checks of what clients see.
- */
-package io.spirula.it.sim.fs;

@@ -1,5 +1,0 @@
-/**
- * The faults of a simulated cluster, all of which are listed in {@link io.spirula.it.sim.nemesis.Nemeses}. Uses the
- * cluster and its operator's commands, and nothing of the workload.
- */
-package io.spirula.it.sim.nemesis;

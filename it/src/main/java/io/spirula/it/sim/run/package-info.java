@@ -1,5 +1,0 @@
-/**
- * Runs of the simulator: the plan of a seed, the run itself, series of runs, and the reduction of a failing run.
- * {@link io.spirula.it.sim.run.Simulate} is the program.
- */
-package io.spirula.it.sim.run;

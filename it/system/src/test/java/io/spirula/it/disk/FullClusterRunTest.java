@@ -1,0 +1,47 @@
+package io.spirula.it.disk;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.spirula.it.interop.Shell;
+import io.spirula.it.interop.StockCeph;
+import io.spirula.it.interop.VstartCluster;
+import io.spirula.it.tier.SystemTier;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Runs one round of {@code it/longrun/full-cluster}. Requires root to mount small file systems. */
+@SystemTier
+class FullClusterRunTest {
+    private static final String MODULES = "/usr/lib/python3/dist-packages/";
+
+    @Test
+    void aClusterThatIsFilledAtFullSpeedKeepsRunningAndCanBeEmptied(@TempDir Path temp) {
+        StockCeph.require();
+        StockCeph.require(
+                List.of(MODULES + "boto3", MODULES + "cephfs-2.0.0.egg-info"), "python3-boto3 python3-cephfs");
+        Shell shell =
+                new Shell(Map.of("SPIRULA_HOME", VstartCluster.BIN.resolve("..").toString()));
+        Assumptions.assumeTrue(
+                shell.run("id", "-u").out().equals("0\n") && Files.exists(Path.of("/dev/loop-control")),
+                "only root can mount a file system");
+
+        Shell.Result run = shell.run(
+                List.of(
+                        "./full-cluster",
+                        "--rounds",
+                        "1",
+                        "--only",
+                        "large,omaps,s3",
+                        "--dir",
+                        temp.resolve("run").toString()),
+                Duration.ofMinutes(20));
+
+        assertThat(run.ok().out()).contains("no daemon has ended");
+    }
+}

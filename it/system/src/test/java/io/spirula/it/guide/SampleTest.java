@@ -1,0 +1,100 @@
+package io.spirula.it.guide;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Builds the sample project as its users do: with Maven and Spirula's artifacts in a local repository. */
+class SampleTest {
+    private static final Path ROOT = Path.of("../..").toAbsolutePath().normalize();
+    private static final String VERSION = "0.1.0-SNAPSHOT";
+
+    @TempDir
+    Path temp;
+
+    @Test
+    void theNotesCompileAndTheirTestPasses() throws Exception {
+        Path repository = repository();
+        Path log = temp.resolve("log");
+        ProcessBuilder maven = new ProcessBuilder(
+                        Path.of(System.getProperty("maven.home", "/usr"), "bin/mvn")
+                                .toString(),
+                        "-B",
+                        "-o",
+                        "-Dmaven.repo.local=" + repository,
+                        "-f",
+                        ROOT.resolve("samples/notes").toString(),
+                        "test")
+                .redirectErrorStream(true)
+                .redirectOutput(log.toFile());
+        maven.environment().put("JAVA_HOME", System.getProperty("java.home"));
+        Process process = maven.start();
+        try {
+            assertThat(process.waitFor(5, TimeUnit.MINUTES)).isTrue();
+            String said = Files.readString(log);
+            assertThat(process.exitValue()).as(said).isZero();
+            assertThat(said).contains("Tests run: 1, Failures: 0");
+        } finally {
+            process.destroyForcibly();
+        }
+    }
+
+    /** Creates a repository with links to everything that this build has downloaded, and with its own artifacts. */
+    private Path repository() throws IOException {
+        Path known = Path.of(System.getProperty(
+                "maven.repo.local",
+                Path.of(System.getProperty("user.home"), ".m2/repository").toString()));
+        Path repository = Path.of("target/repository").toAbsolutePath();
+        link(known, repository, "io");
+        link(known.resolve("io"), repository.resolve("io"), "spirula");
+        install(repository, "spirula", ROOT);
+        for (String module : List.of(
+                "bom",
+                "crush",
+                "erasure",
+                "common/core",
+                "common/server",
+                "librados",
+                "mgr",
+                "mon",
+                "mds",
+                "osd",
+                "rgw",
+                "testing")) {
+            install(repository, "spirula-" + module.replace('/', '-'), ROOT.resolve(module));
+        }
+        return repository;
+    }
+
+    private static void link(Path from, Path to, String except) throws IOException {
+        Files.createDirectories(to);
+        try (Stream<Path> entries = Files.list(from)) {
+            for (Path entry : entries.toList()) {
+                Path link = to.resolve(entry.getFileName());
+                if (!entry.endsWith(except) && !Files.exists(link)) {
+                    Files.createSymbolicLink(link, entry);
+                }
+            }
+        }
+    }
+
+    private static void install(Path repository, String artifact, Path module) throws IOException {
+        Path folder = Files.createDirectories(
+                repository.resolve("io/spirula").resolve(artifact).resolve(VERSION));
+        String name = artifact + "-" + VERSION;
+        Files.copy(module.resolve("pom.xml"), folder.resolve(name + ".pom"), StandardCopyOption.REPLACE_EXISTING);
+        if (Files.exists(module.resolve("src"))) {
+            Path jar = module.resolve("target").resolve(name + ".jar");
+            assertThat(jar).as("build it with mvn -DskipTests package").exists();
+            Files.copy(jar, folder.resolve(jar.getFileName()), StandardCopyOption.REPLACE_EXISTING);
+        }
+    }
+}

@@ -1,0 +1,151 @@
+package io.spirula.it.hosts;
+
+import io.spirula.it.interop.Await;
+import io.spirula.it.interop.Shell;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Assumptions;
+
+/** Hosts 1 to n with the current Debian package, made by {@code it/system/hosts/lab}. Host N is hN at 10.99.0.N. */
+final class HostLab implements AutoCloseable {
+    static final Path PACKAGES = Path.of("../../tools/target").toAbsolutePath().normalize();
+
+    private static final String PROGRAM = Path.of("hosts/lab").toAbsolutePath().toString();
+
+    private static final String PLAYBOOK =
+            Path.of("../../tools/ansible/site.yml").toAbsolutePath().toString();
+
+    private final Shell shell = new Shell(Map.of());
+    private final String folder = Path.of("target/hosts").toAbsolutePath().toString();
+    private final Path packageFile;
+    /** Locked while the lab is open: all tests use the same hosts, so a test in another JVM waits for its turn. */
+    private final FileChannel turn;
+
+    private HostLab(Path packageFile) throws IOException {
+        this.packageFile = packageFile;
+        turn = FileChannel.open(Path.of(folder + ".lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+        turn.lock();
+    }
+
+    /** Skips the test if there is no package, or this machine can't run such hosts. Fails instead if CI=true. */
+    static HostLab require() throws IOException {
+        Path found = null;
+        try (Stream<Path> files = Files.list(PACKAGES)) {
+            found = files.filter(f -> f.toString().endsWith(".deb")).findFirst().orElse(null);
+        } catch (IOException e) {
+            // The same as no package.
+        }
+        Shell shell = new Shell(Map.of());
+        String missing = found == null
+                ? "no Debian package: build with -Dspirula.packages=true"
+                : shell.run("sh", "-c", "[ $(id -u) = 0 ] && which debootstrap systemd-nspawn ip ansible-playbook ssh")
+                                        .code()
+                                != 0
+                        ? "hosts need root, debootstrap, systemd-container, iproute2, ansible-core and openssh-client"
+                        : "";
+        if (found == null || !missing.isEmpty()) {
+            if ("true".equals(System.getenv("CI"))) {
+                throw new AssertionError(missing);
+            }
+            System.out.println("SKIPPED: " + missing);
+            Assumptions.abort(missing);
+            throw new IllegalStateException(missing);
+        }
+        HostLab lab = new HostLab(found);
+        try {
+            lab.lab("root").ok();
+            lab.lab("destroy").ok(); // Hosts of a test that was killed.
+            return lab;
+        } catch (AssertionError e) {
+            lab.turn.close();
+            throw e;
+        }
+    }
+
+    Shell.Result lab(String... words) {
+        List<String> command = new ArrayList<>(List.of(PROGRAM, folder));
+        command.addAll(List.of(words));
+        return shell.run(command);
+    }
+
+    /** Starts hosts, and installs the package on them. */
+    void start(int count) {
+        IntStream.rangeClosed(1, count).parallel().mapToObj(Integer::toString).forEach(host -> {
+            lab("start", host).ok();
+            lab("copy", host, packageFile.toString(), "/root/spirula.deb").ok();
+            lab("run", host, "dpkg", "--install", "/root/spirula.deb").ok();
+        });
+    }
+
+    /** Runs the project's playbook from this machine. Returns its output, which ends with its exit code. */
+    String playbook(Path inventory, String... options) {
+        Path output = inventory.resolveSibling("output");
+        List<String> command = new ArrayList<>(List.of(
+                "sh", "-c", """
+                output=$1; shift; : > "$output"
+                export LC_ALL=C.UTF-8 ANSIBLE_PIPELINING=1 ANSIBLE_HOST_KEY_CHECKING=0 ANSIBLE_HOME="$output.home"
+                export ANSIBLE_SSH_ARGS='-o UserKnownHostsFile=/dev/null -o ControlMaster=auto -o ControlPersist=20s'
+                ("$@"; echo "exit code $?") < /dev/null > "$output" 2>&1 &
+                """, "sh", output.toString(), PROGRAM, folder, "client", "ansible-playbook", PLAYBOOK));
+        command.addAll(List.of("-i", inventory.toString(), "--private-key", folder + "/root/root/.ssh/id_ed25519"));
+        command.addAll(List.of("-u", "root", "-e", "spirula_package=" + packageFile));
+        command.addAll(List.of(options));
+        shell.run(command).ok();
+        return Await.that(
+                "the playbook ends",
+                Duration.ofMinutes(10),
+                () -> shell.run("cat", output.toString()).out(),
+                text -> text.contains("exit code "));
+    }
+
+    /** Runs a shell command on a host. */
+    Shell.Result run(int host, String command) {
+        return lab("run", Integer.toString(host), "sh", "-c", command);
+    }
+
+    /** Starts a shell command on a host, whose output is appended to a file there. */
+    void startInBackground(int host, String command, String output) {
+        run(host, "(" + command + "; echo code $?) > " + output + " 2>&1 &").ok();
+    }
+
+    /** Copies the package with a higher version to a host. */
+    void copyNextVersion(int host, String version, String target) {
+        String script = """
+            set -e
+            work=$(mktemp -d)
+            trap 'rm -rf "$work"' EXIT
+            dpkg-deb --raw-extract "$1" "$work/package"
+            sed -i "s/^Version: .*/Version: $2/" "$work/package/DEBIAN/control"
+            dpkg-deb --root-owner-group -Znone --build "$work/package" "$work/next.deb"
+            "$3" "$4" copy "$5" "$work/next.deb" "$6"
+            """;
+        shell.run(
+                        "sh",
+                        "-c",
+                        script,
+                        "sh",
+                        packageFile.toString(),
+                        version,
+                        PROGRAM,
+                        folder,
+                        Integer.toString(host),
+                        target)
+                .ok();
+    }
+
+    @Override
+    public void close() throws IOException {
+        try (turn) {
+            lab("destroy").ok();
+        }
+    }
+}

@@ -1,0 +1,163 @@
+package io.spirula.it.interop;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.spirula.common.encoding.Bytes;
+import io.spirula.it.tier.SystemTier;
+import io.spirula.librados.HeldLock;
+import io.spirula.librados.IoCtx;
+import io.spirula.librados.LockRequest;
+import io.spirula.librados.Rados;
+import io.spirula.librados.StripeLayout;
+import io.spirula.librados.Striper;
+import io.spirula.testing.InProcessCluster;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Tests striped objects that Spirula's client and the command {@code rados --striper} write, read and change in turn.
+ */
+@SystemTier
+class StriperTest {
+    private static final int KIB = 1 << 10;
+
+    @TempDir
+    static Path temp;
+
+    private static InProcessCluster cluster;
+    private static Rados rados;
+    private static Path conf;
+
+    @BeforeAll
+    static void start() {
+        StockCeph.require();
+        cluster = InProcessCluster.builder().osds(1).start();
+        conf = cluster.writeConf(temp);
+        rados = cluster.connect();
+    }
+
+    @AfterAll
+    static void stop() {
+        if (cluster != null) {
+            rados.close();
+            cluster.close();
+        }
+    }
+
+    private static IoCtx newPool(String name) {
+        rados.createPool(name);
+        return rados.ioCtx(name);
+    }
+
+    private static Shell.Result stock(String pool, String... arguments) {
+        List<String> command =
+                new ArrayList<>(List.of("/usr/bin/rados", "-c", conf.toString(), "-p", pool, "--striper"));
+        command.addAll(List.of(arguments));
+        return new Shell(Map.of()).run(command);
+    }
+
+    private static byte[] stockReads(String pool, String object) throws IOException {
+        Path file = temp.resolve("read-" + pool);
+        stock(pool, "get", object, file.toString()).ok();
+        return Files.readAllBytes(file);
+    }
+
+    private static void stockWrites(String pool, String object, byte[] data) throws IOException {
+        Path file = Files.write(temp.resolve("written-" + pool), data);
+        stock(pool, "put", object, file.toString()).ok();
+    }
+
+    private static byte[] random(int size) {
+        byte[] data = new byte[size];
+        new Random(size).nextBytes(data);
+        return data;
+    }
+
+    private static byte[] readAll(Striper striper, Bytes object) {
+        return striper.read(object, 0, Integer.MAX_VALUE).toArray();
+    }
+
+    @Test
+    void ourClientReadsTruncatesAndRemovesWhatStockWrote() throws IOException {
+        IoCtx io = newPool("theirs");
+        Striper striper = io.striper();
+        Bytes object = Bytes.of("film");
+        byte[] data = random(9_000 * KIB + 1);
+        stockWrites("theirs", "film", data);
+        assertThat(striper.size(object)).isEqualTo(data.length);
+        assertThat(readAll(striper, object)).isEqualTo(data);
+        assertThat(striper.read(object, 4_000 * KIB, 200 * KIB).toArray())
+                .isEqualTo(Arrays.copyOfRange(data, 4_000 * KIB, 4_200 * KIB));
+        assertThat(striper.objects()).containsExactly(object);
+
+        striper.truncate(object, 5_000 * KIB);
+        striper.truncate(object, 6_000 * KIB);
+        assertThat(stockReads("theirs", "film"))
+                .isEqualTo(Arrays.copyOf(Arrays.copyOf(data, 5_000 * KIB), 6_000 * KIB));
+        striper.remove(object);
+        assertThat(io.objects()).isEmpty();
+        assertThatThrownBy(() -> readAll(striper, object)).hasMessageStartingWith("ENOENT");
+        assertThat(io.objects()).isEmpty();
+    }
+
+    @Test
+    void stockReadsTruncatesAndRemovesWhatOurClientWrote() throws IOException {
+        IoCtx io = newPool("ours");
+        Striper striper = io.striper(new StripeLayout(64 * KIB, 3, 128 * KIB));
+        Bytes object = Bytes.of("film");
+        byte[] data = random(1_000 * KIB + 1);
+        striper.write(object, 500 * KIB, Bytes.of("hole before this"));
+        striper.write(object, 0, Bytes.wrap(Arrays.copyOf(data, 100 * KIB)));
+        byte[] expected = Arrays.copyOf(Arrays.copyOf(data, 100 * KIB), 500 * KIB + 16);
+        System.arraycopy(Bytes.of("hole before this").toArray(), 0, expected, 500 * KIB, 16);
+        assertThat(readAll(striper, object)).isEqualTo(expected);
+        assertThat(stockReads("ours", "film")).isEqualTo(expected);
+
+        striper.write(object, 0, Bytes.wrap(data));
+        assertThat(stockReads("ours", "film")).isEqualTo(data);
+        assertThat(stock("ours", "ls").ok().out()).isEqualTo("film\n");
+        stock("ours", "truncate", "film", String.valueOf(300 * KIB)).ok();
+        assertThat(readAll(striper, object)).isEqualTo(Arrays.copyOf(data, 300 * KIB));
+        byte[] other = random(700 * KIB);
+        stockWrites("ours", "film", other);
+        assertThat(readAll(striper, object)).isEqualTo(other);
+        striper.truncate(object, 0);
+        assertThat(io.objects()).hasSize(1);
+        stock("ours", "rm", "film").ok();
+        assertThat(io.objects()).isEmpty();
+    }
+
+    @Test
+    void truncationAndRemovalExcludeReadsAndWrites() {
+        IoCtx io = newPool("locked");
+        Striper striper = io.striper();
+        Bytes object = Bytes.of("film");
+        striper.write(object, 0, Bytes.of("data"));
+        Bytes first = Bytes.of("film.0000000000000000");
+        LockRequest lock = LockRequest.of("striper.lock");
+        try (HeldLock removal = io.holdExclusive(first, lock)) {
+            assertThat(stock("locked", "get", "film", "-").code()).isNotZero();
+            assertThatThrownBy(() -> striper.read(object, 0, 4)).hasMessageStartingWith("EBUSY");
+            assertThatThrownBy(() -> striper.write(object, 0, Bytes.of("new"))).hasMessageStartingWith("EBUSY");
+            removal.check();
+        }
+        try (HeldLock read = io.holdShared(first, lock.withTag("Tag"))) {
+            assertThat(striper.read(object, 0, 4)).isEqualTo(Bytes.of("data"));
+            assertThat(stock("locked", "truncate", "film", "1").code()).isNotZero();
+            assertThatThrownBy(() -> striper.remove(object)).hasMessageStartingWith("EBUSY");
+            read.check();
+        }
+        striper.remove(object);
+    }
+}

@@ -1,0 +1,117 @@
+package io.spirula.it.interop;
+
+import io.spirula.testing.FreePorts;
+import io.spirula.tools.vstart.Folders;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Runs a Spirula cluster with separate processes, created by the distribution's vstart. Closing it deletes the cluster.
+ */
+public final class VstartCluster implements AutoCloseable {
+    public static final Path BIN =
+            Path.of("../../tools/target/spirula/bin").toAbsolutePath().normalize();
+
+    private static final int MOST_MONITORS = 5;
+    private static final int DAEMON_PORTS = 64;
+
+    private final Path folder;
+    private final Shell shell;
+    private final String daemonOptions;
+    /** If another cluster took the port of a killed OSD, no refused connection would show that the OSD has ended. */
+    private final int firstDaemonPort = FreePorts.row(DAEMON_PORTS);
+
+    private VstartCluster(Path folder, String daemonOptions) {
+        this.daemonOptions = daemonOptions;
+        this.folder = folder;
+        this.shell = new Shell(Map.of("CEPH_CONF", folder.resolve("ceph.conf").toString()));
+    }
+
+    public static VstartCluster start(String... options) throws IOException {
+        return startWith("", options);
+    }
+
+    /** Starts a cluster whose daemons get further options, as in CEPH_ARGS. */
+    public static VstartCluster startWith(String daemonOptions, String... options) throws IOException {
+        if (!Files.isExecutable(BIN.resolve("vstart"))) {
+            throw new AssertionError("no distribution at " + BIN + ": build it with mvn -DskipTests package");
+        }
+        VstartCluster cluster =
+                new VstartCluster(Files.createTempDirectory("spirula-it").resolve("cluster"), daemonOptions);
+        try {
+            List<String> words = new ArrayList<>(List.of("start"));
+            words.addAll(List.of(options));
+            if (!words.contains("--port")) {
+                words.addAll(List.of("--port", Integer.toString(FreePorts.row(MOST_MONITORS))));
+            }
+            cluster.vstart(words.toArray(String[]::new));
+            return cluster;
+        } catch (AssertionError e) {
+            cluster.close();
+            throw e;
+        }
+    }
+
+    /**
+     * Runs {@code vstart WORDS --dir D}, which must succeed. The OSDs treat their disk as a solid-state disk, whatever
+     * this host has, so that their device class is the same everywhere.
+     */
+    public Shell.Result vstart(String... words) {
+        List<String> command = new ArrayList<>(List.of(BIN.resolve("vstart").toString()));
+        command.addAll(List.of(words));
+        command.addAll(List.of("--dir", folder.toString()));
+        String options = "--osd_class=ssd --ms_bind_port_min=%d --ms_bind_port_max=%d"
+                .formatted(firstDaemonPort, firstDaemonPort + DAEMON_PORTS - 1);
+        return new Shell(Map.of("CEPH_ARGS", (options + " " + daemonOptions).strip()))
+                .run(command)
+                .ok();
+    }
+
+    public Path folder() {
+        return folder;
+    }
+
+    public Path conf() {
+        return folder.resolve("ceph.conf");
+    }
+
+    /** Returns a shell whose programs use this cluster through CEPH_CONF. */
+    public Shell shell() {
+        return shell;
+    }
+
+    /** Kills daemons, like a power failure. */
+    public void kill(String... daemons) throws IOException {
+        for (String daemon : daemons) {
+            DaemonProcess.of(folder, daemon).kill();
+        }
+    }
+
+    /** Sends a signal such as STOP or CONT to a daemon. */
+    void signal(String daemon, String signal) throws IOException {
+        shell.run("kill", "-" + signal, pid(daemon)).ok();
+    }
+
+    public String pid(String daemon) throws IOException {
+        return Long.toString(DaemonProcess.of(folder, daemon).pid());
+    }
+
+    @Override
+    public void close() {
+        if (Files.exists(folder.resolve("ceph.conf"))) {
+            new Shell(Map.of()).run(BIN.resolve("vstart").toString(), "destroy", "--dir", folder.toString());
+        }
+        try {
+            if (!Files.exists(folder.resolve("ceph.conf"))) {
+                Folders.delete(folder);
+                Files.delete(folder.getParent());
+            }
+        } catch (IOException e) {
+            throw new AssertionError(e);
+        }
+    }
+}

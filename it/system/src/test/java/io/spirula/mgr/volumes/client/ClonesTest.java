@@ -1,0 +1,462 @@
+package io.spirula.mgr.volumes.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.spirula.common.auth.AuthSettings;
+import io.spirula.common.command.CommandCall;
+import io.spirula.common.command.Json;
+import io.spirula.common.command.Outcome;
+import io.spirula.common.command.Refusal;
+import io.spirula.common.config.CephConf;
+import io.spirula.common.config.Config;
+import io.spirula.common.config.GlobalConf;
+import io.spirula.common.config.SystemNames;
+import io.spirula.common.encoding.Bytes;
+import io.spirula.common.env.Clock;
+import io.spirula.common.maps.fs.FsMap;
+import io.spirula.common.message.cephfs.FilePath;
+import io.spirula.common.message.cephfs.MdsOp;
+import io.spirula.common.message.cephfs.Ownership;
+import io.spirula.common.message.cephfs.RequestArgs;
+import io.spirula.common.monclient.InitialMonitors;
+import io.spirula.common.msgr.MessageRegistry;
+import io.spirula.common.msgr.netty.NettyMessenger;
+import io.spirula.common.msgr.netty.NettyReactor;
+import io.spirula.common.types.EntityAddr;
+import io.spirula.common.types.EntityName;
+import io.spirula.common.types.EntityType;
+import io.spirula.common.types.Errno;
+import io.spirula.librados.IoCtx;
+import io.spirula.librados.Rados;
+import io.spirula.librados.RadosException;
+import io.spirula.librados.RadosInternals;
+import io.spirula.librados.WriteOperation;
+import io.spirula.mds.daemon.MdsDaemon;
+import io.spirula.mds.state.Inode;
+import io.spirula.mds.store.OmapTable;
+import io.spirula.mgr.volumes.Subvolumes;
+import io.spirula.testing.InProcessCluster;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.ObjLongConsumer;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInfo;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Copies clones step by step in a cluster within this process. The package gives it the manager's client of files. */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class ClonesTest {
+    private static final int MIB = 1 << 20;
+    private static final int SLICES_MAX = 100;
+
+    /** A clock that is a second later at each look, so that a slice of the manager's work is a single step. */
+    private static final class HastyClock implements Clock {
+        final AtomicLong nanos = new AtomicLong();
+
+        @Override
+        public Instant now() {
+            return Instant.EPOCH;
+        }
+
+        @Override
+        public long nanoTime() {
+            return nanos.addAndGet(Duration.ofSeconds(1).toNanos());
+        }
+    }
+
+    private final HastyClock clock = new HastyClock();
+    private final List<Rados> connections = new CopyOnWriteArrayList<>();
+    private volatile boolean osdsAnswer;
+    private InProcessCluster cluster;
+    private NettyReactor reactor;
+    private MdsDaemon daemon;
+    private Config config;
+    private MdsClient client;
+    private Subvolumes.Volume volume;
+    private MdsSubvolumes manager;
+
+    /** The group of the current test. It has the subvolume {@code source}. */
+    private String group;
+
+    @BeforeAll
+    void startCluster(@TempDir Path folder) throws IOException {
+        cluster = InProcessCluster.builder().osds(1).poolPlacementGroups(1).start();
+        config = Config.of(EntityName.client("admin"), CephConf.load(cluster.writeConf(folder)));
+        Path keyring = folder.resolve("mds.keyring");
+        try (Rados rados = cluster.connect()) {
+            rados.createPool("meta");
+            rados.createPool("data");
+            rados.monCommand(json("fs new", "fs_name", "a", "metadata", "meta", "data", "data"))
+                    .orThrow();
+            String create = """
+                    {"prefix": "auth get-or-create", "entity": "mds.a",
+                     "caps": ["mds", "allow", "mon", "allow profile mds", "osd", "allow rwx"]}""";
+            Files.writeString(
+                    keyring, rados.monCommand(create).orThrow().output().utf8());
+        }
+        startDaemon(config.as(EntityName.parse("mds.a")).with(Map.of("keyring", keyring.toString())));
+        try (MdsClient maps = MdsClient.connect(config, FsMap.NONE)) {
+            volume = new Subvolumes.Volume(maps.map().idOf("a"), Map.of(), List.of());
+        }
+        client = MdsClient.connect(config, volume.id());
+    }
+
+    private void startDaemon(Config own) {
+        var random = new Random(1);
+        reactor = NettyReactor.start("mds");
+        var env = new MdsDaemon.Env(
+                own,
+                Long.MAX_VALUE,
+                reactor,
+                random,
+                NettyMessenger.factory(reactor, random, MessageRegistry.CLIENTS),
+                EntityAddr.msgr2("127.0.0.1", 0, 0),
+                InitialMonitors.find(own, new SystemNames(Duration.ofSeconds(30))),
+                AuthSettings.configured(EntityType.MDS, own),
+                RadosInternals.keyring(own),
+                List.of(),
+                Map.of(),
+                why -> {});
+        daemon = await(CompletableFuture.supplyAsync(() -> new MdsDaemon(env), reactor));
+        reactor.execute(daemon::start);
+    }
+
+    @AfterAll
+    void stopCluster() {
+        client.close();
+        CompletableFuture<Boolean> stopped = new CompletableFuture<>();
+        reactor.execute(() -> daemon.stop(() -> stopped.complete(true)));
+        await(stopped);
+        reactor.close();
+        cluster.close();
+    }
+
+    @BeforeEach
+    void createSource(TestInfo test) {
+        connections.clear();
+        osdsAnswer = true;
+        manager = newManager();
+        group = test.getTestMethod().orElseThrow().getName();
+        run("fs subvolumegroup create");
+        run("fs subvolume create", "sub_name", "source");
+    }
+
+    @AfterEach
+    void stopManager() {
+        manager.close();
+    }
+
+    @Test
+    void theClientOfFilesEncryptsIfTheMonitorsTellItTo() {
+        try (Rados rados = cluster.connect()) {
+            rados.monCommand(json("config set", "who", "client", "name", "ms_client_mode", "value", "secure"))
+                    .orThrow();
+            try (MdsClient later = MdsClient.connect(config, volume.id())) {
+                assertThat(later.config().get(GlobalConf.MS_CLIENT_MODE)).isEqualTo("secure");
+            }
+            rados.monCommand(json("config rm", "who", "client", "name", "ms_client_mode"))
+                    .orThrow();
+        }
+    }
+
+    @Test
+    void clonesThatBeginTogetherShareTheQuotaOfTheirGroup() {
+        snapshotWithFile(10 * MIB);
+        run("fs subvolumegroup resize", "new_size", Integer.toString(25 * MIB));
+        beginClone("first");
+        beginClone("second");
+        finish();
+        assertThat(status("first")).contains("complete");
+        assertThat(status("second")).contains("does not fit into the quota");
+    }
+
+    @Test
+    void aCloneKeepsOneConnectionUntilItEnds() {
+        snapshotWithFile(40 * MIB);
+        beginClone("copy");
+        finish();
+        assertThat(status("copy")).contains("complete");
+        assertThat(connections).hasSize(1).allSatisfy(ClonesTest::assertClosed);
+    }
+
+    @Test
+    void theProgressAndTheConnectionOfARemovedVolumeAreDropped() {
+        snapshotWithFile(20 * MIB);
+        beginClone("copy");
+        workUntilData();
+        manager.retain(Set.of(volume.id()));
+        List<String> begun = copies();
+        connections.getFirst().waitForLatestOsdMap();
+
+        manager.retain(Set.of());
+        await(manager.usage(volume)); // The jobs of a volume keep their order.
+        assertClosed(connections.getFirst());
+        work();
+        assertThat(copies()).hasSize(1).isNotEqualTo(begun);
+        finish();
+    }
+
+    @Test
+    void aManagerWhoseCopyWasDiscardedByAnotherBeginsAgain() {
+        snapshotWithFile(20 * MIB);
+        beginClone("copy");
+        workUntilData();
+        MdsSubvolumes other = newManager();
+        await(other.work(volume));
+        other.close();
+        finish();
+        assertThat(status("copy")).contains("complete");
+        assertThat(copies()).isEmpty();
+    }
+
+    @Test
+    void aCloneRestsWhileItsOsdsDoNotAnswer() {
+        snapshotWithFile(MIB);
+        beginClone("copy");
+        osdsAnswer = false;
+        assertThatThrownBy(this::finish).hasMessageContaining("the clones wait for their OSDs");
+        assertThat(status("copy")).contains("in-progress");
+
+        osdsAnswer = true;
+        clock.nanos.addAndGet(Duration.ofMinutes(2).toNanos());
+        finish();
+        assertThat(status("copy")).contains("complete");
+    }
+
+    @Test
+    void aCloneFailsIfItsSnapshotIsReplaced() {
+        snapshotWithFile(20 * MIB);
+        beginClone("copy");
+        workUntilData();
+        subvolume("source").removeSnapshot("s");
+        subvolume("source").makeSnapshot("s");
+        finish();
+        assertThat(status("copy")).contains("the snapshot was replaced during the copy");
+    }
+
+    @Test
+    void aCloneWithoutRoomForItsFailureDoesNotHoldUpOthers() {
+        subvolume("source").makeSnapshot("s");
+        beginClone("full");
+        Directory full = subvolume("full");
+        for (int bytes = 1 << 16; bytes > 0; bytes /= 2) {
+            try {
+                full.setAttribute("user." + bytes, "x".repeat(bytes));
+            } catch (Refusal r) {
+                assertThat(r.errno()).isEqualTo(Errno.ENOSPC);
+            }
+        }
+        subvolume("source").removeSnapshot("s");
+        finish();
+        subvolume("source").makeSnapshot("s");
+        beginClone("copy");
+        finish();
+        assertThat(status("copy")).contains("complete");
+        assertThat(status("full")).contains("pending");
+    }
+
+    @Test
+    void aClientCannotGiveAPendingCloneAnotherSource() {
+        run("fs subvolume create", "sub_name", "other");
+        Directory other = subvolume("other");
+        other.existing(other.directories().getFirst()).make("private", VolumeTree.MODE);
+        other.makeSnapshot("s");
+        subvolume("source").makeSnapshot("s");
+        beginClone("copy");
+        subvolume("copy").setAttribute("user.clone.subvolume", "other");
+        finish();
+        assertThat(subvolume("copy").directories()).isEmpty();
+    }
+
+    @Test
+    void aSliceOfWorkDoesNotListTheWholeTrash() {
+        Directory trash = Directory.root(client).existing(VolumeTree.VOLUMES).make(Trash.NAME, VolumeTree.MODE);
+        var file = new RequestArgs.Make(Ownership.FILE | 0644, 0);
+        client.callAll(
+                IntStream.range(0, 1500).boxed().toList(),
+                n -> client.request(MdsOp.MKNOD, file, FilePath.of(trash.stat().ino(), "f" + n)));
+        var volumes = Directory.root(client).existing(VolumeTree.VOLUMES);
+        long before = nextRequestId();
+        assertThat(new Trash(volumes).purge(() -> true)).isFalse();
+        assertThat(nextRequestId() - before).isLessThan(7);
+        assertThat(new Trash(volumes).size()).isEqualTo(1499);
+        trash.unlink(trash.entries(2000).keySet());
+    }
+
+    private long nextRequestId() {
+        return client.request(MdsOp.GETATTR, Directory.EVERYTHING, FilePath.of(FilePath.ROOT_INO))
+                .tid();
+    }
+
+    @Test
+    void aCloneFailsAtAPathThatIsTooLong() {
+        Directory at = sourceData();
+        for (int depth = 0; depth < 16; depth++) {
+            at = at.make("d".repeat(255), VolumeTree.MODE);
+        }
+        subvolume("source").makeSnapshot("s");
+        beginClone("copy");
+        finish();
+        assertThat(status("copy")).contains("a path in the snapshot is too long");
+    }
+
+    @Test
+    void aCloneFailsIfAnInodeIsLost() {
+        assertClonesFailAfter((pool, directory) -> {
+            long file = directory + 1;
+            pool.operate(
+                    Bytes.of(Inode.tableOf(file).objectName()),
+                    new WriteOperation().removeOmap(List.of(OmapTable.key(file))));
+        });
+    }
+
+    @Test
+    void aCloneFailsIfEntriesAreLost() {
+        assertClonesFailAfter((pool, directory) -> pool.remove(Bytes.of("directory." + Long.toHexString(directory))));
+    }
+
+    /** Damages a directory with one file, and clones its snapshot before and after the repair. */
+    private void assertClonesFailAfter(ObjLongConsumer<IoCtx> damage) {
+        snapshotWithFile(MIB);
+        long directory = sourceData().existing("d").stat().ino();
+        client.close();
+        client = MdsClient.connect(config, volume.id());
+        tell("flush journal");
+        tell("cache drop");
+        try (Rados rados = cluster.connect()) {
+            damage.accept(rados.ioCtx("meta"), directory);
+        }
+        for (String clone : List.of("before", "after")) {
+            beginClone(clone);
+            finish();
+            assertThat(status(clone)).as(clone).contains("failed", "the snapshot is damaged");
+            tell("data scan");
+        }
+    }
+
+    private void tell(String prefix) {
+        CompletableFuture<Outcome> outcome = new CompletableFuture<>();
+        CommandCall call = CommandCall.parse(List.of(json(prefix)), Bytes.EMPTY, CommandCall.Caller.NOBODY);
+        reactor.execute(() -> daemon.commandTable().run(call, outcome::complete));
+        assertThat(await(outcome).result()).isZero();
+    }
+
+    private MdsSubvolumes newManager() {
+        return new MdsSubvolumes(config, clock, () -> {
+            if (!osdsAnswer) {
+                throw new RadosException(Errno.ETIMEDOUT, "no answer");
+            }
+            connections.add(cluster.connect());
+            return connections.getLast();
+        });
+    }
+
+    /**
+     * Takes the snapshot of a sparse file. The file is in a subdirectory, so the first step of a copy takes no room.
+     */
+    private void snapshotWithFile(long bytes) {
+        var file = FilePath.of(sourceData().make("d", VolumeTree.MODE).stat().ino(), "f");
+        var owner = new Ownership(Ownership.FILE | 0644, 0, 0);
+        var size = new RequestArgs.Setattr(
+                RequestArgs.Setattr.LENGTH, owner, Instant.EPOCH, Instant.EPOCH, Instant.EPOCH, bytes, 0);
+        client.call(client.request(MdsOp.MKNOD, new RequestArgs.Make(owner.mode(), 0), file));
+        client.call(client.request(MdsOp.SETATTR, size, file));
+        subvolume("source").makeSnapshot("s");
+    }
+
+    private Directory subvolume(String name) {
+        return Directory.root(client)
+                .existing(VolumeTree.VOLUMES)
+                .existing(group)
+                .existing(name);
+    }
+
+    private Directory sourceData() {
+        Directory base = subvolume("source");
+        return base.existing(base.directories().getFirst());
+    }
+
+    private List<String> copies() {
+        return subvolume("copy").directories().stream()
+                .filter(name -> name.startsWith(Clone.STAGING))
+                .toList();
+    }
+
+    private void beginClone(String name) {
+        run(
+                "fs subvolume snapshot clone",
+                "sub_name",
+                "source",
+                "snap_name",
+                "s",
+                "target_sub_name",
+                name,
+                "target_group_name",
+                group);
+    }
+
+    private String status(String clone) {
+        return run("fs clone status", "clone_name", clone);
+    }
+
+    private boolean work() {
+        return await(manager.work(volume));
+    }
+
+    private void workUntilData() {
+        while (connections.isEmpty()) {
+            assertThat(work()).as("all is done").isFalse();
+        }
+    }
+
+    private void finish() {
+        for (int slice = 0; !work(); slice++) {
+            assertThat(slice).isLessThan(SLICES_MAX);
+        }
+    }
+
+    private String run(String prefix, String... arguments) {
+        Json command = command(prefix, arguments).put("group_name", group);
+        CommandCall call =
+                CommandCall.parse(List.of(Json.render(command, "json").utf8()), Bytes.EMPTY, CommandCall.Caller.NOBODY);
+        return await(manager.run(volume, call)).output().utf8();
+    }
+
+    private static String json(String prefix, String... arguments) {
+        return Json.render(command(prefix, arguments), "json").utf8();
+    }
+
+    private static Json command(String prefix, String... arguments) {
+        Json json = Json.object().put("prefix", prefix);
+        for (int i = 0; i < arguments.length; i += 2) {
+            json.put(arguments[i], arguments[i + 1]);
+        }
+        return json;
+    }
+
+    private static void assertClosed(Rados rados) {
+        assertThatThrownBy(rados::waitForLatestOsdMap).hasMessageContaining("closed");
+    }
+
+    private static <T> T await(CompletableFuture<T> future) {
+        return future.orTimeout(2, TimeUnit.MINUTES).join();
+    }
+}

@@ -1,9 +1,0 @@
-package io.spirula.it.gateway;
-
-import java.net.URI;
-
-/**
- * The address of an S3 gateway and the keys of its user. Clients use it with any region, and with the bucket's name in
- * the path.
- */
-public record S3Endpoint(URI uri, String accessKey, String secretKey) {}

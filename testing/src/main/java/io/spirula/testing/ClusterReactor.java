@@ -1,0 +1,49 @@
+package io.spirula.testing;
+
+import io.spirula.common.admin.http.ReactorCall;
+import io.spirula.common.msgr.netty.NettyReactor;
+import java.time.Duration;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/**
+ * The thread that a cluster's monitors and OSDs share, with methods for other threads to run tasks on it.
+ *
+ * @param managers the thread of the managers
+ */
+record ClusterReactor(NettyReactor reactor, NettyReactor managers) implements AutoCloseable {
+    private static final Duration PATIENCE = Duration.ofSeconds(30);
+
+    static ClusterReactor start() {
+        return new ClusterReactor(NettyReactor.start("spirula-cluster"), NettyReactor.start("spirula-cluster-mgr"));
+    }
+
+    /** Runs a task on the thread. Returns its result, or throws its exception. */
+    <T> T call(Supplier<T> task) {
+        return await(done -> done.accept(task.get()));
+    }
+
+    /** Runs a task without a result, like {@link #call}. */
+    void run(Runnable task) {
+        call(() -> {
+            task.run();
+            return true;
+        });
+    }
+
+    /** Starts a task on the thread and waits until it reports its completion. */
+    <T> T await(Consumer<Consumer<T>> start) {
+        try {
+            return ReactorCall.await(reactor, start, PATIENCE);
+        } catch (TimeoutException e) {
+            throw new IllegalStateException("the cluster's thread does not get on", e);
+        }
+    }
+
+    @Override
+    public void close() {
+        managers.close();
+        reactor.close();
+    }
+}

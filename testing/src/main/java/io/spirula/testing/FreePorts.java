@@ -1,0 +1,50 @@
+package io.spirula.testing;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
+
+/**
+ * Finds free ports of 127.0.0.1 below the range that the system assigns automatically, so that a stopped daemon finds
+ * its port free when it starts again. A process goes through the ports in order, so that it does not return a port
+ * again that is about to be used. To avoid other processes, it begins at a random port, or at the one that belongs to
+ * its number in the system property {@code spirula.fork}.
+ */
+public final class FreePorts {
+    private static final int FIRST = 14_000;
+    private static final int LAST = 30_000;
+    private static final int PORTS_OF_A_FORK = 2_000;
+    private static final AtomicInteger NEXT_OFFSET = new AtomicInteger(firstOffset());
+
+    private FreePorts() {}
+
+    private static int firstOffset() {
+        Integer fork = Integer.getInteger("spirula.fork");
+        return fork == null ? ThreadLocalRandom.current().nextInt(LAST - FIRST) : fork * PORTS_OF_A_FORK;
+    }
+
+    public static int one() {
+        return row(1);
+    }
+
+    /** Returns the first of several consecutive free ports. */
+    public static int row(int count) {
+        while (true) {
+            int first = FIRST + Math.floorMod(NEXT_OFFSET.getAndAdd(count), LAST - FIRST);
+            if (IntStream.range(first, first + count).allMatch(FreePorts::isFree)) {
+                return first;
+            }
+        }
+    }
+
+    private static boolean isFree(int port) {
+        try (ServerSocket probe = new ServerSocket(port, 1, InetAddress.ofLiteral("127.0.0.1"))) {
+            return probe.isBound();
+        } catch (IOException e) {
+            return false;
+        }
+    }
+}

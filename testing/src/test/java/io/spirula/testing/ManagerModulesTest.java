@@ -1,0 +1,77 @@
+package io.spirula.testing;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.spirula.common.encoding.Bytes;
+import io.spirula.common.encoding.Encoder;
+import io.spirula.librados.IoCtx;
+import io.spirula.librados.Rados;
+import io.spirula.librados.WriteOperation;
+import io.spirula.mgr.client.Requests;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** Tests the modules of the manager that work through clients of their own. */
+@SpirulaCluster(osds = 1, mds = 1, options = "osd pool default pg num = 1")
+class ManagerModulesTest {
+    @Test
+    void anRbdTaskRemovesAnImageWithItsData(Rados rados) {
+        rados.createPool("images");
+        run(rados, "{'prefix':'osd pool application enable','pool':'images','app':'rbd'}");
+        IoCtx pool = rados.ioCtx("images");
+        call(
+                pool,
+                "rbd_header.1",
+                "create",
+                new Encoder().u64(1 << 22).u8(22).u64(0).string("rbd_data.1").u64(-1));
+        pool.writeFull("rbd_id.disk", new byte[0]);
+        call(pool, "rbd_id.disk", "set_id", new Encoder().string("1"));
+        call(
+                pool,
+                "rbd_directory",
+                "dir_add_image",
+                new Encoder().string("disk").string("1"));
+        pool.writeFull("rbd_data.1.0000000000000000", new byte[] {1});
+
+        assertThat(run(rados, "{'prefix':'rbd task add remove','image_spec':'images/disk'}"))
+                .contains("Removing image images/disk");
+
+        InProcessCluster.await(
+                "the task has ended",
+                () -> run(rados, "{'prefix':'rbd task list'}").strip().equals("[]"),
+                () -> "");
+        for (String object : List.of("rbd_header.1", "rbd_id.disk", "rbd_data.1.0000000000000000")) {
+            assertThat(Requests.orNull(() -> pool.stat(object))).as(object).isNull();
+        }
+    }
+
+    @Test
+    void aSubvolumeIsCreatedInANewVolume(Rados rados) {
+        run(rados, "{'prefix':'fs volume create','name':'files'}");
+        InProcessCluster.await(
+                "the metadata server is active",
+                () -> run(rados, "{'prefix':'fs status'}").contains("active"),
+                () -> "");
+
+        run(rados, "{'prefix':'fs subvolume create','vol_name':'files','sub_name':'home'}");
+
+        assertThat(run(rados, "{'prefix':'fs subvolume getpath','vol_name':'files','sub_name':'home'}"))
+                .startsWith("/volumes/_nogroup/home/");
+        run(rados, "{'prefix':'fs subvolume authorize','vol_name':'files','sub_name':'home','auth_id':'anna'}");
+        assertThat(rados.monCommand("{\"prefix\":\"auth get\",\"entity\":\"client.anna\"}")
+                        .orThrow()
+                        .output()
+                        .utf8())
+                .contains("path=/volumes/_nogroup/home/");
+    }
+
+    private static String run(Rados rados, String command) {
+        return rados.monCommand(command.replace('\'', '"')).orThrow().output().utf8();
+    }
+
+    private static void call(IoCtx pool, String object, String method, Encoder input) {
+        WriteOperation operation = new WriteOperation();
+        operation.exec("rbd", method, input.toBytes());
+        pool.operate(Bytes.of(object), operation);
+    }
+}

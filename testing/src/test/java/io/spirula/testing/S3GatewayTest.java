@@ -1,0 +1,21 @@
+package io.spirula.testing;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import org.junit.jupiter.api.Test;
+
+/** Tests the annotation that provides an S3 gateway for JUnit tests. AwsSdkTest stores objects in it. */
+class S3GatewayTest {
+    @Test
+    @S3Gateway
+    void theGatewayAnswers(S3Endpoint s3) throws Exception {
+        try (HttpClient client = HttpClient.newHttpClient()) {
+            HttpResponse<String> response = client.send(
+                    HttpRequest.newBuilder(s3.uri().resolve("/missing")).build(), HttpResponse.BodyHandlers.ofString());
+            assertThat(response.body()).contains("<Code>NoSuchBucket</Code>");
+        }
+    }
+}
