@@ -71,19 +71,18 @@ class ArchitectureTest {
 
     @ParameterizedTest
     @CsvSource({
-        "crush,   'common,librados,mon,mgr,osd,rgw,mds,tools,it,erasure'",
-        "erasure, 'common,librados,mon,mgr,osd,rgw,mds,tools,it,crush'",
-        "common,  'librados,mon,mgr,osd,rgw,mds,tools,it,erasure'",
-        "librados,'mon,mgr,osd,rgw,mds,tools,it,erasure'",
-        "mon,     'librados,mgr,osd,rgw,mds,tools,it'",
-        "mgr,     'mon,osd,rgw,mds,tools,it'",
-        "osd,     'librados,mon,mgr,rgw,mds,tools,it'",
-        "rgw,     'mon,mgr,osd,mds,tools,it,erasure'",
-        "mds,     'mon,mgr,osd,rgw,tools,it,erasure'",
-        "tools,   'it'",
-        // The two packages of the module testing.
-        "it.cluster, 'tools,it.gateway,it.sim,it.thrash,it.containers,it.bench'",
-        "it.gateway, 'tools,it.cluster,it.sim,it.thrash,it.containers,it.bench'",
+        "crush,   'common,librados,mon,mgr,osd,rgw,mds,tools,testing,simulator,it,erasure'",
+        "erasure, 'common,librados,mon,mgr,osd,rgw,mds,tools,testing,simulator,it,crush'",
+        "common,  'librados,mon,mgr,osd,rgw,mds,tools,testing,simulator,it,erasure'",
+        "librados,'mon,mgr,osd,rgw,mds,tools,testing,simulator,it,erasure'",
+        "mon,     'librados,mgr,osd,rgw,mds,tools,testing,simulator,it'",
+        "mgr,     'mon,osd,rgw,mds,tools,testing,simulator,it'",
+        "osd,     'librados,mon,mgr,rgw,mds,tools,testing,simulator,it'",
+        "rgw,     'mon,mgr,osd,mds,tools,testing,simulator,it,erasure'",
+        "mds,     'mon,mgr,osd,rgw,tools,testing,simulator,it,erasure'",
+        "tools,   'testing,simulator,it'",
+        "testing, 'simulator,it'",
+        "simulator, 'tools,it'",
     })
     void modulesKnowOnlyWhatLiesBelowThem(String module, String strangers) {
         String[] packages = java.util.Arrays.stream(strangers.split(","))
@@ -116,7 +115,12 @@ class ArchitectureTest {
     void onlyTheLauncherAndTheInProcessClusterWireDaemons() {
         check(noClasses()
                 .that()
-                .resideOutsideOfPackages("..daemon..", "io.spirula.tools..", "io.spirula.it..")
+                .resideOutsideOfPackages(
+                        "..daemon..",
+                        "io.spirula.tools..",
+                        "io.spirula.testing..",
+                        "io.spirula.simulator..",
+                        "io.spirula.it..")
                 .should()
                 .dependOnClassesThat()
                 .resideInAPackage("..daemon.."));

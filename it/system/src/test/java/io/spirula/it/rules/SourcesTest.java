@@ -30,7 +30,7 @@ class SourcesTest {
             }
         }
         assertThat(unformatted)
-                .as("format them with: mvn -q -pl it -am test-compile exec:exec@format")
+                .as("format them with: mvn -q -pl it/system -am test-compile exec:exec@format")
                 .isEmpty();
     }
 

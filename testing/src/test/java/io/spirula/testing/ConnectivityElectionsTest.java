@@ -1,10 +1,9 @@
-package io.spirula.it.cluster;
+package io.spirula.testing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.librados.Rados;
-import io.spirula.testing.InProcessCluster;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.regex.MatchResult;
