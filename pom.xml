@@ -67,6 +67,7 @@
     <archunit.version>1.5.0</archunit.version>
     <jazzer.version>0.30.0</jazzer.version>
     <testcontainers.version>2.0.5</testcontainers.version>
+    <jacoco.version>0.8.16</jacoco.version>
     <jmh.version>1.37</jmh.version>
     <errorprone.version>2.50.0</errorprone.version>
     <nullaway.version>0.14.3</nullaway.version>
@@ -77,6 +78,8 @@
     <test.jvm>-Xms1g -Xmx2g -XX:+UseSerialGC -XX:MarkSweepDeadRatio=0 --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</test.jvm>
     <!-- Most modules' tests end before the optimizing compiler pays. Modules whose tests compute much override this. -->
     <test.jvm.extra>-XX:TieredStopAtLevel=1</test.jvm.extra>
+    <!-- The profile coverage sets this option. -->
+    <coverage.agent/>
     <javadoc.packages>${module.name}</javadoc.packages>
   </properties>
 
@@ -155,7 +158,7 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>3.6.1</version>
           <configuration>
-            <argLine>${test.jvm} ${test.jvm.extra}</argLine>
+            <argLine>@{coverage.agent} ${test.jvm} ${test.jvm.extra}</argLine>
             <trimStackTrace>false</trimStackTrace>
           </configuration>
         </plugin>
@@ -289,6 +292,29 @@
               <additionalOptions><option>-sourcepath '${project.basedir}/src/main/java'</option></additionalOptions>
               <subpackages>${javadoc.packages}</subpackages>
             </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <!-- Measures which code the tests run: ./run-tests -Dcoverage. The module it/system writes the report. -->
+      <id>coverage</id>
+      <activation><property><name>coverage</name></property></activation>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.jacoco</groupId>
+            <artifactId>jacoco-maven-plugin</artifactId>
+            <version>${jacoco.version}</version>
+            <executions>
+              <execution>
+                <goals><goal>prepare-agent</goal></goals>
+                <configuration>
+                  <propertyName>coverage.agent</propertyName>
+                  <includes><include>io.spirula.*</include></includes>
+                </configuration>
+              </execution>
+            </executions>
           </plugin>
         </plugins>
       </build>

@@ -99,6 +99,33 @@
 
   <profiles>
     <profile>
+      <!-- Writes target/site/jacoco-aggregate, which covers the modules that are direct dependencies. -->
+      <id>coverage</id>
+      <activation><property><name>coverage</name></property></activation>
+      <dependencies>
+        <dependency><groupId>io.spirula</groupId><artifactId>spirula-crush</artifactId></dependency>
+        <dependency><groupId>io.spirula</groupId><artifactId>spirula-erasure</artifactId></dependency>
+        <dependency><groupId>io.spirula</groupId><artifactId>spirula-common-core</artifactId></dependency>
+        <dependency><groupId>io.spirula</groupId><artifactId>spirula-common-server</artifactId></dependency>
+      </dependencies>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.jacoco</groupId>
+            <artifactId>jacoco-maven-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>report</id>
+                <phase>verify</phase>
+                <goals><goal>report-aggregate</goal></goals>
+                <configuration><includeCurrentProject>true</includeCurrentProject></configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
       <!-- Adds Jazzer to the class path of it/system/fuzz. The targets compile and run their seeds without it. -->
       <id>fuzz</id>
       <dependencies>
@@ -126,7 +153,7 @@
                   <!-- Some classes have tests of both tiers. -->
                   <reportsDirectory>${project.build.directory}/surefire-reports/system</reportsDirectory>
                   <forkCount>${system.forks}</forkCount>
-                  <argLine>${test.jvm} -XX:TieredStopAtLevel=1</argLine>
+                  <argLine>@{coverage.agent} ${test.jvm} -XX:TieredStopAtLevel=1</argLine>
                   <environmentVariables>
                     <!-- The daemons end before the optimizing compiler pays. Those in containers and on hosts use it. -->
                     <SPIRULA_JAVA_OPTS>-XX:TieredStopAtLevel=1</SPIRULA_JAVA_OPTS>
